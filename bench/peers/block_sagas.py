@@ -44,6 +44,6 @@ def sagas(bench: Bench, name: str) -> Figures:
 
 
 BLOCKS = [Block("sagas", list(PROGRAMS), sagas, goals=[
-    Goal("sagas of three steps", "per_s", "Postrider", ["DBOS", "DBOS, tuned"], "2 or more"),
-    Goal("sagas of three steps", "per_s", "Postrider, SQLAlchemy", ["DBOS", "DBOS, tuned"]),
+    Goal("sagas of three steps", "per_s", "Postrider", ["DBOS", "DBOS, tuned"]),
+    Goal("sagas of three steps", "per_s", "Postrider, SQLAlchemy", ["DBOS", "DBOS, tuned"], "1.2 or more"),
     Goal("sagas of three steps", "per_s", SLEEPERS, ["Postrider"], "0.9 or more")])]

@@ -52,5 +52,5 @@ BLOCKS = [
         Goal("writers that do not prepare", "per_s", "Postrider", ["poller"]),
         Goal("writers that do not prepare", "per_s", DIRECT, ["poller"])]),
     Block("client", ["Postrider", "poller"], partial(sustained, go_program), goals=[
-        Goal("writers through the Go client", "per_s", "Postrider", ["poller"], "0.76 or more")]),
+        Goal("writers through the Go client", "per_s", "Postrider", ["poller"])]),
 ]

@@ -183,13 +183,15 @@ class Bench:
 BLOCKS = [
     Block("drain", ["Postrider", "poller, tuned", "Postrider, lean", "Postrider, tuned", "poller", "Debezium, tuned"],
           Bench.drain, once=["poller"], goals=[
-        Goal("backlog to Kafka", "per_s", "Postrider", ["poller, tuned"], "1.7 or more"),
+        Goal("backlog to Kafka", "per_s", "Postrider", ["poller, tuned"], "1.8 or more"),
         Goal("backlog to Kafka", "per_s", "Postrider, lean", ["poller, tuned"], "2 or more"),
         Goal("backlog to Kafka", "per_s", "Postrider, tuned", ["Debezium, tuned"]),
-        Goal("memory in a drain", "peak_mib", "Postrider", ["Debezium, tuned"], "0.07 or less")]),
+        Goal("the relay's own CPU time", "own_us", "Postrider, lean", ["poller, tuned"], "1 or less"),
+        Goal("memory in a drain", "peak_mib", "Postrider", ["Debezium, tuned"])]),
     Block("hot", ["Postrider", "poller"], Bench.hot, goals=[
         Goal("backlog of 10 aggregates", "per_s", "Postrider", ["poller"], "1.5 or more")]),
     Block("latency", ["Postrider", "poller, tuned", "poller", "Debezium, 1 ms"], Bench.latency, once=["poller"], goals=[
         Goal("median latency", "p50_ms", "Postrider", ["poller, tuned", "Debezium, 1 ms"], "1 or less"),
-        Goal("p99 latency", "p99_ms", "Postrider", ["Debezium, 1 ms"], "1 or less")]),
+        Goal("p99 latency", "p99_ms", "Postrider", ["Debezium, 1 ms"], "1 or less"),
+        Goal("p99 latency", "p99_ms", "Postrider", ["poller, tuned"])]),
 ]

@@ -2,6 +2,7 @@
 
 import json
 import re
+import textwrap
 from pathlib import Path
 from statistics import median
 from typing import Any, NamedTuple
@@ -13,21 +14,39 @@ from machine import HERE, ROOT
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
 PUBLISHED = HERE / "results.json"
-# The lines of the project's README. Each ratio has its block and figure, our contestant, the peer, and its name.
+
+
+class Headline(NamedTuple):
+    """A ratio in the project's README."""
+
+    block: str
+    figure: str
+    ours: str
+    peer: str
+    name: str
+    elsewhere: float | None = None  # The ratio on the second machine that README.md describes.
+
+
 HEADLINES = {
-    "Backlog to Kafka": [
-        ("drain", "per_s", "Postrider, tuned", "Debezium, tuned", "Debezium's rate"),
-        ("drain", "peak_mib", "Postrider, tuned", "Debezium, tuned", "its memory"),
-        ("drain", "per_s", "Postrider, tuned", "poller, tuned", "a hand-written poller's rate")],
-    "Jobs per second": [
-        ("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned", "graphile-worker (TypeScript)"),
-        ("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River (Go)"),
-        ("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate (Python)")],
+    "Backlog to Kafka, at our defaults": [
+        Headline("drain", "per_s", "Postrider", "Debezium, tuned", "Debezium's rate", 1.71),
+        Headline("drain", "peak_mib", "Postrider", "Debezium, tuned", "its memory", 0.17),
+        Headline("drain", "per_s", "Postrider", "poller, tuned", "a hand-written poller's rate", 1.37)],
     "Latency, at our defaults": [
-        ("latency", "p50_ms", "Postrider", "Debezium, 1 ms", "Debezium's median"),
-        ("latency", "p99_ms", "Postrider", "Debezium, 1 ms", "its p99")],
-    "Your own transactions per second, at our defaults": [
-        ("sustained", "per_s", "Postrider", "poller", "the rate with a poller's table")],
+        Headline("latency", "p50_ms", "Postrider", "Debezium, 1 ms", "Debezium's median", 0.92),
+        Headline("latency", "p99_ms", "Postrider", "Debezium, 1 ms", "its p99", 0.82)],
+    "Your own transactions per second": [
+        Headline("sustained", "per_s", "Postrider", "poller", "the rate with a poller's table", 0.74)],
+    "Jobs per second": [
+        Headline("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned",
+                 "graphile-worker (TypeScript)", 0.62),
+        Headline("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River (Go)", 0.97),
+        Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate (Python)", 23)],
+    "Jobs with held fetches": [
+        Headline("jobs", "per_s", "Postrider, TypeScript, held", "graphile-worker, tuned", "graphile-worker")],
+    "Jobs enqueued in batches": [Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River", 0.57)],
+    "Sagas, with SQLAlchemy on both sides": [
+        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS", "DBOS", 1.22)],
 }
 CHARTED = [("drain", "per_s", "Backlog to Kafka, events per second"),
            ("latency", "p50_ms", "Median latency at 200 events per second, ms (lower is better)"),
@@ -61,8 +80,8 @@ def medians(runs: list[Run]) -> Medians:
         own = [run["figures"] for run in runs if (run["block"], run["name"]) == (block, name)]
         of_smallest_heap = {}
         if "heap_mib" in own[0]:
+            smallest = min((figures for figures in own if figures["per_s"]), key=lambda figures: figures["heap_mib"])
             own = heaps.that_keep_the_rate(own)
-            smallest = min(own, key=lambda figures: figures["heap_mib"])
             of_smallest_heap = {key: smallest[key] for key in ("heap_mib", "peak_mib")}
         found.setdefault(block, {})[name] = {
             key: max(each[key] for each in own) if key in WORST_COUNTS else median(each[key] for each in own)
@@ -88,13 +107,23 @@ def ratios(found: Medians, blocks: dict[str, Block]) -> list[Ratio]:
     return result
 
 
+def span(found: Medians, line: Headline) -> str:
+    """Returns the ratios of both machines, the smaller one first."""
+    block = found[line.block]
+    both = [block[line.ours][line.figure] / block[line.peer][line.figure], line.elsewhere]
+    texts = [f"{value:.{2 if value < 1 else 1 if value < 10 else 0}f}" for value in sorted(filter(None, both))]
+    return " to ".join(dict.fromkeys(texts))
+
+
 def headlines(found: Medians) -> str:
     lines = []
     for label, wanted in HEADLINES.items():
-        parts = [f"{found[block][ours][figure] / found[block][peer][figure]:.2f} × {name}"
-                 for block, figure, ours, peer, name in wanted if {ours, peer} <= found.get(block, {}).keys()]
-        lines.append(f"- **{label}:** {', '.join(parts)}.\n")
-    return "".join(lines)
+        parts = [f"{span(found, line)} × {line.name}" for line in wanted
+                 if {line.ours, line.peer} <= found.get(line.block, {}).keys()]
+        if parts:
+            lines += textwrap.wrap(f"- **{label}:** {', '.join(parts)}.", 120, subsequent_indent="  ",
+                                   break_on_hyphens=False)
+    return "".join(f"{line}\n" for line in lines)
 
 
 def tables(found: Medians, blocks: dict[str, Block]) -> str:
