@@ -2,6 +2,7 @@ package starter;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostUpdate;
 import jakarta.persistence.Version;
 
 @Entity
@@ -11,4 +12,10 @@ class Account {
   @Version
   Long version;
   long balance;
+  transient Runnable afterUpdate = () -> {};
+
+  @PostUpdate
+  void updated() {
+    afterUpdate.run();
+  }
 }

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.postrider.spring.Inbox;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.KafkaListenerConfigUtils;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.annotation.Transactional;
 
 /** An application does not start with a listener that could lose a message under the inbox. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -83,6 +86,37 @@ class RefusedListenersTest {
     void on(String text) {}
   }
 
+  static class InTwoGroups {
+    @Inbox("a")
+    @KafkaListener(id = "a", topics = "a")
+    @KafkaListener(id = "b", topics = "a")
+    void on(String text) {}
+  }
+
+  @Transactional(readOnly = true)
+  static class ReadOnly extends OnKafka {
+    @Override
+    void on(String text) {}
+  }
+
+  /** Each instance is in a group of its own, and has that name in the inbox unless a property says otherwise. */
+  @Scope("prototype")
+  public static class Regional {
+    private final String group = UUID.randomUUID().toString();
+
+    public String getGroup() {
+      return group;
+    }
+
+    @Inbox("#{${shared:false} ? 'a' : __listener.group}")
+    @KafkaListener(groupId = "#{__listener.group}", topics = "a")
+    void on(String text) {}
+  }
+
+  static class Regions {
+    Regions(Regional north, Regional south) {}
+  }
+
   @AfterAll
   void stop() {
     database.close();
@@ -103,7 +137,10 @@ class RefusedListenersTest {
     assertRefused("give each its own name", "missing=a", Unnamed.class, OnRabbit.class);
     assertRefused("${missing}", "a=b", Unnamed.class);
     assertRefused("cannot get the messages", "a=b", OnKafka.class, OwnRegistry.class);
-    database.start(List.of(OnKafkaByType.class), Database.WITHOUT_JPA);
+    assertRefused("read-only", "a=b", ReadOnly.class);
+    assertRefused("the group a and the group b", "a=b", InTwoGroups.class);
+    assertRefused("in only one of them", "shared=true", Regional.class, Regions.class);
+    database.start(List.of(OnKafkaByType.class, Regional.class, Regions.class), Database.WITHOUT_JPA);
   }
 
   @Test

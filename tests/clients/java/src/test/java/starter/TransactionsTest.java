@@ -392,6 +392,20 @@ class TransactionsTest {
     for (Listener listener : List.<Listener>of(listeners::plain, listeners::transactional)) {
       assertRefused(() -> inbox.deliver(message("1", "{}"), () -> listener.call(
           () -> TransactionSynchronizationManager.registerSynchronization(careless))), TRANSACTION_ENDED, "ignore");
+      assertRefused(() -> inbox.deliver(message("1", "{}"), () -> listener.call(() -> {
+        pay();
+        entities.find(Account.class, 1).afterUpdate = () -> careless.beforeCommit(false);
+      })), TRANSACTION_ENDED, "ignore");
     }
+  }
+
+  @Test
+  void aSavepointCanUndoOneMessageOfABatch() {
+    in("jdbc", REQUIRED, () -> {
+      inAndFail("jdbc", NESTED, () -> inbox.once(Receipt.of("a", message("1", "{}")), () -> emit("undone")));
+      in("jdbc", NESTED, () -> inbox.once(Receipt.of("a", message("2", "{}")), () -> emit("kept")));
+    });
+    assertThat(types()).containsExactly("kept");
+    assertThat(database.column("SELECT message_id FROM inbox_receipts")).containsExactly("2");
   }
 }

@@ -11,7 +11,8 @@ import java.lang.annotation.Target;
  * skips it for a duplicate. The message is acknowledged after the commit. Any exception rolls back, even a checked one.
  *
  * <p>If the method is also {@code @Transactional}, the receipt joins that transaction. The strings may have
- * placeholders, such as <code>${spring.application.name}</code>, and expressions.
+ * placeholders, such as <code>${spring.application.name}</code>, and expressions, in which {@code __listener} is the
+ * bean.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -8,10 +8,13 @@ import io.postrider.Work;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -20,18 +23,22 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.expression.StandardBeanExpressionResolver;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.util.Assert;
 
 /**
@@ -45,9 +52,13 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
 
   private final Supplier<InboxTemplate> template;
   private final ConfigurableBeanFactory beans;
-  private final Map<String, String> resolved = new ConcurrentHashMap<>();
+  private final Map<Object, Map<String, String>> resolved = Collections.synchronizedMap(new IdentityHashMap<>());
+  private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
   private final Map<String, String> listenersByConsumer = new ConcurrentHashMap<>();
   private final Set<String> awaitingContainer = ConcurrentHashMap.newKeySet();
+
+  /** Where a listener gets its messages: the name of a Kafka group, or those of queues. */
+  private record Subscription(Object target, String name) {}
 
   /** Holds the names of a broker's annotations and beans, which can be used without its library. */
   enum Broker {
@@ -87,19 +98,20 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
   public Object postProcessAfterInitialization(Object bean, String name) {
     Class<?> type = AopUtils.getTargetClass(bean);
     if (isEligible(type)) {
-      annotatedMethods(type).forEach((method, inbox) -> check(name, type, method, inbox));
+      annotatedMethods(type).forEach((method, inbox) -> check(name, targetOf(bean), method, inbox));
     }
     return super.postProcessAfterInitialization(bean, name);
   }
 
-  private void check(String bean, Class<?> type, Method method, Inbox inbox) {
+  private void check(String bean, Object target, Method method, Inbox inbox) {
+    Class<?> type = AopUtils.getTargetClass(target);
     String where = "@Inbox on " + type.getName() + "." + method.getName();
     boolean isHandler = Stream.of(Broker.values()).anyMatch(broker -> broker.annotates(method, "Handler"));
     List<Broker> brokers = Stream.of(Broker.values())
         .filter(broker -> broker.annotates(method, isHandler ? "Handler" : "Listener")).toList();
     brokers.stream().filter(broker -> beans.containsBean(broker.processor))
         .forEach(broker -> awaitingContainer.add(broker.container(type, isHandler ? null : method)));
-    Stream.of(inbox.value(), inbox.source(), inbox.idHeader()).forEach(this::resolve);
+    Stream.of(inbox.value(), inbox.source(), inbox.idHeader()).forEach(attribute -> resolve(target, attribute));
     Assert.state(!brokers.isEmpty(),
         where + " needs @KafkaListener or @RabbitListener on the same method. Elsewhere, use InboxTemplate.");
     Assert.state((method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC)) == 0,
@@ -108,15 +120,45 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
         && !AnnotatedElementUtils.hasAnnotation(type, Async.class),
         where + " needs a method that returns void and is not @Async, because the receipt commits when it returns."
         + " To reply, emit an event.");
+    TransactionAttribute transaction = new AnnotationTransactionAttributeSource(false)
+        .getTransactionAttribute(method, type);
+    Assert.state(transaction == null || !transaction.isReadOnly(),
+        where + " cannot store its receipt in a read-only transaction. Put a plain @Transactional on the method.");
     String listener = isHandler ? bean : bean + "." + method.getName() + Arrays.toString(method.getParameterTypes());
-    String other = listenersByConsumer.computeIfAbsent(resolve(inbox.value()), consumer -> listener);
+    String other = listenersByConsumer.computeIfAbsent(resolve(target, inbox.value()), consumer -> listener);
     Assert.state(other.equals(listener), where + " has the name \"" + inbox.value() + "\", and so has " + other
         + ". One of them would skip the messages of the other, so give each its own name.");
   }
 
-  private String resolve(String attribute) {
-    return resolved.computeIfAbsent(attribute, given -> {
-      String value = new EmbeddedValueResolver(beans).resolveStringValue(given);
+  /** Each Kafka group gets every message, and so may the queues of two instances of a listener. */
+  private void subscribe(Broker broker, Subscription next, Inbox inbox) {
+    String consumer = resolve(next.target(), inbox.value());
+    Subscription first = subscriptions.computeIfAbsent(broker + " " + consumer, key -> next);
+    Assert.state(first.name().equals(next.name()) || broker == Broker.RABBIT && first.target() == next.target(),
+        "@Inbox(\"" + consumer + "\") gets messages from both " + first.name() + " and " + next.name() + ", and would"
+        + " process each in only one of them. Give each its own method, or a name such as \"#{__listener.group}\".");
+  }
+
+  private static Object targetOf(Object bean) {
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    return target == null ? bean : targetOf(target);
+  }
+
+  private String resolve(Object target, String attribute) {
+    return resolved.computeIfAbsent(target, key -> new ConcurrentHashMap<>()).computeIfAbsent(attribute, given -> {
+      BeanExpressionContext context = new BeanExpressionContext(beans, null) {
+        @Override
+        public boolean containsObject(String key) {
+          return key.equals("__listener") || super.containsObject(key);
+        }
+
+        @Override
+        public Object getObject(String key) {
+          return key.equals("__listener") ? target : super.getObject(key);
+        }
+      };
+      String value = Objects.toString(
+          new StandardBeanExpressionResolver().evaluate(beans.resolveEmbeddedValue(given), context), null);
       Assert.state(value != null && !value.isBlank() && !value.contains("${") && !value.contains("#{"),
           "\"" + given + "\" in @Inbox has no value.");
       return value;
@@ -145,9 +187,9 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
 
   /**
    * Returns true if an endpoint calls a method with {@link Inbox}, whose container the caller then has to prepare. An
-   * endpoint for a whole class has no method.
+   * endpoint for a whole class has no method, and one that only retries the messages of another has no subscription.
    */
-  static boolean takeOver(Broker broker, Object bean, Method method) {
+  static boolean takeOver(Broker broker, Object bean, Method method, String subscription) {
     Class<?> type = AopUtils.getTargetClass(bean);
     if (method == null ? annotatedMethods(type).isEmpty() : annotationOf(method, type) == null) {
       return false;
@@ -155,6 +197,10 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
     for (Advisor each : bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0]) {
       if (each.getAdvice() instanceof Advice advice) {
         advice.listeners().awaitingContainer.remove(broker.container(type, method));
+        if (subscription != null) {
+          (method == null ? annotatedMethods(type).values() : List.of(annotationOf(method, type))).forEach(
+              inbox -> advice.listeners().subscribe(broker, new Subscription(targetOf(bean), subscription), inbox));
+        }
         return true;
       }
     }
@@ -198,13 +244,15 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
       Event message = MESSAGE.get();
       Assert.state(message != null, () -> "The listener of @Inbox(\"" + inbox.value() + "\") was not called by its"
           + " container, so it has no message. In a test, call it within InboxTemplate.deliver.");
-      String header = listeners.resolve(inbox.idHeader());
+      Object target = targetOf(call.getThis());
+      String header = listeners.resolve(target, inbox.idHeader());
       String id = message.headers().getOrDefault(header.toLowerCase(Locale.ROOT), message.id());
       Assert.state(id != null, () -> "A message for @Inbox(\"" + inbox.value() + "\") has no header "
           + header + ", so its duplicates cannot be recognized. Set idHeader to the header with its id.");
       Event event = new Event(id, message.type(), message.aggregateType(), message.aggregateId(),
           message.contentType(), message.headers(), message.body());
-      Receipt receipt = Receipt.of(listeners.resolve(inbox.value()), listeners.resolve(inbox.source()), event);
+      Receipt receipt = Receipt.of(listeners.resolve(target, inbox.value()),
+          listeners.resolve(target, inbox.source()), event);
       // Another listener that this one calls has not received the message.
       receiving(null, () -> listeners.template.get()
           .once(inbox.ignoreContent() ? receipt.ignoringContent() : receipt, call::proceed));

@@ -37,7 +37,8 @@ final class KafkaInbox extends KafkaListenerEndpointRegistry {
       KafkaListenerContainerFactory<?> factory) {
     MessageListenerContainer container = super.createListenerContainer(endpoint, factory);
     if (endpoint instanceof MethodKafkaListenerEndpoint<?, ?> listener
-        && InboxListeners.takeOver(InboxListeners.Broker.KAFKA, listener.getBean(), listener.getMethod())) {
+        && InboxListeners.takeOver(InboxListeners.Broker.KAFKA, listener.getBean(), listener.getMethod(),
+            endpoint.getMainListenerId() == null ? "the group " + container.getGroupId() : null)) {
       String where = "@Inbox on the listener for " + endpoint.getTopics();
       Assert.state(container instanceof ConcurrentMessageListenerContainer, where + " needs a consumer group.");
       prepare((AbstractMessageListenerContainer<Object, Object>) container, where);

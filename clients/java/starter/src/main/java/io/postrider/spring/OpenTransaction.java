@@ -3,7 +3,9 @@ package io.postrider.spring;
 import io.postrider.PostriderException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
@@ -27,6 +29,7 @@ final class OpenTransaction implements TransactionSynchronization {
   private boolean hasCommitted;
   private Throwable failure;
   private Runnable lastCheck;
+  private final Set<Object> savepointsBeforeCheck = new HashSet<>();
 
   private OpenTransaction(TransactionExecution execution, Object connection) {
     this.execution = execution;
@@ -42,7 +45,7 @@ final class OpenTransaction implements TransactionSynchronization {
     OpenTransaction current = current();
     if (!TransactionSynchronizationManager.isSynchronizationActive() || current != null && current.hasCommitted) {
       throw refusal("The transaction has already ended, so this write would not commit together with your data. Use"
-          + " @EventListener or the phase BEFORE_COMMIT in place of a listener that runs after the commit.");
+          + " @EventListener in place of @TransactionalEventListener.");
     } else if (current == null || current.connection != connectionOf(dataSource)) {
       throw refusal("The open transaction is not one of Postrider's data source. Use a JDBC or JPA transaction manager"
           + " that is a bean and has this data source, or set postrider.data-source. JTA is not supported.");
@@ -78,7 +81,22 @@ final class OpenTransaction implements TransactionSynchronization {
       throw new PostriderException(PostriderException.Reason.TRANSACTION_ENDED,
           "A handler under the inbox has failed, so its transaction is rolled back.", failure);
     } else if (lastCheck != null) {
+      Outbox.flushJpa(); // The callbacks of entities would otherwise run after the check.
       lastCheck.run();
+    }
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    if (lastCheck == null) {
+      savepointsBeforeCheck.add(savepoint);
+    }
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    if (savepointsBeforeCheck.contains(savepoint)) {
+      lastCheck = null;
     }
   }
 

@@ -65,10 +65,14 @@ public class Outbox {
 
   private <T> T write(ConnectionCallback<T> statements) {
     OpenTransaction.require(jdbc.getDataSource());
+    flushJpa();
+    return jdbc.execute(statements);
+  }
+
+  static void flushJpa() {
     if (HAS_JPA) {
       Jpa.flush();
     }
-    return jdbc.execute(statements);
   }
 
   /** A class of its own, which is loaded only if the application has JPA. */

@@ -14,6 +14,7 @@ import org.springframework.amqp.ImmediateRequeueAmqpException;
 import org.springframework.amqp.core.AcknowledgeMode;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageProperties;
+import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerContainerFactory;
@@ -30,7 +31,9 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
   public void registerListenerContainer(RabbitListenerEndpoint endpoint, RabbitListenerContainerFactory<?> factory,
       boolean startImmediately) {
     if (!(endpoint instanceof MethodRabbitListenerEndpoint listener
-        && InboxListeners.takeOver(InboxListeners.Broker.RABBIT, listener.getBean(), listener.getMethod()))) {
+        && InboxListeners.takeOver(InboxListeners.Broker.RABBIT, listener.getBean(), listener.getMethod(),
+            "the queues " + listener.getQueueNames()
+                + listener.getQueues().stream().map(Queue::getName).toList()))) {
       super.registerListenerContainer(endpoint, factory, startImmediately);
       return;
     }
