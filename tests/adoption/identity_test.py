@@ -45,14 +45,15 @@ class Identity:
         self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(3,)])
 
     def test_a_row_that_returns_to_an_earlier_content_is_a_new_event(self):
-        tables = {"with_uuid": "id=uuid", "with_version": "id=,version=version", "by_entity": "id=,aggregate_id=uuid",
-                  "unmarked": "id="}
+        tables = {"with_uuid": "id=uuid", "with_version": "id=uuid,version=version", "unmarked": "id=",
+                  "by_entity": "id=,aggregate_id=uuid", "with_new_time": "id=uuid,created_at=version"}
         self.cli("route", "pause", "all", "--reason", "test")
         for table, mapping in tables.items():
             self.sql(f"""CREATE TABLE {table} (n integer PRIMARY KEY, uuid text, type text, payload text,
                            version integer, created_at bigint, sent boolean)""")
             self.adopt("--map", mapping, table=table)
-            self.sql(f"INSERT INTO {table} VALUES (1, ?, 'order.{table}', '', 0, 1700000000, true)", ID)
+            self.sql(f"INSERT INTO {table} VALUES (1, ?, 'order.{table}', '', 0, 1700000000, true)",
+                     ID[:-1] + str(list(tables).index(table)))
 
         def rewrite(names):
             for payload in "ABA":
@@ -63,10 +64,19 @@ class Identity:
         rewrite(tables)  # The events are still on their way.
         self.cli("route", "resume", "all")
         self.relay()
-        rewrite(["with_uuid", "with_version", "by_entity"])
+        rewrite(tables.keys() - {"unmarked"})
         for table in tables:
             ids = [each["id"] for each in self.delivered() if each["type"] == f"order.{table}"]
             self.assertEqual([len(ids), len(set(ids))], [3, 3] if table == "unmarked" else [6, 6], table)
+
+    def test_a_row_whose_event_was_erased_may_have_changed(self):
+        self.create_messages()
+        self.write(1, aggregate="7")
+        self.assertEqual(self.relay("id"), [ID])
+        self.cli("erase", "--aggregate", "app_outbox/7", "--yes")
+        self.sql("UPDATE app_outbox SET payload = '2'")
+        (other,), records = self.resend()
+        self.assertEqual((other == ID, records), (False, ["row_id_changed"]))
 
     def test_rows_without_a_uuid_keep_their_ids_in_spite_of_later_rows_of_their_aggregate(self):
         self.sql("""CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text, aggregate_id text,

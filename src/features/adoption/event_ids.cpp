@@ -22,12 +22,14 @@ class StoredEvent {
  public:
   explicit StoredEvent(const SqlRow& row) : row_(row) {}
 
-  /// An erased payload cannot be compared, and is taken to be the same.
-  [[nodiscard]] bool has_content_of(const NewEvent& event) const {
+  /// An erased payload cannot be compared, so only an id that is derived from it proves it equal.
+  [[nodiscard]] bool has_content_of(const RowEvent& row) const {
+    const auto& event = row.event;
     const auto aggregate = event.aggregate.value_or(Aggregate());
     const auto* payload = find_payload();
     return string_in(row_[0]) == event.type && string_in(row_[1]) == aggregate.type &&
-           string_in(row_[2]) == aggregate.id && (payload == nullptr || *payload == event.payload);
+           string_in(row_[2]) == aggregate.id &&
+           (payload == nullptr ? !row.has_own_id : *payload == event.payload);
   }
 
   [[nodiscard]] bool has_headers_of(const NewEvent& event) const {
@@ -141,8 +143,11 @@ Result<IdRuling> EventIds::settle(RowEvent& row) {
   bool may_be_repeat = !may_reuse_rows();
   if ((row.has_own_id || may_be_repeat) && is_taken(row.event.id.value_or(EventId()))) {
     // The first event that cannot have the row's id gets an id without its content. So that id
-    // shows whether the row has been sent with other content since.
-    const auto without_content = derived_id(table_, {{}, row.key, row.created_at});
+    // shows whether the row has been sent with other content since. A row with a UUID is still the
+    // same row if its key or its time has changed.
+    const auto id = row.event.id.value_or(EventId()).value().to_string();
+    const auto without_content = row.has_own_id ? derived_id(table_, {{}, id, ""})
+                                                : derived_id(table_, {{}, row.key, row.created_at});
     POSTRIDER_TRY(look_up({without_content}));
     may_be_repeat = !is_taken(without_content);
     if (may_be_repeat) second_id = without_content;
@@ -163,7 +168,7 @@ Result<IdRuling> EventIds::claim(const RowEvent& row, bool may_be_repeat) {
     const auto found = POSTRIDER_TRY(read_stored_event(session_, seq->second));
     if (!found.rows.empty()) {  // Otherwise a purge has just deleted it.
       const StoredEvent stored(found.rows.front());
-      if (!stored.has_content_of(event)) return IdRuling::changed;
+      if (!stored.has_content_of(row)) return IdRuling::changed;
       const bool is_outdated = POSTRIDER_TRY(has_later_event(row, seq->second));
       if (is_outdated) return IdRuling::changed;
       if (stored.progress() == "halted") return IdRuling::halted;

@@ -20,6 +20,8 @@ std::string origin_of_ids(const AdoptedTable& table, bool by_trigger) {
                              ? "gets a new, random id"
                              : "gets an id that is derived from its key, time, type and payload";
   const auto* column = table.column("id");
+  if (!by_trigger && table.has("version"))
+    return "Each row gets an id that is derived from its key, time, version, type and payload.";
   if (!table.has("id")) return fmt::format("No column has a UUID, so each row {}.", invented);
   if (column != nullptr && !may_hold_uuid(*column)) {
     return fmt::format(
@@ -29,7 +31,10 @@ std::string origin_of_ids(const AdoptedTable& table, bool by_trigger) {
   }
   const auto own = fmt::format("An event's id is the UUID in {}.", table.setting("id"));
   if (column != nullptr && column->required && lower_case(column->type) == "uuid") return own;
-  return fmt::format("{} A row without one {}.", own, invented);
+  return fmt::format(
+      "{} A row without one {}. An id is sent in lower case and with hyphens, however the row "
+      "spells it.",
+      own, invented);
 }
 
 /// Returns a column that is named like an event's id and is not used as that, or null.

@@ -125,8 +125,8 @@ Result<RowEvent> event_of_row(const AdoptedTable& table, SqlRow columns) {
   limits.payload_bytes = EventLimits::most_payload_bytes;
   if (auto valid = check(event, limits); !valid) return valid.error();
   const auto own = uuid_in(std::move(row.id));
-  read.has_own_id = own.ok();
-  event.id = own ? EventId(*own) : derived_id(table, read);
+  read.has_own_id = own && !table.has("version");
+  event.id = read.has_own_id ? EventId(*own) : derived_id(table, read);
   return read;
 }
 

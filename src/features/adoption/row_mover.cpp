@@ -207,7 +207,8 @@ Result<std::vector<std::string>> RowMover::write_events(SqlSession& session,
   EventIds ids(session, *table_, record_.method, generator_);
   POSTRIDER_TRY(ids.read(rows));
   const auto* id_column = table_->column("id");
-  const bool expects_uuids = id_column == nullptr ? table_->has("id") : may_hold_uuid(*id_column);
+  const bool expects_uuids = !table_->has("version") &&
+                             (id_column == nullptr ? table_->has("id") : may_hold_uuid(*id_column));
   std::vector<std::string> keys;
   std::vector<NewEvent> events;
   for (auto& row : rows) {

@@ -40,8 +40,9 @@ constexpr auto usual_names = std::to_array<UsualNames>({
 constexpr auto framework_layouts = std::to_array<Layout>({
     {"Spring Modulith", "listenerid eventtype serializedevent publicationdate completiondate",
      "payload={serializedevent},created_at={publicationdate},listener={listenerid}", "listenerid",
-     "Spring writes rows only for events that have a transactional listener, so other events are "
-     "not sent. Stop Modulith's own externalization, but keep a listener for each event.",
+     "Spring writes rows only for a listener that runs after the commit and whose condition holds, "
+     "so other events are not sent. Stop Modulith's own externalization, but keep a listener for "
+     "each event.",
      "Spring completes or deletes a row as soon as its listener ends, and the relay misses each "
      "row that it has not read by then. A trigger misses none: adopt the table without "
      "--delete-rows and without --map sent=COLUMN.",
