@@ -90,23 +90,17 @@ def held_snapshot(bench: Bench, name: str) -> Figures:
 
 
 DEFAULTS_WITHOUT_GOALS = ["River", "graphile-worker", "Procrastinate", "Postrider, Python", "Postrider, HTTP"]
-WITH_LATENCY = ["Postrider, TypeScript", "Postrider, TypeScript, held", "graphile-worker"]
 BLOCKS = [
     Block("jobs", list(WORKERS), jobs, once=DEFAULTS_WITHOUT_GOALS, goals=[
-        Goal("jobs with held fetches", "per_s", "Postrider, Go, held", ["graphile-worker, tuned"], "1.1 or more"),
-        Goal("jobs with held fetches", "per_s", "Postrider, TypeScript, held", ["graphile-worker, tuned"],
-             "1.1 or more"),
         Goal("jobs", "per_s", "Postrider, Go, tuned", ["graphile-worker, tuned"]),
-        Goal("jobs", "per_s", "Postrider, TypeScript, tuned", ["graphile-worker, tuned"]),
+        Goal("jobs", "per_s", "Postrider, TypeScript, tuned", ["graphile-worker, tuned"], "1.1 or more"),
         Goal("jobs", "per_s", "Postrider, Go", ["graphile-worker, tuned"]),
         Goal("jobs", "per_s", "Postrider, TypeScript", ["graphile-worker, tuned"]),
         Goal("jobs", "per_s", "Postrider, Python, tuned", ["Procrastinate, tuned"], "5 or more"),
         Goal("jobs", "per_s", "Postrider, HTTP, tuned", ["River, tuned"]),
         Goal("jobs", "per_s", "Postrider, Go, tuned", ["River, tuned"], "1.05 or more")]),
-    Block("job_latency", WITH_LATENCY, job_latency, goals=[
-        Goal("median job latency with held fetches", "p50_ms", "Postrider, TypeScript, held", ["graphile-worker"],
-             "1 or less"),
-        Goal("median job latency", "p50_ms", "Postrider, TypeScript", ["graphile-worker"])]),
+    Block("job_latency", ["Postrider, TypeScript", "graphile-worker"], job_latency, goals=[
+        Goal("median job latency", "p50_ms", "Postrider, TypeScript", ["graphile-worker"], "1 or less")]),
     Block("held_snapshot", list(ONE_AT_A_TIME), held_snapshot, once=list(ONE_AT_A_TIME), goals=[
         Goal("time per job under a held snapshot", "slowdown", "Postrider, Python", [], "1.5 or less")]),
 ]

@@ -11,7 +11,6 @@ from machine import LIVE, POSTRIDER, call, sql
 # The worker, and the step to which the schema is rolled back before the purge.
 CONTESTANTS = {
     "Postrider": ("Postrider, TypeScript, tuned", 0),
-    "Postrider, held": ("Postrider, TypeScript, held", 0),
     "Postrider, schema 18": ("Postrider, TypeScript, tuned", 18),
     "graphile-worker, tuned": ("graphile-worker, tuned", 0),
 }
@@ -35,5 +34,4 @@ def purge(bench: Bench, name: str) -> Figures:
 
 BLOCKS = [Block("purge", list(CONTESTANTS), purge, goals=[
     Goal("PostgreSQL's time to purge a job", "purge_us", "Postrider", ["Postrider, schema 18"], "0.5 or less"),
-    Goal("CPU time to run and delete a job", "total_us", "Postrider", ["graphile-worker, tuned"]),
-    Goal("CPU time to run and delete a job", "total_us", "Postrider, held", ["graphile-worker, tuned"])])]
+    Goal("CPU time to run and delete a job", "total_us", "Postrider", ["graphile-worker, tuned"])])]

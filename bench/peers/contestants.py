@@ -169,9 +169,7 @@ class Procrastinate(Worker):
         return [stack.enter_context(Process("worker", *self.command, "work", db, count, json.dumps(self.settings)))]
 
 
-@dataclass
 class PostriderWorker(Worker):
-    held: bool = False
     family = "postrider"
     open_jobs = """SELECT (SELECT count(*) FROM outbox_deliveries WHERE status = 'pending' AND transport = 'database')
         + (SELECT count(*) FROM outbox_deliveries WHERE status = 'dispatched')"""
@@ -182,21 +180,16 @@ class PostriderWorker(Worker):
     def enqueue(self, a: str, n: str) -> str:
         return f"postrider_enqueue('bench', 'noop', {payload(a, n)})"
 
-    def options(self) -> list[str]:
-        """Returns the words before a client's command, which pass options on to its worker."""
-        return ["env", "POSTRIDER_WORKER_HELD_FETCH=bench"] if self.held else []
-
 
 class GoClient(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
-        return [stack.enter_context(
-            Process("worker", *self.options(), BIN / "client", *flags(db=db, expect=count, **self.settings)))]
+        return [stack.enter_context(Process("worker", BIN / "client", *flags(db=db, expect=count, **self.settings)))]
 
 
 class TypeScriptClient(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
-        return [stack.enter_context(Process(
-            "worker", *self.options(), TOOLS / "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
+        return [stack.enter_context(
+            Process("worker", TOOLS / "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
 
 
 class PythonClient(PostriderWorker):
@@ -219,10 +212,8 @@ class OverHttp(PostriderWorker):
 WORKERS: dict[str, Worker] = {
     "Postrider, Go": GoClient(),
     "Postrider, Go, tuned": GoClient({"concurrency": 1000}),
-    "Postrider, Go, held": GoClient({"concurrency": 1000}, held=True),
     "Postrider, TypeScript": TypeScriptClient(),
     "Postrider, TypeScript, tuned": TypeScriptClient({"concurrency": 1000}),
-    "Postrider, TypeScript, held": TypeScriptClient({"concurrency": 1000}, held=True),
     "Postrider, Python": PythonClient(),
     "Postrider, Python, tuned": PythonClient({"concurrency": 1000, "async": True}),
     "Postrider, HTTP": OverHttp(),

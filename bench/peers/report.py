@@ -42,8 +42,6 @@ HEADLINES = {
                  "graphile-worker (TypeScript)", 0.62),
         Headline("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River (Go)", 0.97),
         Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate (Python)", 23)],
-    "Jobs with held fetches": [
-        Headline("jobs", "per_s", "Postrider, TypeScript, held", "graphile-worker, tuned", "graphile-worker")],
     "Jobs enqueued in batches": [Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River", 0.57)],
     "Sagas, with SQLAlchemy on both sides": [
         Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS", "DBOS", 1.22)],

@@ -3,9 +3,9 @@
 /// The seam between workers and a database: `JobStore`.
 ///
 /// One call is one transaction, and the rules of `Store` hold: calls block, each with a deadline;
-/// `now` is the time to judge by, empty means the database's own clock; nothing stays locked,
-/// except from `hold` to `commit_hold`. A store translates: what an attempt's end means is decided
-/// by the core, in src/core/job_verdict.hpp.
+/// `now` is the time to judge by, empty means the database's own clock; nothing stays locked.
+/// A store translates: what an attempt's end means is decided by the core, in
+/// src/core/job_verdict.hpp.
 ///
 /// Rows of jobs need no lease: each is claimed by itself, and every change names its dispatch.
 ///
@@ -28,7 +28,6 @@ struct JobStoreTraits {
   bool durable = true;
   /// Several connections write at once: a worker then records on one while it takes on another.
   bool concurrent_writers = false;
-  bool holds_fetches = false;  ///< It implements `JobStore::hold`.
 };
 
 class JobStore {
@@ -66,32 +65,8 @@ class JobStore {
   ///   inside that backlog is then found late, when the store checks the backlog again.
   virtual Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) = 0;
 
-  /// Locks the jobs that `take` would dispatch, and returns them as tasks without writing a row. If
-  /// it returns a task, its transaction stays open, and the next call must be `commit_hold`. The
-  /// database ends a transaction that has been left alone for `timeout`, which frees the jobs.
-  ///
-  /// It declines, with no batch and no lock, if a queue has a rate, keys or several priorities. It
-  /// also declines if one of the jobs is not of `queues`, has a unique key or an expiry time, has a
-  /// `max_deaths` of 0, or has seen a crash. The default always declines.
-  /// Errors: nothing is locked or changed.
-  virtual Result<std::optional<TaskBatch>> hold(const TakeRequest& /*request*/,
-                                                const std::vector<std::string>& /*queues*/,
-                                                milliseconds /*timeout*/, Deadline /*deadline*/) {
-    return std::optional<TaskBatch>();
-  }
-
-  /// Ends a hold. The jobs of `successes` become completed, and all others dispatched, exactly as
-  /// `take` and `record` would have left them.
-  ///
-  /// Requires: each update completes another held job, without code, events or `result_json`.
-  /// Errors: the hold is over, and the call cannot be repeated. `record` and `heartbeat` tell
-  ///   whether it was applied.
-  virtual Result<void> commit_hold(const RecordRequest& /*successes*/, Deadline /*deadline*/) {
-    return {};
-  }
-
-  /// Does what `take` does, for one dispatch that a relay has made and a broker has delivered.
-  /// Its deadline stays: it covers the wait in the broker's queue.
+  /// The same for one dispatch that a relay has made and a broker has delivered. Its deadline
+  /// stays: it covers the wait in the broker's queue.
   virtual Result<StartAnswer> start(const StartRequest& request, Deadline deadline) = 0;
 
   /// Dispatches due jobs of `JobTransport::broker`, without a worker yet.

@@ -28,7 +28,7 @@
 
 namespace postrider {
 
-/// Makes a connection to the database; called four to eight times, all before the first thread is
+/// Makes a connection to the database; called four to six times, all before the first thread is
 /// started.
 using JobStoreFactory = std::function<std::unique_ptr<JobStore>()>;
 

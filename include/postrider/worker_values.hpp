@@ -39,11 +39,6 @@ struct WorkerOptions {
   std::size_t base_concurrency = 0;
   /// Whether the message and the stack trace of a failed attempt are stored for operators.
   bool keep_errors = true;
-  /// The queues whose short jobs are written once and not twice; "*" means all. Their fetch only
-  /// locks the jobs for up to 25 ms, and a crash during that time is not counted: see "Held
-  /// fetches" in docs/guarantees.md. It takes two more connections. Queues that the worker does not
-  /// serve are ignored, as is the option on a store without `JobStoreTraits::holds_fetches`.
-  std::vector<std::string> held_fetch = {};
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used. A worker with

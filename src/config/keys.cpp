@@ -88,11 +88,6 @@ std::vector<Key> worker_keys() {
                  "The most jobs of a queue that one worker runs at once, as in \"reports=2\". A "
                  "worker ignores the queues that it does not serve."),
           K::texts, 1, 100, MEMBER(settings->worker_queue_concurrency)),
-      key(worker("held_fetch",
-                 "The queues whose short jobs are written once instead of twice, or \"*\" for all. "
-                 "A crash in a job's first 25 ms may then go uncounted. It only has an effect on "
-                 "PostgreSQL."),
-          K::texts, 1, 100, MEMBER(settings->worker.held_fetch)),
       expanding(key(worker("from", "The URL of a broker from which the worker also receives jobs."),
                     K::text, 1, 4096, MEMBER(settings->worker_source.url))),
       key(worker("from_queue", "The broker's queue. It is required with `from`."), K::text, 1, 255,

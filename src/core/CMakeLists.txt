@@ -72,6 +72,4 @@ postrider_library(core
     release_brake.hpp release_brake.cpp
     start_line.hpp start_line.cpp
     worker_core_starts.cpp
-    held_fetches.hpp held_fetches.cpp
-    worker_core_holds.cpp
   DEPENDS base values schedule postrider_dep_boost)

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "values/held_fetch.hpp"
 
 namespace postrider::core {
 namespace {
@@ -33,8 +32,6 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       watch_(options_, slots_, abilities.restarts_when_stuck),
       concurrency_(options_.base_concurrency, slots_),
       brake_(options_, slots_),
-      fetches_(abilities.holds_fetches ? held_queues(options_) : std::vector<std::string>(), slots_,
-               abilities.run_before_hold),
       take_plan_(options_.queues, options_.poll),
       takes_{{least_backoff, most_store_backoff, random}},
       records_{{least_backoff, most_store_backoff, random}},
@@ -85,26 +82,21 @@ void WorkerCore::on(worker_input::Stop&) {
   }
 }
 
-void WorkerCore::on(worker_input::Taken& taken) {
-  fetches_.on_ordinary_fetch(taken.batch);
-  take_up_batch(taken.batch, taken.asked_at, true);
-}
-
 // What arrives after the stop was asked for is still run, for as long as the grace lasts: to give
 // it back would cost a dispatch.
-void WorkerCore::take_up_batch(TaskBatch& batch, Instant asked_at, bool is_fresh) {
+void WorkerCore::on(worker_input::Taken& taken) {
   POSTRIDER_ASSERT(takes_.open);
   taking_ = 0;
   call_succeeded(takes_);
-  take_plan_.on_taken(batch, now_);
-  more_is_due_ = batch.more;
+  take_plan_.on_taken(taken.batch, now_);
+  more_is_due_ = taken.batch.more;
   if (!more_is_due_) concurrency_.reset();
   suspects_.on_fetched();
-  if (!batch.tasks.empty()) holds_slots_ = batch.holds_slots;
+  if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
   const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
-  const bool start = ours && is_fresh && phase_ <= Phase::quiet;
-  for (auto& task : batch.tasks)
-    take_up(std::move(task), asked_at, start);
+  const bool start = ours && phase_ <= Phase::quiet;
+  for (auto& task : taken.batch.tasks)
+    take_up(std::move(task), taken.asked_at, start);
 }
 
 // An end may let the next job of its serial key go, or make its own job due again.
@@ -123,7 +115,6 @@ void WorkerCore::on(worker_input::TakeFailed& failed) {
   POSTRIDER_ASSERT(takes_.open);
   taking_ = 0;
   take_plan_.on_failed();
-  fetches_.on_declined();
   call_failed(takes_, failed.error);
 }
 
@@ -255,12 +246,8 @@ void WorkerCore::call_succeeded(Calls& calls) {
 }
 
 void WorkerCore::call_failed(Calls& calls, const Error& error) {
-  calls.open = false;
-  back_off(calls, error);
-}
-
-void WorkerCore::back_off(Calls& calls, const Error& error) {
   if (!store_fails()) tell(NoticeKind::store_failed, error.message, to_string(error.code));
+  calls.open = false;
   calls.at = now_ + calls.backoff.next();
   if (is_stopping()) calls.at = std::min(calls.at, std::max(now_, record_until_));
   if (ends_the_worker(error)) give_up(error);

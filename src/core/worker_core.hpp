@@ -21,8 +21,7 @@
 /// more it is done as soon as all ends are recorded and it has signed off.
 ///
 /// Where calls of the store may overlap, the next jobs are taken while the ends of the former are
-/// recorded, each kind of call with a back-off of its own; elsewhere they take turns. A
-/// queue's option lets a take only lock its jobs; see held_fetches.hpp.
+/// recorded, each kind of call with a back-off of its own; elsewhere they take turns.
 ///
 /// A worker may have a source of tasks beside its queues, or instead of them. Its tickets share the
 /// slots with takes: while both want some each gets half, the odd one in turns. A ticket is
@@ -32,7 +31,6 @@
 /// ends cannot be recorded, or the running jobs hold `batch_bytes`, nothing more is taken. An end
 /// whose row is locked waits apart, under a bound of its own; see locked_rows.hpp.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -54,7 +52,6 @@
 #include "core/backoff.hpp"
 #include "core/handler_circuit.hpp"
 #include "core/handler_watch.hpp"
-#include "core/held_fetches.hpp"
 #include "core/job_isolation.hpp"
 #include "core/locked_rows.hpp"
 #include "core/release_brake.hpp"
@@ -75,8 +72,6 @@ class WorkerCore {
     bool shares_process = false;       ///< as in `JobRunnerTraits`
     bool restarts_when_stuck = false;  ///< as in `JobRunnerTraits`
     bool reports_starts = false;       ///< as in `JobRunnerTraits`
-    bool holds_fetches = false;        ///< as in `JobStoreTraits`
-    std::size_t run_before_hold = HeldFetches::default_run;  ///< The simulator shortens it.
   };
 
   /// Requires: options pass `validate`.
@@ -98,10 +93,7 @@ class WorkerCore {
   [[nodiscard]] std::size_t running() const noexcept { return attempts_.size(); }
   /// Ends that are not recorded yet, except those that wait for a locked row.
   [[nodiscard]] std::size_t unrecorded() const noexcept {
-    auto count = ends_.size() + recording_.size() + signalled_.size();
-    for (const auto& held : held_ends_)
-      count += held.ends.size();
-    return count;
+    return ends_.size() + recording_.size() + signalled_.size();
   }
   /// `Done` was asked for: nothing more will be.
   [[nodiscard]] bool done() const noexcept { return phase_ == Phase::done; }
@@ -207,12 +199,6 @@ class WorkerCore {
     bool told_of_lock = false;
   };
 
-  // The ends of one hold. The first `committing` of them are in its commit.
-  struct HeldEnds {
-    std::vector<End> ends;
-    std::size_t committing = 0;
-  };
-
   // An attempt that a stop signal from outside has ended, during its `stop_signal_window`.
   struct Signalled {
     Job job;
@@ -235,13 +221,11 @@ class WorkerCore {
   void on(worker_input::BeatFailed& failed);
   void on(worker_input::Extended& extended);
   void on(worker_input::Ended& ended);
-  void take_up_batch(TaskBatch& batch, Instant asked_at, bool is_fresh);
   void on_record_failed(const Error& error);
   void on_end_refused(const Error& error);
   void on_declared_dead();
   void call_succeeded(Calls& calls);
   void call_failed(Calls& calls, const Error& error);
-  void back_off(Calls& calls, const Error& error);
   void give_up(const Error& error);
 
   // --- worker_core_attempts.cpp: attempts and their ends
@@ -303,17 +287,6 @@ class WorkerCore {
   [[nodiscard]] std::size_t room_in_line(std::string_view line) const;
   void inform_brake(const Attempt& attempt, const AttemptEnd& end);
   void tell_slowed();
-
-  // --- worker_core_holds.cpp: fetches that only lock their jobs
-  void on(worker_input::Held& held);
-  void on(worker_input::HoldCommitted& committed);
-  void on(worker_input::Touched& touched);
-  void send_fetch(TakeRequest request);
-  void inform_fetches(const Attempt& attempt, const AttemptEnd& end);
-  void advance_holds();
-  void ask_commit(std::size_t connection);
-  [[nodiscard]] bool fetch_waits_for_hold() const;
-  [[nodiscard]] milliseconds hold_timeout() const;
 
   // --- worker_core_tickets.cpp: what comes by a source of tasks
   void on(worker_input::SourceOpened&);
@@ -393,8 +366,6 @@ class WorkerCore {
   AdaptiveConcurrency concurrency_;
   ReleaseBrake brake_;
   StartLine line_;
-  HeldFetches fetches_;
-  std::array<HeldEnds, HeldFetches::connections> held_ends_;
 
   TakePlan take_plan_;
   Calls takes_;

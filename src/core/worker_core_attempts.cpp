@@ -88,7 +88,6 @@ void WorkerCore::on(worker_input::Ended& ended) {
   const auto end = end_of(attempt, std::move(ended.end));
   adapt_concurrency(attempt, end);
   inform_brake(attempt, end);
-  inform_fetches(attempt, end);
   if (const auto* const death = std::get_if<WorkerDeath>(&end); death != nullptr)
     attempt.suspected |= shares_process_ && is_forgiven(attempt.job, *death);
   const bool returned =

@@ -128,7 +128,6 @@ void WorkerCore::release_undecided() {
 // ---- the store
 
 void WorkerCore::call_store() {
-  advance_holds();
   const bool take_first = take_next_ && !calls_overlap_;
   if (take_first) ask_take();
   ask_record();
@@ -177,10 +176,9 @@ void WorkerCore::ask_record() {
 }
 
 void WorkerCore::ask_take() {
-  if (!may_take() || free_slots() == 0 || !may_call(takes_) || fetch_waits_for_hold()) return;
+  if (!may_take() || free_slots() == 0 || !may_call(takes_)) return;
   TakeRequest request;
   request.limit = slots_for_takes();
-  if (fetches_.is_wanted()) request.limit = std::min(request.limit, fetches_.batch_limit());
   request.queues = take_plan_.ask(request.limit, now_);
   if (request.queues.empty()) return;
   takes_.open = true;
@@ -192,7 +190,7 @@ void WorkerCore::ask_take() {
   request.ageing = options_.ageing;
   request.max_delay = options_.poll;
   request.max_bytes = options_.batch_bytes - running_bytes_;
-  send_fetch(std::move(request));
+  actions_.emplace_back(worker_action::Take{std::move(request)});
 }
 
 // Nothing is started that others may soon believe dead.
@@ -253,7 +251,6 @@ void WorkerCore::beat() {
   lock_reported_ = waits_for_lock();
   request.worker.version = WorkerVersion{info_.version, watch_.stuck(), lock_reported_}.text();
   request.running = current_attempts();
-  std::erase_if(request.running, [&](const auto& dispatch) { return fetches_.contains(dispatch); });
   actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
 }
 
@@ -265,7 +262,7 @@ bool WorkerCore::nothing_runs() const {
 
 bool WorkerCore::all_is_recorded() const {
   return !takes_.open && !records_.open && unrecorded() + locked_ends_.waiting() == 0 &&
-         fetches_.empty() && tickets_are_settled();
+         tickets_are_settled();
 }
 
 void WorkerCore::finish() {
@@ -284,7 +281,6 @@ std::optional<Instant> WorkerCore::wake_at() const {
   if (!signalled_.empty()) consider(signalled_.front().until);
   if (const auto paused = handler_.paused_until(now_)) consider(*paused);
   if (const auto retry = locked_ends_.next_at()) consider(*retry);
-  if (const auto commit = fetches_.next_due()) consider(*commit);
   if (const auto recall = line_.next_recall()) consider(*recall);
   if (const auto rise = brake_.next_rise()) consider(*rise);
   if (const auto faults = faults_wake_at()) consider(*faults);
@@ -298,7 +294,7 @@ std::optional<Instant> WorkerCore::wake_at() const {
 std::optional<Instant> WorkerCore::store_wake_at() const {
   std::optional<Instant> wake;
   if (!ends_.empty() && !is_busy(records_)) wake = call_at(records_);
-  if (is_busy(takes_) || !may_take() || free_slots() == 0 || fetch_waits_for_hold()) return wake;
+  if (is_busy(takes_) || !may_take() || free_slots() == 0) return wake;
   const auto look_at = std::max(call_at(takes_), take_plan_.next_at());
   return look_at < takes_until() ? std::min(look_at, wake.value_or(look_at)) : wake;
 }

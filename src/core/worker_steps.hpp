@@ -7,9 +7,6 @@
 /// last, or its failure, was given as input. Where calls do not overlap, `Take` and `Record` are
 /// not open together.
 ///
-/// A `Hold` counts as a `Take`, and is answered by `Held` or `TakeFailed`. Each of its connections
-/// can have a `CommitHold` open beside all other calls.
-///
 /// The actions about the source are for a worker that has one; `SourceOpened` or `SourceFailed`
 /// answers `OpenSource`, and `SourceFailed` comes whenever the connection is lost, before anything
 /// of the next one.
@@ -17,7 +14,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <variant>
 #include <vector>
 
@@ -48,19 +44,6 @@ struct Stop {};
 struct Taken {
   TaskBatch batch;
   Instant asked_at{};
-};
-/// Without a batch, the store has declined.
-struct Held {
-  std::optional<TaskBatch> batch;
-  Instant asked_at{};
-};
-struct HoldCommitted {
-  std::size_t connection = 0;
-  std::optional<Error> error;
-};
-/// An attempt waits to read or write its job's row, which is held.
-struct Touched {
-  DispatchId dispatch_id;
 };
 /// By the order of the updates in `worker_action::Record`.
 struct Recorded {
@@ -130,24 +113,12 @@ using WorkerInput =
                  worker_input::RecordFailed, worker_input::Beaten, worker_input::BeatFailed,
                  worker_input::Extended, worker_input::Ended, worker_input::SourceOpened,
                  worker_input::SourceFailed, worker_input::Offered, worker_input::TicketsStarted,
-                 worker_input::Responsive, worker_input::Started, worker_input::Held,
-                 worker_input::HoldCommitted, worker_input::Touched>;
+                 worker_input::Responsive, worker_input::Started>;
 
 namespace worker_action {
 
 struct Take {
   TakeRequest request;
-};
-/// The arguments of `JobStore::hold`.
-struct Hold {
-  std::size_t connection = 0;
-  TakeRequest request;
-  std::vector<std::string> queues;
-  milliseconds timeout{0};
-};
-struct CommitHold {
-  std::size_t connection = 0;
-  RecordRequest successes;
 };
 struct Record {
   RecordRequest request;
@@ -204,7 +175,6 @@ using WorkerAction =
                  worker_action::Start, worker_action::RequestStop, worker_action::Kill,
                  worker_action::Notify, worker_action::Done, worker_action::OpenSource,
                  worker_action::StartTickets, worker_action::Acknowledge,
-                 worker_action::CancelSource, worker_action::CloseSource, worker_action::Recall,
-                 worker_action::Hold, worker_action::CommitHold>;
+                 worker_action::CancelSource, worker_action::CloseSource, worker_action::Recall>;
 
 }  // namespace postrider::core

@@ -15,9 +15,7 @@ StoreDesk::StoreDesk(std::unique_ptr<JobStore> store, milliseconds patience, con
 
 Result<AttemptState> StoreDesk::touch(AttemptUpdate update) {
   const auto asked_at = clock_.steady();
-  const auto deadline = Deadline::after(patience_);
-  if (auto known = await_commit(update.dispatch_id, deadline); !known) return known.error();
-  auto state = ask(update, deadline);
+  auto state = ask(update, Deadline::after(patience_));
   if (state && state->current && update.extend) {
     {
       const MutexLock lock(mutex_);
@@ -41,41 +39,6 @@ void StoreDesk::note_starts(const std::vector<StartReport>& reports) {
 std::vector<StartReport> StoreDesk::take_starts() {
   const MutexLock lock(mutex_);
   return std::exchange(starts_, {});
-}
-
-void StoreDesk::set_held(std::size_t connection, const std::vector<Task>& tasks) {
-  const MutexLock lock(mutex_);
-  auto& held = held_.at(connection);
-  held.clear();
-  for (const auto& task : tasks)
-    held.push_back(task.dispatch_id);
-  committed_.notify_all();
-}
-
-std::vector<DispatchId> StoreDesk::take_touched() {
-  const MutexLock lock(mutex_);
-  return std::exchange(touched_, {});
-}
-
-bool StoreDesk::is_held(const DispatchId& dispatch) const {
-  return std::ranges::any_of(
-      held_, [&](const auto& held) { return std::ranges::count(held, dispatch) > 0; });
-}
-
-Result<void> StoreDesk::await_commit(const DispatchId& dispatch, Deadline deadline) {
-  {
-    const MutexLock lock(mutex_);
-    if (!is_held(dispatch)) return {};
-    touched_.push_back(dispatch);
-  }
-  extended_();
-  const MutexLock lock(mutex_);
-  while (is_held(dispatch) && !deadline.passed())
-    committed_.wait_for(mutex_, deadline.remaining());
-  if (!is_held(dispatch)) return {};
-  return Error{ErrorCode::timeout, Disposition::retry,
-               "the database has not confirmed the start of this attempt in time. Try again.",
-               "worker", ""};
 }
 
 // Whoever holds the connection has an earlier deadline, so that nobody waits much longer than his

@@ -5,12 +5,7 @@
 /// It never waits for a locked row, because all attempts share that connection, and the lock may be
 /// the handler's own. It keeps such an update, and writes it with the attempt's next one, after a
 /// heartbeat, or before the attempt's result.
-///
-/// The database does not know an attempt whose fetch is still held. Such an attempt asks for the
-/// commit of that hold, and waits for it.
 
-#include <array>
-#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
@@ -22,7 +17,6 @@
 #include <postrider/job_store.hpp>
 
 #include "base/mutex.hpp"
-#include "core/held_fetches.hpp"
 #include "core/worker_steps.hpp"
 
 namespace postrider::engine {
@@ -45,11 +39,6 @@ class StoreDesk final : public AttemptDesk {
                                                          const RecordRequest& request,
                                                          Deadline deadline);
 
-  /// Says which tasks a connection holds, before they start. It holds none after its commit.
-  void set_held(std::size_t connection, const std::vector<Task>& tasks);
-  /// The held attempts that have begun to wait since the last call.
-  [[nodiscard]] std::vector<DispatchId> take_touched();
-
   /// Deadlines that were moved since the last call, the latest of each attempt.
   [[nodiscard]] std::vector<core::worker_input::Extended> take_extensions();
   /// Starts and waits that were reported since the last call, in order.
@@ -61,8 +50,6 @@ class StoreDesk final : public AttemptDesk {
     Instant extends_from;
   };
 
-  [[nodiscard]] Result<void> await_commit(const DispatchId& dispatch, Deadline deadline);
-  [[nodiscard]] bool is_held(const DispatchId& dispatch) const POSTRIDER_REQUIRES(mutex_);
   /// Writes `update` together with what is kept of its attempt.
   [[nodiscard]] Result<AttemptState> ask(AttemptUpdate update, Deadline deadline);
   void add_deferred(AttemptUpdate& update, Instant now);
@@ -78,10 +65,6 @@ class StoreDesk final : public AttemptDesk {
   std::map<DispatchId, core::worker_input::Extended> extensions_ POSTRIDER_GUARDED_BY(mutex_);
   std::vector<StartReport> starts_ POSTRIDER_GUARDED_BY(mutex_);
   std::map<DispatchId, Deferred> deferred_ POSTRIDER_GUARDED_BY(mutex_);
-  std::array<std::vector<DispatchId>, core::HeldFetches::connections> held_
-      POSTRIDER_GUARDED_BY(mutex_);
-  std::vector<DispatchId> touched_ POSTRIDER_GUARDED_BY(mutex_);
-  Condition committed_;
 };
 
 }  // namespace postrider::engine

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/backoff.hpp"
-#include "values/held_fetch.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -39,16 +38,6 @@ WorkerOptions with_queue_limits(WorkerOptions options, const JobRunnerTraits& ru
   return options;
 }
 
-std::vector<std::unique_ptr<JobStore>> make_hold_stores(const JobStoreFactory& stores,
-                                                        const JobStoreTraits& traits,
-                                                        const WorkerOptions& options) {
-  std::vector<std::unique_ptr<JobStore>> made;
-  if (!traits.holds_fetches || held_queues(options).empty()) return made;
-  while (made.size() < core::HeldFetches::connections)
-    made.push_back(stores());
-  return made;
-}
-
 }  // namespace
 
 WorkerEngine::Lanes::Lanes(JobRunner& jobs, RunnerReports& reports)
@@ -69,7 +58,6 @@ WorkerEngine::WorkerEngine(const JobStoreFactory& stores, const JobRunnerFactory
       record_store_(store_->traits().concurrent_writers ? stores() : nullptr),
       beat_store_(stores()),
       wait_store_(stores()),
-      hold_stores_(make_hold_stores(stores, store_->traits(), options_)),
       source_(source ? source() : nullptr),
       start_store_(source_ ? stores() : nullptr),
       reports_(most_attempts),
@@ -164,8 +152,7 @@ Result<WorkerReport> WorkerEngine::work() {
                                               record_store_ != nullptr,
                                               traits.shares_process,
                                               traits.restarts_when_stuck,
-                                              traits.reports_starts,
-                                              !hold_stores_.empty()};
+                                              traits.reports_starts};
   core_.emplace(info_of_start(), with_queue_limits(options_, traits), abilities, ids_, random_);
   open_lanes();
   take_step({core::worker_input::Begin{source_ != nullptr}});
@@ -180,8 +167,6 @@ void WorkerEngine::open_lanes() {
   const auto wake = [&reports = reports_] { reports.interrupt(); };
   lanes_.emplace(runner(), reports_);
   if (record_store_) lanes_->records.emplace(wake);
-  while (lanes_->holds.size() < hold_stores_.size())
-    lanes_->holds.emplace_back(wake);
   if (!options_.queues.empty()) {
     lanes_->wait.emplace(*wait_store_, queues_of(options_), options_.poll, wake);
   }
@@ -212,11 +197,6 @@ void WorkerEngine::add_answers(std::vector<core::WorkerInput>& inputs) {
   if (lanes_->records) {
     if (auto answer = lanes_->records->take_answer()) inputs.push_back(*std::move(answer));
   }
-  for (auto& lane : lanes_->holds) {
-    if (auto answer = lane.take_answer()) inputs.push_back(*std::move(answer));
-  }
-  for (const auto& dispatch : desk_.take_touched())
-    inputs.emplace_back(core::worker_input::Touched{dispatch});
   if (auto answer = lanes_->beats.take_answer()) inputs.push_back(*std::move(answer));
   for (const auto& report : desk_.take_starts())
     inputs.emplace_back(core::worker_input::Started{report.dispatch_id, report.started});
@@ -248,33 +228,6 @@ void WorkerEngine::execute(core::worker_action::Take& take) {
     if (!batch) return core::worker_input::TakeFailed{std::move(batch).error()};
     return core::worker_input::Taken{std::move(batch).value(), asked_at};
   });
-}
-
-void WorkerEngine::execute(core::worker_action::Hold& hold) {
-  hold.request.now = clock_.database_override();
-  const auto connection = hold.connection;
-  lanes_->holds.at(connection)
-      .ask([&store = *hold_stores_.at(connection), &desk = desk_, asked = std::move(hold),
-            deadline = store_deadline(), asked_at = clock_.steady()]() -> core::WorkerInput {
-        auto held = store.hold(asked.request, asked.queues, asked.timeout, deadline);
-        if (!held) return core::worker_input::TakeFailed{std::move(held).error()};
-        auto batch = std::move(held).value();
-        if (batch) desk.set_held(asked.connection, batch->tasks);
-        return core::worker_input::Held{std::move(batch), asked_at};
-      });
-}
-
-void WorkerEngine::execute(core::worker_action::CommitHold& commit) {
-  commit.successes.now = clock_.database_override();
-  const auto connection = commit.connection;
-  lanes_->holds.at(connection)
-      .ask([&store = *hold_stores_.at(connection), &desk = desk_, asked = std::move(commit),
-            deadline = store_deadline()]() -> core::WorkerInput {
-        const auto committed = store.commit_hold(asked.successes, deadline);
-        desk.set_held(asked.connection, {});
-        return core::worker_input::HoldCommitted{
-            asked.connection, committed ? std::nullopt : std::optional(committed.error())};
-      });
 }
 
 void WorkerEngine::execute(core::worker_action::Record& record) {

@@ -4,7 +4,6 @@
 
 #include <atomic>
 #include <cstddef>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,9 +41,8 @@ class WorkerEngine {
     CallLane<core::WorkerInput> takes;
     std::optional<CallLane<core::WorkerInput>> records;  // else they take turns with the takes
     CallLane<core::WorkerInput> beats;
-    std::deque<CallLane<core::WorkerInput>> holds;  // one for each of `hold_stores_`
-    std::optional<WaitLane> wait;                   // with a queue to wait for
-    std::optional<TicketLanes> tickets;             // with a source
+    std::optional<WaitLane> wait;        // with a queue to wait for
+    std::optional<TicketLanes> tickets;  // with a source
     RunnerLane runner;
   };
 
@@ -59,8 +57,6 @@ class WorkerEngine {
   void add_stops(std::vector<core::WorkerInput>& inputs);
   void take_step(std::vector<core::WorkerInput> inputs);
   void execute(core::worker_action::Take& take);
-  void execute(core::worker_action::Hold& hold);
-  void execute(core::worker_action::CommitHold& commit);
   void execute(core::worker_action::Record& record);
   void execute(core::worker_action::Beat& beat);
   void execute(core::worker_action::Start& start);
@@ -91,9 +87,8 @@ class WorkerEngine {
   const std::unique_ptr<JobStore> record_store_;  // where a take does not lock out a record
   const std::unique_ptr<JobStore> beat_store_;
   const std::unique_ptr<JobStore> wait_store_;
-  const std::vector<std::unique_ptr<JobStore>> hold_stores_;  // if fetches can be held
-  const std::unique_ptr<TaskSource> source_;                  // may be none
-  const std::unique_ptr<JobStore> start_store_;               // with a source
+  const std::unique_ptr<TaskSource> source_;     // may be none
+  const std::unique_ptr<JobStore> start_store_;  // with a source
   RunnerReports reports_;
   StoreDesk desk_;
   const Result<std::unique_ptr<JobRunner>> runner_;

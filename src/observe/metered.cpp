@@ -164,14 +164,6 @@ class MeteredJobStore final : public JobStore {
   Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
     return meter_("take", [&] { return inner_->take(request, deadline); });
   }
-  Result<std::optional<TaskBatch>> hold(const TakeRequest& request,
-                                        const std::vector<std::string>& queues,
-                                        milliseconds timeout, Deadline deadline) override {
-    return meter_("hold", [&] { return inner_->hold(request, queues, timeout, deadline); });
-  }
-  Result<void> commit_hold(const RecordRequest& successes, Deadline deadline) override {
-    return meter_("commit_hold", [&] { return inner_->commit_hold(successes, deadline); });
-  }
   Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
     return meter_("start", [&] { return inner_->start(request, deadline); });
   }

@@ -14,7 +14,6 @@ postrider_library(values
     field_deny_list.cpp
     handler_receipts.hpp
     handlers.cpp
-    held_fetch.hpp
     idempotency_key.cpp
     inbox_lookup.hpp
     inbox_message.cpp

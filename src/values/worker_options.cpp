@@ -61,9 +61,6 @@ std::vector<std::string> validate(const WorkerOptions& options, bool has_source)
     faults.emplace_back("queues is empty. Name at least one queue that this worker serves.");
   }
   check_queues(faults, options.queues);
-  for (const auto& queue : options.held_fetch) {
-    if (queue != "*") check_queue_name(faults, queue);
-  }
   check_count(faults, "concurrency", options.concurrency, 1, 1000);
   if (options.base_concurrency > (has_source ? 0 : options.concurrency)) {
     faults.emplace_back(

@@ -1,7 +1,12 @@
 """Relay, worker and commands behind PgBouncer in transaction mode, beside an application."""
 
+import contextlib
+import os
+import socket
+import subprocess
+
 import application
-from harness import JOB_ROUTE, eventually
+from harness import JOB_ROUTE, eventually, need
 
 LEFTOVERS = """
     SELECT name || '=' || setting FROM pg_settings WHERE source = 'session'
@@ -12,6 +17,27 @@ LEFTOVERS = """
 
 
 class OnPostgres(application.Postgres):
+    def start_pooler(self, size, more=""):
+        """From now on, commands and new cursors connect through the pooler."""
+        with socket.socket() as probe:
+            probe.bind(("127.0.0.1", 0))
+            port = probe.getsockname()[1]
+        self.folder.chmod(0o755)
+        (self.folder / "pgbouncer.ini").write_text("\n".join([
+            "[databases]", f"* = host=127.0.0.1 port={self.port} user={self.OWNER}", "[pgbouncer]",
+            "listen_addr = 127.0.0.1", f"listen_port = {port}", "unix_socket_dir =", "auth_type = any",
+            "pool_mode = transaction", f"default_pool_size = {size}", more, ""]))
+        program = "/usr/sbin/pgbouncer" if os.path.exists("/usr/sbin/pgbouncer") else "pgbouncer"
+        self.spawn(need(program), *(["-u", "nobody"] if os.geteuid() == 0 else []), "pgbouncer.ini",
+                   stderr=subprocess.DEVNULL)
+
+        def listens():
+            with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
+                return True
+        eventually(listens)
+        self.port = port
+        self.act_as(self.OWNER)
+
     def assert_nothing_left(self, sessions):
         cursors = [self.writer() for _ in range(sessions)]
         for cursor in cursors:  # Each transaction takes another session of the pool.

@@ -82,11 +82,6 @@ client_tests(go.jobs go ON mysql postgres:clients sqlite:clients mariadb:mariadb
 if(postgres IN_LIST stores)
   client_test(python.other_drivers.postgres postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
               -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test starts_test jobs_test)
-  foreach(language python typescript go)
-    client_test(${language}.held_fetch.postgres "${language}_client;postgres"
-                "CLIENT_LANGUAGE=${language};CLIENT_STORE=postgres;POSTRIDER_WORKER_HELD_FETCH=*" PART clients
-                -m unittest -v contract_test transactions_test starts_test)
-  endforeach()
 endif()
 client_tests(java java ON postgres mysql mariadb:spring RUN contract_test transactions_test jobs_test)
 client_tests(java.all_drivers java ON postgres:spring mysql:spring RUN contract_test transactions_test jobs_test)

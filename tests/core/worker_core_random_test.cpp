@@ -422,8 +422,6 @@ class World {
   }
   void on(worker_action::RequestStop&) {}
   void on(worker_action::Recall&) { ADD_FAILURE() << "this runner reports no starts"; }
-  void on(worker_action::Hold&) { ADD_FAILURE() << "no queue has held fetches"; }
-  void on(worker_action::CommitHold&) { ADD_FAILURE() << "no queue has held fetches"; }
   void on(worker_action::Kill& kill) {
     ASSERT_TRUE(can_kill_);
     const auto found = running_.find(kill.dispatch_id);

@@ -3,14 +3,12 @@
 import contextlib
 import os
 import pathlib
-import socket
-import subprocess
 import unittest
 
 import psycopg2
 import pymysql
 
-from harness import Deployment, eventually, need
+from harness import Deployment
 
 
 class ServerDeployment(Deployment):
@@ -66,27 +64,6 @@ class Postgres(ServerDeployment):
         """Makes a user who has nothing but this role."""
         self.sql(f"CREATE USER {self.name}_as_{role} IN ROLE {self.name}_{role}")
         return f"{self.name}_as_{role}"
-
-    def start_pooler(self, size, more=""):
-        """From now on, commands and new cursors connect through the pooler."""
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            port = probe.getsockname()[1]
-        self.folder.chmod(0o755)
-        (self.folder / "pgbouncer.ini").write_text("\n".join([
-            "[databases]", f"* = host=127.0.0.1 port={self.port} user={self.OWNER}", "[pgbouncer]",
-            "listen_addr = 127.0.0.1", f"listen_port = {port}", "unix_socket_dir =", "auth_type = any",
-            "pool_mode = transaction", f"default_pool_size = {size}", more, ""]))
-        program = "/usr/sbin/pgbouncer" if os.path.exists("/usr/sbin/pgbouncer") else "pgbouncer"
-        self.spawn(need(program), *(["-u", "nobody"] if os.geteuid() == 0 else []), "pgbouncer.ini",
-                   stderr=subprocess.DEVNULL)
-
-        def listens():
-            with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
-                return True
-        eventually(listens)
-        self.port = port
-        self.act_as(self.OWNER)
 
     def drop(self):
         self.server.execute(f"DROP DATABASE {self.name} WITH (FORCE)")

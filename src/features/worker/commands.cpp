@@ -42,11 +42,6 @@ void add_worker(Command app) {
       .option("--queue-concurrency", "QUEUE=N", chosen.queue_concurrency,
               "Maximum number of concurrent jobs of one queue; may be repeated")
       .repeatable();
-  worker
-      .option("--held-fetch", "QUEUE", chosen.held_fetch,
-              "Write this queue's short jobs once instead of twice; a crash in a job's first 25 ms "
-              "may go uncounted; may be repeated")
-      .repeatable();
   worker.option("--name", "TEXT", chosen.name,
                 "Name of this worker in logs and status output [default: worker]");
   add_handler_options(worker, chosen);

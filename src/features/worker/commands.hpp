@@ -19,8 +19,7 @@ namespace postrider::cli {
 struct WorkerCommandOptions : HandlerOptions {
   std::vector<std::string> queues;             ///< "mail", "mail:3"
   std::vector<std::string> queue_concurrency;  ///< "reports=2"
-  std::vector<std::string> held_fetch;
-  std::string from;  ///< URL of a broker
+  std::string from;                            ///< URL of a broker
   std::string from_queue;
   std::optional<std::int64_t> concurrency;
   std::string name;

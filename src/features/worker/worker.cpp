@@ -27,7 +27,6 @@
 #include "registry/registry.hpp"
 #include "registry/rotation.hpp"
 #include "registry/runners.hpp"
-#include "values/held_fetch.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -56,7 +55,6 @@ std::vector<config::Override> worker_overrides(const WorkerCommandOptions& optio
   add("worker.queues", fmt::format("{}", fmt::join(options.queues, ",")), "--queue");
   add("worker.queue_concurrency", fmt::format("{}", fmt::join(options.queue_concurrency, ",")),
       "--queue-concurrency");
-  add("worker.held_fetch", fmt::format("{}", fmt::join(options.held_fetch, ",")), "--held-fetch");
   add("worker.from", options.from, "--from");
   add("worker.from_queue", options.from_queue, "--from-queue");
   add("worker.name", options.name, "--name");
@@ -77,17 +75,13 @@ std::vector<std::string> queue_names(const WorkerOptions& options) {
 std::vector<std::string> option_faults(const WorkerCommandOptions& command,
                                        const WorkerOptions& options, bool has_source) {
   auto faults = validate(options, has_source);
-  const auto require_served = [&](std::string_view option, const std::string& queue) {
-    if (std::ranges::count(options.queues, queue, &QueueShare::queue) > 0) return;
-    faults.push_back(
-        fmt::format("{} names the queue '{}', which this worker does not serve. Correct the "
-                    "name, or add the queue with --queue.",
-                    option, queue));
-  };
-  for (const auto& limit : command.queue_concurrency)
-    require_served("--queue-concurrency", limit.substr(0, limit.find('=')));
-  for (const auto& queue : command.held_fetch) {
-    if (queue != "*") require_served("--held-fetch", queue);
+  for (const auto& limit : command.queue_concurrency) {
+    const auto queue = limit.substr(0, limit.find('='));
+    if (std::ranges::count(options.queues, queue, &QueueShare::queue) > 0) continue;
+    faults.push_back(fmt::format(
+        "--queue-concurrency names the queue '{}', which this worker does not serve. Correct the "
+        "name, or add the queue with --queue.",
+        queue));
   }
   return faults;
 }
@@ -225,15 +219,8 @@ class WorkerRun {
                               {"concurrency", static_cast<std::int64_t>(slots)},
                               {"runner", runner_}};
     if (!source_.shown_url.empty()) fields.emplace_back("from", source_.shown_url);
-    const auto held = held_queues(options);
-    const bool holds = !held.empty() && session_.backend().job_store()->traits().holds_fetches;
-    if (holds) fields.emplace_back("held_fetch", fmt::format("{}", fmt::join(held, ",")));
     fields.emplace_back("metrics", monitor_.url());
     log_.write(Severity::info, "worker_started", fields);
-    if (!held.empty() && !holds) {
-      log_.write(Severity::info, "held_fetch_ignored",
-                 {{"detail", "only PostgreSQL holds fetches, so every guarantee applies here"}});
-    }
     for (const auto& queue : queue_names(options)) {
       if (has_route(queue)) continue;
       log_.write(Severity::warning, "queue_without_route",

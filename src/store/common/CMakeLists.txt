@@ -9,7 +9,6 @@ postrider_library(store_common
     event_pool.hpp event_pool.cpp
     event_row.cpp
     headers_codec.cpp
-    held_jobs.hpp
     hooks_codec.hpp hooks_codec.cpp
     job_results.hpp
     job_without_event.hpp

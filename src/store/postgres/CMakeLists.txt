@@ -16,7 +16,6 @@ postrider_library(store_postgres
     postgres_inbox.cpp
     postgres_job_backlogs.hpp postgres_job_backlogs.cpp
     postgres_job_fetcher.hpp postgres_job_fetcher.cpp
-    postgres_job_hold.hpp postgres_job_hold.cpp
     postgres_job_listener.hpp postgres_job_listener.cpp
     postgres_job_positions.hpp postgres_job_positions.cpp
     postgres_job_record.hpp postgres_job_record.cpp
@@ -62,7 +61,6 @@ postrider_embed_sql(store_postgres
     sql/heads.sql
     sql/inbox.sql
     sql/job_fetch.sql
-    sql/job_hold.sql
     sql/job_pieces.sql
     sql/job_positions.sql
     sql/job_turns.sql

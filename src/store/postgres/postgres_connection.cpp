@@ -234,36 +234,31 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
 
 Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
                                                     Deadline deadline) {
-  return transact(calls, true, deadline);
-}
-
-Result<std::vector<Rows>> PostgresConnection::begin_with(std::span<const Call> calls,
-                                                         Deadline deadline) {
-  return transact(calls, false, deadline);
-}
-
-Result<std::vector<Rows>> PostgresConnection::transact(std::span<const Call> calls, bool commits,
-                                                       Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened.error();
   std::vector<Call> all;
   all.reserve(calls.size() + 3);
   all.push_back({begin_statement});
   all.push_back({limits_statement, limits(deadline, brief_lock_waits_)});
   all.insert(all.end(), calls.begin(), calls.end());
-  if (commits) all.push_back({commit_statement});
+  all.push_back({commit_statement});
   auto rows = exchange(all, Syncs::at_end, deadline);
   if (!rows) {
     rollback(deadline);
     return rows;
   }
   rows->erase(rows->begin(), rows->begin() + 2);
-  if (commits) rows->pop_back();
+  rows->pop_back();
   return rows;
 }
 
 Result<void> PostgresConnection::begin(Deadline deadline) {
-  if (auto begun = begin_with({}, deadline); !begun) return begun.error();
-  return {};
+  if (auto opened = open(deadline); !opened) return opened;
+  const std::vector<Call> calls = {{begin_statement},
+                                   {limits_statement, limits(deadline, brief_lock_waits_)}};
+  auto begun = exchange(calls, Syncs::at_end, deadline);
+  if (begun) return {};
+  rollback(deadline);
+  return begun.error();
 }
 
 Result<std::vector<Rows>> PostgresConnection::run(std::span<const Call> calls, Deadline deadline) {
@@ -274,16 +269,11 @@ Result<std::vector<Rows>> PostgresConnection::run(std::span<const Call> calls, D
 }
 
 Result<void> PostgresConnection::commit(Deadline deadline) {
-  if (auto committed = commit_after({}, deadline); !committed) return committed.error();
-  return {};
-}
-
-Result<std::vector<Rows>> PostgresConnection::commit_after(std::vector<Call> calls,
-                                                           Deadline deadline) {
-  calls.push_back({commit_statement});
-  auto rows = run(calls, deadline);
-  if (rows) rows->pop_back();
-  return rows;
+  if (!in_transaction()) return lost("a transaction", Stage::before_commit);
+  auto committed = exchange(std::vector<Call>{{commit_statement}}, Syncs::at_end, deadline);
+  if (committed) return {};
+  rollback(deadline);
+  return committed.error();
 }
 
 bool PostgresConnection::in_transaction() const {

@@ -107,9 +107,6 @@ class PostgresConnection {
   Result<void> run_script(std::string_view sql, std::string_view doing, Deadline deadline);
   Result<void> commit(Deadline deadline);
   void rollback(Deadline deadline);
-  /// `begin` and `run`, and `run` and `commit`, each in one round trip.
-  Result<std::vector<Rows>> begin_with(std::span<const Call> calls, Deadline deadline);
-  Result<std::vector<Rows>> commit_after(std::vector<Call> calls, Deadline deadline);
 
   /// Waits until the server tells something on a channel that this session listens to, and returns
   /// what was said; with nothing said, `wake` can be read or the deadline has passed.
@@ -138,7 +135,6 @@ class PostgresConnection {
   [[nodiscard]] Result<void> check_server() const;
   [[nodiscard]] bool in_transaction() const;
 
-  Result<std::vector<Rows>> transact(std::span<const Call> calls, bool commits, Deadline deadline);
   Result<std::vector<Rows>> exchange(std::span<const Call> calls, Syncs syncs, Deadline deadline);
   [[nodiscard]] bool send(std::span<const Call> calls, Syncs syncs, std::vector<Answer>& awaited);
   [[nodiscard]] bool send_unprepared(std::span<const Call> calls, std::vector<Answer>& awaited);

@@ -29,28 +29,13 @@ Call turns_call(const TakeRequest& request) {
   return call;
 }
 
-/// The parameters with which every fetch for a worker begins.
-Call worker_fetch_call(std::string_view statement, const TakeRequest& request) {
+Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches, bool simple) {
   std::vector<std::int64_t> shares;
   for (const auto& share : request.queues)
     shares.push_back(bounded(share.at_most, most_tasks));
-  Call call{statement};
+  Call call{simple ? "jobs_take_simple" : "jobs_take"};
   call.parameters.time_if(request.now).uuid(request.worker.value());
   call.parameters.texts(queues_of(request)).integers(shares);
-  return call;
-}
-
-std::vector<Call> hold_calls(const TakeRequest& request, milliseconds timeout, bool probes_keys) {
-  std::vector<Call> calls = {
-      {"jobs_prepare_hold"}, {"jobs_limit_hold"}, worker_fetch_call("jobs_hold", request)};
-  calls[1].parameters.text(std::to_string(timeout.count()));
-  calls[2].parameters.integer(bounded(request.limit, most_tasks));
-  calls[2].parameters.integer(bounded(request.max_bytes, max_batch_bytes)).boolean(probes_keys);
-  return calls;
-}
-
-Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches, bool simple) {
-  auto call = worker_fetch_call(simple ? "jobs_take_simple" : "jobs_take", request);
   if (!simple) call.parameters.integer(request.ageing.count());
   call.parameters.integer(bounded(request.limit, most_tasks)).uuids(dispatches);
   call.parameters.integer(bounded(request.max_bytes, max_batch_bytes));
@@ -64,20 +49,14 @@ Call next_due_call(const TakeRequest& request) {
 }
 
 /// The time now and the next due time are in the first row of `next`, from `column` on.
-TaskBatch batch_of(std::vector<Task> tasks, const Rows& rows, const Rows& next, int column) {
+TaskBatch read_batch(const Rows& rows, const Rows& next, int column = 0) {
   TaskBatch batch;
-  batch.tasks = std::move(tasks);
+  batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
+  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
+    batch.tasks.push_back(read_task(rows, row));
   if (const auto at = next.time_if(0, column + 1)) batch.next_in = until(*at, next.time(0, column));
   batch.more = cut_by_bytes(rows);
   return batch;
-}
-
-TaskBatch read_batch(const Rows& rows, const Rows& next, int column = 0) {
-  std::vector<Task> tasks;
-  tasks.reserve(static_cast<std::size_t>(rows.size()));
-  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
-    tasks.push_back(read_task(rows, row));
-  return batch_of(std::move(tasks), rows, next, column);
 }
 
 /// Whether the caller's own limits were reached. A rate that was reached does not count: asking
@@ -169,34 +148,6 @@ Result<TaskBatch> JobFetcher::take_due(const Plan& plan, const TakeRequest& requ
   return batch;
 }
 
-Result<std::optional<TaskBatch>> JobFetcher::hold(TakeRequest request,
-                                                  const std::vector<std::string>& queues,
-                                                  milliseconds timeout, JobHold& held,
-                                                  Deadline deadline) {
-  using Answer = std::optional<TaskBatch>;
-  Plan plan{queues_, {queues_of(request), request.max_delay, request.now}, {}, true};
-  POSTRIDER_TRY(find_lanes(plan, deadline));
-  if (const auto& due = plan.due) {
-    if (due->lanes.empty()) return Answer(with_other_lanes({}, due));
-    if (!are_simple(*due)) return Answer();
-    std::erase_if(request.queues, [&](const auto& share) { return due->count(share.queue) == 0; });
-  }
-  auto calls = hold_calls(request, timeout, queues_.turns.is_needed(plan.due));
-  plan.add_lanes(calls.back());
-  const auto results = POSTRIDER_TRY(run(plan, std::move(calls), deadline));
-  const auto& rows = results.back();
-  auto tasks = held.open(rows, request.worker, queues, deadline);
-  if (!rows.boolean(0, take_columns + 2)) {
-    queues_.turns.on_keys_possible();
-    return Answer();
-  }
-  queues_.turns.on_no_keys();
-  if (!tasks) return Answer();
-  auto batch = batch_of(*std::move(tasks), rows, rows, take_columns);
-  batch.more = batch.more || reached_a_limit(batch, request);
-  return Answer(with_other_lanes(std::move(batch), plan.due));
-}
-
 Result<TaskBatch> JobFetcher::hand_out(HandOutRequest request, Deadline deadline) {
   Plan plan{routes_, {std::move(request.routes), request.max_delay, request.now}};
   if (auto found = find_lanes(plan, deadline); !found) return found.error();
@@ -270,15 +221,11 @@ Result<std::vector<Rows>> JobFetcher::run(const Plan& plan, std::vector<Call> ca
     calls.insert(calls.begin(), *meter);
     calls.push_back(*meter);
   }
-  const auto send = [&] {
-    return plan.stays_open ? connection_.begin_with(calls, deadline)
-                           : connection_.write(calls, deadline);
-  };
-  auto results = send();
+  auto results = connection_.write(calls, deadline);
   for (int tries = 1; !results && tries < max_tries; ++tries) {
     const auto& code = results.error().native_code;
     if (code != slot_is_taken && code != deadlock_detected) break;
-    results = send();
+    results = connection_.write(calls, deadline);
   }
   if (results && meter) {
     plan.hints.positions.on_metered(plan.fetch, results->front(), results->back());

@@ -1,12 +1,11 @@
 #pragma once
 /// \file
-/// Chooses and runs the statements of `JobStore::take`, `hold` and `hand_out`.
+/// Chooses and runs the statements of `JobStore::take` and `JobStore::hand_out`.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -14,7 +13,6 @@
 
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_job_backlogs.hpp"
-#include "store/postgres/postgres_job_hold.hpp"
 #include "store/postgres/postgres_job_positions.hpp"
 #include "store/postgres/postgres_job_turns.hpp"
 
@@ -39,9 +37,6 @@ class JobFetcher {
   /// `dispatches` has one new id for each job that may be taken.
   Result<TaskBatch> take(TakeRequest request, const std::vector<Uuid>& dispatches,
                          Deadline deadline);
-  /// If it returns a task, `held` has the open transaction.
-  Result<std::optional<TaskBatch>> hold(TakeRequest request, const std::vector<std::string>& queues,
-                                        milliseconds timeout, JobHold& held, Deadline deadline);
   Result<TaskBatch> hand_out(HandOutRequest request, Deadline deadline);
 
  private:
@@ -58,7 +53,6 @@ class JobFetcher {
     Hints& hints;
     JobPositions::Fetch fetch;
     std::optional<DueLanes> due = {};
-    bool stays_open = false;  ///< Its transaction is not committed.
 
     void add_lanes(Call& call) const;
   };

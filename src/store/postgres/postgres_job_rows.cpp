@@ -12,7 +12,6 @@
 namespace postrider::store::postgres {
 namespace {
 
-constexpr int deaths_column = 12;
 constexpr int expiry_column = job_columns - 1;
 constexpr int task_now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
@@ -46,12 +45,12 @@ JobColumns read_job_columns(const Rows& rows, int row) {
   // The constraints of the table are this enumeration.
   job.on_worker_death = parse_on_worker_death(rows.text(row, 10)).value_or(OnWorkerDeath::fail);
   job.max_deaths = rows.smallest_integer(row, 11);
-  job.deaths = std::max(rows.small_integer(row, deaths_column) - 1, 0);
+  job.deaths = std::max(rows.small_integer(row, 12) - 1, 0);
   job.snoozes = rows.small_integer(row, 13);
   job.interruptions = rows.small_integer(row, 14);
   job.cancel_requested = rows.boolean(row, 15);
   if (!rows.is_null(row, 16)) read_hooks(rows.text(row, 16), read);
-  read.dispatch_id = DispatchId(rows.uuid_if(row, 17).value_or(Uuid()));
+  read.dispatch_id = DispatchId(rows.uuid(row, 17));
   job.last_code = rows.text(row, 18);
   job.serial = rows.boolean(row, 19);
   auto delays = decode_durations(rows.text(row, 7));
@@ -89,17 +88,8 @@ Task read_task(const Rows& rows, int row) {
   return task;
 }
 
-Task read_held_task(const Rows& rows, int row, const DispatchId& dispatch) {
-  auto task = read_task(rows, row);
-  task.dispatch_id = dispatch;
-  task.job.deaths = rows.small_integer(row, deaths_column);
-  return task;
-}
-
 bool cut_by_bytes(const Rows& taken) {
-  const int last = taken.size() - 1;
-  return last >= 0 && !taken.is_null(last, serial_column + 1) &&
-         taken.boolean(last, serial_column + 1);
+  return !taken.empty() && taken.boolean(0, serial_column + 1);
 }
 
 bool holds_slots(const Rows& taken) {

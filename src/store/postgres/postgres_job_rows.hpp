@@ -35,13 +35,10 @@ void set_hooks(JobColumns& columns, const Event& event);
 /// Reads a job with the time, its deadline, its checkpoint and its event.
 [[nodiscard]] Task read_task(const Rows& rows, int row);
 
-/// The same for a job that is only locked, whose row has no dispatch and counts no death yet.
-[[nodiscard]] Task read_held_task(const Rows& rows, int row, const DispatchId& dispatch);
-
 /// Whether one of the rows of `jobs_take` got a serial slot.
 [[nodiscard]] bool holds_slots(const Rows& taken);
 
-/// Whether a fetch left jobs behind because of the byte limit.
+/// Whether `jobs_take` or `jobs_hand_out` left jobs behind because of the byte limit.
 [[nodiscard]] bool cut_by_bytes(const Rows& taken);
 
 }  // namespace postrider::store::postgres

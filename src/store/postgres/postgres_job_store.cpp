@@ -13,7 +13,6 @@
 #include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_job_fetcher.hpp"
-#include "store/postgres/postgres_job_hold.hpp"
 #include "store/postgres/postgres_job_listener.hpp"
 #include "store/postgres/postgres_job_record.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
@@ -142,7 +141,7 @@ class PostgresJobStore final : public JobStore {
   explicit PostgresJobStore(const PostgresOptions& options)
       : connection_(options, Use::relay), listener_(options) {}
 
-  JobStoreTraits traits() const override { return {"postgres", true, true, true}; }
+  JobStoreTraits traits() const override { return {"postgres", true, true}; }
 
   Result<void> check_schema(Deadline deadline) override {
     return compare_schema(connection_, deadline);
@@ -193,16 +192,6 @@ class PostgresJobStore final : public JobStore {
       doubtful_taker_ = request.worker;
     }
     return batch;
-  }
-
-  Result<std::optional<TaskBatch>> hold(const TakeRequest& request,
-                                        const std::vector<std::string>& queues,
-                                        milliseconds timeout, Deadline deadline) override {
-    return fetcher_.hold(request, queues, timeout, hold_, deadline);
-  }
-
-  Result<void> commit_hold(const RecordRequest& successes, Deadline deadline) override {
-    return hold_.commit(successes, deadline);
   }
 
   Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
@@ -266,10 +255,6 @@ class PostgresJobStore final : public JobStore {
     if (auto checked = check_attempt(update, traits().name); !checked) return checked.error();
     const bool writes = jobs::writes(update);
     auto state = ask_attempt(touch_call(update, !writes), deadline);
-    if (state && !state->current && !update.skip_locked) {
-      await_hold(update, deadline);
-      return ask_attempt(touch_call(update, !writes), deadline);
-    }
     if (!state || state->current || !writes || !update.skip_locked) return state;
     state = ask_attempt(touch_call(update, true), deadline);
     if (state) state->locked = state->current;
@@ -322,15 +307,6 @@ class PostgresJobStore final : public JobStore {
     return AttemptState{true, rows.boolean(0, 0), until(rows.time(0, 1), rows.time(0, 2))};
   }
 
-  /// The attempt may be unknown only because its fetch is still held. A lock that lasts longer is
-  /// no hold, and a role that may not lock rows gets the answer that the row gives.
-  void await_hold(const AttemptUpdate& update, Deadline deadline) {
-    Call call{"jobs_await_hold"};
-    call.parameters.uuid(update.delivery_id.value()).uuid(update.dispatch_id.value());
-    const BriefLockWaits waits(connection_);
-    static_cast<void>(connection_.write({&call, 1}, deadline));
-  }
-
   /// Of a take whose COMMIT was not answered: its jobs, if it was committed, would otherwise wait
   /// for their deadlines with a worker that does not know them.
   Result<TaskBatch> find_taken(const TakeRequest& request, Deadline deadline) {
@@ -354,7 +330,6 @@ class PostgresJobStore final : public JobStore {
   std::vector<Uuid> doubtful_;  // dispatches that a take may have made
   WorkerId doubtful_taker_;
   JobFetcher fetcher_{connection_};
-  JobHold hold_{connection_, ids_};
   jobs::DeferredJobs deferred_;
   jobs::LateOptionColumns late_options_;
 };

@@ -6,7 +6,6 @@ postrider_library(simulation
     checker.hpp checker.cpp
     choices.hpp choices.cpp
     event_log.hpp event_log.cpp
-    held_rows.hpp held_rows.cpp
     history.hpp
     inbox_database.hpp inbox_database.cpp
     inbox_world.cpp
@@ -23,7 +22,6 @@ postrider_library(simulation
     sql_world.hpp sql_world.cpp sql_world_numbering.cpp sql_world_relays.cpp
     turns_world.cpp
     worker_world.hpp worker_world.cpp worker_world_keepers.cpp worker_world_workers.cpp
-    worker_world_holds.cpp
     world.hpp
   PRIVATE_DEPENDS base values checker core engine store_common store_memory postrider_dep_fmt)
 

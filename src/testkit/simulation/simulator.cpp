@@ -77,7 +77,6 @@ const std::vector<World>& all_worlds() {
         "range_as_watermark"}},
       {"bystander", play_bystander_world, 0, {"slow_route_fills_memory"}},
       {"turns", play_turns_world, 40, {"oldest_job_first", "turns_forgotten"}},
-      {"held", play_held_world, 400, {"held_jobs_completed", "hold_commit_assumed"}},
   };
   return worlds;
 }

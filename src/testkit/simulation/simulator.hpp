@@ -54,11 +54,6 @@ enum class Situation : std::uint8_t {
   late_start_outlives_deadline,
   worker_slowed,
   suspect_isolated,
-  // held
-  held_job_completed,
-  held_job_dispatched,
-  hold_declined,
-  hold_lost,
   // inbox
   copy_of_processed_message,
   receipt_awaited,
@@ -122,10 +117,6 @@ inline constexpr auto situation_names =
                                      "late_start_outlives_deadline",
                                      "worker_slowed",
                                      "suspect_isolated",
-                                     "held_job_completed",
-                                     "held_job_dispatched",
-                                     "hold_declined",
-                                     "hold_lost",
                                      "copy_of_processed_message",
                                      "receipt_awaited",
                                      "effect_after_revocation",

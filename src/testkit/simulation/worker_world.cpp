@@ -9,21 +9,19 @@ namespace postrider::simulation {
 using namespace std::chrono_literals;
 
 void play_worker_world(Run& run) {
-  WorkerWorld(run, WorkerWorld::Fetches::ordinary).play();
+  WorkerWorld(run).play();
 }
 
-WorkerWorld::WorkerWorld(Run& run, Fetches fetches)
+WorkerWorld::WorkerWorld(Run& run)
     : run_(run),
       database_(testing::make_memory_database(1, run.clock, run.random)),
       store_(testing::make_memory_job_store(database_)),
-      checker_(tables(), run.history),
-      held_rows_(tables(), *store_, run.clock) {
+      checker_(tables(), run.history) {
   draw_options();
   draw_route();
   actors_.resize(workers_);
   draw_keepers();
   draw_handler();
-  if (fetches == Fetches::held) draw_holds();
 }
 
 void WorkerWorld::draw_handler() {
@@ -171,14 +169,8 @@ void WorkerWorld::pass_time() {
   run_.advance(choices_.one_of({10ms, 100ms, 300ms, 500ms}));
 }
 
-// A hold should often have several jobs.
-void WorkerWorld::enqueue() {
-  for (auto left = abilities_.holds_fetches ? choices_.one_of({1, 3}) : 1; left > 0; --left)
-    enqueue_one();
-}
-
 // Routing is the relay world's subject: here a job begins as its row.
-void WorkerWorld::enqueue_one() {
+void WorkerWorld::enqueue() {
   Event event;
   event.id = EventId(ids_.next());
   event.type = "work";
@@ -244,14 +236,12 @@ void WorkerWorld::take_database_down() {
   const auto duration = options_.dead_after * choices_.one_of({1, 2});
   history_.note("the database is down for {}ms", duration.count());
   database_back_at_ = run_.now() + duration;
-  held_rows_.roll_back_all();
   outage_ = {database_time(), database_time() + duration};
 }
 
 void WorkerWorld::cancel_job() {
   if (jobs_.empty() || database_is_down()) return;
   const auto& [seq, id] = jobs_[choices_.below(jobs_.size())];
-  if (held_rows_.is_locked(id)) return;  // It would wait, which is the same as a later move.
   history_.note("an operator cancels job {}", seq.value());
   (void)testing::make_memory_job_operations(database_)
       ->cancel(id, {"simulator", "simulation"}, database_time(), no_wait_)
@@ -264,8 +254,6 @@ void WorkerWorld::extend_deadline() {
   if (worker.attempts.empty() || database_is_down()) return;
   if (!worker.attempts.front().begun_at) return;
   const auto& task = worker.attempts.front().task;
-  if (worker.is_held(task.dispatch_id))
-    return step(worker, core::worker_input::Touched{task.dispatch_id});
   history_.note("{} extends job {}", worker.name, task.job.event_seq.value());
   AttemptUpdate update;
   update.delivery_id = task.job.delivery_id;

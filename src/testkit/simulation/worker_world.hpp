@@ -8,8 +8,6 @@
 ///
 /// A call is asked for, executed and answered at three moments, with anything in between.
 
-#include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -22,7 +20,6 @@
 
 #include "core/job_keeper.hpp"
 #include "core/worker_core.hpp"
-#include "testkit/simulation/held_rows.hpp"
 #include "testkit/simulation/job_checker.hpp"
 #include "testkit/simulation/scheduler.hpp"
 #include "testkit/simulation/world.hpp"
@@ -31,9 +28,7 @@ namespace postrider::simulation {
 
 class WorkerWorld {
  public:
-  enum class Fetches : std::uint8_t { ordinary, held };
-
-  WorkerWorld(Run& run, Fetches fetches);
+  explicit WorkerWorld(Run& run);
   void play();
 
  private:
@@ -50,13 +45,6 @@ class WorkerWorld {
   struct WorkerCall {
     core::WorkerAction action;
     Instant asked_at;
-    HeldRows::Id hold = 0;
-  };
-  /// A hold, as far as its worker has been told.
-  struct KnownHold {
-    HeldRows::Id id = 0;
-    std::vector<DispatchId> dispatches;
-    std::optional<Instant> due_at;  // until its commit is asked for
   };
   struct WorkerProcess {
     std::string name;
@@ -69,14 +57,6 @@ class WorkerWorld {
     std::uint64_t connection = 0;  // to the broker; 0: none
     std::size_t prefetch = 0;
     std::vector<Ticket> unacknowledged;
-    std::array<KnownHold, core::HeldFetches::connections> holds;
-    std::size_t fetching = 0;  // the connection of the latest held fetch
-
-    [[nodiscard]] bool is_held(const DispatchId& dispatch) const {
-      return std::ranges::any_of(holds, [&](const KnownHold& hold) {
-        return std::ranges::count(hold.dispatches, dispatch) > 0;
-      });
-    }
   };
   struct KeeperProcess {
     std::string name;
@@ -116,7 +96,6 @@ class WorkerWorld {
   void run_actor();
   void pass_time();
   void enqueue();
-  void enqueue_one();
   void end_some_attempt();
   void execute_late_call();
   void kill_actor();
@@ -158,17 +137,6 @@ class WorkerWorld {
   void offer_ticket(WorkerProcess& worker);
   void disconnect(WorkerProcess& worker);
 
-  // worker_world_holds.cpp: fetches that only lock their jobs.
-  void draw_holds();
-  void abandon_holds(const WorkerProcess& worker);
-  [[nodiscard]] HeldRows::Id follow_holds(WorkerProcess& worker, const core::WorkerAction& call);
-  void follow_holds(WorkerProcess& worker, core::WorkerInput& input);
-  void check_holds(const WorkerProcess& worker);
-  [[nodiscard]] core::WorkerInput execute_hold(const core::worker_action::Hold& hold,
-                                               const WorkerCall& call);
-  [[nodiscard]] core::WorkerInput execute_commit(const core::worker_action::CommitHold& commit,
-                                                 const WorkerCall& call);
-
   // worker_world_keepers.cpp: the same for a keeper.
   void start(KeeperProcess& keeper);
   void stop(KeeperProcess& keeper);
@@ -209,7 +177,6 @@ class WorkerWorld {
   std::shared_ptr<testing::MemoryDatabase> database_;
   std::unique_ptr<JobStore> store_;
   JobChecker checker_;
-  HeldRows held_rows_;
   milliseconds database_skew_{0};
   bool database_clock_jumped_ = false;
   Instant database_back_at_{};

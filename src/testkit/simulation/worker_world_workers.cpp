@@ -27,15 +27,9 @@ JobOutcome snooze_for(std::string_view code) {
   return outcome;
 }
 
-bool is_fetch(const core::WorkerAction& call) {
-  return std::holds_alternative<worker_action::Take>(call) ||
-         std::holds_alternative<worker_action::Hold>(call);
-}
-
 core::WorkerInput failure_of(const core::WorkerAction& call) {
-  if (is_fetch(call)) return worker_input::TakeFailed{no_answer()};
-  if (const auto* commit = std::get_if<worker_action::CommitHold>(&call))
-    return worker_input::HoldCommitted{commit->connection, no_answer()};
+  if (std::holds_alternative<worker_action::Take>(call))
+    return worker_input::TakeFailed{no_answer()};
   if (std::holds_alternative<worker_action::Record>(call))
     return worker_input::RecordFailed{no_answer()};
   if (std::holds_alternative<worker_action::Beat>(call))
@@ -50,7 +44,6 @@ core::WorkerInput failure_of(const core::WorkerAction& call) {
 void WorkerWorld::start(WorkerProcess& worker) {
   late_calls_.insert(late_calls_.end(), worker.calls.begin(), worker.calls.end());
   disconnect(worker);
-  abandon_holds(worker);
   restart_keeper_of(worker);
   worker = {};
   worker.name = "worker-" + std::to_string(++starts_);
@@ -82,14 +75,12 @@ void WorkerWorld::take_turn(WorkerProcess& worker) {
 
 void WorkerWorld::step(WorkerProcess& worker, core::WorkerInput input) {
   distort(input);
-  follow_holds(worker, input);
   const bool is_tick = std::holds_alternative<worker_input::Tick>(input);
   auto actions = worker.core->step(std::move(input), run_.now());
   if (is_tick && actions.empty()) check_sleeps(worker.name, worker.core->wake_at());
   for (auto& asked : actions)
     perform(worker, std::move(asked));
   check_isolation(worker);
-  check_holds(worker);
   if (!worker.core->done()) return report_starts(worker);
   history_.note("{} ends", worker.name);
   start(worker);
@@ -118,23 +109,18 @@ void WorkerWorld::perform(WorkerProcess& worker, core::WorkerAction asked) {
     worker.prefetch = 0;
   } else if (std::holds_alternative<worker_action::CloseSource>(asked)) {
     disconnect(worker);
-  } else if (is_fetch(asked) && worker.stopping) {
+  } else if (std::holds_alternative<worker_action::Take>(asked) && worker.stopping) {
     history_.violate("G27", "{} takes jobs while it stops", worker.name);
   } else if (!std::holds_alternative<worker_action::Done>(asked)) {
     if (const auto* ends = std::get_if<worker_action::Record>(&asked))
       check_timeouts(worker, ends->request);
-    const auto hold = follow_holds(worker, asked);
-    worker.calls.push_back({std::move(asked), run_.now(), hold});
+    worker.calls.push_back({std::move(asked), run_.now()});
   }
 }
 
 void WorkerWorld::see_notice(const Notice& notice) {
   if (notice.kind == NoticeKind::worker_slowed) history_.reach(Situation::worker_slowed);
   if (notice.kind == NoticeKind::job_isolated) history_.reach(Situation::suspect_isolated);
-  if (notice.kind == NoticeKind::job_completed &&
-      tables().find_delivery(notice.delivery_id.value())->status != DeliveryStatus::completed) {
-    history_.violate("G15", "a job is logged as completed, and is not");
-  }
 }
 
 // A worker times out only what has begun.
@@ -276,17 +262,8 @@ void WorkerWorld::serve(WorkerProcess& worker, const WorkerCall& call) {
 }
 
 core::WorkerInput WorkerWorld::execute(const WorkerCall& call) {
-  if (const auto* take = std::get_if<worker_action::Take>(&call.action)) {
-    auto request = take->request;
-    request.now = database_time();
-    auto batch = held_rows_.take(request);
-    checker_.on_commit(database_time());
-    return worker_input::Taken{std::move(batch), call.asked_at};
-  }
-  if (const auto* hold = std::get_if<worker_action::Hold>(&call.action))
-    return execute_hold(*hold, call);
-  if (const auto* commit = std::get_if<worker_action::CommitHold>(&call.action))
-    return execute_commit(*commit, call);
+  if (const auto* take = std::get_if<worker_action::Take>(&call.action))
+    return worker_input::Taken{ask(&JobStore::take, take->request), call.asked_at};
   if (const auto* ends = std::get_if<worker_action::Record>(&call.action))
     return worker_input::Recorded{record(ends->request)};
   if (const auto* beat = std::get_if<worker_action::Beat>(&call.action)) {

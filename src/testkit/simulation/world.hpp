@@ -60,7 +60,6 @@ struct Run {
 };
 
 void play_worker_world(Run& run);
-void play_held_world(Run& run);
 void play_inbox_world(Run& run);
 void play_saga_world(Run& run);
 void play_sql_world(Run& run);

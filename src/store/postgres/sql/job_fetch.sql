@@ -243,42 +243,7 @@ AND coalesce(
 PARAMETERS (
   now timestamptz, worker uuid, queues text[], shares bigint[], max_jobs bigint,
   dispatch_ids uuid[], max_bytes bigint, {{lane_parameters}})
-WITH {{simple_asked}},
-picked AS MATERIALIZED (
-  SELECT p.id, p.now, row_number() OVER earlier AS place, sum(p.bytes) OVER earlier AS bytes_before
-  FROM (
-    SELECT j.id, a.now, j.bytes
-    FROM asked AS a
-      CROSS JOIN LATERAL (
-        SELECT d.id, coalesce(octet_length(d.checkpoint), 0) + ({{event_bytes d}}) AS bytes
-        {{lock_due_in_lane}}) AS j
-    WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple)
-      AND {{worker_lives}}
-    LIMIT $max_jobs) AS p
-  WINDOW earlier AS (ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
-  LIMIT 1000),
-taken AS (
-  UPDATE {schema}{prefix}outbox_deliveries AS d
-  SET status = 'dispatched', dispatch_id = ($dispatch_ids)[p.place], dispatched_at = p.now,
-    delivery_timeout_at = p.now + d.timeout_ms * interval '1 ms', worker = $worker,
-    deaths = d.deaths + 1, result = NULL
-  FROM picked AS p
-  WHERE d.id = ANY (ARRAY[p.id])
-    AND ($max_bytes = 0 OR coalesce(p.bytes_before, 0) < $max_bytes)
-  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place)
-SELECT
-  {{task_columns}},
-  false AS serial, (SELECT count(*) FROM taken) < (SELECT count(*) FROM picked) AS cut, a.*
-FROM (
-  SELECT min(a.now) AS now, min(a.next_at) AS next_at, coalesce(bool_and(a.simple), true) AS simple
-  FROM asked AS a) AS a
-  LEFT JOIN taken AS t ON true
-  {{join_event t}}
-ORDER BY t.place;
-
--- piece: simple_asked
--- Each queue that has a pending job, where its one lane begins, and whether it is `simple`.
-asked AS MATERIALIZED (
+WITH asked AS MATERIALIZED (
   SELECT a.queue, a.at_most, c.now, p.priority,
     coalesce(($lane_times)[p.lane], '-infinity') AS from_at,
     coalesce(($lane_ids)[p.lane], '00000000-0000-0000-0000-000000000000') AS from_id,
@@ -302,21 +267,45 @@ asked AS MATERIALIZED (
           ORDER BY d.priority DESC LIMIT 1)) AS priority
       OFFSET 0) AS p
   WHERE q.paused_at IS NULL AND p.priority IS NOT NULL
-  ORDER BY a.place)
-
--- piece: lock_due_in_lane
--- Locks the first due jobs `d` of the queue `a` of `asked`.
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.queue = a.queue AND {{pending 'database'}}
-  AND d.priority = a.priority AND d.available_at <= a.now AND d.serial_key IS NULL
-  AND (d.available_at, d.id) >= (a.from_at, a.from_id)
-ORDER BY d.available_at, d.id LIMIT a.at_most
-FOR NO KEY UPDATE OF d SKIP LOCKED
-
--- piece: worker_lives
-EXISTS (
-  SELECT FROM {schema}{prefix}outbox_workers AS w
-  WHERE w.id = $worker AND w.state IN ('running', 'quiet', 'stopping'))
+  ORDER BY a.place),
+picked AS MATERIALIZED (
+  SELECT p.id, p.now, row_number() OVER earlier AS place, sum(p.bytes) OVER earlier AS bytes_before
+  FROM (
+    SELECT j.id, a.now, j.bytes
+    FROM asked AS a
+      CROSS JOIN LATERAL (
+        SELECT d.id, coalesce(octet_length(d.checkpoint), 0) + ({{event_bytes d}}) AS bytes
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.queue = a.queue AND {{pending 'database'}}
+          AND d.priority = a.priority AND d.available_at <= a.now AND d.serial_key IS NULL
+          AND (d.available_at, d.id) >= (a.from_at, a.from_id)
+        ORDER BY d.available_at, d.id LIMIT a.at_most
+        FOR NO KEY UPDATE OF d SKIP LOCKED) AS j
+    WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple)
+      AND EXISTS (
+        SELECT FROM {schema}{prefix}outbox_workers AS w
+        WHERE w.id = $worker AND w.state IN ('running', 'quiet', 'stopping'))
+    LIMIT $max_jobs) AS p
+  WINDOW earlier AS (ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+  LIMIT 1000),
+taken AS (
+  UPDATE {schema}{prefix}outbox_deliveries AS d
+  SET status = 'dispatched', dispatch_id = ($dispatch_ids)[p.place], dispatched_at = p.now,
+    delivery_timeout_at = p.now + d.timeout_ms * interval '1 ms', worker = $worker,
+    deaths = d.deaths + 1, result = NULL
+  FROM picked AS p
+  WHERE d.id = ANY (ARRAY[p.id])
+    AND ($max_bytes = 0 OR coalesce(p.bytes_before, 0) < $max_bytes)
+  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place)
+SELECT
+  {{task_columns}},
+  false AS serial, (SELECT count(*) FROM taken) < (SELECT count(*) FROM picked) AS cut, a.*
+FROM (
+  SELECT min(a.now) AS now, min(a.next_at) AS next_at, coalesce(bool_and(a.simple), true) AS simple
+  FROM asked AS a) AS a
+  LEFT JOIN taken AS t ON true
+  {{join_event t}}
+ORDER BY t.place;
 
 -- name: jobs_take_turns
 -- Before jobs_take, in its transaction and with a snapshot of its own: where one of the queues has a

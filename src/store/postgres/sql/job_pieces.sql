@@ -14,16 +14,11 @@ d.failure_code, d.serial_key IS NOT NULL AS has_serial_key, (
 
 -- piece: task_columns
 -- A task `t` and its event `e`, in the order of `read_task`.
-{{task_job_columns}}, {{task_event_columns}}
-
--- piece: task_job_columns
 t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
 t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
 t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
-t.expires_at, t.now, t.delivery_timeout_at, t.checkpoint
-
--- piece: task_event_columns
-e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
+t.expires_at, t.now, t.delivery_timeout_at,
+t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
 e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
 
 -- piece: join_event job
