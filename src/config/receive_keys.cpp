@@ -77,7 +77,7 @@ std::vector<Key> receive_keys() {
       key(receive("share_transactions",
                   "The types of messages that a client's inbox may commit together, or * for all. "
                   "Their handlers must have no effect outside of PostgreSQL."),
-          K::texts, 0, 100, MEMBER(settings->receive.share_transactions)),
+          K::texts, 1, 100, MEMBER(settings->receive.share_transactions)),
       key(receive("prefetch", "The maximum number of unacknowledged messages."), K::integer, 1,
           10'000, MEMBER(settings->receive.prefetch)),
       key(receive("prefetch_bytes", "The maximum size of all unacknowledged messages, in bytes."),
