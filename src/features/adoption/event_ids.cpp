@@ -144,10 +144,10 @@ Result<IdRuling> EventIds::settle(RowEvent& row) {
   if ((row.has_own_id || may_be_repeat) && is_taken(row.event.id.value_or(EventId()))) {
     // The first event that cannot have the row's id gets an id without its content. So that id
     // shows whether the row has been sent with other content since. A row with a UUID is still the
-    // same row if its key or its time has changed.
+    // same row if its time has changed.
     const auto id = row.event.id.value_or(EventId()).value().to_string();
-    const auto without_content = row.has_own_id ? derived_id(table_, {{}, id, ""})
-                                                : derived_id(table_, {{}, row.key, row.created_at});
+    const auto without_content =
+        derived_id(table_, {{}, row.key, row.has_own_id ? id : row.created_at});
     POSTRIDER_TRY(look_up({without_content}));
     may_be_repeat = !is_taken(without_content);
     if (may_be_repeat) second_id = without_content;
