@@ -65,7 +65,7 @@ class TransactionsTest {
   private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
   private final Database database = new Database();
-  private final ApplicationContext beans = database.start(List.of(Managers.class, Listeners.class));
+  private final ApplicationContext beans = database.start(List.of(Managers.class, Listeners.class, Shop.class));
   private final Outbox outbox = beans.getBean(Outbox.class);
   private final InboxTemplate inbox = beans.getBean(InboxTemplate.class);
   private final Listeners listeners = beans.getBean(Listeners.class);
@@ -397,6 +397,20 @@ class TransactionsTest {
         entities.find(Account.class, 1).afterUpdate = () -> careless.beforeCommit(false);
       })), TRANSACTION_ENDED, "ignore");
     }
+  }
+
+  @Test
+  void aTestCanFollowAnEventFromItsWriterToItsListener() {
+    Shop shop = beans.getBean(Shop.class);
+    Shop.OrderPlaced order = new Shop.OrderPlaced(1, 2500);
+    // [record]
+    List<Event> written = outbox.record(() -> shop.place(order));
+    assertThat(written).extracting(Event::type).containsExactly("order.placed");
+
+    inbox.deliver(written.get(0), () -> shop.bill(order));
+    inbox.deliver(written.get(0), () -> shop.bill(order));  // a duplicate, which is skipped
+    // [record]
+    assertThat(balance()).isEqualTo(2500);
   }
 
   @Test
