@@ -29,7 +29,7 @@ std::string origin_of_ids(const AdoptedTable& table, bool by_trigger) {
         "--map header.NAME={0}.",
         column->name, invented);
   }
-  const auto own = fmt::format("An event's id is the UUID in {}.", table.setting("id"));
+  auto own = fmt::format("An event's id is the UUID in {}.", table.setting("id"));
   if (column != nullptr && column->required && lower_case(column->type) == "uuid") return own;
   return fmt::format(
       "{} A row without one {}. An id is sent in lower case and with hyphens, however the row "

@@ -72,7 +72,7 @@ struct InNode {
 
   explicit InNode(Node* owner) noexcept : node(owner) {}
   template <class U>
-  explicit(false) InNode(const InNode<U>& other) noexcept : node(other.node) {}
+  explicit InNode(const InNode<U>& other) noexcept : node(other.node) {}
 
   [[nodiscard]] T* allocate(std::size_t /*one*/) const noexcept {
     static_assert(sizeof(T) <= sizeof(Node::counts));

@@ -138,7 +138,7 @@ class RefusedListenersTest {
     assertRefused("${missing}", "a=b", Unnamed.class);
     assertRefused("cannot get the messages", "a=b", OnKafka.class, OwnRegistry.class);
     assertRefused("read-only", "a=b", ReadOnly.class);
-    assertRefused("the group a and the group b", "a=b", InTwoGroups.class);
+    assertRefused("in only one of them", "a=b", InTwoGroups.class);
     assertRefused("in only one of them", "shared=true", Regional.class, Regions.class);
     database.start(List.of(OnKafkaByType.class, Regional.class, Regions.class), Database.WITHOUT_JPA);
   }
