@@ -233,8 +233,9 @@ class ThroughPgBouncer:
         eventually(listens)
         return port
 
-    def receiving(self, **variables):
-        return super().receiving(ACTOR_POOLER="1", **variables)
+    def setUp(self):
+        super().setUp()
+        self.variables["ACTOR_POOLER"] = "1"
 
 
 @unittest.skipUnless(LANGUAGE == "python", "only psycopg has such settings")
