@@ -100,13 +100,21 @@ class Process:
 
     def cpu(self) -> float:
         """Returns the seconds of this process and of its children, ended or not."""
-        ticks = 0
-        for stat in Path("/proc").glob("[0-9]*/stat"):
+        own = Path(f"/proc/{self.child.pid}/stat")
+
+        def fields_of(stat: Path) -> list[str]:
             with contextlib.suppress(OSError):
-                fields = stat.read_text().rsplit(") ", 1)[1].split()
-                if self.child.pid in (int(stat.parent.name), int(fields[1])):
-                    ticks += sum(map(int, fields[11:15]))
-        return ticks / os.sysconf("SC_CLK_TCK")
+                return stat.read_text().rsplit(") ", 1)[1].split()
+            return []
+
+        while True:
+            before = fields_of(own)[13:15]
+            children = [each for each in map(fields_of, Path("/proc").glob("[0-9]*/stat"))
+                        if each[1:2] == [str(self.child.pid)]]
+            # A child that has ended meanwhile would be counted twice or not at all.
+            if (after := fields_of(own))[13:15] == before:
+                ticks = sum(int(field) for each in [after, *children] for field in each[11:15])
+                return ticks / os.sysconf("SC_CLK_TCK")
 
     def peak_mib(self) -> float:
         self.alive()
