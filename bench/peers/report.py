@@ -28,23 +28,22 @@ class Headline(NamedTuple):
 
 
 HEADLINES = {
-    "Backlog to Kafka, at our defaults": [
+    "Backlog to Kafka": [
         Headline("drain", "per_s", "Postrider", "Debezium, tuned", "Debezium's rate", 1.71),
         Headline("drain", "peak_mib", "Postrider", "Debezium, tuned", "its memory", 0.17),
-        Headline("drain", "per_s", "Postrider", "poller, tuned", "a hand-written poller's rate", 1.37)],
-    "Latency, at our defaults": [
+        Headline("drain", "per_s", "Postrider", "poller, tuned", "a poller's rate", 1.37)],
+    "Latency": [
         Headline("latency", "p50_ms", "Postrider", "Debezium, 1 ms", "Debezium's median", 0.92),
         Headline("latency", "p99_ms", "Postrider", "Debezium, 1 ms", "its p99", 0.82)],
     "Your own transactions per second": [
         Headline("sustained", "per_s", "Postrider", "poller", "the rate with a poller's table", 0.74)],
     "Jobs per second": [
-        Headline("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned",
-                 "graphile-worker (TypeScript)", 0.62),
-        Headline("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River (Go)", 0.97),
-        Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate (Python)", 23)],
-    "Jobs enqueued in batches": [Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River", 0.57)],
-    "Sagas, with SQLAlchemy on both sides": [
-        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS", "DBOS", 1.22)],
+        Headline("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned", "graphile-worker", 0.62),
+        Headline("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River", 0.97),
+        Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate", 23)],
+    "Other rates": [
+        Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River for batches of jobs", 0.57),
+        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS", "DBOS for sagas, both with SQLAlchemy", 1.22)],
 }
 CHARTED = [("drain", "per_s", "Backlog to Kafka, events per second"),
            ("latency", "p50_ms", "Median latency at 200 events per second, ms (lower is better)"),
