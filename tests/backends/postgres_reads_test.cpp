@@ -177,6 +177,22 @@ class PostgresReads : public ::testing::Test {
     EXPECT_LT(reads_of("outbox_deliveries") - before, 15 * dead_rows);
   }
 
+  /// With each poll, one statement looks for jobs behind the position, and no other repeats that.
+  void expect_one_walk_per_poll(const std::string& transport) {
+    constexpr int polls = 20;
+    bury({.transport = transport});
+    write({.count = 2 * calls, .due_in = "-1 minute", .transport = transport});
+    const auto before = reads_of("outbox_deliveries");
+    start_worker();
+    for (int call = 0; call < polls; ++call) {
+      EXPECT_THAT(complete(transport == "broker" ? hand_out() : take()), SizeIs(1));
+      clock_.advance(poll);
+    }
+    jobs_.reset();
+    // The first fetch knows no position, and each of its statements reads from the front.
+    EXPECT_LT(reads_of("outbox_deliveries") - before, (polls + 10) * dead_rows);
+  }
+
   std::unique_ptr<InboxStore> open_inbox() {
     const auto connect = [conninfo = database_->conninfo()] {
       return std::shared_ptr<pg_conn>(PQconnectdb(conninfo.c_str()), &PQfinish);
@@ -215,6 +231,16 @@ TEST_F(PostgresReads, Takes_skip_dead_jobs_with_serial_keys_and_of_a_priority_th
 TEST_F(PostgresReads, Hand_outs_do_not_read_the_jobs_that_an_old_snapshot_keeps) {
   NEEDS_DATABASE();
   expect_cheap_fetches({.transport = "broker"});
+}
+
+TEST_F(PostgresReads, Takes_read_the_dead_jobs_once_per_poll) {
+  NEEDS_DATABASE();
+  expect_one_walk_per_poll("database");
+}
+
+TEST_F(PostgresReads, Hand_outs_read_the_dead_jobs_once_per_poll) {
+  NEEDS_DATABASE();
+  expect_one_walk_per_poll("broker");
 }
 
 TEST_F(PostgresReads, A_job_that_is_committed_behind_the_position_is_found_within_one_poll) {

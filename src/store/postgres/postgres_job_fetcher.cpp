@@ -194,17 +194,17 @@ Result<void> JobFetcher::complete_fetch_call(const Plan& plan, const JobTurns::F
 }
 
 /// Completes the calls with the lanes, and runs a scan of the backlogs after them if one is due.
-/// That scan may read from the front, so with positions it starts only as often as their own.
+/// With positions it starts only after their own scan, so that it misses no job behind them.
 Result<JobFetcher::Fetched> JobFetcher::run_with_backlogs(const Plan& plan, std::vector<Call> calls,
                                                           Deadline deadline) {
-  for (auto& call : calls)
-    plan.add_lanes(call);
   auto& backlogs = plan.hints.backlogs;
   const auto& names = plan.fetch.names;
   const bool was_unfinished = backlogs.is_unfinished(names);
   const bool may_scan = !plan.due || plan.due->scanned || was_unfinished;
   const auto scan = may_scan ? backlogs.scan(names, plan.fetch.now) : std::nullopt;
   if (scan) calls.push_back(*scan);
+  for (auto& call : calls)
+    plan.add_lanes(call);
   auto results = run(plan, std::move(calls), deadline);
   if (!results) {
     backlogs.on_failed();

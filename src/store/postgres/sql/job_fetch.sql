@@ -577,12 +577,15 @@ FROM (SELECT {{now}} AS now OFFSET 0) AS c;
 PARAMETERS (
   now timestamptz, by_route boolean, names text[], skip_names text[], skip_priorities integer[],
   skip_times timestamptz[], skip_ids uuid[], rows bigint[], min_jobs bigint, min_age_ms bigint,
-  max_keys bigint)
+  max_keys bigint, {{lane_parameters}})
 WITH RECURSIVE priorities AS (
-  SELECT a.name, CASE WHEN $by_route THEN 0 ELSE -101 END AS priority
+  SELECT
+    a.name, coalesce(g.priority, CASE WHEN $by_route THEN 0 ELSE -101 END) AS priority,
+    g.available_at, g.id
   FROM unnest($names) AS a (name)
+    {{join_lanes a.name}}
   UNION ALL
-  SELECT p.name, h.priority::integer
+  SELECT p.name, h.priority::integer, NULL, NULL
   FROM priorities AS p
     CROSS JOIN LATERAL (
       SELECT d.priority
@@ -592,18 +595,23 @@ WITH RECURSIVE priorities AS (
         AND {{pending 'database'}}
       ORDER BY d.priority, d.available_at
       LIMIT 1) AS h
-  WHERE NOT $by_route),
+  WHERE NOT $by_route
+    AND cardinality($lane_names) = 0),
 lanes AS MATERIALIZED (
   SELECT
     p.name,
     p.priority,
     coalesce(s.jobs, $min_jobs) AS jobs,
     {{now}} - $min_age_ms * interval '1 ms' AS old_at,
-    coalesce(s.available_at, '-infinity') AS skip_at,
-    coalesce(s.id, '00000000-0000-0000-0000-000000000000') AS skip_id
+    coalesce(z.available_at, '-infinity') AS skip_at,
+    coalesce(z.id, '00000000-0000-0000-0000-000000000000') AS skip_id
   FROM priorities AS p
     LEFT JOIN unnest($skip_names, $skip_priorities, $skip_times, $skip_ids, $rows) AS s (
       name, priority, available_at, id, jobs) ON s.name = p.name AND s.priority = p.priority
+    CROSS JOIN LATERAL (
+      VALUES (s.available_at, s.id), (p.available_at, p.id)
+      ORDER BY 1 DESC NULLS LAST, 2 DESC
+      LIMIT 1) AS z (available_at, id)
   WHERE p.priority >= -100)
 SELECT
   l.name, l.priority, k.nth, k.available_at, k.id, k.queue, k.serial_key, k.max_limit::bigint,
