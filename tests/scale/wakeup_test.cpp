@@ -103,6 +103,38 @@ TEST(Wakeup, By_default_writers_notify_only_while_a_relay_asks_and_they_are_not_
   EXPECT_TRUE(site.will_be(asks));
 }
 
+TEST(Wakeup, The_relay_is_still_woken_while_writers_do_not_notify) {
+  POSTRIDER_NEEDS_POSTGRES();
+  struct : Observer {
+    void notice(const Notice& /*told*/) override {}
+  } observer;
+  std::atomic<int> wakeups = 0;
+  Deployment site;
+  site.run({"source", "create", "notify"});
+  const auto source = make_postgres_relay_store(site.database().options(), {EventSource::notify});
+  source.waker->start([&] { ++wakeups; }, observer);
+  ASSERT_TRUE(comes_true([&] { return wakeups == 1; }));
+
+  // Each call writes enough to keep the gate closed, or to close it.
+  const auto writer = site.database().open_session();
+  const auto closed_after_writing = [&] {
+    writer->run("DO $$ BEGIN FOR i IN 1..50 LOOP " + insert_events(1) +
+                "; COMMIT; END LOOP; END $$");
+    return writer->run(
+               "SELECT EXISTS (SELECT FROM pg_locks WHERE classid = 1349743995 AND "
+               "mode = 'ExclusiveLock' AND granted)") == "t";
+  };
+  // Notifications that were under way when it closed cannot account for two rounds in a row.
+  int rounds_with_wakeups = 0;
+  EXPECT_TRUE(comes_true([&] {
+    const bool was_closed = closed_after_writing();
+    const int before = wakeups;
+    const bool is_closed = closed_after_writing();
+    rounds_with_wakeups = was_closed && is_closed && wakeups > before ? rounds_with_wakeups + 1 : 0;
+    return rounds_with_wakeups == 2;
+  }));
+}
+
 TEST(Wakeup, By_default_a_transaction_can_be_prepared_where_the_server_allows_it) {
   POSTRIDER_NEEDS_POSTGRES();
   Deployment site;

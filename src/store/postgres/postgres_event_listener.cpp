@@ -41,6 +41,7 @@ class EventListener final : public Waker {
   /// Writers are busy from 400 commits a second: then the relay gathers events anyway.
   static constexpr milliseconds window{100};
   static constexpr std::int64_t busy_per_window = 40;
+  static constexpr milliseconds wake_interval_while_busy{5};
   static constexpr milliseconds retry_pause{1000};
   /// How often `auto` checks whether notifications have become possible.
   static constexpr milliseconds unavailable_pause{60'000};
@@ -149,18 +150,19 @@ class EventListener final : public Waker {
           connection_.await_notification(bell_.descriptor(), automatic_ ? ask_again_ : deadline());
       if (!heard) return heard.error();
       if (!heard->empty()) wake_();
+      commits += std::ssize(*heard);
+      // What has piled up during a longer time says nothing about the rate.
       if (window_end.passed()) {
         window_end = Deadline::after(window);
         commits = 0;
       }
-      commits += std::ssize(*heard);
     }
     return {};
   }
 
   // Behind the closed gate the sequence tells how much is written. Half the rate opens it again.
   Result<void> wait_until_quiet() {
-    for (std::optional<std::int64_t> before; !stopping_; pause(window)) {
+    for (std::optional<std::int64_t> before; !stopping_; wake_through_window()) {
       const auto last = connection_.read(std::vector<Call>{{"events_last_seq"}}, deadline());
       if (!last) return last.error();
       const auto seq = last->front().integer(0, 0);
@@ -168,6 +170,15 @@ class EventListener final : public Waker {
       before = seq;
     }
     return {};
+  }
+
+  // A relay that has been woken lately polls slowly, and does not know that the gate has closed.
+  // Under heavy traffic it gathers events regardless of wake-ups, so these cost it no claim.
+  void wake_through_window() {
+    for (const auto end = Deadline::after(window); !stopping_ && !end.passed();) {
+      wake_();
+      pause(wake_interval_while_busy);
+    }
   }
 
   [[nodiscard]] static Deadline deadline() { return Deadline::after(call_patience); }
