@@ -40,6 +40,17 @@ class PostgresFaults : public ::testing::Test {
     return session_->run("SELECT count(*) FROM " + table);
   }
 
+  /// Commits the open transaction of `session_`.
+  [[nodiscard]] std::jthread commit_when_a_store_waits() const {
+    return std::jthread([this] {
+      PostgresSession other(database_->conninfo());
+      while (other.run("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'postrider' "
+                       "AND wait_event_type = 'Lock' AND datname = current_database()") == "0") {
+      }
+      session_->run("COMMIT");
+    });
+  }
+
   ManualClock clock_;
   std::unique_ptr<PostgresDatabase> database_;
   std::unique_ptr<PostgresSession> session_;
@@ -374,19 +385,27 @@ TEST_F(PostgresFaults, A_stale_token_that_waits_for_its_successor_is_fenced) {
   // lock would still see the old token.
   session_->run("BEGIN");
   session_->run("UPDATE outbox_partitions SET owner = 'relay-2', token = token + 1");
-  std::thread taker([&] {
-    PostgresSession other(database_->conninfo());
-    while (other.run("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'postrider' "
-                     "AND wait_event_type = 'Lock' AND datname = current_database()") == "0") {
-    }
-    session_->run("COMMIT");
-  });
+  auto taker = commit_when_a_store_waits();
 
   const auto settled = old_owner.settle(request);
   taker.join();
 
   EXPECT_THAT(settled.lost, SizeIs(64));
   EXPECT_EQ(session_->run("SELECT count(*) FROM outbox_events WHERE routed_at IS NULL"), "1");
+}
+
+TEST_F(PostgresFaults, A_renewal_that_waits_for_an_update_of_its_rows_keeps_every_lease) {
+  NEEDS_DATABASE();
+  // The server also chooses a nested loop once the table has grown under an old snapshot.
+  for (const std::string join : {"enable_hashjoin", "enable_mergejoin"})
+    session_->run("ALTER DATABASE " + database_->name() + " SET " + join + " = off");
+  const auto store = database_->open_store();
+  Claimant relay(*store, clock_);
+  relay.lease();
+  session_->run("BEGIN; UPDATE outbox_partitions SET session_lock = NULL");
+  const auto second_connection = commit_when_a_store_waits();
+
+  EXPECT_THAT(relay.lease().leases, SizeIs(64));
 }
 
 TEST_F(PostgresFaults, Two_relays_that_start_at_once_share_and_never_own_the_same) {

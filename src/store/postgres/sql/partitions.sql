@@ -42,6 +42,13 @@ free AS MATERIALIZED (
   ORDER BY p.partition
   LIMIT greatest($4::integer - (SELECT count(*) FROM held), 0)
   FOR NO KEY UPDATE SKIP LOCKED),
+wanted AS MATERIALIZED (
+  -- If this were part of the update's join, the server would skip rows that it has waited for.
+  SELECT h.partition, h.gained
+  FROM held AS h
+  UNION ALL
+  SELECT f.partition, f.gained
+  FROM free AS f),
 leased AS (
   UPDATE {schema}{prefix}outbox_partitions AS p
   SET owner = $2::text,
@@ -49,12 +56,7 @@ leased AS (
     leased_until = (SELECT c.now FROM clock AS c) + $3::bigint * interval '1 ms',
     crashes = p.crashes + CASE WHEN n.gained AND p.owner <> $2::text THEN 1 ELSE 0 END,
     session_lock = $5::integer
-  FROM (
-    SELECT h.partition, h.gained
-    FROM held AS h
-    UNION ALL
-    SELECT f.partition, f.gained
-    FROM free AS f) AS n
+  FROM wanted AS n
   WHERE p.partition = n.partition
   RETURNING p.partition, p.owner, p.token, p.leased_until, p.position, p.in_flight,
     p.server_identity, p.generation, p.crashes, p.probe_seq, n.gained)
