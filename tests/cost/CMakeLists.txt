@@ -15,7 +15,7 @@ postrider_suite(cost_suite
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_cost_test
     LABEL conformance
-    PART backlogs FOR Large/*
+    PART backlogs FOR Large/* *_without_statistics/*
     SOURCES counted_sqlite.cpp ../backends/sqlite_database.cpp
     DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
     ONE_PROCESS ON)
@@ -25,7 +25,7 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_cost_test
     LABEL conformance
-    PART backlogs FOR Large/*
+    PART backlogs FOR Large/* *_without_statistics/*
     SOURCES counted_postgres.cpp
     DEPENDS cost_suite test_postgres_database
     ONE_PROCESS ON)
@@ -41,6 +41,9 @@ if(TARGET postrider_store_mariadb)
     DEPENDS cost_suite test_mariadb_database
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_cost_test mariadb)
-  postrider_test_on_mysql(mariadb_cost_test conformance "*-Large/*")
+  # InnoDB always has statistics, and those of a new table are stale.
+  set_property(TEST mariadb_cost_test APPEND PROPERTY
+               ENVIRONMENT "GTEST_FILTER=-*_without_statistics/*")
+  postrider_test_on_mysql(mariadb_cost_test conformance "*-Large/*:*_without_statistics/*")
   set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()

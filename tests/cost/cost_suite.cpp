@@ -1,5 +1,6 @@
 #include "cost/cost_suite.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <iostream>
 
@@ -35,20 +36,25 @@ void count_loops(CountedDatabase& database, ManualClock& clock, const std::vecto
   }
 }
 
-Counts count_at(CountedDatabase& database, const CostCase& tested, int n) {
+Counts count_without_statistics(CountedDatabase& database, const CostCase& tested, int n) {
   Counts counts;
   ManualClock clock;
   database.reset();
   tested.shape.fill(database, n);
   count_loops(database, clock, tested.loops, "no", counts);
-  database.analyze();
-  count_loops(database, clock, tested.loops, "fresh", counts);
+  return counts;
+}
 
+Counts count_with_statistics(CountedDatabase& database, const CostCase& tested, int n) {
+  Counts counts;
+  ManualClock clock;
   database.reset();
   write_deliveries(database, 3, {{"status", "'completed'"}, {"finished_at", long_ago(database)}});
   database.analyze();
   tested.shape.fill(database, n);
   count_loops(database, clock, tested.loops, "stale", counts);
+  database.analyze();
+  count_loops(database, clock, tested.loops, "fresh", counts);
   return counts;
 }
 
@@ -66,28 +72,32 @@ class SharedDatabase : public ::testing::Environment {
 [[maybe_unused]] const auto* const shared_database =
     ::testing::AddGlobalTestEnvironment(new SharedDatabase);
 
-TEST_P(Cost, Follows_the_batch_and_not_the_backlog) {
+void expect_level_counts(const CostCase& tested, decltype(&count_with_statistics) count_at) {
   auto& database = SharedDatabase::get();
   if (!database) database = make_counted_database();
   if (!database) return;
-  const auto& tested = GetParam();
 
   const auto small = count_at(*database, tested, tested.shape.n);
   const auto large = count_at(*database, tested, growth * tested.shape.n);
 
-  for (const auto& loop : tested.loops) {
-    for (const std::string statistics : {"no", "stale", "fresh"}) {
-      const auto at_n = small.at({loop.name, statistics});
-      const auto at_10_n = large.at({loop.name, statistics});
-      const auto report = loop.name + " with " + statistics + " statistics reads " +
-                          std::to_string(at_n) + " at N and " + std::to_string(at_10_n) +
-                          " at 10 N";
-      // NOLINTNEXTLINE(concurrency-mt-unsafe)
-      if (std::getenv("POSTRIDER_PRINT_COSTS") != nullptr) std::cout << report << '\n';
-      const auto limit = at_n * (loop.reads_all ? growth : 1) * tolerated_factor + tolerated_reads;
-      if (at_10_n > limit) ADD_FAILURE() << report;
-    }
+  for (const auto& [key, at_n] : small) {
+    const auto loop = std::ranges::find(tested.loops, key.first, &Loop::name);
+    const auto at_10_n = large.at(key);
+    const auto report = loop->name + " with " + key.second + " statistics reads " +
+                        std::to_string(at_n) + " at N and " + std::to_string(at_10_n) + " at 10 N";
+    // NOLINTNEXTLINE(concurrency-mt-unsafe)
+    if (std::getenv("POSTRIDER_PRINT_COSTS") != nullptr) std::cout << report << '\n';
+    const auto limit = at_n * (loop->reads_all ? growth : 1) * tolerated_factor + tolerated_reads;
+    if (at_10_n > limit) ADD_FAILURE() << report;
   }
+}
+
+TEST_P(Cost, Follows_the_batch_and_not_the_backlog) {
+  expect_level_counts(GetParam(), &count_with_statistics);
+}
+
+TEST_P(Cost, Follows_the_batch_without_statistics) {
+  expect_level_counts(GetParam(), &count_without_statistics);
 }
 
 }  // namespace
