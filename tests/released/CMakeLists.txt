@@ -32,7 +32,7 @@ foreach(class Sqlite Postgres Mysql Mariadb)
 endforeach()
 if(TARGET postrider_store_postgres)
   postrider_python_test(busy_upgrade_test.Small jobs)
-  postrider_python_test(busy_upgrade_test.Million jobs PART soak)
+  postrider_python_test(busy_upgrade_test.Million jobs PART millions)
   set_tests_properties(busy_upgrade_test.Small busy_upgrade_test.Million
                        PROPERTIES FIXTURES_REQUIRED postgres)
   set_tests_properties(busy_upgrade_test.Million PROPERTIES TIMEOUT 1800)
