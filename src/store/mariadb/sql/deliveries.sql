@@ -181,7 +181,10 @@ WHERE d.event_seq IN :seqs
     FOR UPDATE SKIP LOCKED) IS NULL;
 
 -- name: deliveries_delete_mariadb
--- As events_delete_mariadb. Unique index on (event_seq, route, generation).
+-- As events_delete_mariadb. Without the join, MySQL 9 reads the whole table if its statistics are
+-- stale, although the index is forced. Primary key; unique index on (event_seq, route, generation).
 DELETE d
-FROM {prefix}outbox_deliveries AS d FORCE INDEX ({prefix}outbox_deliveries_generation_key)
-WHERE d.event_seq IN :seqs;
+FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
+  STRAIGHT_JOIN {prefix}outbox_deliveries AS d
+    FORCE INDEX ({prefix}outbox_deliveries_generation_key) ON d.event_seq = e.seq
+WHERE e.seq IN :seqs;
