@@ -43,7 +43,8 @@ HEADLINES = {
         Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate", 23)],
     "Other rates": [
         Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River for batches of jobs", 0.57),
-        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS", "DBOS for sagas, both with SQLAlchemy", 1.22)],
+        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS, tuned", "DBOS for sagas, both with SQLAlchemy",
+                 1.22)],
 }
 CHARTED = [("drain", "per_s", "Backlog to Kafka, events per second"),
            ("latency", "p50_ms", "Median latency at 200 events per second, ms (lower is better)"),
