@@ -1,9 +1,6 @@
 #include "daemon/handler_choice.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <csignal>
 #include <filesystem>
 
 #include "daemon/hardening.hpp"
@@ -64,10 +61,7 @@ StdioOptions stdio_options(const std::vector<std::string>& command, observe::Log
     log.write(severity, kind, observe::Fields(fields.begin(), fields.end()));
   };
   options.shutting_down = [&signals] { return signals.wait_for(milliseconds(0)); };
-  // A signal on top of an earlier one would cut the grace period short.
-  options.request_shutdown = [&signals] {
-    if (!signals.wait_for(milliseconds(0))) ::kill(::getpid(), SIGTERM);
-  };
+  options.request_shutdown = [&signals] { signals.forward_stop(); };
   return options;
 }
 

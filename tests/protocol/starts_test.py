@@ -1,6 +1,7 @@
 """A handler that reports what has started, and the results that use no attempt."""
 
 import contextlib
+import json
 import os
 import time
 
@@ -120,6 +121,18 @@ class Starts(HandlerTest):
         self.worker.popen.stdin.close()
 
         self.await_job(job, status="pending", attempts=0, deaths=0, failure_code="interrupted")
+
+    def test_no_job_replaces_one_whose_result_follows_stop(self):
+        jobs = [self.enqueue("report") for _ in range(2)]
+        self.connect(concurrency=1)
+        run, = self.frames("run", 1)
+
+        result = {"type": "result", "id": run["id"], "outcome": "done"}
+        self.send(b'{"type":"stop"}\n\x1e' + json.dumps(result).encode())
+
+        self.assertNotIn("run", [json.loads(line)["type"] for line in self.worker.popen.stdout])
+        self.await_job(jobs[0], status="completed")
+        self.await_job(jobs[1], status="pending", attempts=0)
 
     def test_the_flag_overrides_the_handlers_limit_for_a_queue(self):
         for _ in range(3):

@@ -1,6 +1,7 @@
 // The stdio runner without a worker around it, so that the sanitizers reach its threads in a short
 // build. tests/protocol tests the protocol through the program.
 #include <filesystem>
+#include <future>
 #include <map>
 #include <memory>
 #include <string>
@@ -107,6 +108,28 @@ TEST_F(StdioRunnerTest, A_handler_that_crashed_or_was_killed_is_started_again) {
   EXPECT_EQ(next_report(*runner_).dispatch_id, dispatch(2));
 
   start(3, "noop");
+  EXPECT_THAT(results_of(1), ElementsAre(Pair("done", 1)));
+}
+
+// Otherwise the worker would fetch another job for the slot that the result frees.
+TEST_F(StdioRunnerTest, A_stop_is_passed_on_before_the_result_that_follows_it) {
+  std::promise<std::size_t> earlier_reports;
+  auto count = earlier_reports.get_future();
+  StdioOptions options;
+  options.command = {"/bin/sh", "-c", R"(
+      printf '\036{"type":"hello","protocol":1}\n'
+      read -r ready && read -r run
+      printf '\036{"type":"stop"}\n\036{"type":"result","id":1,"outcome":"done"}\n'
+      read -r end)"};
+  options.request_shutdown = [&] {
+    earlier_reports.set_value(runner_->poll(Deadline::after(milliseconds(0))).size());
+  };
+  runner_ = make_stdio_runner(std::move(options), desk_).value();
+
+  start(1, "noop");
+
+  ASSERT_EQ(count.wait_for(report_patience), std::future_status::ready);
+  ASSERT_EQ(count.get(), 0U);
   EXPECT_THAT(results_of(1), ElementsAre(Pair("done", 1)));
 }
 

@@ -354,17 +354,20 @@ class StdioRunner final : public JobRunner {
     watch_silence(effects.heard);
     write_to_standard_error(effects.output);
     if (!effects.starts.empty()) desk_.note_starts(effects.starts);
+    // The stop comes first, so that no job is fetched for a slot that these reports free.
+    if (effects.stop) request_shutdown();
     reports_.push(std::move(effects.reports));
     if (!effects.updates.empty()) {
       const MutexLock lock(mutex_);
       std::ranges::move(effects.updates, std::back_inserter(updates_));
       changed_.notify_all();
     }
-    const bool orphaned = parent_gone_ && conversation_.slots() > 0;
-    if ((effects.stop || orphaned) && !closing_ && !std::exchange(shutdown_requested_, true) &&
-        options_.request_shutdown) {
+    if (parent_gone_ && conversation_.slots() > 0) request_shutdown();
+  }
+
+  void request_shutdown() {
+    if (!closing_ && !std::exchange(shutdown_requested_, true) && options_.request_shutdown)
       options_.request_shutdown();
-    }
   }
 
   const StdioOptions options_;
