@@ -1,7 +1,9 @@
 // The guarantees under random schedules, by `postrider simulate`.
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -17,6 +19,7 @@ using ::testing::HasSubstr;
 
 constexpr int seeds = 20'000;
 constexpr int seeds_per_test = 2000;
+constexpr int seeds_per_run = 250;  // A process has only a minute, also on a busy machine.
 
 nlohmann::json sweep(int first, int count) {
   const auto result = Workshop().run({"simulate", "--first-seed", std::to_string(first), "--seeds",
@@ -28,9 +31,14 @@ nlohmann::json sweep(int first, int count) {
 using Simulation = ::testing::TestWithParam<int>;
 
 TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
-  const auto report = sweep(GetParam(), seeds_per_test);
+  std::map<std::string_view, int> reached;
+  for (int first = GetParam(); first < GetParam() + seeds_per_test; first += seeds_per_run) {
+    const auto report = sweep(first, seeds_per_run);
+    for (const auto situation : simulation::situation_names)
+      reached[situation] += report.at("situations").at(std::string(situation)).get<int>();
+  }
   for (const auto situation : simulation::situation_names)
-    EXPECT_GT(report.at("situations").at(std::string(situation)), 0) << situation;
+    EXPECT_GT(reached[situation], 0) << situation;
 }
 
 INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
