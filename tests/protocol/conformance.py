@@ -91,7 +91,8 @@ class BothDirections:
         self.start()
 
         done = "SELECT count(*) FROM outbox_deliveries WHERE status = 'completed' AND attempts = 0"
-        self.eventually(lambda: self.sql(done)[0][0] == 2004)
+        while (before := self.sql(done)[0][0]) != 2004:  # The timeout counts from the last progress.
+            self.eventually(lambda before=before: self.sql(done)[0][0] > before)
 
     def test_cancel_and_timeout_reach_the_function(self):
         process = self.start()
@@ -121,7 +122,8 @@ class BothDirections:
 
         for job in (waiting, crashing):
             self.await_job(job, status="failed", deaths=1)
-        self.await_record(process, "worker_died", count=2)
+        # A worker whose parent has crashed logs after the end of `process`.
+        self.eventually(lambda: len(process.records("worker_died")) >= 2)
         self.after_crash(process)
         self.assertEqual(len(process.records("worker_died")), 2)
 
