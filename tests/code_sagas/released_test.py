@@ -41,15 +41,16 @@ class Stored(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        def run(source, key, mode):
+        def run(source, key, mode, undos=""):
             return json.loads(subprocess.check_output(
                 [sys.executable, "-B", HERE / "python/unchanged_sagas.py", file, key, mode], timeout=PATIENCE,
-                env=os.environ | {"PYTHONPATH": str(source / "clients/python")}))
+                env=os.environ | {"PYTHONPATH": str(source / "clients/python"), "POSTRIDER_SAGA_UNDOS": undos}))
 
         file = Database().folder / "app.db"
         run(released, "new", "begin")
         cls.new = run(SOURCE, "new", "end")
         cls.old = run(released, "old", "end")
+        cls.strict, cls.with_setting = run(SOURCE, "strict", "end"), run(SOURCE, "set", "end", "last_values")
 
     def outcome(self, client, name):
         return client["runs"][name]["state"], client["runs"][name]["effects"]
@@ -84,6 +85,17 @@ class Stored(unittest.TestCase):
     def test_a_saga_stops_only_where_it_stopped_before(self):
         self.assertEqual([self.outcome(client, "loop_that_stops") for client in (self.old, self.new)],
                          [("needs_decision", [])] * 2)
+
+    def test_a_setting_gives_a_new_saga_the_undos_of_a_stored_one(self):
+        for name in self.new["runs"].keys() - {"annotated"}:
+            with self.subTest(name):
+                self.assertEqual(self.outcome(self.with_setting, name), self.outcome(self.new, name))
+                self.assertEqual(*(len(client["runs"][name]["warnings"]) for client in (self.with_setting, self.new)))
+
+    def test_a_saga_that_stops_names_the_setting_if_it_would_help(self):
+        self.assertEqual(self.outcome(self.strict, "set_later"), ("needs_decision", []))
+        self.assertIn("POSTRIDER_SAGA_UNDOS=last_values", self.strict["errors"]["set_later"])
+        self.assertNotIn("POSTRIDER_SAGA_UNDOS", self.strict["errors"]["loop_that_stops"])
 
     def test_the_check_of_histories_warns_and_reports_nothing(self):
         self.assertEqual((self.new["stuck"], sorted(warning.split()[1] for warning in self.new["warnings"])),

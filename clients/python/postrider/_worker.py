@@ -17,6 +17,7 @@ from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._policy import whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
 from ._sagas.api import SagaDecorator, SagaDefinition
+from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
 from ._transactions import Connect, Tx, is_transactional
@@ -141,6 +142,7 @@ class Worker:
         A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others. With
         `announce`, it writes an event such as saga.NAME.completed when it ends or gets stuck. These need a route.
         """
+        wants_last_values()  # A misspelt value fails here, and not in the middle of a compensation.
         client = Writer(schema=self._names[0], prefix=self._names[1])
 
         def define(function: Any) -> SagaDefinition[Any, Any]:

@@ -17,7 +17,7 @@ import postrider
 from postrider.testing import check_histories, run_saga
 
 FILE, KEY, MODE = sys.argv[1:]
-worker, sagas, effects, warnings = postrider.Worker(), [], [], []
+worker, sagas, effects, warnings, errors = postrider.Worker(), [], [], [], {}
 tenant = contextvars.ContextVar("tenant", default=None)
 
 
@@ -30,7 +30,7 @@ def saga(function):
 
 
 def note(*values):
-    effects.extend(json.loads(json.dumps(values)))
+    effects.extend(json.loads(json.dumps(values, default=repr)))
 
 
 def end(saga):
@@ -183,10 +183,13 @@ def run(db, saga):
 
 def keep(record):
     warnings.extend([record.getMessage()] * (record.levelno == logging.WARNING))
+    if record.levelno == logging.ERROR:
+        errors[record.getMessage().split()[1]] = record.getMessage()
 
 
 logging.getLogger("postrider").addHandler(types.SimpleNamespace(level=0, handle=keep))
 with connect() as db, db:
     db.execute("BEGIN")
     stuck = [each.saga for each in check_histories(worker, db) if each.key == KEY]
-    print(json.dumps({"stuck": stuck, "warnings": [*warnings], "runs": {saga.name: run(db, saga) for saga in sagas}}))
+    print(json.dumps({"stuck": stuck, "warnings": [*warnings], "runs": {saga.name: run(db, saga) for saga in sagas},
+                      "errors": errors}))

@@ -1,11 +1,21 @@
-"""The undos of a saga whose first step 0.2.0 has stored.
+"""The undos of a saga whose first step 0.2.0 has stored, and of every saga under POSTRIDER_SAGA_UNDOS.
 
 That release called an undo with the variables as the function had left them, and the application may rely on it. So
 such a saga keeps those, except where they are certainly another step's.
 """
 
+import os
+
 from .captures import Captures, differ
 from .scope import UNBOUND, Holder, Place
+
+
+def wants_last_values() -> bool:
+    """The setting is a variable of the environment, so that a program which was written for 0.2.0 needs no change."""
+    value = os.environ.get("POSTRIDER_SAGA_UNDOS", "")
+    if value not in ("", "last_values"):
+        raise ValueError("POSTRIDER_SAGA_UNDOS has an unknown value. Set it to last_values, or remove it.")
+    return bool(value)
 
 
 def was_refused(step: Captures) -> bool:

@@ -19,7 +19,7 @@ from .._statements import MAX_DELAY_MS
 from .._values import check_read_back, is_parsed_json
 from .captures import Captures
 from .journal import STEP
-from .old_undos import LastValues, was_refused
+from .old_undos import LastValues, wants_last_values, was_refused
 from .runtime import Runtime, run_now
 from .scope import Place
 from .steps import Step, other_input
@@ -103,7 +103,7 @@ class UserCode(Step):
             self.captures.look_again()
 
     def keeps_last_values(self, captures: Captures) -> bool:
-        return self.ledger.is_from_0_2 and not was_refused(captures)
+        return (self.ledger.is_from_0_2 or wants_last_values()) and not was_refused(captures)
 
     def before_undos(self) -> None:
         self.turn.trail.judge()
@@ -126,9 +126,11 @@ class UserCode(Step):
             return
         advice = "Give the step an `input`, or use the result that the undo is called with."
         if not self.keeps_last_values(captures):
+            if not was_refused(captures):
+                advice = "Give the step an `input`, or set POSTRIDER_SAGA_UNDOS=last_values for the rule of 0.2.0."
             raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which {why}. {advice}")
         instance = self.ledger.instance
-        log.warning("Saga %s %s: the undo of %r uses %r, which %s. Because 0.2.0 has begun this saga, the undo gets the"
+        log.warning("Saga %s %s: the undo of %r uses %r, which %s. By the rule of 0.2.0, the undo gets the"
                     " last value. Check that it undoes its own step. %s",
                     instance.saga, instance.id, self.name, variable, why, advice)
 
