@@ -72,7 +72,9 @@ func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 	if err != nil {
 		return err
 	}
-	return programError("migrate", command.Run())
+	output, err := command.Output()
+	logAppliedSteps(string(output))
+	return programError("migrate", err)
 }
 
 // Emit writes an event and returns its ID.

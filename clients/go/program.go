@@ -72,6 +72,19 @@ func programCommand(ctx context.Context, words []string, schema, prefix, store s
 	return command, nil
 }
 
+// logAppliedSteps takes the output of `postrider migrate`.
+func logAppliedSteps(output string) {
+	var steps []string
+	for _, line := range strings.Split(output, "\n") {
+		if words := strings.Fields(line); len(words) > 1 && words[0] == "applied" {
+			steps = append(steps, words[1])
+		}
+	}
+	if len(steps) > 0 {
+		log.Print("postrider: applied the migration steps ", strings.Join(steps, ", "))
+	}
+}
+
 func programError(verb string, err error) error {
 	var exit *exec.ExitError
 	switch {

@@ -14,7 +14,7 @@ from . import _job_rows, _program, _schedules
 from ._async_drivers import ASYNC, ASYNC_CALLS
 from ._attempt import Attempt
 from ._barrier import Barrier
-from ._calls import finished
+from ._calls import finished, log
 from ._drivers import SYNC, Operation, adapt
 from ._errors import Duration, Refused
 from ._event import Event, content_hash
@@ -50,9 +50,13 @@ class Client(SagaCalls):
     def migrate(self, store: str | None = None) -> None:
         """Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db"."""
         command = _program.command(["migrate"], self.schema, self.prefix)
-        if code := subprocess.call(command, env=_program.environment(store), stdin=subprocess.DEVNULL,
-                                   stdout=subprocess.DEVNULL):
-            raise _program.failure("migrate", code)
+        done = subprocess.run(command, env=_program.environment(store), stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, errors="replace", check=False)
+        for line in done.stdout.splitlines():
+            if line.startswith("applied "):
+                log.info("postrider migrate: %s", line)
+        if done.returncode:
+            raise _program.failure("migrate", done.returncode)
 
     @overload
     def emit(self, tx: object, type: EventType[P], payload: P, **options: "Unpack[EventOptions]") -> str: ...

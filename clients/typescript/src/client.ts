@@ -89,8 +89,11 @@ export class Client {
   /** Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db". */
   async migrate(store?: string): Promise<void> {
     const { child, exitCode, failure } = start(["migrate"], this.#options, { POSTRIDER_STORE: store });
-    child.stdout.resume();
+    let output = "";
+    child.stdout.on("data", (chunk) => (output += String(chunk)));
     const code = await exitCode;
+    const steps = output.match(/(?<=^applied )\d+/gm);
+    if (steps) process.stderr.write(`postrider: applied the migration steps ${steps.join(", ")}\n`);
     if (code !== 0) throw failure(code);
   }
 
