@@ -13,7 +13,7 @@ var ownCodecs = []reflect.Type{
 	reflect.TypeOf((*json.Unmarshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()}
 
 // checkPayloadType refuses a type whose data encoding/json would drop without an error. An unexported
-// field beside exported ones passes here, and is refused by encodeValue only if it is set.
+// field beside exported ones passes, because that is how a Go type keeps its private state.
 func checkPayloadType[T any]() error {
 	return checkType(reflect.TypeOf((*T)(nil)).Elem(), map[reflect.Type]bool{})
 }
@@ -61,7 +61,7 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 					}
 				case !isEmbedded && !field.IsExported():
 					if unexported = field.Name; tag != "" {
-						return nil, droppedField(kind, unexported, "it is not exported")
+						err = firstError(err, droppedField(kind, unexported, "it is not exported"))
 					}
 				case name == "":
 					untagged = append(untagged, field)
@@ -75,7 +75,7 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 			claimed := map[string]bool{}
 			for _, field := range peers {
 				if claimed[field.Name] {
-					return nil, droppedField(kind, field.Name, "two fields have that name")
+					err = firstError(err, droppedField(kind, field.Name, "two fields have that name"))
 				} else if !taken[field.Name] {
 					claimed[field.Name], taken[field.Name], written = true, true, append(written, field)
 				}
@@ -86,7 +86,7 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 	if len(written) == 0 && unexported != "" {
 		return nil, droppedField(kind, unexported, "it is not exported")
 	}
-	return written, nil
+	return written, err
 }
 
 // jsonNameOf returns the name in the field's tag, and whether the field is an embedded struct.

@@ -34,13 +34,8 @@ func encoderOf[In any](input In) func() (string, error) {
 		if err != nil {
 			return "", err
 		}
-		var arrived In
-		if err := decodeExactly(encoded, &arrived); err != nil {
-			return "", &causedError{ErrInvalid, err, "a step's input cannot be read into its type"}
-		} else if again, _ := encodeJSON(arrived); !isSameJSON([]byte(encoded), again) {
-			return "", invalid("a step's input would arrive as another value; give each type with MarshalJSON a matching UnmarshalJSON")
-		}
-		return encoded, nil
+		_, err = readBack("step's input", input, []byte(encoded))
+		return encoded, err
 	}
 }
 

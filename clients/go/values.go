@@ -23,8 +23,8 @@ var (
 	typeFacts sync.Map
 )
 
-// encodeValue is encodeJSON for a value of the application, whose name is root. It refuses what
-// encoding/json would drop or change without an error.
+// encodeValue is encodeJSON for a value of the application, whose name is root. It refuses broken
+// strings, and content that encoding/json would drop whole without an error.
 func encodeValue(root string, value any) ([]byte, error) {
 	if lost := findLoss(reflect.ValueOf(value), 0); lost != nil {
 		return nil, invalid(root + lost.path + " " + lost.reason)
@@ -45,9 +45,8 @@ func (l *loss) below(step string) *loss {
 type factsOfType struct {
 	// hasOwnForm is true if the type has MarshalJSON or MarshalText, and pointerHasOwnForm if its pointer has.
 	hasOwnForm, pointerHasOwnForm bool
-	// isProtobuf is true for a generated message, whose unexported fields are caches.
-	isProtobuf bool
-	dropsField error
+	// hidesContent is true for a struct that has only unexported fields. Those of a Protobuf message are caches.
+	hidesContent bool
 }
 
 func factsOf(kind reflect.Type) *factsOfType {
@@ -59,9 +58,10 @@ func factsOf(kind reflect.Type) *factsOfType {
 		facts.hasOwnForm = facts.hasOwnForm || kind.Kind() != reflect.Interface && kind.Implements(marshaler)
 		facts.pointerHasOwnForm = facts.pointerHasOwnForm || pointer.Implements(marshaler)
 	}
-	facts.isProtobuf = pointer.Implements(reflect.TypeOf((*interface{ ProtoMessage() })(nil)).Elem())
-	if kind.Kind() == reflect.Struct && !facts.isProtobuf {
-		_, facts.dropsField = writtenFields(kind)
+	isProtobuf := pointer.Implements(reflect.TypeOf((*interface{ ProtoMessage() })(nil)).Elem())
+	if kind.Kind() == reflect.Struct && !isProtobuf {
+		written, err := writtenFields(kind)
+		facts.hidesContent = len(written) == 0 && err != nil
 	}
 	typeFacts.Store(kind, facts)
 	return facts
@@ -99,7 +99,12 @@ func findLoss(value reflect.Value, depth int) *loss {
 	case reflect.Map:
 		return findLossInMap(value, depth)
 	case reflect.Struct:
-		return findLossInStruct(value, facts, depth)
+		if !facts.hidesContent || value.IsZero() {
+			return findLossInFields(value, depth)
+		} else if facts.pointerHasOwnForm {
+			return &loss{reason: fmt.Sprintf("is a %v, which only a pointer can write as JSON; pass a pointer", value.Type())}
+		}
+		return &loss{reason: fmt.Sprintf("is a %v, which would arrive empty; export its fields, or convert it", value.Type())}
 	}
 	return nil
 }
@@ -160,22 +165,19 @@ func findLossInMap(value reflect.Value, depth int) *loss {
 	return nil
 }
 
-func findLossInStruct(value reflect.Value, facts *factsOfType, depth int) *loss {
-	if facts.pointerHasOwnForm && facts.dropsField != nil && !value.IsZero() {
-		return &loss{reason: fmt.Sprintf("is a %v, which only a pointer can write as JSON; pass a pointer", value.Type())}
-	} else if facts.dropsField != nil && !value.IsZero() {
-		return &loss{reason: "would lose data: " + facts.dropsField.Error()[len(ErrInvalid.Error()+": "):]}
-	}
+func findLossInFields(value reflect.Value, depth int) *loss {
 	for i := 0; i < value.NumField(); i++ {
 		field := value.Type().Field(i)
 		name, isEmbedded := jsonNameOf(field)
 		var lost *loss
 		switch {
 		case field.Tag.Get("json") == "-" || field.Name == "_":
+		case isEmbedded && name == "": // Its fields count as this struct's, so it may be a mutex.
+			if inner := reflect.Indirect(value.Field(i)); inner.IsValid() && depth < maxValueDepth {
+				lost = findLossInFields(inner, depth+1)
+			}
 		case isEmbedded || field.IsExported():
 			lost = findLoss(value.Field(i), depth+1)
-		case !facts.isProtobuf && !value.Field(i).IsZero():
-			lost = &loss{reason: "is set but not exported, so JSON would drop it; export it, or tag it `json:\"-\"`"}
 		}
 		if lost != nil {
 			return lost.below("." + orDefault(name, field.Name))
@@ -217,15 +219,56 @@ func encodeTyped[P any](root string, value P) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var arrived P
-	if err := decodePayload(body, &arrived); err != nil {
-		return nil, &causedError{ErrInvalid, err, "the receiver could not read the " + root + " into its type"}
-	} else if again, _ := encodeJSON(arrived); !isSameJSON(body, again) {
-		return nil, invalid(root + " would arrive as another value; give each type with MarshalJSON a matching UnmarshalJSON")
+	if arrived, err := readBack(root, value, body); err != nil {
+		return nil, err
 	} else if err := validate(&arrived); err != nil {
 		return nil, &causedError{ErrInvalid, err, "the " + root + " is invalid"}
 	}
 	return body, nil
+}
+
+// readBack decodes the JSON of sent as the receiver will. A type's own methods may round, mask or
+// normalize, which a second trip leaves alone. They must not convert on each trip, or read nothing.
+func readBack[P any](root string, sent P, body []byte) (arrived P, err error) {
+	if err := decodePayload(body, &arrived); err != nil {
+		return arrived, &causedError{ErrInvalid, err, "the receiver could not read the " + root + " into its type"}
+	}
+	second, _ := encodeJSON(arrived)
+	if isSameJSON(body, second) {
+		return arrived, nil
+	}
+	var again P
+	isStable := decodePayload(second, &again) == nil && reflect.DeepEqual(arrived, again)
+	if !isStable || hasVanished(reflect.ValueOf(&sent), reflect.ValueOf(&arrived)) {
+		return arrived, invalid(root + " would arrive as another value; give each type with MarshalJSON a matching UnmarshalJSON")
+	}
+	return arrived, nil
+}
+
+// hasVanished is true if a struct that writes its own JSON has arrived without anything that it wrote.
+func hasVanished(sent, arrived reflect.Value) bool {
+	if !sent.IsValid() || !arrived.IsValid() || !sent.CanInterface() {
+		return false
+	}
+	found := false
+	switch sent.Kind() {
+	case reflect.Pointer:
+		return hasVanished(sent.Elem(), arrived.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < sent.Len() && i < arrived.Len(); i++ {
+			found = found || hasVanished(sent.Index(i), arrived.Index(i))
+		}
+	case reflect.Map:
+		for _, key := range sent.MapKeys() {
+			found = found || hasVanished(sent.MapIndex(key), arrived.MapIndex(key))
+		}
+	case reflect.Struct:
+		found = factsOf(sent.Type()).pointerHasOwnForm && arrived.IsZero() && !sent.IsZero()
+		for i := 0; i < sent.NumField(); i++ {
+			found = found || sent.Type().Field(i).Tag.Get("json") != "-" && hasVanished(sent.Field(i), arrived.Field(i))
+		}
+	}
+	return found
 }
 
 // isSameJSON ignores the order of fields, because a struct in an interface arrives as a map.

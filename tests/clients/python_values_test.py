@@ -18,6 +18,7 @@ from contextlib import nullcontext
 from typing import Annotated, Any, Literal, NewType, TypedDict
 
 import pydantic
+import pydantic_core
 from python_api_test import HERE, WithDatabase
 
 import postrider
@@ -70,19 +71,25 @@ def cases(section):
     return [case for case in TABLE[section] if "python" in case.get("only", ["python"])]
 
 
-def described(value, sequence=None):
-    """Tells apart what == does not: True and 1, and which fields of a model are set."""
+def described(value, is_exact=True):
+    """Tells apart what == does not: True and 1, and which fields of a model are set.
+
+    Unless it is exact, it keeps the classes of records, and has the JSON form of everything else.
+    """
     if isinstance(value, pydantic.BaseModel):
-        return type(value), described(vars(value), sequence), value.model_fields_set
+        return type(value), described(vars(value), is_exact), value.model_fields_set
     if dataclasses.is_dataclass(value):
-        return type(value), described(vars(value), sequence)
+        return type(value), described(vars(value), is_exact)
     if isinstance(value, dict):
-        return {described(key): described(each, sequence) for key, each in value.items()}
-    if isinstance(value, list | tuple):
-        return sequence or type(value), [described(each, sequence) for each in value]
-    if sequence and type(value) in (int, decimal.Decimal):
-        return "exact number", value
-    return type(value), value.isoformat() if isinstance(value, datetime.datetime) else value
+        return {described(key, is_exact): described(each, is_exact) for key, each in value.items()}
+    if isinstance(value, list | tuple) and is_exact:
+        return type(value), [described(each) for each in value]
+    if is_exact:
+        return type(value), value.isoformat() if isinstance(value, datetime.datetime) else value
+    if isinstance(value, list | tuple | set | frozenset):
+        items = [described(each, False) for each in value]
+        return sorted(items, key=lambda each: each if type(each) is str else "")
+    return str(pydantic_core.to_jsonable_python(value)).replace("+00:00", "Z")
 
 
 class Channels(WithDatabase):
@@ -161,14 +168,11 @@ class Table(Channels):
             for send in (self.as_event, self.as_payload, self.as_step_result,
                          *[self.as_saga_input] * isinstance(kind, type)):
                 with self.subTest(case["name"], way=send.__name__):
-                    if send == self.as_step_result and case["name"] == "a field that the type does not have":
-                        self.assertEqual(send(case["send"], kind), kind(7))  # The journal keeps the whole value.
-                        continue
                     if "refused" in case:
                         self.check_refused(case, send, kind)
                         continue
                     arrived = send(sent, kind)
-                    self.assertEqual(described(arrived.model_dump() if "arrives" in case else arrived),
+                    self.assertEqual(described(vars(arrived) if "arrives" in case else arrived),
                                      described(case.get("arrives", sent)))
                     self.check_stored(case, json.loads(self.stored))
 
@@ -217,7 +221,7 @@ class EverydayValues(Channels):
         self.assertEqual(self.as_step_result(response, Order), order)
         self.assertEqual(self.as_step_result([response], list[Order]), [order])
         self.assertEqual(self.as_step_result("25.00", decimal.Decimal), order.total)
-        self.assertRaises(InvalidPayload, self.as_step_result, {"total": order.total}, dict[str, Any])
+        self.assertEqual(self.as_step_result({"total": order.total}, dict[str, Any]), {"total": "25.00"})
 
     def test_a_computed_field_is_sent_if_no_type_computes_it_again(self):
         @dataclasses.dataclass
@@ -239,6 +243,24 @@ class EverydayValues(Channels):
         with self.assertRaisesRegex(InvalidPayload, "would arrive as Patch, not as dict"):
             self.as_payload({"name": "A"}, Patch | dict[str, str])
         self.assertEqual(self.as_payload({"name": "A"}, Patch | None), Patch(name="A"))
+
+    def test_another_member_of_a_union_is_refused_at_any_depth(self):
+        child = dataclasses.make_dataclass("Child", [], bases=(Closed,))
+        model = pydantic.create_model("Model", change=(Annotated[Change, "a note"] | None, None))
+        for kind, value in ((Closed | child, child(7)), (list[Closed] | list[Reopened], [Reopened(7)]),
+                            (dict[int, tuple[int, Change]], {1: (2, Reopened(7))}), (dict | Closed, Closed(7)),
+                            (TypedDict("Row", {"a": Change}), {"a": Reopened(7)}), (model, model(change=Reopened(7))),
+                            (decimal.Decimal | str, "007"), (enum.Enum("Other", "A B") | Color, Color.GREEN)):
+            with self.subTest(kind):
+                self.assertRaisesRegex(InvalidPayload, "would arrive as", self.as_payload, value, kind)
+
+    def test_a_conversion_is_not_applied_twice(self):
+        for convert, given in ((lambda a: a // 100, 500), (lambda a: f"+49{a}", "30"), (lambda a: [*a, "fee"], []),
+                               (lambda a: not a, False), (lambda a: {f"x-{key}": 1 for key in a}, {"a": 1})):
+            kind = pydantic.create_model("Model", a=(Annotated[type(given), pydantic.AfterValidator(convert)], ...))
+            with self.subTest(given):
+                self.assertRaisesRegex(InvalidPayload, "a second time", self.as_payload, [kind(a=given)], list[kind])
+                self.assertEqual(self.as_payload([{"a": given}], list[kind])[0].a, convert(given))
 
     def test_a_key_may_have_any_type_of_integers(self):
         level = enum.IntEnum("Level", "LOW HIGH")
@@ -298,13 +320,13 @@ class PartialUpdates(Channels):
         damaged = dataclasses.replace(event, headers={"pydantic-unset": "c4n4ry"})
         self.assertRaisesRegex(InvalidPayload, "cannot be read", EventType("sent", Patch).decode, damaged)
 
-    def test_the_header_of_a_long_list_is_small_or_the_call_is_refused(self):
+    def test_the_header_of_a_long_list_is_small_or_left_out_with_a_warning(self):
         rng, shapes = random.Random(1), [Patch(), Patch(name="A"), Patch(email=None), Patch(name="A", email="a")]
         self.assertEqual(self.sent(shapes[1:2] * 1000, list[Patch]).headers, {"pydantic-unset": '[{"email":1}]'})
         mixed = rng.choices(shapes, k=1000)
         self.assertEqual(described(self.as_payload(mixed, list[Patch])), described(mixed))
-        with assert_events(self.db), self.assertRaisesRegex(InvalidPayload, "7 KiB. Split it"):
-            postrider.emit(self.db, EventType("sent", list[Patch]), rng.choices(shapes, k=20_000))
+        with self.assertLogs("postrider", "WARNING"):
+            self.assertEqual(self.sent(rng.choices(shapes, k=20_000), list[Patch]).headers, {})
 
     def test_an_idempotency_key_does_not_cover_the_header(self):
         first = postrider.enqueue(self.db, "patch", {"name": "A", "email": None}, idempotency_key="k")
@@ -363,7 +385,7 @@ def generated(rng, depth):
 
 
 class Property(Channels):
-    def test_any_value_of_a_declared_type_arrives_equal_or_is_refused(self):
+    def test_any_value_of_a_declared_type_keeps_its_classes_and_its_json_form_or_is_refused(self):
         arrivals, count = 0, int(os.environ.get("VALUE_SEEDS", "600"))
         for seed in range(count):
             with self.subTest(seed=seed):
@@ -377,8 +399,7 @@ class Property(Channels):
                 except InvalidPayload:
                     continue
                 arrivals += described(arrived) == described(sent)
-                # The documented exceptions: in a union, a tuple can arrive as a list, and an integer as a Decimal.
-                self.assertEqual(described(arrived, list), described(sent, list))
+                self.assertEqual(described(arrived, False), described(sent, False))
         self.assertGreater(arrivals, count // 2)
 
 
@@ -447,7 +468,7 @@ class TypedEvents(WithDatabase):
     def test_a_mistake_writes_nothing(self):
         with assert_events(self.db):
             for error, call in ((InvalidPayload, lambda: postrider.emit(self.db, PACKED, Order("7", 1))),
-                                (InvalidPayload, lambda: postrider.emit_many(self.db, PLACED, [ORDER, Order(8, "1")])),
+                                (InvalidPayload, lambda: postrider.emit_many(self.db, PLACED, [ORDER, Order(8, "x")])),
                                 (TypeError, lambda: postrider.emit(self.db, PLACED, ORDER, content_type="text/plain")),
                                 (TypeError, lambda: postrider.emit_many(self.db, PACKED, [ORDER])),
                                 (TypeError, lambda: EventType("a", Order, codec=zlib)),

@@ -2,6 +2,7 @@
 
 from ._attempt import Attempt
 from ._client import Client
+from ._codec import JsonCodec
 from ._drivers import django_connection
 from ._errors import (
     Cancelled,
@@ -28,7 +29,6 @@ from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
 from ._sagas.reading import SagaFailed, SagaPage
 from ._sagas.values import SagaInfo, SendOutcome, Signal, StepFailed, StepInfo
-from ._values import JsonCodec
 from ._worker import Worker
 
 # These functions use the tables of the default schema, without a prefix.

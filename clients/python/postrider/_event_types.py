@@ -4,11 +4,11 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any, Generic, Protocol, TypeVar
 
+from ._codec import JsonCodec
 from ._errors import InvalidPayload, Outcome, UnreadablePayload
 from ._event import Event
 from ._statements import check_names
 from ._unset import restore_unset, with_unset
-from ._values import JsonCodec
 
 P = TypeVar("P")
 Aggregate = tuple[str, str | int | uuid.UUID]

@@ -3,12 +3,13 @@
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
+from ._codec import JsonCodec
 from ._errors import InvalidPayload
 from ._event import Event, new_id
 from ._policy import JobDefaults, check_job, check_keywords, policy_of
 from ._statements import Due, NewJob
 from ._unset import restore_unset, with_unset
-from ._values import JsonCodec, encode
+from ._values import encode
 
 if TYPE_CHECKING:
     from typing import Unpack

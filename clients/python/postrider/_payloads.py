@@ -54,16 +54,6 @@ def is_record(kind: object) -> bool:
     return isinstance(kind, type) and (dataclasses.is_dataclass(kind) or is_model(kind))
 
 
-def admits_mapping(kind: object) -> bool:
-    """Whether a dictionary is itself a value of the type."""
-    origin = typing.get_origin(kind) or kind
-    if origin in (typing.Union, types.UnionType):
-        return any(map(admits_mapping, typing.get_args(kind)))
-    if hasattr(kind, "__supertype__"):
-        return admits_mapping(kind.__supertype__)
-    return origin in (Any, object, dict, abc.Mapping) or hasattr(kind, "__required_keys__")
-
-
 def step_to(key: object) -> str:
     """A part of a path. It shows a key only if that looks like the name of a field."""
     return f".{key}" if isinstance(key, str) and re.fullmatch(r"[A-Za-z_]\w{0,39}", key, re.ASCII) else "[*]"

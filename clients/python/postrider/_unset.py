@@ -6,6 +6,7 @@ type still finds its fields.
 
 import base64
 import json
+import logging
 import sys
 import zlib
 from collections import deque
@@ -15,7 +16,7 @@ from typing import Any
 from ._errors import InvalidPayload
 from ._event import UNSET_HEADER
 from ._payloads import is_model, is_record
-from ._values import CONSTANT_FACTORIES, is_converted_default, is_default, key_form, parts_of
+from ._values import CONSTANT_FACTORIES, is_converted_default, is_default, name_of, parts_of
 
 MAX_PLAIN_BYTES, MAX_BYTES = 256, 7 * 1024
 UNSET, COMPLETE = 1, 0
@@ -29,24 +30,17 @@ def _may_be_unset(field: Any, value: object) -> bool:
     return field.default_factory not in CONSTANT_FACTORIES or not value
 
 
-def _name_of(key: object) -> str:
-    try:
-        return key_form(key)
-    except InvalidPayload:  # Pydantic and codecs can write further types.
-        return repr(key)
-
-
 def _named_parts(value: Any) -> list[tuple[str, Any, Any]]:
     """The name in the JSON, the key and the value of each part of a record or a dictionary."""
     fields = type(value).model_fields if is_model(type(value)) else {}
-    return [((fields[key].serialization_alias or key) if key in fields else _name_of(key), key, each)
+    return [((fields[key].serialization_alias or key) if key in fields else name_of(key), key, each)
             for key, each in parts_of(value)]
 
 
 def _items(value: Any) -> list[Any]:
     """In an order that the reader finds again. It keeps a dictionary's keys, which are data, out of the header."""
     if isinstance(value, Mapping):
-        return [value[key] for key in sorted(value, key=_name_of)]
+        return [value[key] for key in sorted(value, key=name_of)]
     if isinstance(value, set | frozenset):
         return sorted(value, key=repr)
     return list(value) if isinstance(value, list | tuple | deque) else []
@@ -80,8 +74,10 @@ def with_unset(headers: Mapping[str, str], payload: object, kind: object) -> Map
     if len(text) > MAX_PLAIN_BYTES:
         text = base64.urlsafe_b64encode(zlib.compress(text.encode(), 9)).decode()
     if len(text) > MAX_BYTES:
-        raise InvalidPayload("has so many models with different unset fields that their header would exceed 7 KiB."
-                             " Split it, or send its model_dump(), in which every field counts as set.")
+        logging.getLogger("postrider").warning(
+            "A payload of the type %s has so many models with different unset fields that their header would exceed"
+            " 7 KiB, so every field will count as set. Split the payload if its handler uses exclude_unset.", kind)
+        return headers
     return {**headers, UNSET_HEADER: text}
 
 

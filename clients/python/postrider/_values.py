@@ -1,23 +1,22 @@
-"""Writes values by the rule of docs/reference/values.md: a value arrives as it was sent, or it is refused."""
+"""The JSON form of values, by docs/reference/values.md."""
 
+import contextlib
 import dataclasses
 import datetime
 import decimal
 import enum
-import itertools
 import json
 import math
 import re
 import typing
 import uuid
 from collections.abc import Iterator, Mapping, Sized
-from typing import Any, Generic, TypeVar, cast
+from typing import Any
 
 from ._errors import InvalidPayload
-from ._event import JSON, to_json
-from ._payloads import admits_mapping, ignored_fields, is_model, is_record, reader_of, step_to
+from ._event import to_json
+from ._payloads import is_model, is_record, reader_of, step_to
 
-P = TypeVar("P")
 SURROGATE = re.compile("[\ud800-\udfff]")
 CONSTANT_FACTORIES = (list, dict, set, frozenset, tuple)
 
@@ -65,7 +64,7 @@ def _is_untouched(field: Any, value: object) -> bool:
 
 
 def is_default(field: Any, value: object) -> bool:
-    return value is field.default or (_has_equality(value) and _is_equal(value, field.default))
+    return value is field.default or (_has_equality(value) and is_equal(value, field.default))
 
 
 def is_converted_default(default: object, read: object) -> bool:
@@ -76,13 +75,16 @@ def is_converted_default(default: object, read: object) -> bool:
 
 
 def _unset_fields(value: Any) -> dict[Any, Any]:
-    """Returns Pydantic's argument `exclude`. On the way, it refuses numbers that Pydantic would turn into null."""
+    """Returns Pydantic's argument `exclude`. On the way, it refuses numbers and keys that Pydantic would replace."""
     _check_scalar(value)
     fields, unset = type(value).model_fields if is_model(type(value)) else {}, dict[Any, Any]()
     if fields and type(value).__pydantic_root_model__:
         return _unset_fields(value.root)
+    if isinstance(value, Mapping) and len({key if type(key) is str else name_of(key) for key in value}) < len(value):
+        raise InvalidPayload("has two keys that become the same string")
     for key, each in parts_of(value):
         try:
+            _check_scalar(key if isinstance(key, str) else None)
             inner = _unset_fields(each)
         except InvalidPayload as error:
             raise _inside(value, key, error) from None
@@ -112,7 +114,14 @@ def key_form(key: object) -> str:
     return form if isinstance(form, str) else to_json(form)
 
 
-def _form(value: Any, is_declared: bool, has_type: bool, omits_unset: bool) -> object:
+def name_of(key: object) -> str:
+    try:
+        return key_form(key)
+    except InvalidPayload:  # Pydantic and codecs can write further types.
+        return repr(key)
+
+
+def _form(value: Any, is_declared: bool, has_type: bool, omits_unset: bool, parents: tuple[int, ...] = ()) -> object:
     """Returns the JSON form. `has_type` is also true in the fields of a dataclass, which declares their types."""
     if isinstance(value, enum.Enum):
         return _form(value.value, is_declared, has_type, omits_unset)
@@ -131,12 +140,17 @@ def _form(value: Any, is_declared: bool, has_type: bool, omits_unset: bool) -> o
         has_type = True
     elif not (has_type and isinstance(value, set | frozenset)):
         raise InvalidPayload(f"has the type {type(value).__name__}, which cannot be written as JSON. Convert it first.")
-    forms = {}
-    for key, each in parts_of(value) if is_declared else itertools.chain(parts_of(value), _computed_parts(value)):
+    if id(value) in parents:
+        raise InvalidPayload("contains itself")
+    forms, parents = {}, (*parents, id(value))
+    for key, each in parts_of(value):
         try:
-            forms[key] = _form(each, is_declared, has_type, omits_unset)
+            forms[key] = _form(each, is_declared, has_type, omits_unset, parents)
         except InvalidPayload as error:
             raise _inside(value, key, error) from error.__cause__
+    for key, each in () if is_declared else _computed_parts(value):
+        with contextlib.suppress(InvalidPayload):  # It may be a lock, a connection or a reference to its owner.
+            forms[key] = _form(each, is_declared, has_type, omits_unset, parents)
     if isinstance(value, list | tuple):
         return list(forms.values())
     if isinstance(value, set | frozenset):  # An idempotency key needs the same bytes each time.
@@ -164,7 +178,7 @@ def _has_equality(value: object) -> bool:
     return any("__eq__" in vars(kind) for kind in type(value).__mro__[:-1])
 
 
-def _is_equal(sent: Any, read: Any) -> bool:
+def is_equal(sent: Any, read: Any) -> bool:
     if isinstance(sent, datetime.datetime | datetime.time):  # In the hour that repeats, == never holds across zones.
         return isinstance(read, datetime.datetime | datetime.time) and sent.isoformat() == read.isoformat()
     if type(sent) is type(read) and not isinstance(sent, enum.Enum):
@@ -178,50 +192,6 @@ def _is_equal(sent: Any, read: Any) -> bool:
         return type(sent) is type(read)
 
 
-def _class_of(value: object) -> object:
-    """Pydantic makes a class of its own for each parameter of a generic model."""
-    return getattr(type(value), "__pydantic_generic_metadata__", {}).get("origin") or type(value)
-
-
-def _compare(sent: Any, read: Any) -> None:
-    """Refuses a value that differs from what was read back from its JSON."""
-    has_parts = True
-    if is_record(type(sent)):
-        fits = _class_of(sent) is _class_of(read)
-    elif isinstance(sent, Mapping):
-        fits = isinstance(read, Mapping)
-    elif isinstance(sent, list | tuple):
-        fits = isinstance(read, list if isinstance(sent, list) else (list, tuple))
-    elif _is_equal(sent, read):
-        return
-    else:
-        fits, has_parts = type(sent) is type(read), False
-    if not fits:
-        raise InvalidPayload(f"would arrive as {type(read).__name__}, not as {type(sent).__name__}. Declare a type"
-                             " that tells them apart, or send the type that would arrive.")
-    if not has_parts:
-        raise InvalidPayload("would arrive changed. A validator may convert it a second time, or its field may be"
-                             " written under another name than it is read.")
-    before, after = dict(parts_of(sent)), dict(parts_of(read))
-    if dataclasses.is_dataclass(sent):
-        for field in dataclasses.fields(sent):
-            if field.compare and not field.init:
-                before[field.name], after[field.name] = getattr(sent, field.name, None), getattr(read, field.name, None)
-    if is_model(type(sent)):
-        for key in (before.keys() & after.keys()) - sent.model_fields_set:
-            if is_converted_default(before[key], after[key]):
-                before[key] = after[key]
-    for key, each in before.items():
-        try:
-            if key not in after:
-                raise InvalidPayload("would not arrive, because the declared type has no place for it")
-            _compare(each, after[key])
-        except InvalidPayload as error:
-            raise _inside(sent, key, error) from None
-    if len(after) > len(before) and not is_model(type(sent)):
-        raise InvalidPayload("would arrive with more items than it has")
-
-
 def is_parsed_json(value: object) -> bool:
     """Whether the value consists only of the types that `json.loads` returns."""
     if type(value) is dict:
@@ -229,35 +199,3 @@ def is_parsed_json(value: object) -> bool:
     if type(value) is list:
         return all(map(is_parsed_json, value))
     return value is None or type(value) in (str, int, float, bool)
-
-
-def check_read_back(sent: object, read: object, body: str | bytes, declared: object = None) -> None:
-    """A dictionary that is given for a record is its input, which the receiver validates and converts once.
-
-    It is not, if the declared type is a union that also admits a dictionary.
-    """
-    if not (isinstance(sent, Mapping) and is_record(type(read))) or admits_mapping(declared):
-        _compare(sent, read)
-    elif not is_model(type(read)) and ignored_fields(json.loads(body), read):
-        raise InvalidPayload(f"has a field that {type(read).__name__} does not have")
-
-
-class JsonCodec(Generic[P]):
-    """Writes and reads a declared type as plain JSON. It refuses a value that would not be read back equal."""
-
-    content_type = JSON
-
-    def __init__(self, payload: type[P]) -> None:
-        self._declared, self._read = payload, reader_of(payload, {})
-
-    def encode(self, payload: P) -> bytes:
-        body = write(payload, is_declared=True)
-        check_read_back(payload, self.decode(body), body, self._declared)
-        return body
-
-    def decode(self, body: bytes) -> P:
-        try:
-            value = json.loads(body)
-        except (ValueError, RecursionError):
-            raise InvalidPayload("is not JSON") from None
-        return cast(P, self._read(value))

@@ -123,9 +123,9 @@ def _reader(kind: type | None) -> Callable[[str], Any]:
 
 
 def input_json(what: str, saga: SagaDefinition[Any, Any] | str, input: object) -> str:
-    """Reads the input back, so that it cannot change. A saga known only by name is presumed to declare its type."""
+    """Reads the input back, as the saga will. A saga known only by name is presumed to declare its type."""
     declared = saga._input if isinstance(saga, SagaDefinition) else presumed(cast(type, type(input)))
-    text = json_of(what, input, is_declared=isinstance(saga, SagaDefinition) and declared is not None)
+    text = json_of(what, input, read=declared.parse if declared and isinstance(saga, SagaDefinition) else None)
     if declared:
         declared.check(input, text)
     return text

@@ -4,7 +4,7 @@ import builtins
 import contextvars
 import inspect
 import time
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from datetime import datetime, timezone
 from typing import Any, Protocol, cast
 
@@ -363,11 +363,11 @@ class Turn:
                                                 " `await`, or define the saga with `async def`.")
         return value
 
-    def encode_result(self, step: str, value: object, *, is_declared: bool = False) -> str:
+    def encode_result(self, step: str, value: object, read: Callable[[str], object] | None = None) -> str:
         value = self.check_returned(step, value)
         try:
             # A lambda around `execute` returns a cursor without meaning to.
-            result = json_of("A result", None if hasattr(type(value), "fetchone") else value, is_declared=is_declared)
+            result = json_of("A result", None if hasattr(type(value), "fetchone") else value, read=read)
         except ValueError as error:
             raise Stuck("invalid_result", step, f"A result of the type {type(value).__name__} is not JSON of at most"
                                                 " 1 MiB. Change the code, and resume the saga.", error) from None

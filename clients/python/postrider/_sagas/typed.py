@@ -9,10 +9,11 @@ import typing
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from .._codec import check_read_back
 from .._errors import InvalidPayload, Refused
 from .._event import to_json
-from .._payloads import Reader, admits_mapping, is_model, is_record, reader_of
-from .._values import check_read_back, is_parsed_json, key_form, write
+from .._payloads import Reader, is_model, is_record, reader_of
+from .._values import is_parsed_json, key_form, write
 from .values import Entry, StepFailed
 
 MAX_REFUSAL_BYTES = 4096
@@ -26,11 +27,13 @@ class Declared:
     kind: Any
     read: Reader
 
+    def parse(self, text: str) -> Any:
+        return self.read(json.loads(text))
+
     def check(self, value: object, text: str) -> None:
-        """Raises InvalidPayload unless the value is read back as it is. Parsed JSON is converted by its reader."""
-        arrived = self.read(json.loads(text))
-        if is_record(self.kind) or admits_mapping(self.kind) and not isinstance(arrived, Mapping) \
-                or not is_parsed_json(value):
+        """Raises InvalidPayload unless the value can be read back. Parsed JSON is converted by its reader."""
+        arrived = self.parse(text)
+        if is_record(type(arrived)) or not is_parsed_json(value):
             check_read_back(value, arrived, text, self.kind)
 
     def read_if_fitting(self, value: object) -> Any:

@@ -13,10 +13,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .._calls import log
+from .._codec import check_read_back
 from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS
-from .._values import check_read_back, is_parsed_json
+from .._values import is_parsed_json
 from .captures import Captures
 from .journal import STEP
 from .old_undos import LastValues, wants_last_values, was_refused
@@ -230,7 +231,7 @@ class UserCode(Step):
                 raise Stuck("handler_failed", self.name,
                             "The step's undo has returned a function, which has not run. Call it.")
             return "null"
-        result = self.turn.encode_result(self.name, value, is_declared=self.returns is not None)
+        result = self.turn.encode_result(self.name, value, None if self.returns is None else self.read)
         # Parsed JSON, such as an API's response, is stored whole, and the declared type reads what it needs.
         if self.returns is None or is_parsed_json(value):
             return result

@@ -1,9 +1,11 @@
 """The names, ids and stored values of a saga."""
 
+import contextlib
 import hashlib
 import json
 import re
 import uuid
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal, NamedTuple, cast
 
@@ -172,8 +174,22 @@ def key_text(key: object) -> str:
     return str(key)
 
 
-def json_of(what: str, value: object, *, is_declared: bool = False, has_defaults: bool = False) -> str:
-    body = write(value, is_declared=is_declared, omits_unset=is_declared and not has_defaults)
+def _body_for(read: Callable[[str], object], value: object) -> bytes:
+    """Leaves out a model's unset fields if `read` restores them, which a reader of another type may not."""
+    short, whole = (write(value, is_declared=True, omits_unset=omits) for omits in (True, False))
+    if short != whole:
+        with contextlib.suppress(Exception):  # The caller decides what an error of a validator means.
+            arrived = write(read(short.decode()), is_declared=True)
+            if arrived == whole or arrived == write(read(whole.decode()), is_declared=True):
+                return short
+    return whole
+
+
+def json_of(what: str, value: object, *, is_declared: bool = False, has_defaults: bool = False,
+            read: Callable[[str], object] | None = None) -> str:
+    """`read` is the reader of a declared type. With `is_declared` instead, the value's own type will read it."""
+    body = _body_for(read, value) if read else write(value, is_declared=is_declared,
+                                                     omits_unset=is_declared and not has_defaults)
     if len(body) > MAX_VALUE_BYTES:
         raise ValueError(f"{what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.")
     return body.decode()

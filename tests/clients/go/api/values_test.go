@@ -159,9 +159,12 @@ func TestTheTableOfValues(t *testing.T) {
 type (
 	oneWay struct{ cents int }
 	price  struct{ Cents int }
+	euros  int
 )
 
 func (o oneWay) MarshalJSON() ([]byte, error) { return json.Marshal(price{o.cents}) }
+
+func (e euros) MarshalJSON() ([]byte, error) { return json.Marshal(int(e) * 100) }
 
 func (p *price) Validate() error {
 	p.Cents *= 100
@@ -179,11 +182,12 @@ func TestAValueThatWouldNotArriveIsRefused(t *testing.T) {
 		total int
 	}
 	for want, got := range map[string]string{
-		"payload.total is set but not exported": refusalOf(cached{1, 2}),
-		"false <nil>":                           refusalOf([]any{cached{ID: 1}, big.NewInt(5)}),
-		"pass a pointer":                        refusalOf[any](struct{ Total big.Int }{*big.NewInt(5)}),
-		"matching UnmarshalJSON":                refusalOf(oneWay{5}),
-		"could not read":                        refusalOf(struct{ Kind fmt.Stringer }{time.Second}),
+		"would arrive empty":     refusalOf[any](struct{ total int }{2}),
+		"as another value":       refusalOf([]euros{5}),
+		"false <nil>":            refusalOf([]any{cached{1, 2}, big.NewInt(5)}),
+		"pass a pointer":         refusalOf[any](struct{ Total big.Int }{*big.NewInt(5)}),
+		"matching UnmarshalJSON": refusalOf(oneWay{5}),
+		"could not read":         refusalOf(struct{ Kind fmt.Stringer }{time.Second}),
 	} {
 		equal(t, []any{got, strings.Contains(got, want)}, []any{got, true})
 	}
