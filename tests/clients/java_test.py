@@ -41,7 +41,8 @@ def run_junit(*classes, libraries=BUILT / "classpath", **variables):
 
 class Starter(unittest.TestCase):
     def test_the_outbox_and_the_inbox_follow_springs_transactions(self):
-        run_junit("TransactionsTest")
+        # The tests without a server need one run, and only MySQL's driver lets a connection choose its character set.
+        run_junit("TransactionsTest", "WithoutServerTest" if KIND == "postgres" else "CharacterSetTest")
 
 
 class Migrations(unittest.TestCase):
@@ -56,7 +57,7 @@ class Listeners(unittest.TestCase):
             run_junit("RefusedListenersTest", "BrokersTest", **brokers)
         folder, project = temporary_folder(self), "tests/clients/java/boot3"
         subprocess.run([SOURCE / "scripts/build-java", folder, "clients/java", project], check=True)
-        run_junit("TransactionsTest", "MigrationsTest", "RefusedListenersTest", "BrokersTest",
+        run_junit("TransactionsTest", "WithoutServerTest", "MigrationsTest", "RefusedListenersTest", "BrokersTest",
                   libraries=folder / project / "target/classpath", **brokers)
 
 

@@ -23,9 +23,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.amqp.AmqpRejectAndDontRequeueException;
 import org.springframework.amqp.core.AmqpAdmin;
+import org.springframework.amqp.core.MessageBuilder;
 import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.config.SimpleRabbitListenerContainerFactory;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import org.springframework.amqp.rabbit.core.RabbitAdmin;
+import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
@@ -34,6 +41,9 @@ import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.RecordInterceptor;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.backoff.FixedBackOff;
 
@@ -44,6 +54,7 @@ class BrokersTest {
   /** Spring Kafka's own error handler would give up after ten. */
   private static final int FAILURES = 11;
   private static final String OPEN_DELIVERIES = "SELECT id FROM outbox_deliveries WHERE status <> 'completed'";
+  private static final List<String> CONTAINER_TRANSACTIONS = List.of("separate", "ofRabbit", "joined");
   private static final Map<String, Integer> CALLS = new ConcurrentHashMap<>();
   private static final List<String> SEEN = new CopyOnWriteArrayList<>();
 
@@ -90,6 +101,54 @@ class BrokersTest {
     @Bean
     RecordInterceptor<Object, Object> interceptor() {
       return (record, consumer) -> SEEN.add("intercepted") ? record : null;
+    }
+  }
+
+  /** The three ways in which a RabbitMQ container may have a transaction manager. Each second call fails. */
+  static class InContainerTransactions {
+    private final JdbcTemplate jdbc;
+
+    InContainerTransactions(JdbcTemplate jdbc, ConfigurableListableBeanFactory beans, ConnectionFactory rabbit,
+        PlatformTransactionManager manager) {
+      this.jdbc = jdbc;
+      for (String name : CONTAINER_TRANSACTIONS) {
+        SimpleRabbitListenerContainerFactory factory = new SimpleRabbitListenerContainerFactory();
+        factory.setConnectionFactory(rabbit);
+        factory.setChannelTransacted(true);
+        factory.setTransactionManager(name.equals("ofRabbit") ? new RabbitTransactionManager(rabbit) : manager);
+        if (name.equals("joined")) {
+          factory.setErrorHandler(error -> {}); // The broker delivers the message again.
+        }
+        beans.registerSingleton(name, factory);
+        new RabbitAdmin(rabbit).declareQueue(new Queue(name));
+      }
+    }
+
+    @Inbox("separate")
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    @RabbitListener(queues = "separate", containerFactory = "separate")
+    void separate(String body) {
+      handle("separate", body);
+    }
+
+    @Inbox("ofRabbit")
+    @Transactional
+    @RabbitListener(queues = "ofRabbit", containerFactory = "ofRabbit")
+    void ofRabbit(String body) {
+      handle("ofRabbit", body);
+    }
+
+    @Inbox("joined")
+    @RabbitListener(queues = "joined", containerFactory = "joined")
+    void joined(String body) {
+      handle("joined", body);
+    }
+
+    private void handle(String name, String body) {
+      jdbc.update("INSERT INTO effects (broker, body) VALUES (?, ?)", name, body);
+      if (CALLS.merge(name, 1, Integer::sum) % 2 == 0) {
+        throw new IllegalStateException("The handler fails on purpose");
+      }
     }
   }
 
@@ -166,6 +225,19 @@ class BrokersTest {
       assertThat(CALLS).containsEntry(broker + "[\"flaky\"]", FAILURES + 1).containsEntry(broker + "[\"first\"]", 1);
       // The receipt has the content hash of the event as it was written.
       assertThat(beans.getBean(InboxTemplate.class).once(Receipt.of(broker, events.get(0)), () -> {})).isFalse();
+    }
+  }
+
+  @Test
+  void theAcceptedTransactionsOfAContainerOutlastFailures() throws Exception {
+    start(InContainerTransactions.class);
+    for (String queue : CONTAINER_TRANSACTIONS) {
+      for (String id : List.of("a", "a", "b", "c")) {
+        beans.getBean(RabbitTemplate.class).send(queue,
+            MessageBuilder.withBody(id.getBytes(UTF_8)).setContentType("text/plain").setMessageId(id).build());
+      }
+      Database.await(() -> effects(queue).size() >= 3);
+      assertThat(effects(queue)).containsExactlyInAnyOrder("a", "b", "c");
     }
   }
 

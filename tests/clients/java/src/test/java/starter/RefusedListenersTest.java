@@ -10,13 +10,19 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.config.AbstractRabbitListenerContainerFactory;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerConfigUtils;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 
 /** An application does not start with a listener that could lose a message under the inbox. */
@@ -117,6 +123,21 @@ class RefusedListenersTest {
     Regions(Regional north, Regional south) {}
   }
 
+  /** Gives the database's transaction manager to the container factories of both brokers. */
+  static class ContainerTransactions {
+    ContainerTransactions(PlatformTransactionManager manager, ConcurrentKafkaListenerContainerFactory<?, ?> kafka,
+        AbstractRabbitListenerContainerFactory<?> rabbit) {
+      new DirectFieldAccessor(kafka.getContainerProperties()).setPropertyValue("transactionManager", manager);
+      rabbit.setTransactionManager(manager);
+    }
+  }
+
+  static class RabbitTransactions {
+    RabbitTransactions(ConnectionFactory connections, AbstractRabbitListenerContainerFactory<?> rabbit) {
+      rabbit.setTransactionManager(new RabbitTransactionManager(connections));
+    }
+  }
+
   @AfterAll
   void stop() {
     database.close();
@@ -144,9 +165,20 @@ class RefusedListenersTest {
   }
 
   @Test
+  void aContainersTransactionThatWouldHangOrLoseIsRefused() {
+    String message = "its container's transaction";
+    assertRefused(message, "a=b", OnKafka.class, ContainerTransactions.class);
+    assertRefused(message, "a=b", OnRabbit.class, RabbitTransactions.class);
+    for (String property : List.of("type=simple", "type=direct", "simple.retry.enabled=true")) {
+      assertRefused(message, "spring.rabbitmq.listener." + property, OnRabbit.class, ContainerTransactions.class);
+    }
+  }
+
+  @Test
   void aContainerThatCouldAcknowledgeBeforeTheCommitIsRefused() {
     assertRefused("cannot take batches", "spring.kafka.listener.type=batch", OnKafka.class);
     assertRefused("manual ack mode", "spring.kafka.listener.ack-mode=manual_immediate", OnKafkaByType.class);
+    assertRefused("async-acks", "spring.kafka.listener.async-acks=true", OnKafka.class);
     assertRefused("enable.auto.commit", "spring.kafka.consumer.enable-auto-commit=true", OnKafka.class);
     assertRefused("Kafka transaction", "spring.kafka.producer.transaction-id-prefix=a", OnKafka.class);
     assertRefused("mode AUTO", "spring.rabbitmq.listener.simple.acknowledge-mode=none", OnRabbit.class);

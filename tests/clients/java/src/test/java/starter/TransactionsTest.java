@@ -2,6 +2,7 @@ package starter;
 
 import static io.postrider.PostriderException.Reason.CONTENT_CONFLICT;
 import static io.postrider.PostriderException.Reason.NO_TRANSACTION;
+import static io.postrider.PostriderException.Reason.SELF_DEADLOCK;
 import static io.postrider.PostriderException.Reason.TRANSACTION_ENDED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -179,6 +180,41 @@ class TransactionsTest {
 
   private static Event message(String id, String body) {
     return Event.ofMessage(id, Map.of("traceparent", TRACE), body.getBytes(UTF_8));
+  }
+
+  @Test
+  void aWriteThatWouldWaitForItsOwnThreadIsRefusedAndBothTransactionsGoOn() {
+    String timeout = Database.IS_POSTGRES ? "SHOW lock_timeout" : "SELECT @@innodb_lock_wait_timeout";
+    List<Runnable> writes = List.of(() -> outbox.emit(NewEvent.of("outer", null).aggregate("order", 1)),
+        () -> outbox.emitMany(List.of(NewEvent.of("outer", null), NewEvent.of("outer", null).aggregate("order", 2))),
+        () -> outbox.emit(NewEvent.of("outer", null).idempotencyKey("suspended")),
+        () -> outbox.enqueue(NewJob.of("outer", null).uniqueKey("a")));
+    in(JPA, REQUIRED, () -> {
+      writes.forEach(Runnable::run);
+      in(JPA, NOT_SUPPORTED, () -> in("jdbc", REQUIRED, () -> in("jdbc", REQUIRES_NEW, () -> {
+        writes.forEach(write -> assertRefused(write::run, SELF_DEADLOCK, "REQUIRES_NEW"));
+        assertThat(jdbc.queryForList(timeout, String.class)).isEqualTo(database.column(timeout));
+        outbox.emit(NewEvent.of("inner", null).aggregate("order", 3));
+      })));
+    });
+    assertThat(types()).containsExactly("outer", "outer", "outer", "outer", "outer", "inner");
+  }
+
+  @Test
+  void aNewTransactionMayWriteToAnAggregateThatItsCallerDoesNotHold() {
+    Runnable write = () -> outbox.emit(NewEvent.of("inner", null).aggregate("order", 4));
+    Runnable separately = () -> in(JPA, REQUIRES_NEW, write);
+    NewEvent keyed = NewEvent.of("outer", null).aggregate("order", 4).idempotencyKey("repeated");
+    in(JPA, REQUIRED, () -> {
+      separately.run();
+      outbox.emit(keyed);
+      beans.publishEvent(separately); // It runs after the commit.
+    });
+    in(JPA, REQUIRED, () -> {
+      outbox.emit(keyed); // A duplicate does not lock its aggregate.
+      separately.run();
+    });
+    assertThat(types()).containsExactly("inner", "outer", "inner", "inner");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.postrider;
 
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** An event to be written. */
 public final class NewEvent extends NewRow<NewEvent> {
@@ -25,6 +26,12 @@ public final class NewEvent extends NewRow<NewEvent> {
   @Override
   NewEvent self() {
     return this;
+  }
+
+  @Override
+  Stream<String> lockNames() {
+    return Stream.concat(super.lockNames(), Stream.concat(Stream.ofNullable(id).map(UUID::toString),
+        Stream.ofNullable(aggregateType).map(type -> "aggregate " + type + "/" + aggregateId)));
   }
 
   /** The events of one aggregate are delivered in order. The id is stored as its {@code toString()}. */

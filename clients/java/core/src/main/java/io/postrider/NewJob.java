@@ -51,6 +51,11 @@ public final class NewJob extends NewRow<NewJob> {
     return this;
   }
 
+  @Override
+  Stream<String> lockNames() {
+    return Stream.concat(super.lockNames(), Stream.ofNullable(uniqueKey).map(key -> "job " + name + " " + key));
+  }
+
   /** The default is {@code default}. */
   public NewJob queue(String chosen) {
     Checks.require(QUEUE.matcher(chosen).matches(), "A queue must have 1 to 64 lower-case letters, digits, _, . or -.");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What a new event and a new job have in common. Each setter checks its value, and returns this object. */
 public abstract sealed class NewRow<T extends NewRow<T>> permits NewEvent, NewJob {
@@ -20,6 +21,11 @@ public abstract sealed class NewRow<T extends NewRow<T>> permits NewEvent, NewJo
   }
 
   abstract T self();
+
+  /** Names what a write of this row locks until its transaction ends. */
+  Stream<String> lockNames() {
+    return Stream.ofNullable(idempotencyKey).map(key -> "key " + idempotencyScope + "\n" + key);
+  }
 
   public T header(String header, String value) {
     Checks.require(value != null && value.indexOf(0) < 0 && Checks.isUnicode(value),

@@ -3,6 +3,7 @@ package io.postrider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes events, jobs and receipts in a transaction that you have opened, on PostgreSQL, MySQL or MariaDB. It is
@@ -143,12 +146,42 @@ public final class Postrider {
 
   /** Returns the events and jobs after a {@link #position}, in order. It is meant for tests. */
   public List<Event> writtenAfter(Connection connection, long position) throws SQLException {
-    return new Sql(connection, schema, prefix).query(row -> new Event(row.getString(1), row.getString(2),
-        row.getString(3), row.getString(4), row.getString(5),
-        Json.strings(Json.read(Objects.requireNonNullElse(row.getString(6), "{}"))),
+    Sql sql = new Sql(connection, schema, prefix);
+    // A MySQL driver may decode a string in the connection's character set.
+    String strings = Stream.of("type", "aggregate_type", "aggregate_id", "content_type", "headers")
+        .map(column -> sql.pick(column, "CAST(" + column + " AS BINARY)")).collect(Collectors.joining(", "));
+    return sql.query(row -> new Event(row.getString(1), utf8(row, 2), utf8(row, 3), utf8(row, 4), utf8(row, 5),
+        Json.strings(Json.read(Objects.requireNonNullElse(utf8(row, 6), "{}"))),
         row.getBytes(7) != null ? row.getBytes(7) : Objects.requireNonNullElse(row.getBytes(8), new byte[0])),
-        "SELECT id, type, aggregate_type, aggregate_id, content_type, headers, payload, payload_bytes"
-        + " FROM @outbox_events WHERE seq > ? ORDER BY seq", position);
+        "SELECT id, " + strings + ", payload, payload_bytes FROM @outbox_events WHERE seq > ? ORDER BY seq", position);
+  }
+
+  /** Checks an event or a job, and returns it as it would be written. It is meant for tests. */
+  public Event preview(NewRow<?> row) {
+    return traced(checked(row));
+  }
+
+  /** Does the same with the rules of a batch. */
+  public <T extends NewRow<T>> List<Event> previewMany(List<T> rows) {
+    return batch(rows, this::checked).stream().map(Map.Entry::getValue).toList();
+  }
+
+  /** Returns whether the connection's database is PostgreSQL, MySQL or MariaDB. */
+  public static boolean supports(Connection connection) throws SQLException {
+    return Sql.databaseOf(connection.getMetaData()) != null;
+  }
+
+  private static String utf8(ResultSet row, int column) throws SQLException {
+    byte[] bytes = row.getBytes(column);
+    return bytes == null ? null : new String(bytes, UTF_8);
+  }
+
+  private Event checked(NewRow<?> row) {
+    if (row instanceof NewJob job) {
+      job.options();
+      return eventOf(job);
+    }
+    return eventOf((NewEvent) row);
   }
 
   private Sql join(Connection transaction) throws SQLException {

@@ -19,7 +19,9 @@ public final class PostriderException extends RuntimeException {
     /** The database lacks a table or function that the call needs. */
     SCHEMA_OUTDATED,
     /** The database is not supported, or the schema and the prefix do not identify Postrider's tables. */
-    CONFIGURATION
+    CONFIGURATION,
+    /** The write would wait for a transaction that the same thread has suspended. */
+    SELF_DEADLOCK
   }
 
   private final Reason reason;

@@ -11,16 +11,20 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 
 /** Runs statements on one connection. An @ after a space stands for the tables' schema and prefix. */
 final class Sql {
   private static final Set<String> MISSING_OBJECT = Set.of("42P01", "42703", "42883", "3F000", "42S02", "42S22");
   private static final String HIDDEN_TABLES = "The search path has two sets of Postrider tables";
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\?");
   private static final int MAX_CHUNK_ROWS = 500;
   private static final int MAX_CHUNK_BYTES = 1 << 20;
 
@@ -45,18 +49,26 @@ final class Sql {
     this.schema = schema;
     this.prefix = prefix;
     DatabaseMetaData server = connection.getMetaData();
-    String product = server.getDatabaseProductName();
-    database = switch (product) {
-      case "PostgreSQL" -> "postgres";
-      // Both drivers connect to both servers.
-      case "MySQL", "MariaDB" -> server.getDatabaseProductVersion().contains("MariaDB") ? "mariadb" : "mysql";
-      default -> throw new PostriderException(CONFIGURATION,
-          "Postrider's Java client needs PostgreSQL, MySQL or MariaDB, but the database is " + product + ".");
-    };
+    database = databaseOf(server);
+    if (database == null) {
+      throw new PostriderException(CONFIGURATION, "Postrider's Java client needs PostgreSQL, MySQL or MariaDB, but the"
+          + " database is " + server.getDatabaseProductName() + ". A Spring test can keep its events and jobs in memory"
+          + " with @Import(RecordingOutbox.class).");
+    }
     isPostgres = database.equals("postgres");
     if (!isPostgres && !schema.isEmpty()) {
       throw new PostriderException(CONFIGURATION, "Only PostgreSQL has a schema for Postrider. Use a prefix instead.");
     }
+  }
+
+  /** Returns null for a database that is not supported. */
+  static String databaseOf(DatabaseMetaData server) throws SQLException {
+    return switch (server.getDatabaseProductName()) {
+      case "PostgreSQL" -> "postgres";
+      // Both drivers connect to both servers.
+      case "MySQL", "MariaDB" -> server.getDatabaseProductVersion().contains("MariaDB") ? "mariadb" : "mysql";
+      default -> null;
+    };
   }
 
   String pick(String postgres, String mysql) {
@@ -79,7 +91,7 @@ final class Sql {
   }
 
   int update(String text, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(expand(text))) {
+    try (PreparedStatement statement = connection.prepareStatement(expand(text, values))) {
       return bind(statement, values).executeUpdate();
     } catch (SQLException error) {
       throw explained(error);
@@ -87,7 +99,7 @@ final class Sql {
   }
 
   <T> List<T> query(Reader<T> reader, String text, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(expand(text));
+    try (PreparedStatement statement = connection.prepareStatement(expand(text, values));
         ResultSet rows = bind(statement, values).executeQuery()) {
       List<T> found = new ArrayList<>();
       while (rows.next()) {
@@ -194,13 +206,25 @@ final class Sql {
     return event.headers().isEmpty() ? null : Json.write(event.headers());
   }
 
-  private String expand(String text) {
-    return text.replace(" @", schema.isEmpty() ? " " + prefix : " \"" + schema + "\"." + prefix);
+  private String expand(String text, Object[] values) {
+    Iterator<Object> value = Arrays.asList(values).iterator();
+    String statement = Arrays.stream(values).noneMatch(this::needsHex) ? text
+        : PLACEHOLDER.matcher(text).replaceAll(found -> needsHex(value.next()) ? "unhex(?)" : "?");
+    return statement.replace(" @", schema.isEmpty() ? " " + prefix : " \"" + schema + "\"." + prefix);
   }
 
-  private static PreparedStatement bind(PreparedStatement statement, Object[] values) throws SQLException {
+  /**
+   * A MySQL driver writes ? for what the connection's character set lacks. Bytes would not help, because the server
+   * reads them in that character set if it has prepared the statement.
+   */
+  private boolean needsHex(Object value) {
+    return !isPostgres && value instanceof String text && text.chars().anyMatch(c -> c > 0x7f);
+  }
+
+  private PreparedStatement bind(PreparedStatement statement, Object[] values) throws SQLException {
     for (int i = 0; i < values.length; i++) {
-      statement.setObject(i + 1, values[i]);
+      Object value = values[i];
+      statement.setObject(i + 1, needsHex(value) ? HexFormat.of().formatHex(value.toString().getBytes(UTF_8)) : value);
     }
     return statement;
   }

@@ -3,6 +3,7 @@ databaseChangeLog:
   - changeSet:
       id: migrate
       author: postrider
+      dbms: "!h2,!hsqldb,!derby,!sqlite"  # An application's tests may run its changelog on these.
       runAlways: true
       runOnChange: true
       changes:

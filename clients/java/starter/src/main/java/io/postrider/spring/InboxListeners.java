@@ -38,6 +38,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.util.Assert;
 
@@ -168,6 +169,8 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
   /** Runs when all listeners are registered, and before their containers start. */
   @Override
   public void start() {
+    Assert.state(listenersByConsumer.isEmpty() || template.get() != null,
+        "@Inbox cannot store its receipts. " + PostriderAutoConfiguration.NEEDS_DATA_SOURCE);
     Assert.state(awaitingContainer.isEmpty(), "@Inbox cannot get the messages of " + awaitingContainer + ". Leave these"
         + " listeners to Spring's default ListenerEndpointRegistry, and define none of your own.");
   }
@@ -206,6 +209,14 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
     }
     throw new IllegalStateException(
         "@Inbox has no effect in " + type.getName() + ", because the listener's container calls it without its proxy.");
+  }
+
+  /** Returns whether each of an endpoint's methods with {@link Inbox} is transactional with this propagation. */
+  static boolean hasPropagation(Object bean, Method method, Propagation propagation) {
+    Class<?> type = AopUtils.getTargetClass(bean);
+    return (method == null ? annotatedMethods(type).keySet() : Set.of(method)).stream()
+        .map(each -> new AnnotationTransactionAttributeSource(false).getTransactionAttribute(each, type))
+        .allMatch(found -> found != null && found.getPropagationBehavior() == propagation.value());
   }
 
   static <E extends Throwable> void receiving(Event message, Work<E> work) throws E {

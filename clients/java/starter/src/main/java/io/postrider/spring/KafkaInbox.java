@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.springframework.beans.DirectFieldAccessor;
@@ -23,6 +24,7 @@ import org.springframework.kafka.listener.BatchMessageListener;
 import org.springframework.kafka.listener.CompositeRecordInterceptor;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.ContainerProperties.AckMode;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.listener.RecordInterceptor;
@@ -32,6 +34,10 @@ import org.springframework.util.backoff.ExponentialBackOff;
 /** Takes the place of Spring's registry, to check and prepare the containers of listeners that have {@link Inbox}. */
 @SuppressWarnings("unchecked")
 final class KafkaInbox extends KafkaListenerEndpointRegistry {
+  /** In these modes, the container commits an offset only after the listener has returned. */
+  private static final Set<AckMode> SAFE_ACK_MODES =
+      Set.of(AckMode.RECORD, AckMode.BATCH, AckMode.TIME, AckMode.COUNT, AckMode.COUNT_TIME);
+
   @Override
   protected MessageListenerContainer createListenerContainer(KafkaListenerEndpoint endpoint,
       KafkaListenerContainerFactory<?> factory) {
@@ -60,12 +66,18 @@ final class KafkaInbox extends KafkaListenerEndpointRegistry {
         where + " cannot take batches. Call InboxTemplate.once for each record instead, and give that container an"
         + " error handler with a dead letter topic, because Spring's default skips a batch that keeps failing.");
     Object autoCommit = own.getOrDefault(ENABLE_AUTO_COMMIT_CONFIG, configured.get(ENABLE_AUTO_COMMIT_CONFIG));
-    Assert.state(!settings.getAckMode().name().startsWith("MANUAL") && !Boolean.parseBoolean("" + autoCommit),
-        where + " needs an offset that is committed after the database. Use neither a manual ack mode nor"
+    Assert.state(SAFE_ACK_MODES.contains(settings.getAckMode()) && !settings.isAsyncAcks()
+        && (autoCommit == null || autoCommit.toString().trim().equalsIgnoreCase("false")),
+        where + " needs an offset that is committed after the database. Do not use a manual ack mode, async-acks or"
         + " enable.auto.commit.");
     Assert.state(settings.getKafkaAwareTransactionManager() == null,
         where + " cannot run in a Kafka transaction. Give it a container factory without a transaction manager, and"
         + " emit events instead of sending records.");
+    DirectFieldAccessor deprecated = new DirectFieldAccessor(settings);
+    Assert.state(!deprecated.isReadableProperty("transactionManager")
+        || deprecated.getPropertyValue("transactionManager") == null,
+        where + " cannot run in its container's transaction, because Spring skips a record after ten rollbacks. Give it"
+        + " a container factory without a transaction manager. The inbox begins the transaction itself.");
 
     // By default, a new group would miss what was sent before it first joined.
     if (!configured.containsKey(AUTO_OFFSET_RESET_CONFIG)) {

@@ -1,11 +1,13 @@
 package io.postrider.spring;
 
+import io.postrider.Locks;
+import io.postrider.NewRow;
 import io.postrider.PostriderException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
@@ -24,12 +26,17 @@ import org.springframework.util.ReflectionUtils;
  * commit, and under the transaction manager of another database. So each manager announces its transactions here.
  */
 final class OpenTransaction implements TransactionSynchronization {
+  /** The transactions that cannot end before the thread's current one does. */
+  private static final ThreadLocal<List<OpenTransaction>> SUSPENDED = ThreadLocal.withInitial(ArrayList::new);
+
   private final TransactionExecution execution;
   private final Object connection;
   private boolean hasCommitted;
   private Throwable failure;
   private Runnable lastCheck;
-  private final Set<Object> savepointsBeforeCheck = new HashSet<>();
+  private final Locks locks = new Locks();
+  private final List<Runnable> undos = new ArrayList<>();
+  private final Map<Object, Integer> undosAtSavepoint = new HashMap<>();
 
   private OpenTransaction(TransactionExecution execution, Object connection) {
     this.execution = execution;
@@ -72,7 +79,23 @@ final class OpenTransaction implements TransactionSynchronization {
 
   /** Runs the check after all callbacks of the application. One is enough, because a rollback undoes everything. */
   void checkBeforeCommit(Runnable check) {
-    lastCheck = lastCheck == null ? check : lastCheck;
+    if (lastCheck == null) {
+      lastCheck = check;
+      onRollback(() -> lastCheck = null);
+    }
+  }
+
+  /** Runs the action if the transaction is rolled back, as a whole or to a savepoint that it already has. */
+  void onRollback(Runnable undo) {
+    undos.add(undo);
+  }
+
+  void noteLocks(List<? extends NewRow<?>> rows) {
+    locks.add(rows);
+  }
+
+  static boolean suspendedMayBlock(List<? extends NewRow<?>> rows) {
+    return SUSPENDED.get().stream().anyMatch(outer -> !outer.hasCommitted && outer.locks.mayBlock(rows));
   }
 
   private void approveCommit() {
@@ -88,16 +111,35 @@ final class OpenTransaction implements TransactionSynchronization {
 
   @Override
   public void savepoint(Object savepoint) {
-    if (lastCheck == null) {
-      savepointsBeforeCheck.add(savepoint);
-    }
+    undosAtSavepoint.put(savepoint, undos.size());
   }
 
   @Override
   public void savepointRollback(Object savepoint) {
-    if (savepointsBeforeCheck.contains(savepoint)) {
-      lastCheck = null;
+    undoTo(undosAtSavepoint.getOrDefault(savepoint, undos.size()));
+  }
+
+  @Override
+  public void afterCompletion(int status) {
+    if (status != STATUS_COMMITTED) {
+      undoTo(0);
     }
+  }
+
+  private void undoTo(int count) {
+    while (undos.size() > count) {
+      undos.remove(undos.size() - 1).run();
+    }
+  }
+
+  @Override
+  public void suspend() {
+    SUSPENDED.get().add(this);
+  }
+
+  @Override
+  public void resume() {
+    SUSPENDED.get().remove(this);
   }
 
   @Override
@@ -152,7 +194,7 @@ final class OpenTransaction implements TransactionSynchronization {
     }
 
     private static void announce(TransactionExecution transaction, Object connection) {
-      if (connection != null && TransactionSynchronizationManager.isSynchronizationActive()) {
+      if (connection != null && TransactionSynchronizationManager.isSynchronizationActive() && current() == null) {
         TransactionSynchronizationManager.registerSynchronization(new OpenTransaction(transaction, connection));
       }
     }

@@ -2,10 +2,13 @@ package io.postrider.spring;
 
 import io.postrider.Enqueued;
 import io.postrider.Event;
+import io.postrider.Locks;
 import io.postrider.NewEvent;
 import io.postrider.NewJob;
+import io.postrider.NewRow;
 import io.postrider.Postrider;
 import io.postrider.Work;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -35,22 +38,22 @@ public class Outbox {
 
   /** See {@link Postrider#emit}. */
   public String emit(NewEvent event) {
-    return write(connection -> postrider.emit(connection, event));
+    return write(List.of(event), connection -> postrider.emit(connection, event));
   }
 
   /** See {@link Postrider#emitMany}. */
   public List<String> emitMany(List<NewEvent> events) {
-    return write(connection -> postrider.emitMany(connection, events));
+    return write(events, connection -> postrider.emitMany(connection, events));
   }
 
   /** See {@link Postrider#enqueue}. */
   public Enqueued enqueue(NewJob job) {
-    return write(connection -> postrider.enqueue(connection, job));
+    return write(List.of(job), connection -> postrider.enqueue(connection, job));
   }
 
   /** See {@link Postrider#enqueueMany}. */
   public List<Enqueued> enqueueMany(List<NewJob> jobs) {
-    return write(connection -> postrider.enqueueMany(connection, jobs));
+    return write(jobs, connection -> postrider.enqueueMany(connection, jobs));
   }
 
   /**
@@ -63,10 +66,14 @@ public class Outbox {
     return jdbc.execute((ConnectionCallback<List<Event>>) connection -> postrider.writtenAfter(connection, position));
   }
 
-  private <T> T write(ConnectionCallback<T> statements) {
-    OpenTransaction.require(jdbc.getDataSource());
+  private <T> T write(List<? extends NewRow<?>> rows, ConnectionCallback<T> statements) {
+    OpenTransaction.require(jdbc.getDataSource()).noteLocks(rows);
     flushJpa();
-    return jdbc.execute(statements);
+    if (!OpenTransaction.suspendedMayBlock(rows)) {
+      return jdbc.execute(statements);
+    }
+    return jdbc.execute(
+        (Connection connection) -> Locks.withoutWaiting(connection, () -> statements.doInConnection(connection)));
   }
 
   static void flushJpa() {

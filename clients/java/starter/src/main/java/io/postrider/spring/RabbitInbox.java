@@ -16,13 +16,17 @@ import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageProperties;
 import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
+import org.springframework.amqp.rabbit.listener.DirectMessageListenerContainer;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerContainerFactory;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.util.Assert;
 
 /** Takes the place of Spring's registry, to check and prepare the containers of listeners that have {@link Inbox}. */
@@ -47,8 +51,10 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
   }
 
   private Object prepare(Object created, Object factory, MethodRabbitListenerEndpoint listener) {
-    String where = "@Inbox on the listener for " + listener.getQueueNames();
-    Assert.state(created instanceof AbstractMessageListenerContainer, where + " needs a simple or a direct container.");
+    String where = "@Inbox on the listener for " + Stream.concat(listener.getQueueNames().stream(),
+        listener.getQueues().stream().map(Queue::getName)).toList();
+    Assert.state(created instanceof SimpleMessageListenerContainer || created instanceof DirectMessageListenerContainer,
+        where + " needs a simple or a direct container.");
     AbstractMessageListenerContainer container = (AbstractMessageListenerContainer) created;
     Assert.state(!container.isConsumerBatchEnabled() && !Boolean.TRUE.equals(listener.getBatchListener()),
         where + " cannot take batches. Call InboxTemplate.once for each message instead, and give the queue a dead"
@@ -60,6 +66,9 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
     Advice[] others = (Advice[]) fields.getPropertyValue("adviceChain");
     boolean hasOwnPolicy = others.length > 0 || Boolean.FALSE.equals(fields.getPropertyValue("defaultRequeueRejected"))
         || new DirectFieldAccessor(factory).getPropertyValue("errorHandler") != null;
+    Assert.state(hasTransactionPerAttempt(fields, listener, hasOwnPolicy && others.length == 0),
+        where + " cannot run in its container's transaction, in which no attempt succeeds after one has failed. Give it"
+        + " a container factory without a transaction manager. The inbox begins the transaction itself.");
     MethodInterceptor ours = call -> {
       InboxListeners.receiving(eventOf((Message) call.getArguments()[1]),
           hasOwnPolicy ? call::proceed : () -> retryWithoutLimit(call, container));
@@ -67,6 +76,21 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
     };
     container.setAdviceChain(Stream.concat(Stream.of(others), Stream.of(ours)).toArray(Advice[]::new));
     return container;
+  }
+
+  /** Lists the settings in which each attempt at a message is known to get a database transaction of its own. */
+  private static boolean hasTransactionPerAttempt(DirectFieldAccessor container, MethodRabbitListenerEndpoint listener,
+      boolean triesOnce) {
+    Object manager = container.getPropertyValue("transactionManager");
+    if (manager == null
+        || InboxListeners.hasPropagation(listener.getBean(), listener.getMethod(), Propagation.REQUIRES_NEW)) {
+      return true;
+    } else if (manager instanceof RabbitTransactionManager) {
+      return InboxListeners.hasPropagation(listener.getBean(), listener.getMethod(), Propagation.REQUIRED);
+    }
+    // The listener joins the container's transaction, which must have one message and end at its first failure.
+    return triesOnce && new DirectFieldAccessor(listener).getPropertyValue("errorHandler") == null
+        && (!container.isReadableProperty("batchSize") || container.getPropertyValue("batchSize").equals(1));
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
 import liquibase.integration.spring.SpringLiquibase;
+import org.apache.commons.logging.LogFactory;
 import org.flywaydb.core.Flyway;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
@@ -18,6 +19,11 @@ record Schema(Postrider postrider, DataSource dataSource, PostriderProperties pr
   /** Creates or updates them with the login of Flyway or Liquibase, which may be the only one that can. */
   void migrate(BeanFactory beans) {
     try (Connection own = dataSource.getConnection()) {
+      if (!Postrider.supports(own)) { // An application's tests often run on H2.
+        LogFactory.getLog(Schema.class).warn("Postrider does not support " + own.getMetaData().getDatabaseProductName()
+            + ", so it has no tables here, and writing to them fails. A test can @Import(RecordingOutbox.class).");
+        return;
+      }
       for (DataSource other : dataSourcesOfTools(beans)) {
         try (Connection theirs = other.getConnection()) {
           if (Objects.equals(own.getCatalog(), theirs.getCatalog())
