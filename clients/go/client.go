@@ -53,14 +53,15 @@ type Client[Tx any] struct {
 	// at once. If zero, it is one less than the pool's size, 10 if that has no limit, and 1 on SQLite.
 	MaxTransactions int
 
-	driver Driver[Tx]
-	slots  *slots
-	groups *groupLine[Tx]
+	driver    Driver[Tx]
+	slots     *slots
+	groups    *groupLine[Tx]
+	functions *emitFunctions
 }
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}}
+	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}, functions: &emitFunctions{}}
 }
 
 // Driver returns the driver that NewClient was given.
@@ -144,7 +145,10 @@ func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, e
 }
 
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
-	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix, prefix: c.Prefix}
+	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix, prefix: c.Prefix, functions: c.functions}
+	if c.driver.Database != nil {
+		sql.database = func() any { return c.driver.Database(tx) }
+	}
 	sql.sendQuery = func(ctx context.Context, text string, args ...any) ([][]string, error) {
 		return c.driver.Query(ctx, tx, text, args...)
 	}

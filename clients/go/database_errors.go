@@ -26,7 +26,7 @@ var schemaSteps = []struct {
 	step   int
 }{{"postrider_enqueue_jobs", 17}, {"postrider_emit_events", 17}, {"outbox_job_results", 17},
 	{"outbox_job_schedules", 17}, {"postrider_enqueue", 13}, {"saga_barrier", 7}, {"outbox_deliveries", 4}, {"inbox_receipts", 3},
-	{"outbox_keys", 2}, {"outbox_", 1}}
+	{"postrider_emit(", 24}, {"outbox_keys", 2}, {"outbox_", 1}}
 
 // causedError is one of this package's errors that also wraps the driver's.
 type causedError struct {

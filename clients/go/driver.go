@@ -34,6 +34,9 @@ type Driver[Tx any] struct {
 	PoolSize func() int
 	// DeferCommits is optional. It calls handler with a transaction whose commit does nothing.
 	DeferCommits func(tx Tx, handler func(Tx) error) error
+	// Database is optional. It returns a comparable value that identifies the transaction's database,
+	// or nil. With it, Client.Emit remembers whether PostgreSQL has a function that makes it cheaper.
+	Database func(tx Tx) any
 }
 
 // SQL returns the driver for database/sql. The client uses db only where it needs a transaction of
@@ -69,6 +72,7 @@ func SQLLibrary[Tx any](db *sql.DB, dialect Dialect, unwrap func(Tx) SQLTx,
 			return transact(ctx, db.BeginTx, wrapped)
 		},
 		PoolSize: func() int { return db.Stats().MaxOpenConnections },
+		Database: func(tx Tx) any { return databaseOf(unwrap(tx), db) },
 	}
 }
 

@@ -28,6 +28,8 @@ type statements struct {
 	prefix    string
 	sendQuery func(ctx context.Context, statement string, args ...any) ([][]string, error)
 	sendExec  func(ctx context.Context, statement string, args ...any) (int64, error) // can be nil
+	functions *emitFunctions
+	database  func() any // see Driver.Database; can be nil
 	err       error
 }
 
@@ -247,7 +249,9 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 		if name != "/" {
 			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
 		}
-		if key == nil {
+		if key == nil && when == nil && column == "payload" {
+			s.emitPlain(event, version, statement+s.mayAddWork(), args)
+		} else if key == nil {
 			s.exec(statement+s.mayAddWork(), args...)
 		} else if len(s.queryIfNew(key, event.ID, statement, " RETURNING 1", args)) == 0 {
 			return s.earlierEvent(key)

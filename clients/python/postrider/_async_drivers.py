@@ -22,6 +22,7 @@ from ._drivers import (
     Django,
     Operation,
     SqlAlchemy,
+    emit_functions_of,
     is_broken,
     no_transaction,
     percent_style,
@@ -105,7 +106,8 @@ class AsyncPsycopg:
             return await self.drive(operation)
 
     async def drive(self, operation: Operation[T]) -> T:
-        steps = operation(Statements("postgres", self.tables))
+        own = getattr(self.connection, "_con", self.connection)  # The pool of asyncpg lends a new proxy each time.
+        steps = operation(Statements("postgres", self.tables, lambda: emit_functions_of(own)))
         try:
             sql, values = next(steps)
             while True:

@@ -11,7 +11,7 @@ OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100
            "2013"}
 TWO_SETS = "The search path has two sets of Postrider tables"
 SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
-                "outbox_job_schedules": 17,
+                "outbox_job_schedules": 17, "postrider_emit(": 24,
                 "postrider_enqueue": 13, "saga_": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
                 "outbox_keys": 2, "outbox_": 1}
 

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
 from typing import Any, TypeVar, cast
+from weakref import WeakKeyDictionary
 
 from . import _django
 from ._database_errors import explained
@@ -22,6 +23,15 @@ DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mar
 PSYCOPG2_BROKEN = 2
 MYSQL_IN_TRANSACTION = 1
 _savepoint_numbers = itertools.count()
+_emit_functions = WeakKeyDictionary[object, dict[str, bool]]()
+
+
+def emit_functions_of(connection: object) -> dict[str, bool]:
+    """See `Statements.emit_functions`."""
+    try:
+        return _emit_functions.setdefault(connection, {})
+    except TypeError:  # A wrapper may allow no weak reference.
+        return {}
 
 
 @contextmanager
@@ -94,6 +104,9 @@ class Driver:
         """In a transaction, returns a function that tells whether its connection has broken."""
         return lambda: is_broken(self.connection)
 
+    def emit_functions(self) -> dict[str, bool]:
+        return emit_functions_of(self.connection)
+
     def cursor(self) -> Any:
         return self.connection.cursor()
 
@@ -124,7 +137,7 @@ class Driver:
 
     def drive(self, operation: Operation[T]) -> T:
         """Like `run`, without asking whether a transaction is open."""
-        steps = operation(Statements(self.dialect, self.tables))
+        steps = operation(Statements(self.dialect, self.tables, self.emit_functions))
         try:
             sql, values = next(steps)
             while True:
@@ -302,6 +315,9 @@ class Django(Driver):
     def pool(self) -> object:
         return getattr(self.connection, "pool", None) if self.connection.connection is None else None
 
+    def emit_functions(self) -> dict[str, bool]:
+        return emit_functions_of(self.connection.connection)
+
     def watch(self) -> Callable[[], bool]:
         raw = self.connection.connection  # mysqlclient knows of a loss only by a ping.
         return lambda: not self.connection.closed_in_transaction and (
@@ -354,6 +370,9 @@ class SqlAlchemy(Driver):
 
     def pool(self) -> object:
         return getattr(self.connection.get_bind(), "pool", None) if self.is_session else None
+
+    def emit_functions(self) -> dict[str, bool]:
+        return emit_functions_of(self.bind().connection.driver_connection)
 
     def watch(self) -> Callable[[], bool]:
         bind = self.bind()  # A session connects only now.

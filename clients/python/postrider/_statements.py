@@ -7,14 +7,14 @@ its error, so that synchronous and asynchronous drivers share it.
 import hashlib
 import json
 import re
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from ._database_errors import TWO_SETS
-from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, TransactionEnded, milliseconds
+from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, SchemaOutdated, TransactionEnded, milliseconds
 from ._event import JSON, Event, to_json
 
 T = TypeVar("T")
@@ -129,6 +129,8 @@ class Statements:
     dialect: Dialect
     tables: str
     """The schema and the prefix that precede each table's name."""
+    emit_functions: Callable[[], dict[str, bool]] = dict
+    """Returns what the connection has learned: by `tables`, whether it can call postrider_emit."""
 
     def cast(self, postgres_type: str) -> str:
         """A placeholder for a string. Some drivers would otherwise demand an object of the column's type."""
@@ -231,12 +233,34 @@ class Statements:
 
     def emit(self, event: Event, version: int | None = None, due: Due | None = None,
              key: Key | None = None) -> Steps[str]:
+        if self.dialect == "postgres" and key is None and due is None and event.content_type == JSON:
+            yield from self.emit_plain(event, version)
+            return event.id
         insert = self.event_insert(event, version, due)
         if self.dialect == "postgres":
             rows = yield self.with_key(key, event.id, *insert, suffix=" RETURNING 1")
             return event.id if rows or not key else (yield from self.earlier_event(key))
         steps = self.emit_in_steps(event, insert, key)
         return (yield from self.all_or_nothing(steps) if key else steps)
+
+    def emit_plain(self, event: Event, version: int | None) -> Steps[None]:
+        """Calling a missing function would abort the transaction, so a connection's first insert looks for it."""
+        known, has_schema = self.emit_functions(), "." in self.tables
+        if known.get(self.tables):
+            try:
+                yield (f"SELECT {'' if has_schema else 'public.'}{self.tables}postrider_emit(CAST(? AS uuid), ?, ?, ?,"
+                       f" CAST(? AS bigint), ?, ?, {not has_schema})",
+                       (event.id, event.type, *(event.aggregate or (None, None)), version, event.body.decode(),
+                        headers_column(event)))
+            except SchemaOutdated:
+                known.clear()
+                raise
+            return
+        sql, values = self.with_key(None, event.id, *self.event_insert(event, version, None))
+        if self.tables not in known:
+            sql += f" RETURNING to_regproc('{self.tables}postrider_emit') IS NOT NULL"
+            sql += "" if has_schema else " AND current_schema() = 'public'"
+        known[self.tables] = (yield sql, values) == [(True,)]
 
     def emit_in_steps(self, event: Event, insert: Statement, key: Key | None) -> Steps[str]:
         if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):

@@ -71,6 +71,7 @@ export function fromDrizzle<Tx>(db: DrizzleDatabase<Tx>, sql: DrizzleSql): Orm<T
     : unsupported("Drizzle", "PostgreSQL and MySQL. With better-sqlite3, pass db.$client");
   return adapter({
     library: "Drizzle",
+    origin: () => fieldAt(db, "session", "client"),
     native: db,
     dialect,
     pool: () => fieldAt(db, "session", "client"),
@@ -97,13 +98,14 @@ export interface KyselyDatabase<Tx> {
 
 /** For Kysely on PostgreSQL, MySQL and SQLite. */
 export function fromKysely<Tx>(db: KyselyDatabase<Tx>): Orm<Tx> {
-  const { supportsReturning, supportsTransactionalDdl, supportsOutput } =
-    (db as unknown as { getExecutor(): { adapter: Record<string, boolean> } }).getExecutor().adapter;
+  const flavour = (db as unknown as { getExecutor(): { adapter: Record<string, boolean> } }).getExecutor().adapter;
+  const { supportsReturning, supportsTransactionalDdl, supportsOutput } = flavour;
   if (supportsOutput) unsupported("Kysely", "PostgreSQL, MySQL and SQLite");
   // A plugin might parse the JSON in a result.
   const plain = db.withoutPlugins();
   return adapter({
     library: "Kysely",
+    origin: () => flavour,
     native: db,
     dialect: supportsTransactionalDdl ? "postgres" : supportsReturning ? "sqlite" : "mysql",
     isTransaction: () => db.isTransaction,
@@ -129,6 +131,7 @@ export function fromKnex<Tx>(knex: KnexDatabase<Tx>): Orm<Tx> {
   const trx = knex as { isCompleted?(): boolean; executionPromise?: Promise<unknown> };
   return adapter({
     library: "knex",
+    origin: () => fieldAt(knex, "client", "config"),
     native: knex,
     dialect,
     pool: () => fieldAt(knex, "client", "pool"),
@@ -160,6 +163,7 @@ export function fromTypeOrm<Manager extends TypeOrmManager>(given: Manager | { m
   const dialects: Record<string, Dialect> = { postgres: "postgres", mysql: "mysql", mariadb: "mysql" };
   return adapter<Manager>({
     library: "TypeORM",
+    origin: () => manager.connection,
     native: manager,
     dialect: dialects[manager.connection.options.type] ?? unsupported("TypeORM", "PostgreSQL and MySQL"),
     pool: () => fieldAt(manager.connection, "driver", "master") ?? fieldAt(manager.connection, "driver", "pool"),
@@ -184,6 +188,7 @@ export function fromSequelize<Tx>(sequelize: SequelizeDatabase<Tx>, transaction?
   const dialect = dialects[sequelize.getDialect()] ?? unsupported("Sequelize", 'the dialects "postgres" and "mysql"');
   return adapter({
     library: "Sequelize",
+    origin: () => sequelize,
     native: transaction,
     dialect,
     pool() {
@@ -249,6 +254,7 @@ export function fromPrisma<Db extends PrismaDatabase>(prisma: Db): Orm<PrismaTra
   const dialect = dialects[client._activeProvider ?? ""] ?? unsupported("Prisma", "PostgreSQL and MySQL");
   return adapter<PrismaTransaction<Db>>({
     library: "Prisma",
+    origin: () => fieldAt(prisma, "_engine"),
     native: prisma,
     dialect,
     countsRows: dialect === "mysql",

@@ -6,7 +6,8 @@ import { Barrier, type Reply, type StepKind } from "./barrier.js";
 import { batchOf, emitMany, enqueueEach, enqueueMany } from "./batches.js";
 import { deferringCommits } from "./deferral.js";
 import {
-  connectionOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere, type Transaction,
+  connectionOf, emitFunctionsOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere,
+  type Transaction,
 } from "./drivers.js";
 import { PostriderError, Refused } from "./errors.js";
 import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
@@ -383,7 +384,7 @@ export class Client {
 
   /** @internal */
   run<Tx extends Transaction, T>(tx: Tx, operation: (sql: Statements) => Steps<T>): Result<Tx, T> {
-    return run(tx, (dialect) => operation(new Statements(dialect, this.#tables)));
+    return run(tx, (dialect) => operation(new Statements(dialect, this.#tables, emitFunctionsOf(tx))));
   }
 
   /** @internal */

@@ -3,6 +3,7 @@
 import { NoTransaction, PostriderError, SchemaOutdated } from "./errors.js";
 
 const SCHEMA_STEPS = { postrider_enqueue_jobs: 17, postrider_emit_events: 17, outbox_job_: 17, postrider_enqueue: 13,
+  "postrider_emit(": 24,
   saga_barrier: 7, saga_instances: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2, outbox_: 1 };
 const MISSING_OBJECT =
   /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;

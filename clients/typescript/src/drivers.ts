@@ -29,6 +29,8 @@ export interface Orm<Tx> extends Queryable {
   readonly nested?: (body: (tx: Orm<Tx>) => Promise<void>) => PromiseLike<unknown>;
   /** @internal Returns the pool behind the library's database, if the library shows it. */
   readonly pool?: () => unknown;
+  /** @internal Returns an object that outlives the transaction and belongs to only one database. */
+  readonly origin?: () => unknown;
   isTransaction(): boolean;
   /** Calls `body` in a new transaction, and commits unless it rejects. */
   transaction(body: (tx: Orm<Tx>) => Promise<void>): PromiseLike<unknown>;
@@ -76,6 +78,16 @@ const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection
 /** True if a client of pg knows that its next statement will run in a transaction. */
 export const isIdleInTransaction = (tx: object) =>
   (tx as { readyForQuery?: boolean }).readyForQuery === true && (tx as PgClient).getTransactionStatus?.() === "T";
+
+const emitFunctions = new WeakMap<object, Map<string, boolean>>();
+
+/** Returns what `emit` has learned about the transaction's database, if that can be told from other databases. */
+export function emitFunctionsOf(tx: Transaction): Map<string, boolean> | undefined {
+  const origin = isOrm(tx) ? tx.origin?.() : isAdapter(tx) ? undefined : tx;
+  if (typeof origin !== "object" || origin === null) return undefined;
+  if (!emitFunctions.has(origin)) emitFunctions.set(origin, new Map());
+  return emitFunctions.get(origin);
+}
 
 export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
