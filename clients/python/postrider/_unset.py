@@ -1,7 +1,9 @@
 """The header that says which fields of a payload's Pydantic models were never set. The payload has all fields.
 
-docs/reference/values.md has the format. The header mirrors the payload, so that a reader with a newer or a smaller
-type still finds its fields.
+The header mirrors the payload, so that a reader with a newer or a smaller type still finds its fields. An unset field
+is 1. A part without any is 0 in an array, and is left out of an object. A record is an object by the names in the JSON.
+A list, a set or a dictionary is an array with the form of each item, or with one form for all: [{"email":1}]. Beyond
+256 bytes, the header is compressed with zlib and written in URL-safe Base64.
 """
 
 import base64

@@ -20,7 +20,7 @@ export type Json<T> = unknown extends T ? T
 
 export type Path = readonly PropertyKey[];
 
-/** A value would not arrive as it was sent, or does not fit its schema. */
+/** A value has no JSON form, or does not fit its schema. */
 export class InvalidPayload extends TypeError {
   override name = "InvalidPayload";
 }
@@ -67,7 +67,7 @@ export function parse(text: string, integers = AS_DIGITS): unknown {
 }
 
 /**
- * Throws {@link InvalidPayload} if JSON would lose a part of the value, whose name is `root`. With `hasSchema`, a Set
+ * Throws {@link InvalidPayload} if JSON cannot hold the value, whose name is `root`. With `hasSchema`, a Set
  * becomes an array and a Map an object, and the caller checks that the schema restores them.
  */
 export function stringify(value: unknown, root: string, hasSchema = false, integers = AS_DIGITS): string {
@@ -80,23 +80,25 @@ export function isPlainObject(value: unknown): value is Record<string, unknown> 
   return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null;
 }
 
-/** True for objects such as a RegExp, an Error or a Response, and for an instance that has only private fields. */
+/** A set as an array and a map as an object, so that their paths are those of the JSON form. */
+export const opened = (value: unknown): unknown =>
+  (types.isSet(value) ? [...value] : types.isMap(value) ? Object.fromEntries(value) : value);
+
+/** True for objects such as a RegExp or a Response, and for an Error or an instance without public fields. */
 function hidesContent(value: object): boolean {
-  if (types.isNativeError(value) || ArrayBuffer.isView(value)) return true;
-  return Object.keys(value).length === 0 && Reflect.ownKeys(Object.getPrototypeOf(value) as object).length > 1;
+  if (types.isTypedArray(value) || Object.keys(value).length > 0) return false;
+  return types.isNativeError(value) || Reflect.ownKeys(Object.getPrototypeOf(value) as object).length > 1;
 }
 
 class Writer {
   private readonly path: PropertyKey[] = [];
   private readonly parents: object[] = [];
-  /** The functions of a class's instance are its methods and not its content. The result of a query has some. */
-  private instances = 0;
 
   constructor(
     private readonly root: string, private readonly hasSchema: boolean, private readonly integers: LongIntegers,
   ) {}
 
-  /** Returns undefined for what is left out. */
+  /** Returns undefined for what JSON.stringify leaves out, such as a method. */
   write(given: unknown): string | undefined {
     const value = typeof given === "object" && given !== null ? this.ownForm(given) : given;
     switch (typeof value) {
@@ -111,7 +113,7 @@ class Writer {
       case "object":
         return value === null ? "null" : this.container(value);
       default:
-        return value === undefined || this.instances > 0 ? undefined : this.refuse(`A ${typeof value}`);
+        return value === undefined || this.path.length > 0 ? undefined : this.refuse(`A ${typeof value}`);
     }
   }
 
@@ -142,10 +144,7 @@ class Writer {
       return types.isSet(value) ? this.items([...value]) : this.fields([...value]);
     }
     if (hidesContent(value)) this.refuse("The content of this object", "Send its fields, or give it a method toJSON.");
-    this.instances++;
-    const text = this.fields(Object.entries(value));
-    this.instances--;
-    return text;
+    return this.fields(Object.entries(value));
   }
 
   private items(items: unknown[]): string {

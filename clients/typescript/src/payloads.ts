@@ -1,8 +1,9 @@
 /** Writes and reads a payload that has a schema, by docs/reference/values.md. */
 
-import { isDeepStrictEqual, types } from "node:util";
-import { InvalidPayload, isPlainObject, isWord, parse, type Path, pathText, stringify } from "./json.js";
+import { types } from "node:util";
+import { InvalidPayload, isPlainObject, isWord, opened, parse, type Path, pathText, stringify } from "./json.js";
 import { drive, type Flow, wait } from "./steps.js";
+import { lostInUnion } from "./unions.js";
 
 interface Issue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
@@ -53,27 +54,41 @@ export function readPayload(schema: AnySchema, json: string): unknown {
   } catch {
     throw new InvalidPayload("payload is not JSON");
   }
-  return schema ? drive(restored(schema, form)) : form;
+  return schema ? drive(restored(schema, { form })) : form;
 }
 
 /** Reads the JSON back as the receiver will, and throws {@link InvalidPayload} unless the payload would arrive. */
 export function writePayload(schema: AnySchema, given: unknown): string {
-  const payload = given === undefined ? {} : given;
+  const payload = given === undefined || (given === null && schema && !fits(schema, null)) ? {} : given;
   if (!schema) return stringify(payload, "payload");
   const json = stringify(payload, "payload", true);
-  const arrived = readPayload(schema, json);
+  const input = { form: parse(json) };
+  const arrived: unknown = drive(restored(schema, input));
   if (types.isPromise(arrived)) {
     // A write must not wait for anything but its connection, so an asynchronous schema is left to the receiver.
     arrived.catch(() => undefined);
     return stringify(payload, "payload");
   }
-  new Comparison(schema, payload, json, arrived).check();
-  return json;
+  if (hasCollection(payload)) checkCollections(schema, payload, arrived);
+  const lost = lostInUnion(schema, input.form, fits);
+  if (!lost) return json;
+  throw new InvalidPayload(`payload${pathText(lost)} would not arrive, because an earlier member of its union also` +
+    " fits. Give each member a field with a constant value.");
 }
 
-/** JSON has no dates, sets or maps. The validator's issues say where the schema expects one. */
-function* restored(schema: StandardSchema, form: unknown): Flow<unknown> {
-  const box = { form };
+/** An asynchronous schema is presumed to fit. */
+function fits(schema: unknown, form: unknown): boolean {
+  try {
+    const output = readPayload(schema as StandardSchema, stringify(form, "payload", true));
+    if (types.isPromise(output)) output.catch(() => undefined);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** JSON has no dates, sets or maps. The validator's issues say where in the box the schema expects one. */
+function* restored(schema: StandardSchema, box: { form: unknown }): Flow<unknown> {
   for (let round = 0; ; round++) {
     const result = yield* wait(schema["~standard"].validate(box.form));
     if (!result.issues) return result.value;
@@ -122,96 +137,35 @@ const isObject = (value: unknown): value is Record<PropertyKey, unknown> => type
 
 const childOf = (parent: unknown, key: PropertyKey) => (isObject(parent) ? parent[key] : undefined);
 
-/** True if the value's JSON form has another type. */
-const isConverted = (value: unknown) => typeof value === "bigint" ||
-  (isObject(value) && (typeof value.toJSON === "function" || types.isSet(value) || types.isMap(value)));
-
-/** A set as an array and a map as an object, so that their paths are those of the JSON form. */
-const opened = (value: unknown): unknown =>
-  (types.isSet(value) ? [...value] : types.isMap(value) ? Object.fromEntries(value) : value);
+const isCollection = (value: unknown) => types.isSet(value) || types.isMap(value);
 
 function childrenOf(value: unknown): [PropertyKey, unknown][] {
   if (Array.isArray(value)) return [...value.entries()];
   return isObject(value) && typeof value.toJSON !== "function" ? Object.entries(value) : [];
 }
 
-/** Returns the first place of `sent` at which the schema's outputs for the value itself and for its JSON differ. */
-function difference(sent: unknown, direct: unknown, arrived: unknown): Path | undefined {
-  if (isConverted(sent)) return isDeepStrictEqual(direct, arrived) ? undefined : [];
-  if (isConverted(direct) !== isConverted(arrived)) return [];
-  for (const [key, child] of childrenOf(sent)) {
-    const path = difference(child, childOf(direct, key), childOf(arrived, key));
+const hasCollection = (value: unknown): boolean =>
+  isCollection(value) || childrenOf(value).some(([, child]) => hasCollection(child));
+
+/** Returns the place of a set or a map that the schema's output has for the value itself, but not for its JSON. */
+function lostCollection(direct: unknown, arrived: unknown): Path | undefined {
+  if (direct === arrived) return undefined;
+  if (isCollection(direct) !== isCollection(arrived)) return [];
+  const others = opened(arrived);
+  for (const [key, child] of childrenOf(opened(direct))) {
+    const path = lostCollection(child, childOf(others, key));
     if (path) return [key, ...path];
   }
   return undefined;
 }
 
-/** Ignores what a schema generates, such as a random default. That differs in `repeated`, a repetition of `first`. */
-function isSameOutput(first: unknown, second: unknown, repeated: unknown): boolean {
-  if (isDeepStrictEqual(first, second)) return true;
-  if (typeof first !== typeof second || isDeepStrictEqual(first, repeated)) return false;
-  const [children, others] = [childrenOf(opened(first)), opened(second)];
-  return children.length === childrenOf(others).length &&
-    children.every(([key, child]) => isSameOutput(child, childOf(others, key), childOf(opened(repeated), key)));
-}
-
-/** Compares a payload with what the schema makes of its JSON. What a schema adds or converts is no difference. */
-class Comparison {
-  private hasConverted = false;
-  /** The fields that the schema's output lacks. A list has many, so one of each place and shape stands for all. */
-  private readonly missing = new Map<string, Path>();
-
-  constructor(
-    private readonly schema: StandardSchema, private readonly payload: unknown, private readonly json: string,
-    private readonly arrived: unknown,
-  ) {}
-
-  check(): void {
-    this.collect(this.payload, this.arrived, []);
-    if (this.hasConverted) this.checkConverted();
-    // Zod's objects and unions strip unknown fields.
-    const ignored = [...this.missing.values()].find((path) => this.isIgnored(path));
-    if (!ignored) return;
-    throw new InvalidPayload(`payload${pathText(ignored)} would not arrive, because the schema ignores it. Declare or` +
-      " remove the field. In a union, give each member a field with a constant value.");
-  }
-
-  private collect(given: unknown, output: unknown, path: Path): void {
-    this.hasConverted ||= isConverted(given);
-    const [sent, arrived] = [opened(given), opened(output)];
-    const hasFields = isPlainObject(arrived) && !Array.isArray(sent);
-    for (const [key, value] of childrenOf(sent)) {
-      if (value === undefined || typeof value === "function") continue;
-      if (hasFields && !Object.hasOwn(arrived, key)) {
-        const place = [...path, key].filter((step) => typeof step === "string");
-        this.missing.set(JSON.stringify([place, Object.keys(arrived)]), [...path, key]);
-      }
-      if (isObject(value) || typeof value === "bigint") this.collect(value, childOf(arrived, key), [...path, key]);
-    }
-  }
-
-  private checkConverted(): void {
-    const direct = this.schema["~standard"].validate(this.payload);
-    if ("then" in direct) direct.catch(() => undefined);
-    // A schema that refuses the payload itself describes its JSON form, as one with a string for a date does.
-    if ("then" in direct || direct.issues) return void stringify(this.payload, "payload");
-    const lost = difference(this.payload, direct.value, this.arrived);
-    if (!lost) return;
-    throw new InvalidPayload(
-      `payload${pathText(lost)} would arrive as another value. Declare its type in the schema, or send its JSON form.`);
-  }
-
-  /** A schema that renames a field gives another output without it. */
-  private isIgnored(path: Path): boolean {
-    const without = parse(this.json);
-    const parent = path.slice(0, -1).reduce(childOf, without);
-    if (!isObject(parent) || !Reflect.deleteProperty(parent, path.at(-1) ?? "")) return false;
-    try {
-      const output = drive(restored(this.schema, without));
-      if (types.isPromise(output)) output.catch(() => undefined);
-      return isSameOutput(this.arrived, output, readPayload(this.schema, this.json));
-    } catch {
-      return false;
-    }
-  }
+function checkCollections(schema: StandardSchema, payload: unknown, arrived: unknown): void {
+  const direct = schema["~standard"].validate(payload);
+  if ("then" in direct) direct.catch(() => undefined);
+  // A schema that refuses the payload itself describes its JSON form, and a set or a map has none.
+  if ("then" in direct || direct.issues) return void stringify(payload, "payload");
+  const lost = lostCollection(direct.value, arrived);
+  if (!lost) return;
+  throw new InvalidPayload(
+    `payload${pathText(lost)} would not arrive as a Set or a Map. Declare its type in the schema, or convert it.`);
 }

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import Sqlite from "better-sqlite3";
 import {
@@ -11,6 +12,7 @@ import {
 } from "postrider";
 import { assertEvents, createTables, makeAttempt, makeMessage, runHandler, runJobs } from "postrider/testing";
 import { z } from "zod";
+import { z as z3 } from "zod/v3";
 
 const table = JSON.parse(readFileSync(`${process.env.TABLES}/values.json`, "utf8"));
 const rowsOf = (part: string) => table[part].filter(({ only }: { only?: string[] }) => only?.includes("typescript") ?? true);
@@ -133,7 +135,7 @@ test("a schema may convert, rename and add, and may describe the JSON form", asy
   assert.equal(await defineEvent("a", { schema: z.number() }).decode(earlier), 1e20);
 });
 
-test("a stripped field is refused beside a generated default, and in any item of a list", () => {
+test("a field that only a later member of its union keeps is refused, however the union is nested", () => {
   let count = 0;
   const Keyed = FullRefund.extend({ key: z.int().default(() => count++) });
   const refund = jobOf(z.union([Keyed, Keyed.extend({ amount: z.string() })]));
@@ -142,11 +144,21 @@ test("a stripped field is refused beside a generated default, and in any item of
   const Salted = z.object({ word: z.string().optional() }).transform(({ word }) => ({ hash: word && word + count++ }));
   assert.doesNotThrow(() => enqueue(db, jobOf(Salted), { word: "a" }));
 
-  const list = jobOf(z.array(z.union([z.object({ id: z.int() }), Salted])));
-  assert.throws(() => enqueue(db, list, [{ id: 1, word: "a" }, { word: "b" }]), refusal("payload[0].word would not"));
+  const [Refund, part] = [SCHEMAS.Refund, { order: 7, amount: "5.00" }];
+  const Old = z3.object({ order: z3.number() });
+  const cases: [unknown, unknown, string][] = [
+    [z.array(Refund.nullable()), [null, part], "[1]"], [z.record(z.string(), z.lazy(() => Refund)), { a: part }, ".a"],
+    [z.tuple([z.int(), Refund]).transform(String), [1, part], "[1]"], [z.preprocess((a) => a, Refund), part, ""],
+    [z.object({ a: Refund }).and(z.object({})), { a: part }, ".a"],
+    [z.union([z.object({ order: z.string().optional() }), z.object({ amount: z.string() })]), { amount: "5" }, ""],
+    [z3.array(z3.union([Old, Old.extend({ amount: z3.string() })]).refine(Boolean)), [part], "[0]"],
+  ];
+  for (const [schema, sent, path] of cases) {
+    assert.throws(() => enqueue(db, jobOf(schema as z.ZodType), sent), refusal(`payload${path}.amount would not`));
+  }
 });
 
-test("any generated value of a generated type arrives equal, or is refused at the call", async () => {
+test("any generated value of a generated type keeps its JSON form, or is refused at the call", async () => {
   let seed = Number(process.env.SEED ?? 1);
   const below = (limit: number) => ((seed = (Math.imul(seed, 1103515245) + 12345) >>> 0) >>> 8) % limit;
   const pick = <T,>(...choices: T[]) => choices[below(choices.length)];
@@ -170,6 +182,8 @@ test("any generated value of a generated type arrives equal, or is refused at th
       [z.union([a, b]), () => pick(makeA, makeB)()], [a.nullable(), () => pick(makeA, () => null)()],
       [z.union([z.object({ a }), z.object({ a, b })]), () => pick<object>({ a: makeA() }, { a: makeA(), b: makeB() })]);
   }
+  const formOf = (value: unknown) => JSON.parse(JSON.stringify(value, (_, part) => (part instanceof Set ? [...part]
+    : part instanceof Map ? Object.fromEntries(part) : typeof part === "bigint" ? Number(part) : part)));
   let arrived = 0;
   for (let round = 0; round < 1500; round++) {
     const [schema, make] = kind(below(4));
@@ -181,10 +195,11 @@ test("any generated value of a generated type arrives equal, or is refused at th
       assert.ok(error instanceof InvalidPayload, `round ${round}: ${error}`);
       continue;
     }
-    assert.deepEqual([round, await codec.decode(body)], [round, value]);
-    arrived++;
+    const read = await codec.decode(body);
+    assert.deepEqual([round, formOf(read)], [round, formOf(value)]);
+    if (isDeepStrictEqual(read, value)) arrived++;
   }
-  assert.ok(arrived > 900, `only ${arrived} values have arrived`);
+  assert.ok(arrived > 900, `only ${arrived} values have arrived equal`);
 });
 
 const Order = z.object({ id: z.int(), at: z.date() });
