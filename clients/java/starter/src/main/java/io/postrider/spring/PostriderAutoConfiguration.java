@@ -99,7 +99,8 @@ public class PostriderAutoConfiguration {
   @DependsOn("postriderMigration")
   InboxTemplate postriderInbox(Postrider postrider, Schema schema,
       ObjectProvider<PlatformTransactionManager> managers) {
-    return schema.dataSource() == null ? null : new InboxTemplate(postrider, schema.dataSource(), managers::getIfUnique);
+    return schema.dataSource() == null ? null
+        : new InboxTemplate(postrider, schema.dataSource(), managers::getIfUnique);
   }
 
   @Bean
