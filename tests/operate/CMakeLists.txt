@@ -86,6 +86,7 @@ if(TARGET postrider_store_postgres)
 endif()
 if(TARGET postrider_store_mariadb)
   foreach(cell IN ITEMS Mysql:databases Mysql.test_one_search_finds_an_old_event_by_each_of_its_fields
+                        Mysql.test_check_sees_a_writer_that_waits_for_an_aggregate
                         Mysql.test_only_jobs_need_a_worker_and_no_relay_and_have_a_history
                         Mysql.test_a_blocked_event_names_its_dead_letter_and_can_be_discarded)
     postrider_split_part(${cell} name part)

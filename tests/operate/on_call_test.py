@@ -1,5 +1,6 @@
 """Finding an event, reading why it waits, and seeing an outage, on every store."""
 
+import concurrent.futures
 import contextlib
 import json
 import signal
@@ -315,6 +316,32 @@ class OnCall:
 
 
 class OnServer(OnCall):
+    def test_check_sees_a_writer_that_waits_for_an_aggregate(self):
+        def lock(connection):
+            connection.cursor().execute(
+                "INSERT INTO outbox_aggregates VALUES (unhex(left(sha2('order/1', 256), 32)))"
+                " ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash" if isinstance(self, Mysql) else
+                "INSERT INTO outbox_events (type, aggregate_type, aggregate_id) VALUES ('a', 'order', '1')")
+
+        def waits():
+            checks = self.cli_json("check", "--max-lock-wait", "1h")["checks"]
+            return [each for each in checks if each["check"] == "lock_wait"]
+
+        self.cli("check", "--max-lock-wait", "soon", code=64)
+        with (contextlib.closing(self.connect()) as waiter, concurrent.futures.ThreadPoolExecutor() as threads,
+              contextlib.closing(self.connect()) as holder):
+            lock(holder)
+            self.assertEqual(waits(), [])
+            blocked = threads.submit(lock, waiter)
+            eventually(waits, interval=0.5)
+            report = self.cli("check", "--max-lock-wait", "1ms", code=1)
+            self.assertRegex(report, "lock_wait .* exceeded")
+            self.assertRegex(report, f"session {waiter.info.backend_pid} .* session {holder.info.backend_pid} holds"
+                             if isinstance(self, Postgres) else f"session {waiter.thread_id()} is waiting")
+            holder.rollback()
+            blocked.result()
+            self.assertEqual(waits(), [])
+
     def test_follow_prints_an_event_that_commits_late(self):
         late = "01890a5d-ac96-774b-bcce-b302099a8057"
         _, printed = self.follow()

@@ -16,4 +16,4 @@ postrider_feature(status
     status_view.hpp status_view.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/queue_history.sql sql/service_failures.sql)
+  SQL sql/lock_waits.sql sql/queue_history.sql sql/service_failures.sql)

@@ -99,6 +99,23 @@ void add_missing_workers(const Backlogs& backlogs, milliseconds max_age,
   if (age) findings.push_back(age_finding("no_worker", age, max_age));
 }
 
+/// Adds a row while a writer waits for an aggregate. Returns advice if it has waited too long.
+Result<std::string> add_lock_wait(Tables& tables, milliseconds max_wait,
+                                  std::vector<Threshold>& findings) {
+  if (tables.dialect() == SqlDialect::sqlite) return std::string();
+  const auto waits =
+      tables.select<milliseconds, std::int64_t, std::optional<std::int64_t>>("longest_lock_wait");
+  if (!waits && !is_table_unavailable(waits.error())) return waits.error();
+  if (!waits || waits->empty()) return std::string();
+  const auto& [waited, waiter, holder] = waits->front();
+  findings.push_back(age_finding("lock_wait", waited, max_wait));
+  if (!findings.back().exceeded) return std::string();
+  return fmt::format(
+      "The database session {} is waiting for an aggregate's lock, which {} holds.\n"
+      "End that transaction, and look for code that writes to one aggregate on two connections.\n",
+      waiter, holder ? fmt::format("a transaction of session {}", *holder) : "another transaction");
+}
+
 std::string missing_relay_text(const Status& status, const config::Settings& settings,
                                const Console& console) {
   if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
@@ -144,8 +161,9 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
     return ExitCode::usage;
   }
   const auto down_age = duration_of(options.flags.max_down_age, "--max-down-age");
-  if (!down_age) {
-    console.complain("check", down_age.error().message);
+  const auto lock_wait = duration_of(options.flags.max_lock_wait, "--max-lock-wait");
+  if (!down_age || !lock_wait) {
+    console.complain("check", (down_age ? lock_wait : down_age).error().message);
     return ExitCode::usage;
   }
   Session session(options.database);
@@ -190,11 +208,13 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
         age_finding("no_relay", status->events.oldest_unrouted_age,
                     max_unattended_age(options.flags.max_unrouted_age.has_value(), *unrouted_age)));
   }
+  const auto lock_advice = add_lock_wait(tables, *lock_wait, findings);
+  if (!lock_advice) return console.fail("check", lock_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
   console.print(options.flags.json ? json_of(findings, exceeded)
-                                   : text_of(findings, console) +
+                                   : text_of(findings, console) + *lock_advice +
                                          missing_relay_text(*status, session.settings(), console) +
                                          health_report_text(*health, console) +
                                          backlog_problems_text(backlogs, *due_age, console));

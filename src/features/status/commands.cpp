@@ -28,7 +28,7 @@ void add_check(Command app) {
                            "if you give one.");
   check.runs(run_check).get("/api/v1/check", Role::view,
                             {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue",
-                             "allow_paused", "max_down_age", "max_stuck_sagas"});
+                             "allow_paused", "max_down_age", "max_stuck_sagas", "max_lock_wait"});
   auto& chosen = app.flags<CheckOptions>();
   check.option("--max-unrouted-age", "DURATION", chosen.max_unrouted_age,
                "Maximum age of the oldest unrouted event [default: 5m]");
@@ -42,6 +42,8 @@ void add_check(Command app) {
                "Maximum time that a route may be down or failing [default: 0s]");
   check.number("--max-stuck-sagas", chosen.max_stuck_sagas, {0, most_count},
                "Maximum number of stuck sagas [default: 0]");
+  check.option("--max-lock-wait", "DURATION", chosen.max_lock_wait,
+               "Maximum wait of a writer for an aggregate's lock [default: 30s]");
   check.flag("--allow-paused", chosen.allow_paused,
              "Do not fail because a route or schedule is paused");
   check.add_format(chosen.json);

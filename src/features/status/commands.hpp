@@ -23,6 +23,7 @@ struct CheckOptions {
   std::int64_t max_overdue = 0;
   std::string max_down_age = "0s";
   std::int64_t max_stuck_sagas = 0;
+  std::string max_lock_wait = "30s";
   bool allow_paused = false;
   bool json = false;
 };
