@@ -4,6 +4,7 @@ import (
 	"context"
 	"log"
 	"os"
+	"strings"
 )
 
 // Handler runs a job or a received message. It succeeds by returning nil, and can return the error
@@ -66,25 +67,39 @@ func (w *Worker) addQueue(queue string) {
 	w.queues = append(w.queues, queue)
 }
 
-// Work starts `postrider worker`, and runs the jobs of the queues. Without any, it serves "default"
-// and the queues that its definitions, schedules and sagas name. When ctx is done, it lets running handlers finish
-// and returns nil. SIGINT or SIGTERM then cancels the handlers, and a further signal ends the process.
+// Work starts `postrider worker`, and runs the jobs of the queues. Without any, it serves those of the
+// setting worker.queues, or else "default" and the queues that its definitions, schedules and sagas name.
+//
+// When ctx is done, it lets running handlers finish and returns nil.
+// SIGINT or SIGTERM then cancels the handlers, and a further signal ends the process.
 //
 // If Postrider has started this process with --stdio, its command line replaces the arguments.
 func (w *Worker) Work(ctx context.Context, queues ...string) error {
+	var variables []string
 	if len(queues) == 0 {
 		queues = append([]string{"default"}, w.queues...)
+		variables = []string{"POSTRIDER_DEFAULT_QUEUES=" + strings.Join(queues, ",")}
 	}
 	words := []string{"worker"}
 	for _, queue := range queues {
 		words = append(words, "--queue="+queue)
 	}
-	return w.serve(ctx, words)
+	return w.serve(ctx, words, variables...)
 }
 
 // Receive starts `postrider receive`, and handles the messages of a broker's queue. See Work.
+// An empty argument comes from the settings of [receive].
 func (w *Worker) Receive(ctx context.Context, broker, queue, consumer string) error {
-	words := []string{"receive", "--from-queue=" + queue, "--consumer=" + consumer}
+	words := []string{"receive"}
+	if queue != "" {
+		words = append(words, "--from-queue="+queue)
+	}
+	if consumer != "" {
+		words = append(words, "--consumer="+consumer)
+	}
+	if broker == "" {
+		return w.serve(ctx, words)
+	}
 	return w.serve(ctx, words, "POSTRIDER_RECEIVE_FROM="+broker)
 }
 

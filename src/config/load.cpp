@@ -29,6 +29,7 @@ namespace {
 constexpr std::size_t max_file_mebibytes = 1;
 constexpr std::size_t max_reported_problems = 100;
 constexpr auto to_variable = "POSTRIDER_TO";
+constexpr auto default_queues_variable = "POSTRIDER_DEFAULT_QUEUES";
 constexpr auto application_store_variable = "DATABASE_URL";
 
 class Loader {
@@ -247,8 +248,19 @@ class Loader {
   void read_override(const Override& override) {
     for (const auto& key : all_keys()) {
       if (full_name(key) != override.key) continue;
-      set(key, value_from_text(key, override.value), -1, override.origin);
+      const bool has_queues =
+          override.key == "worker.queues" && find_value(loaded_, key, -1) != nullptr;
+      const auto text = has_queues ? without_default_queues(override.value) : override.value;
+      if (!has_queues || !text.empty()) set(key, value_from_text(key, text), -1, override.origin);
     }
+  }
+
+  /// A client passes its default queues with the first --queue flags, which every version of the
+  /// program understands, and repeats them in a variable to say that a setting may replace them.
+  [[nodiscard]] std::string without_default_queues(const std::string& queues) const {
+    const auto defaults = request_->environment(default_queues_variable).value_or("");
+    if (queues == defaults) return {};
+    return queues.starts_with(defaults + ",") ? queues.substr(defaults.size() + 1) : queues;
   }
 
   void set(const Key& key, const Value& value, int element, const std::string& origin,
@@ -498,7 +510,8 @@ class Loader {
   std::vector<bool> route_has_problem_;
   std::vector<std::map<std::string, std::string>> route_names_;  // each route's keys, with origins
   std::set<const Key*> given_by_old_name_;
-  std::vector<std::string> known_variables_{"POSTRIDER_CONFIG", "POSTRIDER_OPERATOR"};
+  std::vector<std::string> known_variables_{"POSTRIDER_CONFIG", "POSTRIDER_OPERATOR",
+                                            "POSTRIDER_SAGA_UNDOS", default_queues_variable};
   std::vector<ScheduleText> schedules_;
 };
 

@@ -150,7 +150,7 @@ class Project(unittest.TestCase):
             TASKS["immediate"] = {"BACKEND": "django_tasks.backends.immediate.ImmediateBackend", "QUEUES": []}
             """)
         (self.project / "accounts/tests/test_flushed.py").write_text(FLUSHING_TEST)
-        self.assertIn("Found 14 test(s)", self.manage("test", "--noinput", POSTRIDER="missing"))
+        self.assertIn("Found 15 test(s)", self.manage("test", "--noinput", POSTRIDER="missing"))
 
     def test_work_runs_jobs_and_tasks_of_every_queue(self):
         (self.project / "accounts/elsewhere.py").write_text(TASKS)
@@ -203,6 +203,15 @@ class Project(unittest.TestCase):
         self.manage("work", "--concurrency=1", "--idle-timeout=2")
         listed = json.loads(self.manage("postrider", "job", "list", "--format=json"))
         self.assertEqual([job["status"] for job in listed["jobs"]], ["completed"] * 2)
+
+    def test_a_setting_of_the_program_wins_over_a_default_and_loses_to_a_flag(self):
+        self.manage("migrate")
+        (self.project / "postrider.toml").write_text('[worker]\nqueues = ["mail"]\nconcurrency = 3\n')
+        with self.working("--concurrency=2") as log:
+            eventually(lambda: "worker_started" in log())
+            [worker] = json.loads(self.manage("postrider", "worker", "list", "--format=json"))
+            self.assertEqual(worker["queues"], ["mail"])
+            self.assertRegex(log(), r"concurrency\W+2\b")
 
     def test_the_limits_of_queues_reach_the_program(self):
         self.manage("migrate")

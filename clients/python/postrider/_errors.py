@@ -56,7 +56,7 @@ class ResultNotStored(Error):
 
 
 class InvalidPayload(ValueError, TypeError):
-    """A value does not fit its type, or would not arrive as it was sent."""
+    """A value does not fit its type, or cannot pass through JSON."""
 
     def __init__(self, problem: str, path: str = "") -> None:
         super().__init__(problem, path)

@@ -162,7 +162,8 @@ class Worker:
         also returns when no job has run for that long; it waits at least 10 seconds for the first job. If Postrider
         has started this process with --stdio, all arguments are ignored.
 
-        Without `queues`, it serves "default" and the queues that its job definitions, schedules and sagas name.
+        Without `queues`, it serves those of the setting `worker.queues`, or else "default" and the queues that its job
+        definitions, schedules and sagas name.
 
         With `relay`, the same child also delivers events to the routes of its configuration.
         """
@@ -171,22 +172,26 @@ class Worker:
     async def awork(self, store: str | None = None, *, queues: Sequence[str] | None = None, args: Sequence[str] = (),
                     idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Like `work`, on the running loop and without signal handlers. Cancelling it acts like a signal."""
-        if queues is None:
-            queues = sorted(self._named_queues())
-        names = [queues] if isinstance(queues, str) else queues
+        defaults = sorted(self._named_queues()) if queues is None else []
+        names = [queues] if isinstance(queues, str) else queues or defaults
         args = [*args, "--relay"] if relay else args
-        await self._serve(["worker", *(f"--queue={name}" for name in names), *args], store, None, idle_timeout)
+        await self._serve(["worker", *(f"--queue={name}" for name in names), *args], store,
+                          {"POSTRIDER_DEFAULT_QUEUES": ",".join(defaults)}, idle_timeout)
 
-    def receive(self, store: str | None = None, *, broker: str, queue: str, consumer: str,
+    def receive(self, store: str | None = None, *, broker: str = "", queue: str = "", consumer: str = "",
                 args: Sequence[str] = (), relay: bool = False) -> None:
-        """Starts `postrider receive` and handles the messages of a broker's queue. See `work`."""
+        """Starts `postrider receive` and handles the messages of a broker's queue. See `work`.
+
+        What is left empty comes from the settings of `[receive]`.
+        """
         self._run_until_signal(
             self.areceive(store, broker=broker, queue=queue, consumer=consumer, args=args, relay=relay))
 
-    async def areceive(self, store: str | None = None, *, broker: str, queue: str, consumer: str,
+    async def areceive(self, store: str | None = None, *, broker: str = "", queue: str = "", consumer: str = "",
                        args: Sequence[str] = (), relay: bool = False) -> None:
         args = [*args, "--relay"] if relay else args
-        await self._serve(["receive", f"--from-queue={queue}", f"--consumer={consumer}", *args], store, broker, None)
+        given = [f"--{name}={value}" for name, value in (("from-queue", queue), ("consumer", consumer)) if value]
+        await self._serve(["receive", *given, *args], store, {"POSTRIDER_RECEIVE_FROM": broker}, None)
 
     def stop(self) -> None:
         """Lets running handlers finish, and starts no new ones. Any thread may call it."""
@@ -260,7 +265,7 @@ class Worker:
 
         asyncio.run(main()).pass_on()
 
-    async def _serve(self, words: list[str], store: str | None, broker: str | None,
+    async def _serve(self, words: list[str], store: str | None, variables: Mapping[str, str],
                      idle_timeout: Duration | None) -> None:
         if is_imported_by_multiprocessing():
             return
@@ -271,7 +276,7 @@ class Worker:
         if os.environ.get("POSTRIDER_STDIO"):
             pipes, idle_timeout = take_standard_streams(), None
         else:
-            environment = _program.environment(store) | ({"POSTRIDER_RECEIVE_FROM": broker} if broker else {})
+            environment = _program.environment(store) | {name: value for name, value in variables.items() if value}
             child = _program.Child(_program.command(words, *self._names), environment)
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin

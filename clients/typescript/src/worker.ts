@@ -49,12 +49,13 @@ interface ServeOptions {
 }
 
 export interface WorkOptions extends ServeOptions {
-  /** By default "default", and the queues that the worker's job definitions, schedules and sagas name. */
+  /** By default the setting `worker.queues`, or else "default" and those of definitions, schedules and sagas. */
   queues?: string[];
   /** Also stops when no job has run for this long. It waits at least 10 seconds for the first job. */
   idleTimeoutMs?: number;
 }
 
+/** What is empty comes from the settings of `[receive]`. */
 export interface ReceiveOptions extends ServeOptions {
   broker: string;
   queue: string;
@@ -178,13 +179,15 @@ export class Worker {
   async work(options: WorkOptions = {}): Promise<void> {
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "queues", "idleTimeoutMs"]);
     const queues = options.queues ?? [...this.namedQueues];
-    return this.#serve(["worker", ...queues.map((queue) => `--queue=${queue}`)], options);
+    const defaults = options.queues ? undefined : queues.join(",");
+    return this.#serve(["worker", ...queues.map((queue) => `--queue=${queue}`)], options, defaults);
   }
 
   /** Starts `postrider receive`, and handles the messages of a broker's queue until it is stopped. */
-  async receive(options: ReceiveOptions): Promise<void> {
+  async receive(options: Partial<ReceiveOptions> = {}): Promise<void> {
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "broker", "queue", "consumer", "idleTimeoutMs"]);
-    return this.#serve(["receive", `--from-queue=${options.queue}`, `--consumer=${options.consumer}`], options);
+    const given = Object.entries({ "from-queue": options.queue, consumer: options.consumer });
+    return this.#serve(["receive", ...given.flatMap(([name, value]) => (value ? `--${name}=${value}` : []))], options);
   }
 
   #register(handlers: Map<string, Handler>, name: string, handler: Handler): this {
@@ -193,9 +196,9 @@ export class Worker {
     return this;
   }
 
-  async #serve(words: string[], options: WorkOptions & { broker?: string }): Promise<void> {
+  async #serve(words: string[], options: WorkOptions & { broker?: string }, defaults?: string): Promise<void> {
     const { store, broker, args = [], signal } = options;
-    const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker };
+    const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker, POSTRIDER_DEFAULT_QUEUES: defaults };
     const program = process.env.POSTRIDER_STDIO
       ? undefined
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);

@@ -27,7 +27,8 @@ class CardDeclined(Exception):
 
 
 BEHAVIOURS = {"none": lambda: None, "tuple": lambda: (1, b"two", {"three": ()}), "set": lambda: {1},
-              "time": timezone.now, "builtin": lambda: {}["c4n4ry"], "exit": sys.exit, "large": lambda: "x" * 300_000}
+              "date": lambda: datetime.date(2030, 1, 2), "builtin": lambda: {}["c4n4ry"], "exit": sys.exit,
+              "large": lambda: "x" * 300_000}
 
 
 @task(takes_context=True)
@@ -70,7 +71,7 @@ class Tasks(TestCase):
         return [*seen, snapshot(result)]
 
     def test_results_errors_signals_and_times_are_those_of_the_immediate_backend(self):
-        for behaviour in ("none", "tuple", "set", "time", "builtin", "own", "exit"):
+        for behaviour in ("none", "tuple", "set", "builtin", "own", "exit"):
             with self.subTest(behaviour):
                 expected = self.story(plain, "immediate", behaviour)
                 self.assertEqual(self.story(plain, "once", behaviour), expected)
@@ -81,6 +82,9 @@ class Tasks(TestCase):
         *_, finished, stored = self.story(plain, "default", "large")
         self.assertEqual(finished[1], stored)
         self.assertEqual((stored[0], stored[1], stored[-2]), ("FAILED", 1, [postrider.ResultNotStored]))
+
+    def test_a_date_that_django_does_not_convert_is_stored_as_for_any_job(self):
+        self.assertEqual(self.story(plain, "once", "date")[-1][-1], "2030-01-02")
 
     def test_run_after_is_kept(self):
         later = timezone.now() + datetime.timedelta(hours=1)

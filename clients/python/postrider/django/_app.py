@@ -43,6 +43,10 @@ class ProjectWorker(Worker):
 
         return handler_of(run["job"])
 
+    def _named_queues(self) -> set[str]:
+        return {*super()._named_queues(), *task_queues.values(),
+                *(queue for entry in task_settings() for queue in entry.get("QUEUES", ()))}
+
 
 @functools.cache
 def client() -> Client:
@@ -65,14 +69,6 @@ def loaded_worker() -> Worker:
     for module in options().IMPORTS:
         importlib.import_module(module)
     return worker()
-
-
-def queues() -> list[str]:
-    """The setting QUEUES, or else every queue that a definition, a schedule, a saga, a task or TASKS names."""
-    if options().QUEUES:
-        return list(options().QUEUES)
-    return sorted({*loaded_worker()._named_queues(), *task_queues.values(),
-                   *(queue for entry in task_settings() for queue in entry.get("QUEUES", ()))})
 
 
 def connect() -> AbstractContextManager[Any]:

@@ -1,6 +1,7 @@
 """Runs a task of `django.tasks` as a job's handler, with the results and signals that Django's own backends give."""
 
 import inspect
+import json
 import logging
 import sys
 import traceback
@@ -66,6 +67,14 @@ def task_named(path: str) -> AnyTask | None:
     return task if isinstance(task, base.Task) else None
 
 
+def json_form(returned: object) -> object:
+    """Django's form, or that of any job's result for what Django does not convert, such as a date."""
+    try:
+        return normalize_json(returned)
+    except TypeError:
+        return json.loads(write(returned))
+
+
 class Run:
     """One attempt of a task."""
 
@@ -86,7 +95,7 @@ class Run:
     def succeed(self, returned: object) -> object:
         """A value that cannot be stored fails the task, as in Django. Its work is done, so it is not retried."""
         try:
-            value = normalize_json(returned)
+            value = json_form(returned)
             if len(write(value)) > MAX_RESULT_BYTES:
                 raise ResultNotStored("The return value of a task can have at most 256 KiB of JSON.")
         except Exception as error:

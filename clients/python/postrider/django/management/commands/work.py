@@ -17,8 +17,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("--queue", action="append", metavar="QUEUE[:WEIGHT]",
-                            help="A queue to serve. It may be repeated. The default is the setting QUEUES, or else"
-                                 " every queue that the project's definitions name.")
+                            help="A queue to serve. It may be repeated. The default is the setting QUEUES, then"
+                                 " worker.queues, and then every queue that the project's definitions name.")
         parser.add_argument("--concurrency", type=int, help="The maximum number of concurrent jobs.")
         parser.add_argument("--queue-concurrency", action="append", metavar="QUEUE=COUNT",
                             help="The maximum number of concurrent jobs from one queue, in each process. It may be"
@@ -48,8 +48,11 @@ class Command(BaseCommand):
             show_finished_jobs()
         connections.close_all()
         limits = [f"--queue-concurrency={limit}" for limit in options["queue_concurrency"] or ()]
+        further = options["further"]
+        if options["concurrency"] and not any(word.startswith("--concurrency") for word in further):
+            limits.append(f"--concurrency={worker._concurrency}")  # A flag wins over worker.concurrency.
         try:
-            worker.work(store, queues=options["queue"] or _app.queues(), args=[*limits, *options["further"]],
+            worker.work(store, queues=options["queue"] or _settings.options().QUEUES or None, args=[*limits, *further],
                         idle_timeout=options["idle_timeout"], relay=options["relay"] and not child)
         except Error as error:
             raise CommandError(error) from error
