@@ -48,8 +48,8 @@ def _field_types(kind: Any) -> dict[Any, Any]:
         return {}
 
 
-def _types_at(kinds: list[Any], read: object, key: str | int) -> Iterator[Any]:
-    for kind in [type(read)] if is_record(type(read)) else _members(kinds):
+def _types_at(kinds: list[Any], read: Any, key: str | int) -> Iterator[Any]:
+    for kind in [read.__class__] if is_record(type(read)) else _members(kinds):
         arguments = typing.get_args(kind)
         if is_record(kind) or hasattr(kind, "__required_keys__"):
             yield _field_types(kind).get(key)
