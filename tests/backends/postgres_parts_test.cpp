@@ -86,6 +86,7 @@ const std::vector<ErrorCase> error_cases = {
     {"58030", storage_failed, retry},
     {"PR001", conflict, retry},
     {"PR002", invalid_argument, reject},
+    {"PR003", schema_mismatch, stop},
     {"XX001", storage_failed, stop},
     {"XX002", storage_failed, stop},
 };

@@ -592,7 +592,7 @@ TEST(SqliteCheckSchema, It_tells_absent_older_newer_and_renamed_schemas_apart) {
   const auto newer = check();
   ASSERT_FALSE(newer.ok());
   EXPECT_EQ(newer.error().code, ErrorCode::schema_mismatch);
-  EXPECT_THAT(newer.error().message, HasSubstr("at schema 999 and this build knows"));
+  EXPECT_THAT(newer.error().message, HasSubstr("step 999 of the database's schema needs a newer"));
   EXPECT_THAT(newer.error().message, HasSubstr("`postrider migrate`"));
   EXPECT_EQ(migrator->up({}, soon()).error().code, ErrorCode::schema_mismatch);
   EXPECT_EQ(migrator->down(0, true, soon()).error().code, ErrorCode::schema_mismatch);

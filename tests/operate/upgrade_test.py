@@ -101,8 +101,10 @@ class Upgrade:
             self.assertEqual([each for each in firsts if each % AGGREGATES == aggregate],
                              list(range(aggregate, self.written, AGGREGATES)))
         self.assertEqual(self.early_rows(), before)
-        self.assertIn("Install the newer", self.run_program(old, "relay", code=78))
         new_relay.stop()
+        self.write("order.flowing", self.written)
+        self.run_program(old, "relay")
+        self.assertIn(str(self.written), self.receiver.accepted)
         self.finish_what_was_open(new)
 
     def finish_what_was_open(self, new):

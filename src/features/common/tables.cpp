@@ -41,9 +41,9 @@ Result<Timestamp> Tables::now() {
 }
 
 Result<bool> Tables::has_migration(std::string name) {
-  const auto number =
-      POSTRIDER_TRY(first<std::int64_t>("migration_number", {{":name", std::move(name)}}));
-  return number.has_value();
+  const auto count =
+      POSTRIDER_TRY(first<std::int64_t>("migration_applied", {{":name", std::move(name)}}));
+  return count == 1;
 }
 
 Result<void> Tables::audit(const Operator& who, std::string action, std::string object,

@@ -30,6 +30,8 @@
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
 #include "registry/rotation.hpp"
+#include "store/common/step_record.hpp"
+#include "store/common/usable_schema.hpp"
 #include "values/message_decoding.hpp"
 
 namespace postrider::cli {
@@ -187,6 +189,7 @@ class ReceiveRun {
     receiver.decode = POSTRIDER_TRY(make_decoder(given.layout));
     if (const auto faults = validate(receiver); !faults.empty())
       return admin::config_error(faults.front());
+    POSTRIDER_TRY(check_version());
     POSTRIDER_TRY(check_inbox());
     auto source = POSTRIDER_TRY(open_rotating_source(session_.settings()));
     if (receiver.queue.empty()) receiver.queue = name_for(source.consumer->traits().queue);
@@ -198,6 +201,18 @@ class ReceiveRun {
   }
 
  private:
+  /// A receiver needs only the inbox, so `check_inbox` decides if the steps cannot be read.
+  Result<void> check_version() const {
+    const auto records = tables_of(session_).select(
+        "migration_records", {},
+        +[](store::StepRecord& row) { return std::tie(row.number, row.name); });
+    if (records) return store::check_oldest_versions(*records);
+    if (records.error().code != ErrorCode::schema_mismatch) return {};
+    auto checked = session_.backend().store()->check_schema(session_.deadline());
+    if (checked || checked.error().native_code != store::tables_are_elsewhere) return {};
+    return checked;
+  }
+
   /// A database that is down is waited for later, but one without the tables is an error now.
   Result<void> check_inbox() const {
     InboxFilter one;

@@ -27,6 +27,10 @@ void add_migrate(Command app) {
                              "Roll back all migrations after number N; 0 rolls back all of them");
   migrate.flag("--even-with-rows", chosen.even_with_rows, "Roll back even if that deletes data")
       .needs(down);
+  migrate
+      .flag("--second-set", chosen.second_set,
+            "Create the tables even if another schema or prefix has them")
+      .excludes({print, status, down});
   print.excludes(status).excludes(down);
   status.excludes(down);
   auto adopt = migrate.option("--adopt", "TABLE", chosen.adopt,

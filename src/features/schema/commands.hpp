@@ -21,6 +21,7 @@ struct MigrateOptions : AdoptOptions {
   std::optional<int> from_step;
   std::optional<int> to_step;
   bool without_view = false;
+  bool second_set = false;
 };
 
 struct SourceCommandOptions {

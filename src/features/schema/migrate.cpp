@@ -17,6 +17,7 @@
 #include "features/common/tables.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
+#include "store/common/usable_schema.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -192,8 +193,24 @@ $$)";
       });
 }
 
+/// Refuses a first migration whose configuration seems to have left out the names of existing tables.
+Result<void> check_no_unnamed_second_set(const Session& session) {
+  if (!session.settings().names.schema.empty()) return {};
+  auto checked = session.backend().store()->check_schema(session.deadline());
+  if (checked || checked.error().native_code != store::tables_are_elsewhere) return {};
+  auto tables = tables_of(session);
+  if (tables.dialect() != SqlDialect::postgres) return checked;
+  const auto chosen = POSTRIDER_TRY(tables.first<std::int64_t>("search_path_is_chosen"));
+  if (chosen == 1) return {};
+  return checked;
+}
+
 ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
                     const Steps& steps, Console& console) {
+  if (schema_of(steps) == 0 && !options.flags.second_set) {
+    if (const auto checked = check_no_unnamed_second_set(session); !checked)
+      return console.fail("migrate", checked.error());
+  }
   const auto applied = run_steps(options, session, migrator, steps, console);
   if (!applied) return console.fail("migrate", applied.error());
   if (*applied && session.settings().read.mark != Mark::row) {

@@ -14,6 +14,7 @@ postrider_library(store_common
     job_without_event.hpp
     keyless_search.hpp keyless_search.cpp
     lane_reads.hpp
+    step_record.hpp step_record.cpp
     usable_schema.hpp
     open_rows.hpp
     outbox_writing.cpp
@@ -28,3 +29,5 @@ postrider_library(store_common
     turn_finder.hpp turn_finder.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
+target_compile_definitions(postrider_store_common
+                           PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")

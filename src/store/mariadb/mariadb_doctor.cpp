@@ -140,9 +140,10 @@ class MariadbDoctor final : public Doctor {
     auto compared = compare_schema(connection_);
     if (!compared && compared.error().code != ErrorCode::schema_mismatch) return compared;
     if (!compared) {
-      findings.push_back(
-          {"schema_mismatch", FindingSeverity::error, "schema", compared.error().message,
-           "Neither an application nor a relay can write to it.", "Run `postrider migrate`."});
+      findings.push_back({"schema_mismatch", FindingSeverity::error, "schema",
+                          compared.error().message,
+                          "Neither an application nor a relay can write to it.",
+                          "Follow the instructions in the message first."});
       return {};
     }
     if (connection_.mysql()) return {};

@@ -69,6 +69,7 @@ constexpr ErrorRow rows[] = {
     {"58", storage_failed, retry, "Look at the server's log and disk.", true},
     {"PR001", conflict, retry, "Another relay owns the partition.", true},
     {"PR002", invalid_argument, reject, "Do not change Postrider's rows directly.", true},
+    {"PR003", schema_mismatch, stop, "Then run `postrider migrate` again.", true},
     {"XX001", storage_failed, stop, "Restore the damaged table.", false},
     {"XX002", storage_failed, stop, "Rebuild the damaged index.", false},
 };

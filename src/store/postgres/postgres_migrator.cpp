@@ -1,12 +1,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 #include <postrider/store/postgres.hpp>
 
+#include "base/text.hpp"
 #include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/common/step_record.hpp"
 #include "store/postgres/postgres_session.hpp"
 #include "store/sql/migrator.hpp"
 #include "store_postgres_sql.hpp"
@@ -26,6 +29,36 @@ std::string with_names(std::string_view sql, const SchemaNames& names, int parti
     text.replace(at, partitions_placeholder.size(), std::to_string(partitions));
   }
   return text;
+}
+
+/// Returns a statement that fails if an index of the steps up to `last` is invalid. A failed CREATE
+/// INDEX CONCURRENTLY leaves such an index, which IF NOT EXISTS accepts and no query can use.
+std::string invalid_index_check(std::span<const Migration> steps, int last) {
+  constexpr std::string_view before_name = " INDEX IF NOT EXISTS ";
+  std::string indexes;
+  for (const auto& step : steps) {
+    if (step.number > last) break;
+    auto rest = step.up;
+    for (take_until(rest, before_name); !rest.empty(); take_until(rest, before_name)) {
+      indexes += fmt::format("{}\n    to_regclass('{{schema}}{}')", indexes.empty() ? "" : ",",
+                             rest.substr(0, rest.find_first_of(" \n")));
+    }
+  }
+  if (indexes.empty()) return "";
+  return fmt::format(R"(
+DO $$
+DECLARE
+  invalid text := min(indexrelid::regclass::text) FROM pg_index
+  WHERE NOT indisvalid AND indexrelid IN ({});
+BEGIN
+  IF invalid IS NOT NULL THEN
+    RAISE 'the index % is invalid. Run REINDEX INDEX CONCURRENTLY %', invalid, invalid
+      USING ERRCODE = 'PR003';
+  END IF;
+END
+$$;
+)",
+                     indexes);
 }
 
 /// Each step is one transaction.
@@ -70,7 +103,9 @@ class PostgresMigrator final : public SqlMigrator {
   Result<void> run_up(const Migration& step, const SchemaObjects& objects,
                       const std::string& doing) override {
     if (!objects.has_objects_of(step.number)) {
-      return run_script(objects.up_script(step.number, step.up), doing);
+      return run_script(objects.up_script(step.number, step.up) +
+                            invalid_index_check(session_.migrations(), step.number),
+                        doing);
     }
     // The objects exist, but a schema-only dump lacks the rows of the partitions.
     if (step.number != 1) return {};
@@ -127,7 +162,15 @@ Result<MigrationScripts> postgres_migration_scripts(const PostgresOptions& optio
   const auto render = [&](std::string_view text) {
     return with_names(text, names, options.partitions);
   };
-  scripts.steps = store::scripts_of(connection.migrations(), with_view, preamble, render);
+  std::vector<store::Migration> steps(connection.migrations().begin(),
+                                      connection.migrations().end());
+  std::deque<std::string> texts;  // `steps` only refers to them.
+  for (auto& step : steps) {
+    // Migration tools have stored the checksums of the earlier scripts.
+    if (step.number <= store::last_unversioned_step) continue;
+    step.up = texts.emplace_back(std::string(step.up) + invalid_index_check(steps, step.number));
+  }
+  scripts.steps = store::scripts_of(steps, with_view, preamble, render);
   return scripts;
 }
 

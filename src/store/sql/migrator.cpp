@@ -5,6 +5,8 @@
 #include <array>
 #include <utility>
 
+#include "store/common/step_record.hpp"
+
 namespace postrider::store {
 namespace {
 
@@ -98,7 +100,7 @@ Result<void> SqlMigrator::check_target(std::optional<int> target) const {
                           fmt::format("there is no schema {}. Give 0 to {}.", *target, newest));
 }
 
-/// Returns the applied steps, or an error if a newer build has added one.
+/// Returns the applied steps, or an error if a newer build has added one: only it can undo that.
 Result<AppliedSteps> SqlMigrator::known_steps() {
   auto applied = applied_steps(*database_);
   const int newest = database_->migrations().back().number;
@@ -113,7 +115,7 @@ Result<AppliedSteps> SqlMigrator::known_steps() {
 Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target,
                                 std::vector<int>& done) {
   if (auto prepared = prepare_up(); !prepared) return prepared;
-  const auto applied = known_steps();
+  const auto applied = usable_steps(*database_);
   if (!applied) return applied.error();
   if (applied->contains(step.number)) return {};
   const auto objects = find_objects(*database_);
@@ -125,8 +127,11 @@ Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target
                     fmt::format("migration {} up", step.number));
   if (!ran) return ran;
   done.push_back(step.number);
+  const auto row = record_of_step(step.number, step.name, step.up);
   auto record = database_->named("schema_insert");
-  return record.bind(":number", std::int64_t{step.number}).bind(":name", step.name).run();
+  return record.bind(":number", std::int64_t{row.number})
+      .bind(":name", std::string_view(row.name))
+      .run();
 }
 
 Result<void> SqlMigrator::roll_back(const Migration& step, int target, bool even_with_rows,
@@ -183,8 +188,9 @@ std::vector<MigrationScript> scripts_of(std::span<const Migration> steps, bool w
   for (const auto& step : steps) {
     auto up = with_view ? std::string(step.up) : without_outbox_view(step.up);
     if (adapt) up = adapt(up);
+    const auto row = record_of_step(step.number, step.name, step.up);
     scripts.push_back({step.number, std::string(step.name),
-                       render(with_bookkeeping(step.number, step.name, up, create_bookkeeping))});
+                       render(with_bookkeeping(row.number, row.name, up, create_bookkeeping))});
   }
   return scripts;
 }

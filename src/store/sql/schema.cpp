@@ -1,9 +1,12 @@
 #include "store/sql/schema.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <utility>
 
+#include "base/try.hpp"
+#include "store/common/step_record.hpp"
 #include "store/common/usable_schema.hpp"
 #include "store/sql/rows.hpp"
 
@@ -14,17 +17,55 @@ Error schema_mismatch_in(const Session& session, std::string message) {
   return session.error(ErrorCode::schema_mismatch, Disposition::stop, std::move(message));
 }
 
+Result<std::vector<StepRecord>> read_step_records(Session& session) {
+  std::vector<StepRecord> records;
+  auto table = session.named("schema_exists");
+  const auto exists = POSTRIDER_TRY(integers_of(table));
+  if (exists.empty() || exists.front() == 0) return records;
+  auto rows = session.named("schema_applied");
+  while (rows.next())
+    records.push_back({static_cast<int>(rows.integer(0)), rows.text(1)});
+  POSTRIDER_TRY(rows.result());
+  return records;
+}
+
+AppliedSteps steps_by_number(const std::vector<StepRecord>& records) {
+  AppliedSteps steps;
+  for (const auto& record : records)
+    steps.emplace(record.step(), record.step_name());
+  return steps;
+}
+
+/// The plain advice to migrate would create a second, empty set beside the one that has the work.
+Result<void> check_no_other_set(Session& session) {
+  constexpr std::size_t max_sets_shown = 5;
+  auto rows = session.named("schema_other_sets");
+  const auto qualifiers = POSTRIDER_TRY(texts_of(rows));
+  if (qualifiers.empty()) return {};
+  std::vector<std::string> sets;
+  bool may_be_meant = session.names().prefix.empty();
+  for (const auto& qualifier : qualifiers) {
+    const auto dot = qualifier.rfind('.');
+    const auto prefix = dot == std::string::npos ? qualifier : qualifier.substr(dot + 1);
+    may_be_meant = may_be_meant || prefix == session.names().prefix;
+    if (sets.size() == max_sets_shown) continue;
+    sets.push_back(
+        (dot == std::string::npos ? ""
+                                  : fmt::format("in the schema {} ", qualifier.substr(0, dot))) +
+        (prefix.empty() ? "without a prefix" : fmt::format("with the prefix {}", prefix)));
+  }
+  auto error = schema_mismatch_in(
+      session, fmt::format("Postrider's tables are not where this configuration looks, but the "
+                           "database has them {}. Set `schema` and `prefix` to match. If you want "
+                           "a separate, empty set, run `postrider migrate` with --second-set.",
+                           fmt::join(sets, ", and ")));
+  if (may_be_meant) error.native_code = tables_are_elsewhere;
+  return error;
+}
+
 Result<void> compare_steps(const Connection& connection, const AppliedSteps& applied) {
   const int newest = connection.migrations().back().number;
   const int has = applied.empty() ? 0 : applied.rbegin()->first;
-  if (has > newest) {
-    return schema_mismatch_in(
-        connection,
-        fmt::format(
-            "the database is at schema {} and this build knows {}. Install the newer Postrider, or "
-            "roll the schema back with the newer version's `postrider migrate`.",
-            has, newest));
-  }
   for (const auto& step : connection.migrations()) {
     if (is_optional_step(step.number, has)) break;
     const auto found = applied.find(step.number);
@@ -69,22 +110,21 @@ Result<void> check_partition_count(Connection& connection) {
 }  // namespace
 
 Result<AppliedSteps> applied_steps(Session& session) {
-  AppliedSteps steps;
-  auto table = session.named("schema_exists");
-  const auto exists = integers_of(table);
-  if (!exists) return exists.error();
-  if (exists->empty() || exists->front() == 0) return steps;
-  auto rows = session.named("schema_applied");
-  while (rows.next())
-    steps.emplace(static_cast<int>(rows.integer(0)), rows.text(1));
-  if (auto read = rows.result(); !read) return read.error();
-  return steps;
+  const auto records = POSTRIDER_TRY(read_step_records(session));
+  return steps_by_number(records);
+}
+
+Result<AppliedSteps> usable_steps(Session& session) {
+  const auto records = POSTRIDER_TRY(read_step_records(session));
+  if (const auto allowed = check_oldest_versions(records); !allowed)
+    return schema_mismatch_in(session, allowed.error().message);
+  return steps_by_number(records);
 }
 
 Result<void> compare_schema(Connection& connection) {
-  const auto applied = applied_steps(connection);
-  if (!applied) return applied.error();
-  auto compared = compare_steps(connection, *applied);
+  const auto applied = POSTRIDER_TRY(usable_steps(connection));
+  if (applied.empty()) POSTRIDER_TRY(check_no_other_set(connection));
+  auto compared = compare_steps(connection, applied);
   if (!compared || connection.dialect() == Dialect::sqlite) return compared;
   if (connection.dialect() != Dialect::postgres) compared = check_engines(connection);
   return compared ? check_partition_count(connection) : compared;

@@ -25,6 +25,9 @@ template <class Table>
 /// Returns no steps for a database that was never migrated. Requires: the connection is ready.
 [[nodiscard]] Result<AppliedSteps> applied_steps(Session& session);
 
+/// Does the same. Errors: `schema_mismatch` when a step needs a later version than this one.
+[[nodiscard]] Result<AppliedSteps> usable_steps(Session& session);
+
 /// Errors: `schema_mismatch` when the database is older or newer than this build can use, was made
 ///   for another number of partitions, or has a table without transactions.
 /// Requires: the connection is ready.

@@ -18,7 +18,7 @@ VALUES (:number, :name);
 -- name: schema_delete
 -- Forgets a step that was taken back.
 DELETE FROM {schema}{prefix}postrider_schema
-WHERE number = :number;
+WHERE number IN (:number, 0 - :number);
 
 -- name: schema_messages_at_risk
 -- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.

@@ -9,11 +9,23 @@ SELECT {now};
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
 VALUES (:now, :who, :action, :object, :reason, :detail);
 
--- name: migration_number
--- A row if the migration has been applied. Reads the record of migrations.
-SELECT number
+-- name: migration_applied
+-- 1 if the migration has been applied, and otherwise 0. Reads the record of migrations.
+SELECT count(*)
+WHERE {has_step :name};
+
+-- name: migration_records
+-- Primary key.
+SELECT number, name
 FROM {schema}{prefix}postrider_schema
-WHERE name = :name;
+ORDER BY number;
+
+-- name: search_path_is_chosen_postgres
+-- 1 if the URL or the role has a search path of its own. The server's settings.
+SELECT count(*)
+FROM pg_settings
+WHERE name = 'search_path'
+  AND source IN ('client', 'user', 'database user');
 
 -- name: overwrite_freed_pages_sqlite
 -- Without it, erased bytes stay in the file until their page is used again.

@@ -8,7 +8,7 @@ SELECT
   {now},
   (SELECT count(*) FROM {schema}{prefix}outbox_partitions WHERE leased_until > {now}),
   (SELECT count(*) FROM {schema}{prefix}outbox_partitions WHERE token > 0),
-  (SELECT count(*) FROM {schema}{prefix}postrider_schema WHERE name = 'create_housekeeping');
+  (SELECT count(*) WHERE {has_step 'create_housekeeping'});
 
 -- name: housekeeping_list
 -- Reads the table, which has a row for each configuration.

@@ -3,9 +3,8 @@
 
 -- name: jobs_have_late_options
 -- A row if the columns exist. Reads the whole table, which has one row for each migration.
-SELECT s.number
-FROM {schema}{prefix}postrider_schema AS s
-WHERE s.name = 'add_fairness_and_expiry';
+SELECT 1
+WHERE {has_step 'add_fairness_and_expiry'};
 
 -- name: jobs_set_late_options
 -- Follows the insert of a job in its transaction. Primary key.
@@ -49,7 +48,7 @@ LIMIT :limit
 -- What hooks and logs say of these jobs. Primary keys.
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays, d.hooks,
   e.type, e.aggregate_type, e.aggregate_id, CASE WHEN d.hooks IS NOT NULL THEN e.headers END,
-  d.failure_code, d.interruptions, d.deaths
+  d.failure_code, d.interruptions, d.deaths, {first_job_id}
 FROM {schema}{prefix}outbox_deliveries AS d {by_primary_key}
   LEFT JOIN {events_of_deliveries} AS e ON e.seq = d.event_seq
 WHERE d.id {in :ids}
