@@ -79,11 +79,13 @@ func (s *statements) jobConditions(filter JobFilter) (where string, args []any) 
 	return where, args
 }
 
+// firstID is an expression for the ID that the job d got when it was enqueued.
+const firstID = "CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM @outbox_deliveries AS g" +
+	" WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END"
+
 func (s *statements) selectJobs() string {
 	times := s.timeText("e.created_at") + ", " + s.timeText("d.available_at") + ", " +
 		s.timeText("d.dispatched_at") + ", " + s.timeText("d.finished_at")
-	firstID := "CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM @outbox_deliveries AS g" +
-		" WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END"
 	return "SELECT " + s.text(firstID) + ", d.job, d.queue, d.status, d.attempts, d.failure_code, d.failure_detail," +
 		" d.priority, " + times + ", e.payload, r.result, d.percent, d.note, d.generation, d.event_seq, d.route" +
 		" FROM @outbox_deliveries AS d LEFT JOIN @outbox_events AS e ON e.seq = d.event_seq" +

@@ -63,6 +63,7 @@ type testRunner struct {
 // dueJob is the next attempt of a job, and what decides about the one after it.
 type dueJob struct {
 	run           *frame
+	rowID         string // It differs from the job's ID after an operator's retry.
 	retryDelaysMs []int64
 	snoozes       int
 	timeoutLimit  time.Duration
@@ -108,7 +109,7 @@ func (r *testRunner) startNext(sql *statements, runs int) *dueJob {
 		default:
 			sql.exec("UPDATE @outbox_deliveries SET dispatch_id = id, dispatched_at = "+sql.now()+", delivery_timeout_at = "+
 				sql.now()+", serial_slot = CASE WHEN serial_key IS NOT NULL THEN 0 END, status = 'dispatched'"+
-				" WHERE id = "+sql.cast("uuid"), job.run.DeliveryID)
+				" WHERE id = "+sql.cast("uuid"), job.rowID)
 			return job
 		}
 	}
@@ -126,7 +127,8 @@ func (s *statements) nextDueJob(now time.Time, queues []string) *dueJob {
 	}
 	rows := s.query("SELECT "+s.text("d.id")+", d.job, d.queue, d.attempts, d.retry_delays, d.timeout_ms, d.timeout_limit_ms,"+
 		" d.snoozes, d.checkpoint, "+s.text("e.id")+", e.type, e.aggregate_type, e.aggregate_id, e.content_type, e.headers,"+
-		" e.payload, e.payload_bytes FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq"+
+		" e.payload, e.payload_bytes, "+s.text(firstID)+
+		" FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq"+
 		" WHERE d.kind = 'job' AND d.status = 'pending' AND d.available_at <= "+condition+
 		" AND (d.serial_key IS NULL OR d.serial_limit > (SELECT count(*) FROM @outbox_deliveries AS o"+
 		" WHERE o.queue = d.queue AND o.serial_key = d.serial_key AND o.event_seq < d.event_seq AND o."+isOpen+"))"+
@@ -135,12 +137,13 @@ func (s *statements) nextDueJob(now time.Time, queues []string) *dueJob {
 		return nil
 	}
 	row := rows[0]
-	run := &frame{DeliveryID: row[0], Job: row[1], Queue: row[2], Attempt: integer(row[3]) + 1,
+	run := &frame{DeliveryID: row[17], Job: row[1], Queue: row[2], Attempt: integer(row[3]) + 1,
 		TimeoutMs: int64(integer(row[5])), Checkpoint: row[8]}
 	event := &run.Event
 	event.ID, event.Type, event.AggregateType, event.AggregateID = row[9], row[10], row[11], row[12]
 	event.ContentType, event.Payload = row[13], row[15]+row[16]
-	job := &dueJob{run: run, snoozes: integer(row[7]), timeoutLimit: time.Duration(integer(row[6])) * time.Millisecond}
+	job := &dueJob{run: run, rowID: row[0], snoozes: integer(row[7]),
+		timeoutLimit: time.Duration(integer(row[6])) * time.Millisecond}
 	s.fail(json.Unmarshal([]byte(orDefault(row[14], "{}")), &event.Headers))
 	s.fail(json.Unmarshal([]byte(row[4]), &job.retryDelaysMs))
 	run.LastAttempt = run.Attempt > len(job.retryDelaysMs)
@@ -198,7 +201,7 @@ func (job *dueJob) verdictOn(run *JobRun, isCancelRequested bool) (status JobSta
 
 func (s *statements) recordRun(job *dueJob, run *JobRun) {
 	isJob := " WHERE id = " + s.cast("uuid")
-	isCancelRequested := len(s.query("SELECT 1 FROM @outbox_deliveries"+isJob+" AND cancel_requested_at IS NOT NULL", run.ID)) > 0
+	isCancelRequested := len(s.query("SELECT 1 FROM @outbox_deliveries"+isJob+" AND cancel_requested_at IS NOT NULL", job.rowID)) > 0
 	status, attempts := job.verdictOn(run, isCancelRequested)
 	times, args := "finished_at = "+s.now(), []any{}
 	if status == JobPending {
@@ -207,13 +210,13 @@ func (s *statements) recordRun(job *dueJob, run *JobRun) {
 	}
 	s.exec("UPDATE @outbox_deliveries SET "+times+", attempts = ?, snoozes = ?, failure_code = ?, failure_detail = ?,"+
 		" delivery_timeout_at = NULL, serial_slot = NULL, status = ?"+isJob,
-		append(args, attempts, job.snoozes, run.Code, run.Detail, string(status), run.ID)...)
+		append(args, attempts, job.snoozes, run.Code, run.Detail, string(status), job.rowID)...)
 	for _, update := range run.Updates {
 		if update.Checkpoint != "" {
-			s.exec("UPDATE @outbox_deliveries SET checkpoint = ?"+isJob, []byte(update.Checkpoint), run.ID)
+			s.exec("UPDATE @outbox_deliveries SET checkpoint = ?"+isJob, []byte(update.Checkpoint), job.rowID)
 		}
 	}
 	if run.Result != nil {
-		s.exec("INSERT INTO @outbox_job_results (delivery_id, result) VALUES ("+s.cast("uuid")+", ?)", run.ID, string(run.Result))
+		s.exec("INSERT INTO @outbox_job_results (delivery_id, result) VALUES ("+s.cast("uuid")+", ?)", job.rowID, string(run.Result))
 	}
 }

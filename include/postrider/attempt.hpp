@@ -59,7 +59,8 @@ class Attempt {
   Attempt(const Attempt&) = delete;
   Attempt& operator=(const Attempt&) = delete;
 
-  [[nodiscard]] const DeliveryId& delivery_id() const noexcept { return task_.job.delivery_id; }
+  /// Returns the job's id, which is the same in every attempt, also after an operator's retry.
+  [[nodiscard]] const DeliveryId& delivery_id() const noexcept { return task_.job.id(); }
   [[nodiscard]] const EventId& event_id() const noexcept { return task_.job.event_id; }
   [[nodiscard]] const DispatchId& dispatch_id() const noexcept { return task_.dispatch_id; }
   [[nodiscard]] const std::string& job() const noexcept { return task_.job.job; }

@@ -138,7 +138,7 @@ struct HookContext {
 
 /// A job's row as an attempt sees it: what is needed to judge how the attempt ended.
 struct Job {
-  DeliveryId delivery_id;
+  DeliveryId delivery_id;  ///< The id of this row. Give handlers `id()` instead.
   EventId event_id;
   Seq event_seq;
   std::string route;
@@ -159,6 +159,12 @@ struct Job {
   std::shared_ptr<const HookContext> hooks;  ///< null when it has none
   std::string last_code = {};  ///< the reason code with which the previous dispatch ended
   bool serial = false;         ///< it has a serial key
+  /// The id of the job's first row. It may be absent if that is this row.
+  std::optional<DeliveryId> first_id = {};
+
+  /// Returns the id that the job got when it was enqueued. An operator's retry writes a new row, but
+  /// does not change this id.
+  [[nodiscard]] const DeliveryId& id() const noexcept { return first_id ? *first_id : delivery_id; }
 
   /// A failure of this attempt would be final: no retry delay is left.
   [[nodiscard]] bool last_attempt() const noexcept {

@@ -93,6 +93,7 @@ class JobStore {
                                                    Deadline deadline) = 0;
 
   /// Is this attempt still current? With what it wants to write.
+  /// `update.delivery_id` may be the id of any generation, because a handler knows only the first.
   virtual Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) = 0;
 
   /// Finds attempts that nobody will end, of dead workers first. Changes no job: whoever asks

@@ -73,7 +73,7 @@ class HookWriter {
     const bool waits = update_.status == DeliveryStatus::pending;
     return {
         {"transition", json_text(transition)},
-        {"delivery_id", json_id(job_.delivery_id)},
+        {"delivery_id", json_id(job_.id())},
         {"event_id", json_id(job_.event_id)},
         {"event_type", json_text(job_.hooks->event_type)},
         {"route", json_text(job_.route)},

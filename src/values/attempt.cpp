@@ -51,7 +51,7 @@ Result<AttemptState> Attempt::checkpoint(std::string_view cursor) {
 
 AttemptUpdate Attempt::update() const {
   AttemptUpdate update;
-  update.delivery_id = delivery_id();
+  update.delivery_id = task_.job.delivery_id;
   update.dispatch_id = dispatch_id();
   return update;
 }

@@ -2,8 +2,8 @@
 
 The actors' handler app.tasks:value follows its payload, in this order. `log` names a file to which it appends `name`.
 `gate` names a file for which it waits. It asks for a retry until attempt `fail_until`, or fails if `fail` is set. It
-returns `size` times "x", something that is `not_json`, or `result`. With ACTOR_CRON, a worker declares a schedule
-in the queue `ticks`, and handles the definition `mail`, which names the queue `mail`.
+returns its `own_id`, `size` times "x", something that is `not_json`, or `result`. With ACTOR_CRON, a worker declares a
+schedule in the queue `ticks`, and handles the definition `mail`, which names the queue `mail`.
 """
 
 import json
@@ -224,6 +224,18 @@ class FirstDriver(EveryDriver):
             self.await_status(stale, "cancelled")
             self.await_status(fresh, "completed")
         self.assertEqual((self.started(), self.job(stale, "error_code")), (["fresh"], ["expired"]))
+
+    @except_in_java
+    def test_G26_a_handler_gets_the_id_from_enqueue_after_an_operators_retry(self):
+        job = self.enqueue({"own_id": True})
+        db.sql("UPDATE @outbox_deliveries SET finished_at = available_at, failure_code = 'refused', status = 'failed'")
+        db.cli("job", "retry", job)
+        with self.actor.transaction("rollback"):
+            self.assertEqual(self.actor("run_jobs"), [[JOB, 1, "done"]])
+            self.assertEqual(self.actor("get_job", id=job)["result"], job)
+        with self.handlers("work"):
+            eventually(lambda: self.job(job, "status") == ["completed"])
+        self.assertEqual(self.job(job, "result"), [job])
 
     @except_in_java
     def test_run_jobs_lets_a_job_expire_between_its_retries(self):

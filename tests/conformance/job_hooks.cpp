@@ -276,6 +276,24 @@ TEST_P(JobOperationsConformance, The_next_generation_of_a_dead_job_begins_its_ow
   EXPECT_EQ(task.job.hooks->hooks.failed_event, "ship.failed");
 }
 
+TEST_P(JobOperationsConformance, G26_every_generation_runs_and_reports_under_the_first_id) {
+  const auto id = enqueue();
+  AttemptUpdate update;
+  update.delivery_id = id;
+  update.now = now();
+  for (const int percent : {10, 20, 30}) {
+    const auto task = take_one();
+    EXPECT_EQ(task.job.id(), id);
+    update.percent = percent;
+    EXPECT_FALSE(value_of(jobs_->touch(update, soon())).current) << "this is an earlier dispatch";
+    update.dispatch_id = task.dispatch_id;
+    EXPECT_TRUE(value_of(jobs_->touch(update, soon())).current);
+    EXPECT_EQ(show(id).percent, percent);
+    record(task, failed, [](auto& end) { fails_with(end, "down"); });
+    value_of(harness_->open_operations()->dead_retry({}, janitor, now(), soon()));
+  }
+}
+
 TEST_P(JobOperationsConformance, The_history_goes_with_its_job) {
   const auto id = enqueue();
   fail_once();

@@ -222,6 +222,25 @@ TEST_P(JobsEndToEnd, R_209_three_jobs_of_one_event_end_each_by_itself_one_by_a_k
   EXPECT_EQ(notices_.of(NoticeKind::worker_died).size(), 1U);
 }
 
+TEST_P(JobsEndToEnd, G26_a_handler_gets_the_same_id_after_each_retry_by_an_operator) {
+  add_route("bill");
+  handlers_.bind("bill", [](DeliveryId id, Attempt& attempt) {
+    const auto state = attempt.progress(50);
+    return JobOutcome::fail(state && state->current ? "declined" : "stale", id.value().to_string());
+  });
+  place_order();
+  const auto id = delivery("bill").id;
+  for (const bool in_process : {false, false, can_fork_children}) {
+    in_process ? start_processes() : start_threads();
+    ASSERT_TRUE(reaches("bill", Status::failed));
+    stop();
+    EXPECT_EQ(delivery("bill").failure_code, "declined");
+    EXPECT_EQ(delivery("bill").failure_detail, id.value().to_string());
+    ASSERT_TRUE(
+        shop_->operations()->dead_retry({}, {"ann", ""}, std::nullopt, Deadline::after(10s)));
+  }
+}
+
 TEST_P(JobsEndToEnd, JT_05_a_job_that_kills_its_worker_runs_three_times_under_a_cap_of_two) {
   if (!can_fork_children) GTEST_SKIP() << "ThreadSanitizer has a thread of its own";
   add_route("mail", std::vector<milliseconds>(10, 1ms), OnWorkerDeath::retry);

@@ -166,6 +166,25 @@ class JobAccidents(Deployment):
         self.assertEqual(self.sql("SELECT checkpoint, percent, note FROM outbox_deliveries"),
                          [(b"p=4", 40, 'a "b"')])
 
+    def test_G26_commands_endpoints_and_hooks_get_one_id_through_an_operators_retries(self):
+        self.make_jobs(1, NO_RETRIES + 'failed_event = "order.failed"')
+        [(job,)] = self.sql("SELECT id FROM outbox_deliveries")
+        endpoint = self.enterContext(Recorder())
+        endpoint.status = 422
+        command = self.handler(f"""{BUILD}/bin/postrider attempt progress 50 &&
+            {BUILD}/bin/postrider attempt current --store sqlite:app.db && echo $POSTRIDER_DELIVERY_ID >> ids; exit 1""")
+        for words in (["--exec", command], ["--http", endpoint.url], ["--exec", command]):
+            worker = self.worker(*words)
+            eventually(lambda: self.jobs() == [("failed", 1)])
+            worker.stop()
+            self.cli("job", "retry", job)
+
+        [request] = endpoint.requests
+        self.assertEqual([request.headers[name] for name in ("Idempotency-Key", "Postrider-Delivery-Id")], [job] * 2)
+        self.assertEqual((self.folder / "ids").read_text().split(), [job] * 2)
+        hooks = self.sql("SELECT payload FROM outbox_events WHERE type = 'order.failed'")
+        self.assertEqual([json.loads(payload)["delivery_id"] for payload, in hooks], [job] * 3)
+
     def test_dead_retry_takes_the_current_policy_and_says_what_it_skips(self):
         route = NO_RETRIES + 'unique_key = "one"\n'
         worker = self.worker("--exec", "false")

@@ -155,11 +155,16 @@ def page(sql: Statements, chosen: JobFilter) -> Steps[JobPage]:
     return JobPage((yield from _infos(sql, rows[:limit])), following)
 
 
+def first_id(sql: Statements) -> str:
+    """Returns an expression for the id that the job `d` got when it was enqueued."""
+    return (f"CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM {sql.tables}outbox_deliveries AS g"
+            " WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END")
+
+
 def _select(sql: Statements) -> str:
     jobs = f"{sql.tables}outbox_deliveries"
     times = ", ".join(map(sql.time_text, ("e.created_at", "d.available_at", "d.dispatched_at", "d.finished_at")))
-    return (f"SELECT d.event_seq, d.route, CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM {jobs} AS g"
-            " WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END,"
+    return (f"SELECT d.event_seq, d.route, {first_id(sql)},"
             " d.attempts + d.generation - 1, d.job, d.queue, d.status, d.attempts, d.priority, d.failure_code,"
             f" d.failure_detail, {times}, e.payload, r.result, d.percent, d.note FROM {jobs} AS d"
             f" LEFT JOIN {sql.tables}outbox_events AS e ON e.seq = d.event_seq"

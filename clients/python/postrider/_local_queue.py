@@ -13,7 +13,7 @@ from ._attempt import Frame, Handler
 from ._calls import done, result_of
 from ._errors import Duration, Error, Fail
 from ._event import Event, new_id
-from ._job_rows import Status
+from ._job_rows import Status, first_id
 from ._made_up import MadeUpAttempt, handler_of
 from ._policy import DAY_MS, duration_ms, whole_number
 from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_of, time_of
@@ -52,6 +52,8 @@ class JobRun:
 class Row(NamedTuple):
     """The columns of outbox_deliveries that an attempt needs."""
 
+    job_id: str
+    """The id of the job's first row, which differs from `id` after an operator's retry."""
     id: Any
     job: str
     queue: str
@@ -135,17 +137,18 @@ class LocalQueue:
                                     " status = 'cancelled'", f"<= {now}", now_values * 2)
         chosen = f" AND queue IN ({', '.join('?' * len(self.queues))})" if self.queues else ""
         rows = yield (
-            f"SELECT {sql.time_text('available_at')}, {', '.join(Row._fields)} FROM {sql.tables}outbox_deliveries AS d"
+            f"SELECT {sql.time_text('available_at')}, {first_id(sql)}, {', '.join(Row._fields[1:])}"
+            f" FROM {sql.tables}outbox_deliveries AS d"
             f" WHERE kind = 'job' AND status = 'pending' AND available_at <= {now}{chosen}"
             f" AND (serial_key IS NULL OR serial_limit > (SELECT count(*) FROM {sql.tables}outbox_deliveries AS o"
             " WHERE o.queue = d.queue AND o.serial_key = d.serial_key AND (o.status = 'dispatched'"
             " OR (o.status = 'pending' AND (o.event_seq, o.id) < (d.event_seq, d.id)))))"
             f" ORDER BY priority, available_at, event_seq, id LIMIT {len(self.waits) + 1}",
             (*now_values, *(self.queues or ())))
-        for due, job_id, *columns in rows:
-            wait = self.waits.get(text_of(job_id))
+        for due, job_id, row_id, *columns in rows:
+            wait = self.waits.get(text_of(row_id))
             if not wait or time_of(due) < wait.due - MILLISECOND:  # A handler may have rescheduled it.
-                return Row(text_of(job_id), *columns)
+                return Row(text_of(job_id), text_of(row_id), *columns)
         return None
 
     def _move_time(self, sql: Statements) -> Steps[None]:
@@ -192,7 +195,7 @@ class LocalQueue:
         if stored := result.get("result"):
             yield (f"INSERT INTO {sql.tables}outbox_job_results (delivery_id, result) VALUES ({sql.cast('uuid')}, ?)",
                    (row.id, stored))
-        self.runs.append(JobRun(row.id, row.job, attempt.number, result["outcome"], verdict.status,
+        self.runs.append(JobRun(row.job_id, row.job, attempt.number, result["outcome"], verdict.status,
                                 stored and json.loads(stored), started.error, _payload_of(attempt),
                                 verdict.outcome == "done" and bool(verdict.code)))
         return self.runs[-1]
@@ -227,7 +230,7 @@ def _update_expiring(sql: Statements, changes: str, condition: str, values: tupl
 
 def _run_frame(row: Row, event: Event, created_at: str) -> Frame:
     kind, key = event.aggregate or (None, None)
-    return {"job": row.job, "queue": row.queue, "delivery_id": row.id, "dispatch_id": new_id(),
+    return {"job": row.job, "queue": row.queue, "delivery_id": row.job_id, "dispatch_id": new_id(),
             "attempt": row.attempts + 1, "last_attempt": row.attempts >= len(json.loads(row.retry_delays)),
             "timeout_ms": row.timeout_ms, "checkpoint": bytes(row.checkpoint).decode() if row.checkpoint else None,
             "event": {"id": event.id, "type": event.type, "headers": event.headers, "content_type": event.content_type,

@@ -120,13 +120,16 @@ function readTime(sql: Statements, column: string): string {
 const dateOf = (sql: Statements, time: unknown) =>
   new Date(sql.dialect === "sqlite" ? textOf(time) : Number(textOf(time)));
 
+/** An expression for the id that the job `d` got when it was enqueued, as text. */
+export const firstId = (sql: Statements): string =>
+  sql.text(`CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM ${sql.tables}outbox_deliveries AS g
+    WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END`);
+
 function selectJobs(sql: Statements): string {
   const jobs = `${sql.tables}outbox_deliveries`;
   const times = ["e.created_at", "d.available_at", "d.dispatched_at", "d.finished_at"]
     .map((column) => `${readTime(sql, column)} AS ${column.slice(2)}`);
-  const firstId = `CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM ${jobs} AS g
-    WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END`;
-  return `SELECT ${sql.text(firstId)} AS id, d.job, d.queue, d.status, d.attempts, d.priority, d.failure_code,
+  return `SELECT ${firstId(sql)} AS id, d.job, d.queue, d.status, d.attempts, d.priority, d.failure_code,
       d.failure_detail, e.payload, r.result, ${times.join(", ")}, d.percent, d.note, d.generation,
       ${sql.text("d.event_seq")} AS event_seq, d.route
     FROM ${jobs} AS d

@@ -1,6 +1,7 @@
 /** What a worker does in the database, for `runJobs`. docs/reference/job-contracts.md has the statements. */
 
 import type { RunFrame } from "./attempt.js";
+import { firstId } from "./job_operations.js";
 import type { Outcome } from "./results.js";
 import { type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
@@ -10,6 +11,8 @@ const MAX_SNOOZES = 1000;
 
 export interface DueJob {
   run: RunFrame & { job: string; delivery_id: string };
+  /** It differs from the job's id after an operator's retry. */
+  rowId: string;
   /** The delay before the next attempt, unless this one is the last. */
   retryDelayMs: number | undefined;
   snoozes: number;
@@ -32,7 +35,8 @@ export class LocalQueue {
     yield* this.updateExpiring(`finished_at = ${sql.now}, failure_code = 'expired',
       failure_detail = 'no attempt could start before the expiry time', status = 'cancelled'`, `<= ${sql.now}`);
     const [row] = yield [
-      `SELECT ${sql.text("d.id")} AS job_id, d.job, d.queue, d.attempts, ${sql.text("d.retry_delays")} AS delays,
+      `SELECT ${sql.text("d.id")} AS row_id, ${firstId(sql)} AS job_id,
+         d.job, d.queue, d.attempts, ${sql.text("d.retry_delays")} AS delays,
          d.timeout_ms, ${sql.text("e.id")} AS event_id, e.type, e.content_type, ${sql.text("e.headers")} AS headers,
          e.aggregate_type, e.aggregate_id, d.checkpoint, d.snoozes, e.payload, e.payload_bytes
        FROM ${this.jobs} AS d JOIN ${sql.tables}outbox_events AS e ON e.seq = d.event_seq
@@ -45,14 +49,15 @@ export class LocalQueue {
       [...this.queues],
     ];
     if (!row) return undefined;
-    const [delivery_id = "", job = "", queue, attempts, delays = "[]", timeout, id = "", type = "", content_type = "",
-      headers = "{}", aggregate_type = null, aggregate_id = null, checkpoint, snoozes, payload,
+    const [rowId = "", delivery_id = "", job = "", queue, attempts, delays = "[]", timeout, id = "", type = "",
+      content_type = "", headers = "{}", aggregate_type = null, aggregate_id = null, checkpoint, snoozes, payload,
     ] = row.map((value) => (value === null ? undefined : textOf(value)));
     const payload_base64 = Buffer.from((row.at(-1) ?? []) as Uint8Array).toString("base64");
     const retryDelayMs = (JSON.parse(delays) as number[])[Number(attempts)];
     const event = { id, type, aggregate_type, aggregate_id, content_type, payload, payload_base64,
       headers: JSON.parse(headers) as Record<string, string> };
     return {
+      rowId,
       retryDelayMs,
       snoozes: Number(snoozes),
       run: { type: "run", id: 1, job, queue, delivery_id, attempt: Number(attempts) + 1, checkpoint, event,
@@ -68,25 +73,25 @@ export class LocalQueue {
     if (found.length > 0) yield [`UPDATE ${this.jobs} SET ${changes} ${pending} ${condition}`];
   }
 
-  *start({ run }: DueJob): Steps<void> {
+  *start({ rowId }: DueJob): Steps<void> {
     yield [
       `UPDATE ${this.jobs} SET dispatch_id = id, dispatched_at = ${this.sql.now}, delivery_timeout_at = ${this.sql.now},
          serial_slot = CASE WHEN serial_key IS NOT NULL THEN 0 END, status = 'dispatched' ${this.byId}`,
-      [run.delivery_id],
+      [rowId],
     ];
   }
 
   /** A request to cancel and the limit on snoozes come before the handler's outcome. */
-  private *overruled({ run, snoozes }: DueJob, given: Outcome): Steps<Outcome> {
+  private *overruled({ rowId, snoozes }: DueJob, given: Outcome): Steps<Outcome> {
     if (given.outcome === "done") return given;
     const sql = `SELECT 1 AS one FROM ${this.jobs} ${this.byId} AND cancel_requested_at IS NOT NULL`;
-    if ((yield [sql, [run.delivery_id]]).length > 0) return { outcome: "cancelled" };
+    if ((yield [sql, [rowId]]).length > 0) return { outcome: "cancelled" };
     if (given.outcome !== "snooze" || snoozes < MAX_SNOOZES) return given;
     return { outcome: "fail", code: "snoozed_too_often", detail: `${snoozes} times; use retry, or longer delays` };
   }
 
   *record(job: DueJob, given: Outcome, checkpoint: string | undefined): Steps<void> {
-    const { run, retryDelayMs } = job;
+    const { run, rowId, retryDelayMs } = job;
     const end = yield* this.overruled(job, given);
     const { outcome, result } = end;
     const waits = outcome === "snooze" || (outcome === "retry" && !run.last_attempt);
@@ -95,18 +100,18 @@ export class LocalQueue {
     const delayMs = Math.min(Math.max(wanted ?? 1, 1), MAX_DELAY_MS);
     const [due, ...dueValues] = waits ? this.sql.time(delayMs) : ["available_at"];
     if (checkpoint !== undefined) {
-      yield [`UPDATE ${this.jobs} SET checkpoint = ? ${this.byId}`, [Buffer.from(checkpoint), run.delivery_id]];
+      yield [`UPDATE ${this.jobs} SET checkpoint = ? ${this.byId}`, [Buffer.from(checkpoint), rowId]];
     }
     if (result !== undefined) {
       const into = `${this.sql.tables}outbox_job_results (delivery_id, result)`;
-      yield [`INSERT INTO ${into} VALUES (${this.sql.cast("uuid")}, ?)`, [run.delivery_id, result]];
+      yield [`INSERT INTO ${into} VALUES (${this.sql.cast("uuid")}, ?)`, [rowId, result]];
     }
     yield [
       `UPDATE ${this.jobs} SET attempts = attempts + ${outcome === "retry" || outcome === "fail" ? 1 : 0},
          snoozes = snoozes + ${outcome === "snooze" ? 1 : 0},
          available_at = ${due}, ${waits ? "dispatched_at = NULL" : `finished_at = ${this.sql.now}`}, failure_code = ?,
          failure_detail = ?, delivery_timeout_at = NULL, serial_slot = NULL, status = '${status}' ${this.byId}`,
-      [...dueValues, ...failureOf(end), run.delivery_id],
+      [...dueValues, ...failureOf(end), rowId],
     ];
   }
 

@@ -45,7 +45,7 @@ std::vector<std::string> environment_of(const Task& task) {
   const auto& job = task.job;
   std::vector<std::string> environment{
       mark_of(task),
-      "POSTRIDER_DELIVERY_ID=" + job.delivery_id.value().to_string(),
+      "POSTRIDER_DELIVERY_ID=" + job.id().value().to_string(),
       "POSTRIDER_EVENT_ID=" + event_id_text(task),
       "POSTRIDER_JOB=" + job.job,
       "POSTRIDER_QUEUE=" + job.queue,
@@ -185,8 +185,7 @@ class ExecRunner final : public JobRunner {
     request.command.inherit_output = options_.output == ExecOutput::inherit;
     request.input = std::move(line);
     request.mark = mark_of(task);
-    request.label =
-        fmt::format("job {} {}", task.job.job, task.job.delivery_id.value().to_string());
+    request.label = fmt::format("job {} {}", task.job.job, task.job.id().value().to_string());
     supervisor_.start(std::move(request));
   }
 

@@ -82,7 +82,7 @@ class HttpRunner final : public JobRunner {
   void add_headers(const Task& task, runner::HttpRequest& request) const {
     for (const auto& [name, value] : options_.headers)
       request.add_header(name, value);
-    const auto delivery = task.job.delivery_id.value().to_string();
+    const auto delivery = task.job.id().value().to_string();
     request.add_header("Content-Type", "application/json");
     request.add_header("Idempotency-Key", delivery);
     request.add_header("Postrider-Job", field_value(task.job.job));

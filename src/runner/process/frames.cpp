@@ -124,6 +124,7 @@ class Reader {
 
 void write_job(Writer& out, const Job& job) {
   out.id(job.delivery_id);
+  out.id(job.id());
   out.id(job.event_id);
   out.number(job.event_seq.value());
   out.text(job.route);
@@ -139,6 +140,7 @@ void write_job(Writer& out, const Job& job) {
 Job read_job(Reader& in) {
   Job job;
   job.delivery_id = in.id<DeliveryId>();
+  job.first_id = in.id<DeliveryId>();
   job.event_id = in.id<EventId>();
   job.event_seq = Seq(in.number());
   job.route = in.text();

@@ -262,7 +262,7 @@ void append_identity(std::string& out, const Task& task) {
   }
   out.append(R"("job":)").append(json_string(task.job.job));
   out.append(R"(,"queue":)").append(json_string(task.job.queue));
-  out.append(R"(,"delivery_id":")").append(task.job.delivery_id.value().to_string());
+  out.append(R"(,"delivery_id":")").append(task.job.id().value().to_string());
   out.append(R"(","dispatch_id":")").append(task.dispatch_id.value().to_string()).append("\"");
 }
 

@@ -61,6 +61,7 @@ Job to_job(const Tables& tables, const JobEntry& entry) {
   const auto& [delivery, columns] = entry;
   Job job;
   job.delivery_id = delivery->id;
+  if (delivery->generation > 1) job.first_id = tables.generations_of(delivery->id).front()->id;
   job.event_id = delivery->event_id;
   job.event_seq = delivery->event_seq;
   job.route = delivery->route;
@@ -387,7 +388,9 @@ RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) 
 AttemptState touch_attempt(Tables& tables, const AttemptUpdate& update, Timestamp now) {
   /// Longer than any limit of a route, and short enough for arithmetic in microseconds.
   constexpr milliseconds most_extension = std::chrono::hours(24 * 365);
-  const auto current = current_attempt(tables, update.delivery_id, update.dispatch_id);
+  const auto generations = tables.generations_of(update.delivery_id);
+  if (generations.empty()) return {};
+  const auto current = current_attempt(tables, generations.back()->id, update.dispatch_id);
   if (!current) return {};
   Delivery delivery = *current->delivery;
   JobColumns job = *current->job;

@@ -53,6 +53,7 @@ JobColumns read_job_columns(const Rows& rows, int row) {
   read.dispatch_id = DispatchId(rows.uuid(row, 17));
   job.last_code = rows.text(row, 18);
   job.serial = rows.boolean(row, 19);
+  if (const auto first = rows.uuid_if(row, 20)) job.first_id = DeliveryId(*first);
   auto delays = decode_durations(rows.text(row, 7));
   if (delays) {
     job.retry_delays = std::move(delays).value();

@@ -15,7 +15,7 @@
 namespace postrider::store::postgres {
 
 /// Columns of a job, from id to expires_at, as all statements that return one give them.
-inline constexpr int job_columns = 21;
+inline constexpr int job_columns = 22;
 /// The number of columns of `jobs_take`: a job, the rest of its task, its event and two flags.
 inline constexpr int take_columns = job_columns + 3 + event_columns + 2;
 

@@ -21,6 +21,7 @@
 #include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
+#include "store/sql/jobs/job_rows.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -253,12 +254,13 @@ class PostgresJobStore final : public JobStore {
 
   Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
     if (auto checked = check_attempt(update, traits().name); !checked) return checked.error();
-    const bool writes = jobs::writes(update);
-    auto state = ask_attempt(touch_call(update, !writes), deadline);
-    if (!state || state->current || !writes || !update.skip_locked) return state;
-    state = ask_attempt(touch_call(update, true), deadline);
-    if (state) state->locked = state->current;
-    return state;
+    auto state = touch_row(update, deadline);
+    if (!state || state->current) return state;
+    PostgresSession session(connection_);
+    POSTRIDER_TRY(session.ready(deadline));
+    auto latest = update;
+    latest.delivery_id = POSTRIDER_TRY(jobs::latest_row(session, update.delivery_id));
+    return latest.delivery_id == update.delivery_id ? state : touch_row(latest, deadline);
   }
 
   Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
@@ -299,6 +301,15 @@ class PostgresJobStore final : public JobStore {
   void wake() noexcept override { listener_.wake(); }
 
  private:
+  Result<AttemptState> touch_row(const AttemptUpdate& update, Deadline deadline) {
+    const bool writes = jobs::writes(update);
+    auto state = ask_attempt(touch_call(update, !writes), deadline);
+    if (!state || state->current || !writes || !update.skip_locked) return state;
+    state = ask_attempt(touch_call(update, true), deadline);
+    if (state) state->locked = state->current;
+    return state;
+  }
+
   Result<AttemptState> ask_attempt(const Call& call, Deadline deadline) {
     const auto results = connection_.write({&call, 1}, deadline);
     if (!results) return results.error();

@@ -162,6 +162,7 @@ type valueOrder struct {
 	Result          json.RawMessage
 	FailUntil       int  `json:"fail_until"`
 	NotJSON         bool `json:"not_json"`
+	OwnID           bool `json:"own_id"`
 }
 
 var valueJob = postrider.Define[valueOrder]("app.tasks:value")
@@ -192,6 +193,8 @@ func handleValue(ctx context.Context, job *postrider.Job[valueOrder]) error {
 		return postrider.Retry("later", "", 0)
 	case order.Fail:
 		return postrider.Fail("refused", "")
+	case order.OwnID:
+		result = job.JobID
 	case order.Size > 0:
 		result = strings.Repeat("x", order.Size)
 	case order.NotJSON:

@@ -232,6 +232,8 @@ def value(attempt):
         raise postrider.Retry("later")
     if payload.get("fail"):
         raise postrider.Fail("refused")
+    if payload.get("own_id"):
+        return attempt.job_id
     if "size" in payload:
         return "x" * payload["size"]
     return object() if payload.get("not_json") else payload.get("result")

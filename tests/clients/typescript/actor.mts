@@ -172,15 +172,17 @@ type Value = {
   fail?: boolean;
   size?: number;
   not_json?: boolean;
+  own_id?: boolean;
   result?: unknown;
 };
 
 /** jobs_test.py describes this handler. */
-async function value({ payload, number, signal }: postrider.Attempt<Value>) {
+async function value({ payload, number, signal, jobId }: postrider.Attempt<Value>) {
   if (payload.log) appendFileSync(payload.log, `${payload.name}\n`);
   while (payload.gate && !existsSync(payload.gate)) await sleep(10, undefined, { signal });
   if (number < (payload.fail_until ?? 0)) throw new postrider.Retry("later");
   if (payload.fail) throw new postrider.Fail("refused");
+  if (payload.own_id) return jobId;
   if (payload.size !== undefined) return "x".repeat(payload.size);
   return payload.not_json ? { tags: new Set([1]) } : payload.result;
 }

@@ -7,7 +7,11 @@
 d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
 d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
 d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
-d.failure_code, d.serial_key IS NOT NULL AS has_serial_key, (
+d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
+CASE WHEN d.generation > 1 THEN (
+  SELECT g.id
+  FROM {schema}{prefix}outbox_deliveries AS g
+  WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END AS first_id, (
   SELECT j.expires_at
   FROM (SELECT NULL::timestamptz AS expires_at) AS absent,
     LATERAL (SELECT expires_at FROM (SELECT d.*) AS own) AS j) AS expires_at
@@ -17,7 +21,7 @@ d.failure_code, d.serial_key IS NOT NULL AS has_serial_key, (
 t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
 t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
 t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
-t.expires_at, t.now, t.delivery_timeout_at,
+t.first_id, t.expires_at, t.now, t.delivery_timeout_at,
 t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
 e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
 

@@ -36,6 +36,7 @@ Job read_expired_job(const Query& row) {
   job.last_code = row.text(13);
   job.interruptions = static_cast<int>(row.integer(14));
   job.deaths = static_cast<int>(row.integer(15));
+  job.first_id = id_in<DeliveryId>(row, 16);
   if (row.is_null(8)) return job;
   Event event;
   event.type = row.text(9);

@@ -9,6 +9,7 @@
 #include "store/common/strings_codec.hpp"
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/jobs/job_rows.hpp"
 #include "store/sql/jobs/late_options.hpp"
 #include "store/sql/rows.hpp"
 #include "values/job_expiry.hpp"
@@ -119,16 +120,6 @@ ListedWorker read_listed_worker(const Query& row, Timestamp now) {
 
 Timestamp due_at(const DueTime& due, Timestamp now) {
   return due.at.value_or(now + due.in);
-}
-
-/// Returns the row that stands for the job now, or `id` itself if there is no such job.
-Result<DeliveryId> latest_row(Connection& connection, const DeliveryId& id) {
-  auto rows = connection.named("jobs_find_latest");
-  const auto found = rows.bind_id(":id", id.value()).all([&](const Query& row) {
-    return id_in<DeliveryId>(row, 0).value_or(id);
-  });
-  if (!found) return found.error();
-  return found->empty() ? id : found->front();
 }
 
 class SqlJobOperations final : public JobOperations {

@@ -95,6 +95,7 @@ DispatchedJob read_dispatched_job(const Query& row) {
   read.hooks = reader.hooks(20);
   read.job.last_code = row.text(21);
   read.job.serial = !row.is_null(22);
+  read.job.first_id = id_in<DeliveryId>(row, 23);
   read.malformed = reader.take_fault();
   return read;
 }
@@ -132,6 +133,15 @@ Result<ReadEvent> TaskReader::event_of(const Job& job) {
   missing.event = std::make_shared<Event>();
   missing.malformed = job_event_is_missing;
   return missing;
+}
+
+Result<DeliveryId> latest_row(Session& session, const DeliveryId& id) {
+  auto rows = session.named("jobs_find_latest");
+  const auto found = rows.bind_id(":id", id.value()).all([&](const Query& row) {
+    return id_in<DeliveryId>(row, 0).value_or(id);
+  });
+  if (!found) return found.error();
+  return found->empty() ? id : found->front();
 }
 
 Result<bool> lock_if_free(Connection& connection, const std::string& id) {

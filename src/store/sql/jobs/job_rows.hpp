@@ -25,9 +25,12 @@ struct DispatchedJob {
   std::optional<Timestamp> expires_at;  ///< not set by `read_dispatched_job`
 };
 
-inline constexpr int dispatched_job_columns = 23;
+inline constexpr int dispatched_job_columns = 24;
 /// Reads the piece `dispatched_job_columns` of jobs.sql.
 [[nodiscard]] DispatchedJob read_dispatched_job(const Query& row);
+
+/// Returns the row that stands for the job now, or `id` itself if there is no such job.
+[[nodiscard]] Result<DeliveryId> latest_row(Session& session, const DeliveryId& id);
 
 /// Locks a job's row. Returns false if there is none, or if another transaction has locked it.
 [[nodiscard]] Result<bool> lock_if_free(Connection& connection, const std::string& id);

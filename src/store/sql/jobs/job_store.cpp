@@ -11,6 +11,7 @@
 #include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
+#include "store/sql/jobs/job_rows.hpp"
 #include "store/sql/jobs/job_taking.hpp"
 #include "store/sql/jobs/late_options.hpp"
 #include "store/sql/rows.hpp"
@@ -123,7 +124,12 @@ class SqlJobStore final : public JobStore {
     const auto body = [&]() -> Result<AttemptState> {
       const auto now = connection_->now(update.now);
       if (!now) return now.error();
-      return touch_attempt(*connection_, update, *now);
+      auto state = touch_attempt(*connection_, update, *now);
+      if (!state || state->current) return state;
+      auto latest = update;
+      latest.delivery_id = POSTRIDER_TRY(latest_row(*connection_, update.delivery_id));
+      if (latest.delivery_id == update.delivery_id) return state;
+      return touch_attempt(*connection_, latest, *now);
     };
     return writes(update) ? connection_->write(deadline, body) : connection_->read(deadline, body);
   }

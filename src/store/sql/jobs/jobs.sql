@@ -7,7 +7,7 @@
 d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks, d.failure_code, d.serial_key
+  d.checkpoint, d.hooks, d.failure_code, d.serial_key, {first_job_id}
 
 -- piece: current_dispatch
 FROM {prefix}outbox_deliveries AS d
