@@ -5,6 +5,7 @@ postrider_library(values
     content_hash.cpp
     delivery.cpp
     diagnosis.cpp seconds_text.hpp
+    row_id_header.hpp
     error_text.cpp
     event.cpp
     event_source.cpp

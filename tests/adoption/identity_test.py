@@ -4,6 +4,7 @@ import re
 
 import application
 import psycopg2
+from recorder import Recorder
 
 ID = "0190abcd-0000-7000-8000-000000000001"
 
@@ -128,6 +129,35 @@ class Identity:
         self.cli("dead", "retry", dead["id"], "--yes")
         self.relay()
         self.assertEqual(self.receiver.accepted, ["3", "1", "2"])
+
+    def test_debeziums_format_sends_a_rows_id_as_it_is_spelled(self):
+        def create(table, kind, *words, aggregate="aggregatetype", more=""):
+            self.sql(f"""CREATE TABLE {table} (id {kind} PRIMARY KEY, {aggregate} text, aggregateid text, type text,
+                           payload text{more})""")
+            return self.adopt(*words, "--yes", table=table)
+
+        create("numbered", "bigint")
+        create("spelled", "varchar(36)")
+        create("declined", "bigint", "--map", "header.id=")
+        self.assertIn("add --map header.id=id", create("earlier", "bigint", aggregate="entity_type"))
+        self.assertIn("write the header ce_id themselves",
+                      create("asked", "bigint", "--map", "header.id=id,header.ce_id=id", aggregate="entity_type"))
+        consumer = self.enterContext(Recorder())
+        self.configure(f"""[[routes]]
+            name = "consumer"
+            to = "{consumer.url}"
+            http = {{ format = "debezium", plain_http = true, allow = ["127.0.0.1"] }}""")
+        create("marked", "bigint", aggregate="entity_type", more=", sent boolean DEFAULT false")
+        self.adopt(table="earlier")
+        own = {"numbered": "41", "spelled": ID.upper(), "asked": "42", "marked": "43"}
+        for table, row_id in (own | {"declined": "44", "earlier": "45"}).items():
+            self.sql(f"INSERT INTO {table} (id, type, payload) VALUES ('{row_id}', 'order.a', '{table}')")
+        self.cli("emit", "--type", "order.a", "--header", "id=7", "--payload", "emitted", "--content-type", "text/plain")
+
+        event_ids = {each["payload"]: each["id"] for each in self.relay(None)}
+
+        self.assertEqual({each.body.decode(): each.headers["id"] for each in consumer.requests}, event_ids | own)
+        self.assertEqual((len(event_ids), self.findings("adoption_trigger")), (7, {}))
 
     def test_columns_become_headers(self):
         headers = ("header.eventType=type,header.tenant_value=tenant,header.it's:{schema}=const:x,header.at=at,"

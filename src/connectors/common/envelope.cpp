@@ -6,6 +6,7 @@
 #include "base/uuid_text.hpp"
 #include "connectors/common/cloudevents.hpp"
 #include "connectors/common/transport_headers.hpp"
+#include "values/row_id_header.hpp"
 
 namespace postrider::publisher {
 namespace {
@@ -36,7 +37,8 @@ void add_attributes(const Event& event, const std::string& source, const Binding
 
 /// A receiver that orders by seq, or deduplicates by id, must not be misled by a writer's header.
 bool is_set_by_us(std::string_view name, const Envelope& envelope, const Binding& binding) {
-  if (is_transport_header(name) || envelope.attributes.contains(name)) return true;
+  if (is_transport_header(name) || name == row_id_header || envelope.attributes.contains(name))
+    return true;
   if (binding.content_type_header.empty()) return false;
   return name == id_header || name == type_header ||
          (name == binding.content_type_header && !envelope.content_type.empty());
@@ -68,7 +70,12 @@ void give_identity(const Event& event, const Envelope& envelope, const Binding& 
 }
 
 void give_debezium_headers(const Event& event, const HeaderSink& sink) {
-  give_id("id", event, sink);
+  if (const auto own = event.headers.find(row_id_header);
+      own != event.headers.end() && !own->second.empty()) {
+    sink("id", own->second);
+  } else {
+    give_id("id", event, sink);
+  }
   // We write none of ours here, and a writer must not be able to forge them.
   for (const auto& [name, value] : event.headers)
     if (name != "id" && !name.starts_with("postrider-")) sink(name, value);

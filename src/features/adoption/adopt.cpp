@@ -3,6 +3,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include <fmt/format.h>
@@ -27,6 +28,16 @@ Operator adoption_operator(const AdoptOptions& options) {
   return {operator_name(options.operator_name), options.reason};
 }
 
+bool has_debezium_route(const config::Settings& settings) {
+  for (const auto& route : settings.routes) {
+    for (const auto& [key, value] : route.destination_values) {
+      const auto* text = std::get_if<std::string>(&value);
+      if (key.ends_with(".format") && text != nullptr && *text == "debezium") return true;
+    }
+  }
+  return false;
+}
+
 Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& options,
                                                       const Session& session) {
   auto tables = tables_of(session);
@@ -37,7 +48,8 @@ Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& option
                                    .with_rows = options.with_rows,
                                    .delete_rows = options.delete_rows,
                                    .since = window->since,
-                                   .renamed_from = options.renamed_from};
+                                   .renamed_from = options.renamed_from,
+                                   .has_debezium_route = has_debezium_route(session.settings())};
 }
 
 /// Runs `change` in a transaction that gives way to writers. Each attempt must plan anew, because

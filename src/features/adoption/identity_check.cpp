@@ -24,17 +24,27 @@ std::string origin_of_ids(const AdoptedTable& table, bool by_trigger) {
     return "Each row gets an id that is derived from its key, time, version, type and payload.";
   if (!table.has("id")) return fmt::format("No column has a UUID, so each row {}.", invented);
   if (column != nullptr && !may_hold_uuid(*column)) {
-    return fmt::format(
-        "The column {0} has no UUIDs, so each row {1}. If consumers need the row's own id, add "
-        "--map header.NAME={0}.",
-        column->name, invented);
+    return fmt::format("The column {} has no UUIDs, so each row {}.", column->name, invented);
   }
   auto own = fmt::format("An event's id is the UUID in {}.", table.setting("id"));
   if (column != nullptr && column->required && lower_case(column->type) == "uuid") return own;
   return fmt::format(
-      "{} A row without one {}. An id is sent in lower case and with hyphens, however the row "
+      "{} A row without one {}. An event's id is in lower case and with hyphens, however the row "
       "spells it.",
       own, invented);
+}
+
+void note_row_id(const AdoptedTable& table, AdoptionPreview& preview) {
+  const auto* column = table.column("id");
+  if (table.has(row_id_field)) {
+    preview.notes.push_back(fmt::format(
+        "The header id has the value of {} as the row spells it, also in the Debezium format, "
+        "whose consumers skip a repeated value. To remove it, add --map header.id=.",
+        table.setting(row_id_field)));
+  } else if (column != nullptr && lower_case(column->type) != "uuid") {
+    preview.notes.push_back(
+        fmt::format("If consumers need the row's own id, add --map header.id={}.", column->name));
+  }
 }
 
 /// Returns a column that is named like an event's id and is not used as that, or null.
@@ -58,6 +68,12 @@ Result<void> check_identity(SqlSession& session, const AdoptionPlan& plan,
   const auto& table = plan.table;
   const bool by_trigger = plan.record.method == AdoptionMethod::trigger;
   preview.notes.push_back(origin_of_ids(table, by_trigger));
+  note_row_id(table, preview);
+  if (by_trigger && table.has("version")) {
+    preview.notes.emplace_back(
+        "--map version has no effect here, because a trigger copies a row only when it is "
+        "inserted.");
+  }
   if (const auto* other = find_passed_over_id(table)) {
     preview.notes.push_back(fmt::format(
         "The column {0} is not used as the id. If each row has its own UUID there, add --map "

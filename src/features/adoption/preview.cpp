@@ -44,6 +44,15 @@ std::string counter_advice(const AdoptedTable& table) {
       postgres ? "bigserial" : fmt::format("BIGINT NOT NULL AUTO_INCREMENT{}", index));
 }
 
+/// docs/brokers/formats.md and the pages of the destinations list these headers.
+bool is_name_of_a_format(std::string_view header) {
+  const auto name = lower_case(header);
+  for (const auto* prefix : {"ce_", "ce-", "cloudevents_", "nats-", "webhook-"}) {
+    if (name.starts_with(prefix)) return true;
+  }
+  return header == "ID" || name == "content-type" || name == "idempotency-key";
+}
+
 class Previewer {
  public:
   Previewer(SqlSession& session, const AdoptionRequest& request, const AdoptionPlan& plan)
@@ -63,6 +72,7 @@ class Previewer {
     if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(session_, table_));
     check_partitions();
     check_unused_columns();
+    check_header_names();
     check_enum_values();
     check_key();
     check_row_security();
@@ -258,6 +268,19 @@ class Previewer {
     preview_.notes.push_back(fmt::format(
         "These columns are not sent: {}. To send one as a header, add --map header.NAME=COLUMN.",
         fmt::join(unused, ", ")));
+  }
+
+  void check_header_names() {
+    for (const auto& field : table_.header_fields()) {
+      const auto name = header_name_in(field);
+      if (!is_name_of_a_format(name)) continue;
+      preview_.notes.push_back(
+          fmt::format("Some formats and destinations write the header {} themselves, and then do "
+                      "not send your value under that name. {}",
+                      name,
+                      lower_case(name) == "content-type" ? "Use --map content_type=COLUMN instead."
+                                                         : "Choose another name."));
+    }
   }
 
   /// Lets PostgreSQL plan the statement that marks or deletes rows, without running it.

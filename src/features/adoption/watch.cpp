@@ -172,7 +172,8 @@ class TableWatch {
       health_.other_findings.push_back(
           {"adoption_trigger_outdated", FindingSeverity::warning, name_,
            "an earlier version of Postrider made the forwarding trigger.",
-           "It may lose the order of an aggregate, misread a column, or mishandle a restore or an "
+           "It may lose the order of an aggregate, misread a column, replace a row's id, or "
+           "mishandle a restore or an "
            "insert with a conflict clause.",
            fmt::format("Run {}.", adopt_command(name_))});
     }

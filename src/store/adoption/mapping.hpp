@@ -17,6 +17,9 @@ namespace postrider::adoption {
 /// Sources by field, such as `type` to `event_type`. A setting has its value instead.
 using ColumnMapping = std::map<std::string, std::string, std::less<>>;
 
+/// The field whose value Debezium's format sends in place of the event's id.
+inline constexpr std::string_view row_id_field = "header.id";
+
 /// Reads "field=source,field=source". Errors: `invalid_argument`, which lists the fields.
 [[nodiscard]] Result<ColumnMapping> parse_mapping(std::string_view text);
 [[nodiscard]] std::string mapping_text(const ColumnMapping& mapping);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -118,6 +119,20 @@ ColumnMapping first_mapping(const AdoptedTable& table, const AdoptionRequest& re
   return plain;
 }
 
+/// Tells whether consumers of Debezium's format expect an id that the event's UUID may not equal.
+bool needs_row_id(const AdoptionRequest& request, const AdoptionPlan& plan) {
+  const auto* id = plan.table.column("id");
+  // A row with a version stands for several events, which must not share an id.
+  if (id == nullptr || id->kind == ColumnKind::bytes || lower_case(id->type) == "uuid" ||
+      plan.table.has("version")) {
+    return false;
+  }
+  // Only a recorded adoption can have more than Debezium's five fields.
+  if (request.only_debezium) return plan.is_migrated;
+  return request.has_debezium_route ||
+         lower_case(plan.table.setting("aggregate_type")) == "aggregatetype";
+}
+
 /// The fields that decide which rows are unsent or left alone can only follow a lost column.
 bool changes_unsent_rows(const AdoptedTable& table, const ColumnMapping& recorded,
                          const ColumnMapping& wanted) {
@@ -151,6 +166,10 @@ Result<void> choose_adoption(const AdoptionRequest& request, AdoptionPlan& plan)
     mapping.emplace("aggregate_type", "const:" + short_table_name(earlier->table));
   std::erase_if(mapping, [](const auto& pair) { return pair.second.empty(); });
   if (auto mapped = table.map(mapping); !mapped) return mapped;
+  if (!earlier && !given->contains(row_id_field) && needs_row_id(request, plan)) {
+    mapping.emplace(row_id_field, mapping.at("id"));
+    if (auto mapped = table.map(mapping); !mapped) return mapped;
+  }
 
   auto method = table.has("sent") ? AdoptionMethod::mark : AdoptionMethod::trigger;
   if (request.delete_rows || (earlier && earlier->method == AdoptionMethod::delete_rows))

@@ -54,6 +54,7 @@ struct AdoptionRequest {
   std::string renamed_from = {};        ///< the name under which the table was adopted
   /// Refuses other layouts than Debezium's, and ignores all other columns.
   bool only_debezium = false;
+  bool has_debezium_route = false;  ///< A configured route has Debezium's format.
 };
 
 struct AdoptionPlan {

@@ -11,6 +11,8 @@
 #include "base/try.hpp"
 #include "store/adoption/statements.hpp"
 
+#include "values/row_id_header.hpp"
+
 namespace postrider::adoption {
 namespace {
 
@@ -205,10 +207,17 @@ std::string RowSql::headers() const {
   if (pairs.empty()) return text("headers");
   const bool postgres = dialect_ == SqlDialect::postgres;
   const auto* patch = dialect_ == SqlDialect::sqlite ? "json_patch" : "json_merge_patch";
+  std::string row_id;
+  if (table_->has(row_id_field)) {
+    // A function of PostgreSQL has no arguments to spare after 50 headers.
+    const auto pair = fmt::format("{}, {}", literal(row_id_header), header_value(row_id_field));
+    row_id = postgres ? fmt::format(" || jsonb_build_object({})", pair) : ", " + pair;
+  }
   // Both forms leave out the headers that are NULL.
-  const auto added =
-      postgres ? fmt::format("jsonb_strip_nulls(jsonb_build_object({}))", fmt::join(pairs, ", "))
-               : fmt::format("{}(json_object(), json_object({}))", patch, fmt::join(pairs, ", "));
+  const auto added = postgres ? fmt::format("jsonb_strip_nulls(jsonb_build_object({}){})",
+                                            fmt::join(pairs, ", "), row_id)
+                              : fmt::format("{}(json_object(), json_object({}{}))", patch,
+                                            fmt::join(pairs, ", "), row_id);
   if (!table_->has("headers")) return as_text(added);
   const auto own = fmt::format(
       "coalesce({}, {})", null_if_no_headers(read_source(table_->sources("headers").front(), true)),

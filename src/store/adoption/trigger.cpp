@@ -10,6 +10,7 @@
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
+#include "values/row_id_header.hpp"
 
 namespace postrider::adoption {
 namespace {
@@ -278,6 +279,7 @@ bool ForwardingTrigger::is_outdated(const AdoptedTable& adopted) const {
   return (adopted.is_on_mysql() && adopted.has("aggregate_id") && lacks("outbox_aggregates")) ||
          (adopted.has_time("available_at") && lacks(time_conversion_word(adopted.dialect()))) ||
          (adopted.has_large_objects() && lacks("lo_get")) ||
+         (adopted.has(row_id_field) && lacks(row_id_header)) ||
          (has_binary_payload(adopted) && lacks("payload_bytes")) ||
          (adopted.dialect() == SqlDialect::postgres && lacks("postrider.import")) ||
          (adopted.dialect() == SqlDialect::postgres && !lacks("->>") && lacks("u005c")) ||
