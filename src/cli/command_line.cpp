@@ -115,6 +115,7 @@ std::variant<ParsedCommand, HelpText, UsageError> parse_command_line(int count,
   }
   CommandTree tree;
   read_numbers_as_decimal(tree.app);
+  if (count == 1) return help_of(tree.app);
   const auto words = respell({arguments, arguments + count}, tree);
   const auto own = end_of_own_words(words, tree);
   try {

@@ -10,9 +10,7 @@ namespace postrider::cli {
 using Json = nlohmann::ordered_json;
 
 std::string printed(const Json& document) {
-  auto text = document.dump(2, ' ', false, Json::error_handler_t::replace);
-  if (may_steer(text)) text = document.dump(2, ' ', true, Json::error_handler_t::replace);
-  return text + "\n";
+  return harmless_json(document.dump(2, ' ', false, Json::error_handler_t::replace)) + "\n";
 }
 
 Json json_if(const std::optional<Timestamp>& time) {

@@ -59,12 +59,20 @@ std::size_t columns_of(std::string_view text) {
   }));
 }
 
-bool may_steer(std::string_view json) {
-  constexpr std::array beginnings{"\x7f", "\xc2", "\xe2\x80", "\xe2\x81"};
-  return std::ranges::any_of(beginnings, [&](auto each) { return json.find(each) != json.npos; });
+std::string harmless_json(std::string_view json) {
+  // These can stand only between values, where an escape would not be JSON.
+  constexpr std::string_view spacing = "\n\r\t";
+  std::string shown;
+  for (auto at = json.find_first_of(spacing); at != json.npos; at = json.find_first_of(spacing)) {
+    shown.append(harmless(json.substr(0, at))).push_back(json[at] == '\r' ? ' ' : json[at]);
+    json.remove_prefix(at + 1);
+  }
+  return shown.append(harmless(json));
 }
 
 std::string harmless(std::string_view text) {
+  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }))
+    return std::string(text);
   constexpr std::string_view replacement_character = "\xEF\xBF\xBD";
   std::string shown;
   while (const auto invalid = first_invalid_utf8(text)) {

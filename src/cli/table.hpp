@@ -43,8 +43,8 @@ class Table {
 /// Number of columns that a terminal needs for `text`, taking one for each character.
 [[nodiscard]] std::size_t columns_of(std::string_view text);
 
-/// Whether JSON may hold what its escaping lets through: DEL, C1 controls, bidirectional marks.
-[[nodiscard]] bool may_steer(std::string_view json);
+/// Returns equal JSON in which DEL, C1 controls and bidirectional marks are escaped too.
+[[nodiscard]] std::string harmless_json(std::string_view json);
 
 /// `text` without what could steer a terminal.
 [[nodiscard]] std::string harmless(std::string_view text);

@@ -16,7 +16,8 @@ ExitCode run(int count, char** arguments) {
   conceal_passwords({arguments, static_cast<std::size_t>(count)});
   if (const auto* help = std::get_if<HelpText>(&parsed)) {
     console.print(help->text);
-    return ExitCode::ok;
+    // A service whose command was forgotten must not seem to have succeeded.
+    return count == 1 ? ExitCode::usage : ExitCode::ok;
   }
   if (const auto* fault = std::get_if<UsageError>(&parsed)) {
     console.complain("usage", fault->message);

@@ -137,9 +137,14 @@ TEST_F(CliTest, init_writes_a_file_that_is_accepted_whatever_the_urls_hold) {
   EXPECT_EQ(shop_.run({"init", "--config", "missing/p.toml"}).code, 74);
 }
 
+TEST_F(CliTest, without_a_command_the_help_is_shown) {
+  const auto result = shop_.run(std::vector<std::string>());
+  EXPECT_EQ(result.code, 64);
+  EXPECT_EQ(result.out, shop_.run({"--help"}).out);
+}
+
 TEST_F(CliTest, what_cannot_be_understood_ends_with_64_and_one_line) {
   const std::vector<std::vector<std::string>> rows = {
-      {},
       {"frobnicate"},
       {"status", "--nope"},
       {"status", "--format", "xml"},

@@ -27,6 +27,14 @@ def main_thread_frozen(process):
 
 
 class Daemons(Deployment):
+    def test_status_counts_completed_deliveries_only_where_all_are_stored(self):
+        self.configure('[[routes]]\nname = "audit"\nto = "file:audit.jsonl"\nrecord = "all"')
+        self.emit()
+        self.cli("relay")
+        head, *rows = (line.split() for line in self.cli("status").splitlines()[3:7])
+        self.assertEqual({row[0]: row[head.index("completed")] for row in rows},
+                         {"audit": "1", "orders": "-", "total": "-"})
+
     def play_systemd(self):
         """Returns the list, which grows, of what daemons send to NOTIFY_SOCKET."""
         line = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))

@@ -25,6 +25,16 @@ class HostileInput(Deployment):
                 self.assertIn("mark", shown, command)
                 self.assertNotRegex(shown, STEERING, (command, form))
 
+    def test_S10_a_result_cannot_steer_a_terminal_and_stays_equal_json(self):
+        result = {"name": "é\u009b2J\u202e\u061c", "total": 10**30}
+        job = self.cli_json("job", "enqueue", "report", "--queue", "reports")["id"]
+        self.sql("UPDATE outbox_deliveries SET status = 'completed', finished_at = available_at")
+        self.sql("INSERT INTO outbox_job_results (delivery_id, result) VALUES (?, ?)",
+                 job, json.dumps(result, ensure_ascii=False, indent=1))
+        shown = self.cli("job", "result", job)
+        self.assertIn(r"é\u009b2J\u202e\u061c", shown)
+        self.assertEqual(json.loads(shown), result)
+
     def test_S11_malformed_and_unreachable_urls_are_reported_without_their_passwords(self):
         self.emit(type="copy", payload="canary")
         endings = ["u:canary@127.0.0.1:1/d", "u:canary%zz@127.0.0.1:1/d", "u:canary@[::1/d", "u:canary@localhost:x/d",

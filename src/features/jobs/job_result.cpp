@@ -54,7 +54,7 @@ ExitCode print_result(const StoredResult& job, Console& console) {
   if (!job.json && !job.code.empty()) {
     console.note(fmt::format("The job's result was dropped ({}).\n", harmless(job.code)));
   }
-  console.print(job.json.value_or("null") + "\n");
+  console.print(harmless_json(job.json.value_or("null")) + "\n");
   return ExitCode::ok;
 }
 

@@ -289,9 +289,9 @@ std::string SagaView::show(const SagaDetail& saga) const {
   if (options.format == "json") {
     auto document = printed(json);
     if (!verbatim) return document;
-    const auto quoted = Json(stored).dump();
+    const auto quoted = harmless_json(Json(stored).dump());
     return document.replace(document.find(quoted, document.find("\"saga_data\":")), quoted.size(),
-                            stored);
+                            harmless_json(stored));
   }
   std::string text;
   for (const auto& member : json.items()) {

@@ -30,7 +30,8 @@ ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   const auto backlogs =
       collect_backlogs(session.settings(), session.backend(), tables, &*jobs).backlogs;
   if (!options.flags.json) {
-    console.print(status_text(*status, *jobs, routes, schedules, console) +
+    console.print(status_text(*status, *jobs, routes, schedules, console,
+                              recording_routes(session.settings())) +
                   health_report_text(*health, console) + backlogs_text(backlogs, console));
     return ExitCode::ok;
   }

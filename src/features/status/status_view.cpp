@@ -73,17 +73,33 @@ std::string events_text(const EventCounts& events, const Console& console) {
 
 // Jobs that were enqueued directly have no route, and are shown with their queues.
 std::string routes_text(Status status, const std::vector<std::string>& routes,
-                        const Console& console) {
+                        const std::vector<std::string>& recording, const Console& console) {
   std::erase_if(status.routes, [](const auto& row) { return row.route == enqueue_route; });
   auto rows = rows_of(status, routes);
   if (rows.empty()) return {};
-  rows.push_back(total_of(status));
-  return "\n" + rows_table(rows, route_fields,
-                           {"route", "held", "due", "delayed", "dispatched", "overdue", "completed",
-                            "failed", "discarded", "cancelled", "retries",
-                            "oldest_due_age_ms AS oldest due",
-                            "oldest_dispatched_age_ms AS oldest dispatched"},
-                           console);
+  const auto is_counted = [&](const DeliveryCounts& row) {
+    return row.route.empty() || std::ranges::count(recording, row.route) > 0;
+  };
+  std::vector<Fields> lines;
+  const auto add = [&](const DeliveryCounts& row, bool has_count) {
+    lines.emplace_back(route_fields(row))
+        .add("all_completed", row.completed)
+        .shown_as(has_count ? std::to_string(row.completed) : "-");
+  };
+  for (const auto& row : rows)
+    add(row, is_counted(row));
+  const bool has_total = std::ranges::all_of(rows, is_counted);
+  add(total_of(status), has_total);
+  const auto table = Fields::table(
+      lines,
+      {"route", "held", "due", "delayed", "dispatched", "overdue", "all_completed AS completed",
+       "failed", "discarded", "cancelled", "retries", "oldest_due_age_ms AS oldest due",
+       "oldest_dispatched_age_ms AS oldest dispatched"},
+      console);
+  const auto* note =
+      "Successful deliveries are counted only with record = \"all\". `postrider events` shows "
+      "them.\n";
+  return "\n" + table + (has_total ? "" : note);
 }
 
 // One line per relay: a table of 64 partitions would say the same 64 times.
@@ -144,6 +160,14 @@ std::vector<std::string> route_names(const config::Settings& settings) {
   return names;
 }
 
+std::vector<std::string> recording_routes(const config::Settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& each : settings.routes) {
+    if (each.route.job || each.route.record == Record::all) names.push_back(each.route.name);
+  }
+  return names;
+}
+
 bool needs_relay(const Status& status, const std::vector<std::string>& routes) {
   if (!routes.empty() || status.events.unrouted > total_of(status).held) return true;
   return std::ranges::any_of(status.routes, [](const DeliveryCounts& row) {
@@ -171,8 +195,9 @@ DeliveryCounts total_of(const Status& status) {
 
 std::string status_text(const Status& status, const JobStatus& jobs,
                         const std::vector<std::string>& routes,
-                        const std::vector<ShownSchedule>& schedules, const Console& console) {
-  auto text = events_text(status.events, console) + routes_text(status, routes, console);
+                        const std::vector<ShownSchedule>& schedules, const Console& console,
+                        const std::vector<std::string>& recording) {
+  auto text = events_text(status.events, console) + routes_text(status, routes, recording, console);
   if (const auto shown = job_status_text(jobs, console); !shown.empty()) text += "\n" + shown;
   if (has_relay(status) || needs_relay(status, routes))
     text += "\n" + relays_text(status) + suspicion_text(status);

@@ -12,16 +12,20 @@
 namespace postrider::cli {
 
 /// The status for people. `routes` are those of the configuration: one without rows shows zeros.
+/// Completed deliveries are shown only for `recording`, because other routes store few of them.
 [[nodiscard]] std::string status_text(const Status& status, const JobStatus& jobs,
                                       const std::vector<std::string>& routes,
                                       const std::vector<ShownSchedule>& schedules,
-                                      const Console& console);
+                                      const Console& console,
+                                      const std::vector<std::string>& recording = {});
 /// The same for scripts, one JSON document. Ages in ms; null when there is nothing to be old.
 [[nodiscard]] std::string status_json(const Status& status, const JobStatus& jobs,
                                       const std::vector<std::string>& routes,
                                       const std::vector<ShownSchedule>& schedules);
 
 [[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings);
+/// Returns the routes that store a row for every delivery.
+[[nodiscard]] std::vector<std::string> recording_routes(const config::Settings& settings);
 
 /// Tells whether routes are configured, or events or their deliveries are waiting. An application
 /// with only jobs or only an inbox needs no relay.

@@ -36,7 +36,8 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
                             trend.routed_per_second);
   }
   return console.styled(Style::bold, headline) + "\n\n" +
-         status_text(sample.status, sample.jobs, route_names(settings), {}, console) +
+         status_text(sample.status, sample.jobs, route_names(settings), {}, console,
+                     recording_routes(settings)) +
          health_report_text(sampled_health(sample), console);
 }
 
