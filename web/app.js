@@ -6,7 +6,7 @@
 import { get, session, subscribe } from './api.js';
 import { deadView, deliveriesView } from './deliveries.js';
 import { signIn } from './dialogs.js';
-import { h, patch } from './dom.js';
+import { h, patch, visible } from './dom.js';
 import { eventView, eventsView } from './events.js';
 import { jobView } from './job.js';
 import { jobsView } from './jobs.js';
@@ -45,7 +45,7 @@ let redraw; // with another overview; absent until the view has loaded
 /** Old numbers must not look current: with any trouble the view is dimmed. */
 function showTrouble(text) {
   const banner = document.getElementById('trouble');
-  patch(banner, text && new Text(text));
+  patch(banner, text && new Text(visible(text)));
   banner.hidden = !text;
   main.classList.toggle('stale', Boolean(text));
 }
@@ -73,11 +73,11 @@ function aimSearch(status) {
   searchedJobs = findsJobs ? status?.jobs.map(({ job }) => job.toLowerCase()) ?? [] : null;
   find.ariaLabel = findsJobs ? 'Find a job' : 'Find an event';
   find.placeholder = findsJobs ? `Find a job by id, name or ${session.mayOperate ? 'a value in its payload' : 'key'}`
-    : 'Find an event by aggregate, id, seq, type or header value';
+    : `Find an event by aggregate, id, seq${session.mayOperate ? ', type or header value' : ' or type'}`;
 }
 
 function addressOfSearch(text) {
-  if (!searchedJobs) return `#events?${new URLSearchParams({ search: text })}`;
+  if (!searchedJobs) return `#events?${new URLSearchParams({ search: text, jobs: 'shown' })}`;
   if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text)) return `#jobs/${text}`;
   const other = session.mayOperate ? 'payload_contains' : 'key';
   const field = searchedJobs.some((name) => name.includes(text.toLowerCase())) ? 'name' : other;
@@ -156,7 +156,7 @@ function navigate(event) {
   const subject = chosen.detail && new URLSearchParams(`id=${id}`).get('id');
   patch(document.querySelector('nav'), VIEWS.filter((each) => !each.under).map((each) =>
     h('a', { href: `#${each.name}`, 'aria-current': each.name === (chosen.under ?? chosen.name) && 'page' }, each.title)));
-  document.title = [subject, chosen.title, 'Postrider'].filter(Boolean).join(' – ');
+  document.title = visible([subject, chosen.title, 'Postrider'].filter(Boolean).join(' – '));
   redraw = null;
   view?.destroy?.();
   view = subject ? chosen.detail(subject, new URLSearchParams(query)) : chosen.make(new URLSearchParams(query));
@@ -164,7 +164,7 @@ function navigate(event) {
     ? h('a', { class: 'back muted', href: `#${chosen.name}` }, `← ${chosen.title}`)
     : h('h1', {}, chosen.title);
   main.ariaBusy = 'true';
-  main.replaceChildren(first, ...view.elements);
+  main.replaceChildren(first, ...view.elements, h('p', { class: 'empty loading', role: 'status' }, 'Loading…'));
   if (event) main.focus({ preventScroll: true });
   if (event) window.scrollTo(0, 0);
   refresh();

@@ -5,7 +5,7 @@ import { confirmChange, operatorButton, pauseButton, toast } from './dialogs.js'
 import {
   badge, countColumn, counted, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
 } from './dom.js';
-import { PAGE_ROWS, filterForm, filterInWords, filterOf, timeFields } from './fields.js';
+import { JOBS_FIELD, PAGE_ROWS, filterForm, filterInWords, filterOf, hidingJobs, timeFields } from './fields.js';
 import { pagedView, pager } from './paging.js';
 import { selection } from './selection.js';
 
@@ -92,7 +92,8 @@ export const deliveriesView = pagedView({
   path: 'deliveries',
   links: ['First page', 'Next page'],
   fields: [{ label: 'Route', name: 'route' }, { label: 'Status', name: 'status', choices: STATUSES },
-    { label: 'Aggregate', name: 'aggregate', hint: 'order/4711' }, ...timeFields('Changed')],
+    { label: 'Aggregate', name: 'aggregate', hint: 'order/4711' }, ...timeFields('Changed'), JOBS_FIELD],
+  request: hidingJobs,
   columns: [...WAITING_COLUMNS, ROUTE_COLUMN, ['Status', (row) => badge(row.status)]],
 });
 

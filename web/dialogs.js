@@ -1,14 +1,14 @@
 // Everything that asks or tells: confirmations, payloads, signing in.
 
 import { get, post, refreshNow, session } from './api.js';
-import { h, prose, utc } from './dom.js';
+import { h, prose, utc, visible } from './dom.js';
 
 const TOAST_MS = 6000;
 let toastTimer;
 
 export function toast(text) {
   const element = document.getElementById('toast');
-  element.textContent = text;
+  element.textContent = visible(text);
   clearTimeout(toastTimer);
   toastTimer = setTimeout(() => element.replaceChildren(), TOAST_MS);
 }
@@ -45,7 +45,7 @@ function ask({ title, text, details, field, type = 'text', verb, danger, act, fi
       dialog.close();
       refreshNow();
     } catch (error) {
-      Object.assign(fault, { textContent: error.message, hidden: false });
+      Object.assign(fault, { textContent: visible(error.message), hidden: false });
       accept.disabled = false;
     }
   };

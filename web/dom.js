@@ -1,14 +1,23 @@
 // Building blocks. Data reaches the page only as text nodes and attribute values; the server's
 // content security policy makes the browser refuse HTML strings.
 
+// Controls, and the invisible characters that break lines or change the direction of writing.
+const INVISIBLE = /(?![\t\n\r])[\p{Cc}\p{Bidi_Control}\u200b\u2028\u2029\u2060-\u206f\ufeff]/gu;
+
+/** Escapes what could make data look like other data, as the command line does. */
+export const visible = (text) =>
+  text.replace(INVISIBLE, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /** Makes an element. A function among the attributes listens to the event of its name. */
 export function h(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (typeof value === 'function') element.addEventListener(name, value);
+    else if (value && name === 'title') element.title = visible(value);
     else if (value) element.setAttribute(name, value === true ? '' : value);
   }
-  element.append(...children.flat(Infinity).filter((child) => child != null && child !== false && child !== ''));
+  element.append(...children.flat(Infinity).filter((child) => child != null && child !== false && child !== '')
+    .map((child) => (typeof child === 'string' ? visible(child) : child)));
   return element;
 }
 

@@ -7,16 +7,17 @@ import {
   badge, card, counted, eventLink, facts, h, heading, isRoute, jobLink, link, patch, routeLink, table, timeColumn,
   timeline, utc,
 } from './dom.js';
-import { filterForm, filterOf, timeFields } from './fields.js';
+import { JOBS_FIELD, filterForm, filterOf, hidingJobs, timeFields } from './fields.js';
 import { isSearching, pager, searchProgress, searchStep } from './paging.js';
 import { replayButton } from './replays.js';
 
 const FIELDS = [
-  { label: 'Any field', name: 'search', hint: 'id, seq or header value' },
+  { label: 'Any field', name: 'search', hint: 'id, seq or header' },
   { label: 'Aggregate', name: 'aggregate', hint: 'order/4711' },
   { label: 'Type', name: 'type' },
   { label: 'State', name: 'state', choices: ['unrouted', 'held', 'routed'] },
   ...timeFields('Written'),
+  JOBS_FIELD,
 ];
 const CHEAP_SEARCH_MS = 500;
 
@@ -33,6 +34,7 @@ const COLUMNS = [
 /** A long search runs in steps of one second, shows its progress, and is not repeated. */
 export function eventsView(query) {
   const filter = { id: query.get('id'), ...filterOf(FIELDS, query) };
+  const request = hidingJobs(filter);
   const after = query.get('after');
   const progress = h('div', { class: 'toolbar middle', role: 'status' });
   const list = h('section', { class: 'card' });
@@ -44,8 +46,9 @@ export function eventsView(query) {
   async function load() {
     if (!cheap && !searching()) return found;
     const began = performance.now();
-    found = await searchStep(found, 'events', after, (page) => get('events', { ...filter, ...page, scan_timeout: '1s' }));
-    cheap &&= !searching() && (!Object.values(filter).some(Boolean) || performance.now() - began < CHEAP_SEARCH_MS);
+    found = await searchStep(found, 'events', after,
+      (page) => get('events', { ...request, ...page, scan_timeout: '1s' }));
+    cheap &&= !searching() && (!Object.values(request).some(Boolean) || performance.now() - began < CHEAP_SEARCH_MS);
     return found;
   }
 
@@ -53,6 +56,7 @@ export function eventsView(query) {
     const { events, next } = page;
     const running = isSearching(page);
     patch(progress, running && searchProgress(page, events, 'event'),
+      page.search.headers_hidden && h('span', { class: 'muted' }, 'Only an operator can search the values of headers.'),
       !running && !cheap && h('span', { class: 'muted' }, 'This result does not refresh itself. Filter again to update it.'));
     patch(list, table('Events', COLUMNS, events, running ? 'No match so far.' : 'No events found.'));
     patch(pages, running ? [] : pager(filter, after, events.length, next));
@@ -95,7 +99,7 @@ function eventPage(event, replayable) {
   const details = facts([
     ['Id', event.id],
     ['Seq', event.seq],
-    ['Aggregate', aggregate && link(`#events?${new URLSearchParams({ aggregate })}`, aggregate)],
+    ['Aggregate', aggregate && link(`#events?${new URLSearchParams({ aggregate, jobs: 'shown' })}`, aggregate)],
     ['Version', event.aggregate_version],
     ['Delayed until', utc(event.available_at)],
     ['Content type', event.content_type],

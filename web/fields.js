@@ -1,13 +1,17 @@
 // Filter forms. A list's filter and page are part of its address, so a link shows the same list.
-// A field is {label, name, choices?, time?, hint?}.
+// A field is {label, name, choices?, time?, hint?}. The hint of a choice names its blank option.
 
-import { facts, h } from './dom.js';
+import { facts, h, visible } from './dom.js';
 
 export const PAGE_ROWS = 50;
 export const timeFields = (what) => [
   { label: `${what} since`, name: 'since', time: true },
   { label: `${what} until`, name: 'until', time: true },
 ];
+
+/** Jobs and sagas have pages of their own, so the lists of events and deliveries leave their rows out. */
+export const JOBS_FIELD = { label: 'Jobs and sagas', name: 'jobs', choices: ['shown'], hint: 'hidden' };
+export const hidingJobs = ({ jobs, ...filter }) => ({ ...filter, hide_jobs: !jobs && !filter.id });
 
 export const givenOf = (parameters) => Object.fromEntries(Object.entries(parameters).filter(([, value]) => value));
 export const addressWith = (parameters) => `${location.hash.split('?')[0]}?${new URLSearchParams(givenOf(parameters))}`;
@@ -29,7 +33,8 @@ export const valuesOf = (fields, form) => Object.fromEntries(fields.map(({ name,
 
 export function control({ label, name, choices, time, hint }, value) {
   if (choices) {
-    const options = [...new Set(['', ...choices, value ?? ''])].map((each) => new Option(each || 'any', each, false, each === value));
+    const options = [...new Set(['', ...choices, value ?? ''])]
+      .map((each) => new Option(visible(each) || (hint ?? 'any'), each, false, each === value));
     return h('label', {}, label, h('select', { name }, options));
   }
   const placeholder = time ? '1h, or UTC time' : hint;

@@ -1,87 +1,33 @@
 // The first view: whether anything is wrong, and where.
 
 import { timeChart } from './charts.js';
-import {
-  badge, card, countColumn, counted, duration, h, isRoute, jobsLink, link, number, patch, prose, queueLink, routeLink,
-  table, tile,
-} from './dom.js';
+import { badge, card, countColumn, counted, duration, h, isRoute, link, number, patch, table, tile } from './dom.js';
 import { localPage } from './paging.js';
+import { LAG_LIMIT_MS, isLeased, problemsCard } from './problems.js';
 import { isBehind, jobsChart, queueTiles, queuesCard, queuesOf } from './queues.js';
-import { healthInWords, healthOf, routesCard } from './routes.js';
+import { routesCard } from './routes.js';
 
-const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 const SHOWN_ROWS = 10;
-
-const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 
 /** An application with only jobs or only an inbox is shown no routes and no relays. */
 export const usesEvents = (status) => status.needs_relay || status.partitions.some(isLeased)
   || status.routes.some(({ route, held }) => held > 0 || isRoute(route));
 
-// Queues and failed sagas have findings of their own, with links.
-const isTroubled = ({ feature, state }) =>
-  feature !== 'jobs' && (state === 'stuck' || (state === 'failing' && feature !== 'sagas'));
-
 const lagOf = ({ events, routes }) => Math.max(events.oldest_unrouted_age_ms ?? 0,
   ...routes.filter(({ route }) => isRoute(route)).map((each) => each.oldest_due_age_ms ?? 0));
-
-function addQueueFindings(queue, add) {
-  const name = queueLink(queue.queue);
-  if (queue.unattended) add('bad', 'No worker serves the queue ', name, `, which has ${counted(queue.due, 'job')} due.`);
-  else if (isBehind(queue)) add('bad', 'The queue ', name, ` is ${duration(queue.wait_ms)} behind.`);
-  if (queue.overdue) add('warn', `The deadline of ${counted(queue.overdue, 'running job')} has passed in `, name, '.');
-  for (const { job, failed } of queue.names.filter((each) => each.failed)) {
-    add('warn', jobsLink({ queue: queue.queue, job, status: 'failed' }, counted(failed, `failed ${job} job`)),
-      ' in the queue ', name, '.');
-  }
-  if (queue.paused) add('warn', 'The queue ', name, ' is paused.');
-}
-
-function findings(overview, queues) {
-  const { status, reload_refused: refused } = overview;
-  const { held, failed } = status.total;
-  const found = [];
-  const add = (tone, ...text) => found.push({ tone, text });
-  if (status.needs_relay && !status.partitions.some(isLeased)) {
-    add('bad', prose('No relay is running. Events wait until you start `postrider relay --loop`.'));
-  }
-  if (lagOf(status) > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(lagOf(status))} behind.`);
-  for (const health of status.routes.map(({ route }) => healthOf(overview, route)).filter(Boolean)) {
-    add('bad', healthInWords(health));
-  }
-  for (const work of status.backlogs.filter(isTroubled)) {
-    add(work.state === 'stuck' ? 'bad' : 'warn', `${work.feature} ${work.name} is ${work.state}. `,
-      prose([work.last_failure, work.advice].filter(Boolean).join(' ')));
-  }
-  if (refused) add('warn', 'The last reload was refused; the log says why. The old configuration is in use.');
-  if (status.routes.some((each) => isRoute(each.route) && each.failed)) {
-    add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
-  }
-  if (held) add('warn', h('a', { href: '#events?state=held' }, counted(held, 'event')), ' without a route.');
-  if (status.inbox_failed) {
-    add('warn', h('a', { href: '#inbox?status=failed' }, counted(status.inbox_failed, 'received message')), ' failed.');
-  }
-  if (status.stuck_sagas) {
-    add('warn', h('a', { href: '#sagas?stuck=true' }, counted(status.stuck_sagas, 'stuck saga')), ' to repair.');
-  }
-  for (const route of status.paused_routes) add('warn', 'The route ', routeLink(route), ' is paused.');
-  for (const queue of queues) addQueueFindings(queue, add);
-  if (found.length === 0) add('good', 'Nothing needs attention.');
-  found.sort((a, b) => (b.tone === 'bad') - (a.tone === 'bad'));
-  return h('ul', { class: `banner ${found[0].tone}` }, found.slice(0, SHOWN_ROWS).map(({ text }) => h('li', {}, text)),
-    found.length > SHOWN_ROWS && h('li', {}, `There are ${number(found.length - SHOWN_ROWS)} more findings.`));
-}
 
 function tiles({ status, history }) {
   const { events, total } = status;
   const lag = lagOf(status);
+  const failedJobs = status.jobs.reduce((sum, each) => sum + each.failed, 0);
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
   return h('div', { class: 'tiles' },
     tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
     tile('Throughput', rate, 'events per second'),
     tile('Backlog', number(events.unrouted + total.due),
       `${number(events.unrouted)} unrouted, ${number(total.due)} due`),
-    tile('Dead letters', number(total.failed), `of ${counted(events.total, 'event')}`, total.failed > 0));
+    tile('Dead letters', number(total.failed),
+      failedJobs ? `including ${counted(failedJobs, 'failed job')}` : `of ${counted(events.total, 'event')}`, total.failed > 0));
 }
 
 function fullest(partitions) {
@@ -136,7 +82,7 @@ export function overviewView(query) {
   ];
   const jobs = jobsChart();
   const stack = (...children) => h('div', { class: 'stack' }, children);
-  const summary = stack(h('p', { class: 'empty' }, 'Waiting for the database…'));
+  const summary = stack();
   const [eventTiles, routes, jobTiles, queueList, rest] = [stack(), stack(), stack(), stack(), stack()];
   const eventPart = stack(eventTiles, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), routes);
   const jobPart = stack(jobTiles, jobs.element, queueList);
@@ -146,11 +92,14 @@ export function overviewView(query) {
     elements: [summary, eventPart, jobPart, rest],
     update(overview) {
       const { status } = overview;
-      if (!status) return;
+      if (!status) {
+        if (!summary.firstChild) patch(summary, h('p', { class: 'empty' }, 'Waiting for the database…'));
+        return;
+      }
       const queues = queuesOf(status);
       eventPart.hidden = !usesEvents(status);
       jobPart.hidden = queues.length === 0 && !eventPart.hidden;
-      patch(summary, findings(overview, queues));
+      patch(summary, problemsCard(overview, queues));
       if (!eventPart.hidden) {
         charts.forEach((chart) => chart.update(overview.history));
         patch(eventTiles, tiles(overview));

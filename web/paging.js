@@ -43,14 +43,17 @@ export const searchProgress = ({ search }, rows, noun) => [
   h('span', { class: 'muted' }, `Searching… ${search.percent ?? 0}% done, ${counted(rows.length, noun)} found.`),
 ];
 
-export const pagedView = ({ path, member = path, parameters, fields = [], columns, links }) => (query) => {
+/** `request` turns the filter into parameters of the API. */
+export const pagedView = ({
+  path, member = path, parameters, fields = [], columns, links, request = (filter) => filter,
+}) => (query) => {
   const filter = filterOf(fields, query);
   const after = query.get('after');
   const list = h('section', { class: 'card' });
   const pages = h('div', { class: 'pager' });
   return {
     elements: [...(fields.length ? [filterForm(fields, filter)] : []), list, pages],
-    load: () => get(path, { ...parameters, ...filter, after, limit: PAGE_ROWS }),
+    load: () => get(path, { ...parameters, ...request(filter), after, limit: PAGE_ROWS }),
     update(overview, page) {
       patch(list, table(member, columns, page[member], page.next ? 'No match so far.' : `No ${member} found.`));
       patch(pages, pager(filter, after, page[member].length, page.next, links));

@@ -120,7 +120,7 @@ export function routeView(name) {
         replays.replays.length > 0 && replaysCard(replays),
         backlogCard('Dead letters', DEAD_COLUMNS, dead.dead_letters, dead.next, `#dead?${query}`),
         backlogCard('Waiting deliveries', WAITING_COLUMNS, waiting.deliveries, waiting.next,
-          `#deliveries?${query}&status=pending`)
+          `#deliveries?${query}&status=pending&jobs=shown`)
           || h('p', { class: 'card empty' }, 'No deliveries are waiting.'));
     },
     destroy: () => charts.forEach((chart) => chart.destroy()),

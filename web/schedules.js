@@ -2,7 +2,9 @@
 
 import { get } from './api.js';
 import { changeButton, pauseButton } from './dialogs.js';
-import { badge, card, facts, h, heading, jobLink, jobsLink, link, patch, table, timeColumn, utc } from './dom.js';
+import {
+  badge, card, facts, h, heading, jobLink, jobsLink, link, patch, queueLink, table, timeColumn, utc,
+} from './dom.js';
 import { jobColumns, statusBadge } from './jobs.js';
 import { pagedView } from './paging.js';
 
@@ -21,6 +23,7 @@ export const schedulesView = pagedView({
   fields: [{ label: 'Name contains', name: 'name' }],
   columns: [
     ['Schedule', (row) => link(`#schedules/${encodeURIComponent(row.schedule)}`, row.schedule)],
+    ['Job or event', 'type'],
     ['State', (row) => badge(row.state)],
     ['Cron', (row) => [row.cron, ' ', h('span', { class: 'muted' }, row.time_zone)]],
     timeColumn('Next', 'next_slot_at'),
@@ -36,6 +39,8 @@ function schedulePage(schedule, status) {
   return [
     heading(name, badge(schedule.state), scheduleButtons(schedule)),
     card('Details', facts([
+      [schedule.job ? 'Job' : 'Event', schedule.type],
+      ['Queue', schedule.queue && queueLink(schedule.queue)],
       ['Cron', schedule.cron],
       ['Time zone', schedule.time_zone],
       ['Next run', utc(schedule.next_slot_at)],

@@ -95,6 +95,7 @@ struct DeliveryFilter {
   /// 1 to `most_examined`. Does not count for what has an index: an id, an event, and the statuses
   /// held, pending, dispatched and (without history) failed.
   std::size_t examine = most_examined;
+  bool hide_jobs = false;  ///< Leaves out jobs, and the deliveries of sagas' own events.
 };
 
 struct ListedDelivery {

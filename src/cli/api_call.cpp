@@ -200,6 +200,7 @@ admin::Response call_command(const Endpoint& endpoint, const admin::Request& req
   if (!options) return admin::problem(400, options.error().message);
   options->arguments.invocation.database.inherited = &session;
   options->arguments.invocation.api_caller = principal.name;
+  options->arguments.invocation.is_viewer = !admin::allows(principal.role, admin::Role::operate);
   Transcript transcript;
   Console console(transcript);
   const auto code = endpoint.run(options->arguments, console);

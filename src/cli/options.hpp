@@ -45,6 +45,7 @@ struct Invocation {
   std::string command;  ///< "status", "dead retry", …
   DatabaseOptions database;
   std::string api_caller;  ///< The name of the token that called the admin API, or empty.
+  bool is_viewer = false;  ///< That caller may not see payloads or the values of headers.
 };
 
 /// What the function of a command receives.

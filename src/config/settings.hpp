@@ -73,6 +73,7 @@ struct AdminSettings {
   std::vector<std::string> tokens;  ///< NAME:ROLE:SHA256[:EXPIRY]
   std::string certificate_file;
   std::string key_file;
+  bool viewers_search_headers = false;
 };
 
 /// Metrics and health checks.

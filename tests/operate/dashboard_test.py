@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 from browser import SCREENS, Browser, Keys
-from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, SOURCE, Receiver, eventually
+from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Client, Receiver, eventually
 
 VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Schedules", "Inbox", "Sagas", "Audit", "Overview"]
 CODE_SAGA = """
@@ -79,6 +79,78 @@ class Dashboard(Browser):
         self.use("//canvas")
         relay.stop()
         self.see("Postrider is not responding.")
+
+    def test_the_overview_lists_each_problem_once_with_the_worst_first(self):
+        self.make_dead_letters(2)
+        self.store_failed_message("m1")
+        for job in ("invoice", "invoice", "refund", "report"):
+            self.cli("job", "enqueue", job, "--queue", "billing")
+        self.sql("UPDATE outbox_deliveries SET status = 'failed', failure_code = 'exit_1', finished_at = available_at"
+                 " WHERE job <> 'report'")
+        self.cli("queue", "pause", "mail")
+        self.emit(created_at=LONG_AGO)
+        self.open(self.start("serve"))
+        self.see("No relay is running.")
+        rows = self.evaluate("[...document.querySelectorAll('.problems li')]"
+                             ".map((row) => [...row.children].map((part) => part.innerText).join(' | '))")
+        for row, pattern in zip(rows, [
+            "critical . No relay is running.* start postrider relay",
+            "critical . No worker serves the queue billing, which has 1 job due. Start a worker",
+            "warning . 2 dead letters .* Retry or discard",
+            "warning . 2 failed invoice jobs, 1 failed refund job in the queue billing.* retry",
+            "warning . 1 received message failed in billing.* Retry or discard",
+            "paused . The queue mail is paused.* Resume",
+        ], strict=True):
+            self.assertRegex(row, pattern)
+        self.photograph("problems")
+
+    def test_lists_hide_jobs_show_that_they_load_and_withstand_awkward_values(self):
+        self.make_dead_letters(1, type="order.\u202egpj.exe")
+        self.emit(type="saga.order.timer")
+        key = "k" * 190
+        self.cli("job", "enqueue", "welcome", "--queue", "q" * 60, "--unique-key", key)
+        self.cli("schedule", "set", key[:100], "--cron", "@yearly", "--job", "send_report", "--queue", "mail")
+        self.store_failed_message("m1")
+        self.sql("UPDATE inbox_messages SET ordering_key = ?", key)
+        self.open(self.start("serve"))
+        for view, rows in (("events", 3), ("deliveries", 2)):
+            self.evaluate(f"location.hash = '#{view}'")
+            self.use(f'//main[h1="{view.title()}"]//tbody[count(tr) = 1]//a[.="order.\\u202egpj.exe"]')
+            self.photograph(f"{view}-without-jobs")
+            self.use('//select[@name="jobs"]/option[.="shown"]', lambda option: option.click())
+            self.click("Filter")
+            self.use(f'//tbody[count(tr) = {rows}][contains(., "welcome")]')
+
+        for view, text in (("Jobs", "welcome"), ("Inbox", "billing"), ("Schedules", "send_report")):
+            self.go(view)
+            self.see(text)
+            for size, screen in SCREENS:
+                self.use_screen(*screen)
+                self.screenshot(f"{size}-long-key-{view.lower()}")
+                self.assertEqual(set(self.evaluate("""[...document.querySelectorAll('td button')].map((each) =>
+                    each.getBoundingClientRect().right <= each.closest('.card').getBoundingClientRect().right)""")), {True})
+        self.click(key[:100])
+        self.use('//dl[dd="send_report"][dd="mail"]')
+
+        self.assertNotIn("Loading", self.evaluate("document.body.innerText"))
+        self.evaluate("window.fetch = () => new Promise(() => {})")
+        self.click("Events")
+        self.see("Loading…")
+        self.screenshot("loading")
+
+    def test_a_viewer_cannot_confirm_the_value_of_a_header(self):
+        def found(daemon, role):
+            return [len(Client(daemon.url, self.tokens[role]).get(f"events?{query}").json["events"])
+                    for query in ("search=c4n4ry", "header=pin%3Dc4n4ry", "search=order.placed")]
+
+        self.emit(headers='{"pin": "c4n4ry"}')
+        serve = self.start("serve")
+        self.assertEqual((found(serve, "viewer"), found(serve, "operator")), ([0, 0, 1], [1, 1, 1]))
+        self.open(serve, "viewer")
+        self.search("c4n4ry")
+        self.see("No events found.", "Only an operator can search the values of headers.")
+        self.configure(admin="viewers_search_headers = true")
+        self.assertEqual(found(self.start("serve"), "viewer"), [1, 1, 1])
 
     def test_a_saga_shows_its_diagram_and_what_it_waits_for_and_is_repaired(self):
         self.configure(SAGA_ROUTE)

@@ -134,7 +134,7 @@ class JobIncident:
         self.enter("Token", self.tokens["viewer"])
         self.see("the-viewer")
         pages = [(address, "Attempt 2 failed"), (f"{serve.url}/#jobs?name=invoice", "send_invoice"),
-                 (f"{serve.url}/#queues/billing", "Jobs by name"), (f"{serve.url}/#events", "charge_card"),
+                 (f"{serve.url}/#queues/billing", "Jobs by name"), (f"{serve.url}/#events?jobs=shown", "charge_card"),
                  (f"{serve.url}/#audit", "the-operator"), (f"{serve.url}/#overview", "Nothing needs attention.")]
         for page, text in pages:
             self.browser.get(page)

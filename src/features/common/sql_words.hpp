@@ -21,7 +21,8 @@ inline constexpr std::string_view event_columns =
       WHEN 'completed' THEN 0 ELSE 1 END) AS {integer})
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.event_seq = e.seq AND {current}),
-  CASE WHEN :by_header <> '' OR :text <> '' THEN substr(e.headers, 1, 4096) END)";
+  CASE WHEN :hide_headers = '' AND (:by_header <> '' OR :text <> '')
+    THEN substr(e.headers, 1, 4096) END)";
 
 // An empty parameter switches its condition off; see event_filter.hpp.
 inline constexpr std::string_view event_filter = R"((:type = '' OR e.type = :type)
@@ -37,7 +38,13 @@ inline constexpr std::string_view event_conditions = R"({event_filter}
   AND (:by_header = '' OR ({has_value} AND {find}(e.headers, :name_part) > 0))
   AND (
     :text = '' OR e.seq = :text_seq OR e.aggregate_id = :text OR e.type = :text
-    OR {has_value}))";
+    OR (:hide_headers = '' AND {has_value}))
+  AND (
+    :hide_jobs = ''
+    OR (substr(e.type, 1, 5) <> 'saga.' AND (
+      SELECT count(*)
+      FROM {schema}{prefix}outbox_deliveries AS j
+      WHERE j.event_seq = e.seq AND j.route = '@enqueue') = 0)))";
 
 // The ways in which a header's value may be written; see `value_patterns`.
 inline constexpr std::string_view has_value = R"((

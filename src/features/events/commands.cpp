@@ -20,6 +20,7 @@ void add_event_filters(Command events, EventsOptions& chosen) {
   events.option("--aggregate", "TYPE/ID", chosen.aggregate, "Filter by aggregate");
   events.option("--header", "NAME=VALUE", chosen.header, "Filter by header value");
   events.choice("--state", "unrouted|routed|held", chosen.state, "Filter by state");
+  events.flag("--hide-jobs", chosen.hide_jobs, "Leave out enqueued jobs and the events saga.*");
   events.add_time_window(chosen.since, chosen.until, "Written");
   events
       .option("--after", "SEQ", chosen.after,
@@ -105,7 +106,7 @@ void add_events_command(Command app) {
   events.runs(run_events)
       .get("/api/v1/events", Role::view,
            {"id", "type", "aggregate", "state", "since", "until", "after", "limit", "search", "seq",
-            "header", "above", "scan_timeout"});
+            "header", "above", "scan_timeout", "hide_jobs"});
   auto& chosen = app.flags<EventsOptions>();
   add_event_filters(events, chosen);
   events.number("--limit", chosen.limit, {1, max_page_size},
@@ -151,7 +152,7 @@ void add_deliveries_command(Command app) {
   deliveries.runs(run_deliveries)
       .get("/api/v1/deliveries", Role::view,
            {"route", "status", "event", "aggregate", "due", "history", "after", "limit", "since",
-            "until"});
+            "until", "hide_jobs"});
   auto& chosen = app.flags<DeliveriesOptions>();
   deliveries.option("--route", "NAME", chosen.route, "Filter by route");
   deliveries
@@ -164,6 +165,7 @@ void add_deliveries_command(Command app) {
   deliveries.flag("--due", chosen.due, "Show only pending deliveries that are due");
   deliveries.flag("--history", chosen.history,
                   "Include the earlier generations of retried dead letters");
+  deliveries.flag("--hide-jobs", chosen.hide_jobs, "Leave out jobs and the events saga.*");
   deliveries.add_time_window(chosen.since, chosen.until, "Finished, dispatched or due");
   deliveries.option("--after", "ID", chosen.after,
                     "Continue after this position, which the previous page printed");

@@ -33,6 +33,7 @@ struct EventsOptions {
   std::optional<std::int64_t> above;
   std::optional<std::int64_t> after;
   std::int64_t limit = 100;
+  bool hide_jobs = false;
   bool follow = false;
   bool payload = false;
   bool json = false;
@@ -47,6 +48,7 @@ struct DeliveriesOptions {
   std::string aggregate;
   bool due = false;
   bool history = false;
+  bool hide_jobs = false;
   std::string since;
   std::string until;
   std::string reason;

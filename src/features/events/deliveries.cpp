@@ -21,6 +21,7 @@ Result<DeliveryFilter> filter_of(const DeliveriesOptions& options) {
   if (!options.status.empty()) filter.status = parse_delivery_status(options.status);
   filter.due = options.due;
   filter.history = options.history;
+  filter.hide_jobs = options.hide_jobs;
   filter.limit = static_cast<std::size_t>(options.limit);
   if (!options.aggregate.empty()) filter.aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
   if (!options.event.empty()) {

@@ -100,6 +100,8 @@ class EventScan {
 
   Result<SearchResult> run(const std::function<void(int)>& on_progress) {
     POSTRIDER_TRY(narrow_to_id());
+    result_.headers_hidden = query_.hide_headers && (query_.header || query_.text);
+    if (query_.hide_headers && query_.header) return std::move(result_);
     const auto bounds =
         POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t>("events_bounds"));
     const auto [oldest, newest] = bounds.at(0);
@@ -191,6 +193,8 @@ class EventScan {
                       {":limit", static_cast<std::int64_t>(limit)},
                       {":state", std::string(query_.state ? to_string(*query_.state) : "")},
                       {":by_header", std::string(query_.header ? "yes" : "")},
+                      {":hide_headers", std::string(query_.hide_headers ? "yes" : "")},
+                      {":hide_jobs", std::string(query_.hide_jobs ? "yes" : "")},
                       {":name_part", unescaped_part(header.first)},
                       {":quoted", patterns.quoted},
                       {":after_colon", patterns.after_colon},

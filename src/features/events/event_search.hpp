@@ -28,6 +28,8 @@ struct EventQuery {
   std::optional<std::pair<std::string, std::string>> header;  ///< name and value
   /// Matches an event's id, or else its seq, its aggregate's id, its type or any header's value.
   std::optional<std::string> text;
+  bool hide_headers = false;  ///< No header's value matches, because the caller must not learn it.
+  bool hide_jobs = false;     ///< Leaves out enqueued jobs and sagas' own events.
   TimeWindow written;
   std::int64_t above = 0;          ///< only events with a higher seq
   std::int64_t up_to = INT64_MAX;  ///< only events with this seq or a lower one
@@ -49,7 +51,8 @@ struct SearchResult {
   std::vector<FoundEvent> events;  ///< newest first
   std::optional<Seq> next;         ///< if set, events below this seq have not all been searched
   bool timed_out = false;
-  int percent = 100;  ///< how much of the table has been searched
+  bool headers_hidden = false;  ///< The query may have matches in headers, which were not searched.
+  int percent = 100;            ///< how much of the table has been searched
 };
 
 /// Calls `on_progress` with a percentage between two queries, if it is set.

@@ -73,6 +73,7 @@ std::string events_json(const inspect::SearchResult& result) {
   json["next"] = result.next ? Json(std::to_string(result.next->value())) : Json(nullptr);
   const auto* cut = result.timed_out ? "timeout" : "limit";
   json["search"]["cut"] = result.next ? Json(cut) : Json(nullptr);
+  if (result.headers_hidden) json["search"]["headers_hidden"] = true;
   json["search"]["percent"] = result.percent;
   return printed(json);
 }

@@ -57,6 +57,7 @@ Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all, Table
     query.id = EventId(id);
   }
   if (!options.state.empty()) query.state = parse_event_state(options.state);
+  query.hide_jobs = options.hide_jobs;
   query.above = options.above.value_or(0);
   if (options.after) query.up_to = *options.after - 1;
   if (options.seq) {
@@ -68,6 +69,8 @@ Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all, Table
     query.timeout = POSTRIDER_TRY(duration_of(options.scan_timeout, "--scan-timeout"));
   if (all.database.inherited != nullptr) {
     query.timeout = std::min(query.timeout.value_or(api_scan_timeout), max_api_scan_timeout);
+    query.hide_headers =
+        all.is_viewer && !all.database.inherited->settings().admin.viewers_search_headers;
   }
   query.written = POSTRIDER_TRY(time_window_of(options.since, options.until, tables));
   return query;

@@ -55,8 +55,9 @@ std::string overview_json(Monitor& monitor, const Session& session,
   json["open_circuits"] = open_circuits;
   json["reload_refused"] = monitor.reload_refused();
   json["publish_routes"] = Json::array();
+  json["job_routes"] = Json::array();
   for (const auto& each : settings.routes) {
-    if (!each.route.job) json["publish_routes"].push_back(each.route.name);
+    json[each.route.job ? "job_routes" : "publish_routes"].push_back(each.route.name);
   }
   json["history"] = Json::array();
   for (const auto& trend : snapshot.history) {

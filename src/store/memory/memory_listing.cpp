@@ -98,7 +98,9 @@ DeliveryPage list_deliveries(const Tables& tables, const DeliveryFilter& filter,
     const auto& delivery = row->second;
     const auto& event = *tables.event_of(delivery).event;
     ListedDelivery listed{delivery, !tables.is_superseded(row->first), event.type, event.aggregate};
-    if (fits(filter, listed, now)) page.deliveries.push_back(std::move(listed));
+    const bool is_hidden = filter.hide_jobs && (tables.find_job(delivery.id) != nullptr ||
+                                                event.type.starts_with("saga."));
+    if (!is_hidden && fits(filter, listed, now)) page.deliveries.push_back(std::move(listed));
     if (page.deliveries.size() == filter.limit || ++examined == filter.examine) {
       page.next = delivery.id;
       break;

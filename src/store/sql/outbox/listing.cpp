@@ -111,6 +111,7 @@ void bind_filter(Query& rows, const DeliveryFilter& filter, const DeliverySpan& 
   bind_aggregate(rows, filter.aggregate);
   if (const auto status = status_of(filter)) rows.bind(":status", to_string(*status));
   if (filter.due) rows.bind(":due_by", now);
+  rows.bind(":hide_jobs", std::int64_t{filter.hide_jobs});
   rows.bind(":history", std::int64_t{filter.history || filter.id});
   rows.bind(":limit", static_cast<std::int64_t>(filter.limit));
 }

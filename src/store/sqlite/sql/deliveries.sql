@@ -138,5 +138,6 @@ WHERE d.event_seq >= :first
     OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id))
   AND (:due_by IS NULL OR (d.status = 'pending' AND d.available_at <= :due_by))
   AND (:history OR d.current = 1)
+  AND (:hide_jobs = 0 OR (d.kind <> 'job' AND coalesce(substr(e.type, 1, 5), '') <> 'saga.'))
 ORDER BY d.event_seq DESC, d.route DESC, d.generation DESC
 LIMIT :limit;
