@@ -191,8 +191,7 @@ class OnPostgres(OnAnyServer, ProgramTest):
                    "SET position = NULL, in_flight = NULL, server_identity = NULL;")
     AUDITED = ["events", "deliveries", "partitions", "routed_ranges"]
     AUDITOR, DROP_AUDITOR = "auditor", "DROP OWNED BY auditor; DROP USER auditor"
-    REMOVE_GUARDS = ["SET session_replication_role = replica",
-                     "ALTER TABLE outbox_deliveries DROP CONSTRAINT attempts_fit_the_delays"]
+    REMOVE_GUARDS = ["SET session_replication_role = replica"]
 
 
 class OnMariadb(OnAnyServer, ProgramTest):

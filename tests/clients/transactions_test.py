@@ -141,6 +141,26 @@ class Transactions(WithActor):
         with self.refused("schema_outdated"):
             self.actor.write("enqueue", "a", idempotency_key="k")
 
+    if DIALECT == "postgres":
+        def test_emit_calls_its_function_only_where_the_schema_has_it(self):
+            def rename(old, new):
+                db.sql(f"ALTER FUNCTION @{old} RENAME TO {contract_test.PREFIX}{new}")
+
+            def emit(actor):
+                return actor.write("emit", "a", payload={"n": 1}, headers={"h": "v"}, aggregate=["order", "1"])
+
+            actor = Actor(self.driver)
+            self.addCleanup(actor.close)
+            written = [emit(actor), emit(actor)]
+            rename("postrider_emit", "absent")
+            self.addCleanup(rename, "absent", "postrider_emit")
+            if self.driver != "query_function":  # It does not show which database it leads to.
+                with self.refused("schema_outdated"):
+                    emit(actor)
+            written += [emit(actor), emit(actor)]
+            self.assertEqual(self.events(), [(each,) for each in written])
+            self.assertEqual(len(set(self.events("type, aggregate_id, payload, headers, content_type, slot"))), 1)
+
     @except_in_java
     def test_a_write_beside_other_queries_follows_the_transaction(self):
         """`beside` writes while as many other statements run on the connection, and then ends the transaction."""

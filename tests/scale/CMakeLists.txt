@@ -5,7 +5,7 @@ endif()
 
 postrider_test(wal_parts_test
   LABEL unit
-  SOURCES wal_parts_test.cpp
+  SOURCES rechecks_test.cpp wal_parts_test.cpp
   DEPENDS store_postgres)
 
 # On a server of its own, with wal_level = logical.

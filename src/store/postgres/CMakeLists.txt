@@ -27,6 +27,7 @@ postrider_library(store_postgres
     postgres_outbox.cpp
     postgres_purger.cpp
     postgres_read_mark.cpp
+    postgres_rechecks.hpp
     postgres_roster.cpp
     postgres_rows.cpp
     postgres_schema.cpp

@@ -16,6 +16,9 @@ std::string consequence_without(std::string_view trigger) {
   if (trigger == "outbox_events_before_insert") {
     return "New events get no sequence number, so inserts fail or order is lost.";
   }
+  if (trigger == "outbox_events_wake_relay") {
+    return "Relays are not notified, so events wait until the next poll.";
+  }
   if (trigger.find("_tell_of_") != std::string_view::npos) {
     return "Workers are not notified, so jobs wait until the next poll.";
   }

@@ -1,7 +1,8 @@
-// Wakes a relay when a writer commits, and keeps writers from notifying while they are busy: NOTIFY
-// makes commits take turns. The gate that does so is described in sql/wakeup.sql.
+// Wakes a relay when a writer commits, and keeps writers from notifying while they are busy: that
+// would cost CPU time for nothing. The gate that does so is described in sql/wakeup.sql.
 #include <poll.h>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <optional>
@@ -10,6 +11,7 @@
 
 #include "base/bell.hpp"
 #include "store/common/wakeup_reporter.hpp"
+#include "store/postgres/postgres_rechecks.hpp"
 #include "store/postgres/postgres_store.hpp"
 
 namespace postrider::store::postgres {
@@ -88,6 +90,7 @@ class EventListener final : public Waker {
     if (auto listening = listen_on(found->front().text(0, 0), deadline()); !listening) {
       return listening;
     }
+    ask_pause_ = wake_interval_while_busy;
     if (auto asked = ask_for_notifications(); !asked) return asked;
     reporter_->listening();
     wake_();
@@ -97,7 +100,8 @@ class EventListener final : public Waker {
     return wait_until_quiet();
   }
 
-  // Repeated, because the lock may become free, and as a sign of life.
+  // Repeated, because the lock may become free, and as a sign of life. A writer has it only for a
+  // moment, and nobody notifies until a relay has it, so the first repetitions come quickly.
   Result<void> ask_for_notifications() {
     const auto session = connection_.session();
     const auto asked = connection_.read(std::vector<Call>{{"wakeup_ask"}}, deadline());
@@ -106,7 +110,8 @@ class EventListener final : public Waker {
       return Error{ErrorCode::unavailable, Disposition::retry,
                    "the listening session has ended, and is opened again.", "postgres", ""};
     }
-    ask_again_ = Deadline::after(asked->front().boolean(0, 0) ? call_patience : retry_pause);
+    ask_again_ = Deadline::after(asked->front().boolean(0, 0) ? call_patience : ask_pause_);
+    ask_pause_ = std::min(2 * ask_pause_, retry_pause);
     return {};
   }
 
@@ -146,10 +151,11 @@ class EventListener final : public Waker {
       if (automatic_ && ask_again_.passed()) {
         if (auto asked = ask_for_notifications(); !asked) return asked;
       }
-      const auto heard =
-          connection_.await_notification(bell_.descriptor(), automatic_ ? ask_again_ : deadline());
+      const auto wait = rechecks_.limit(automatic_ ? ask_again_.remaining() : call_patience, now());
+      const auto heard = connection_.await_notification(bell_.descriptor(), Deadline::after(wait));
       if (!heard) return heard.error();
-      if (!heard->empty()) wake_();
+      if (announces_silent_writers(*heard)) rechecks_.restart(now());
+      if (rechecks_.take_due(now()) || !heard->empty()) wake_();
       commits += std::ssize(*heard);
       // What has piled up during a longer time says nothing about the rate.
       if (window_end.passed()) {
@@ -169,6 +175,7 @@ class EventListener final : public Waker {
       if (before && seq - *before < busy_per_window / 2) break;
       before = seq;
     }
+    rechecks_.restart(now());  // for the transactions that found the gate closed and are still open
     return {};
   }
 
@@ -181,6 +188,7 @@ class EventListener final : public Waker {
     }
   }
 
+  [[nodiscard]] static Instant now() { return system_clock().steady(); }
   [[nodiscard]] static Deadline deadline() { return Deadline::after(call_patience); }
 
   void pause(milliseconds wait) {
@@ -191,6 +199,8 @@ class EventListener final : public Waker {
   PostgresConnection connection_;
   const bool automatic_;
   Deadline ask_again_ = Deadline::after(milliseconds::zero());
+  milliseconds ask_pause_ = wake_interval_while_busy;
+  Rechecks rechecks_;
   std::function<void()> wake_;
   std::optional<WakeupReporter> reporter_;
   Bell bell_;

@@ -89,12 +89,17 @@ Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, 
   }
   pace();
   for (;;) {
-    const auto said = connection_.await_notification(wake_, deadline);
+    const auto wait = rechecks_.limit(deadline.remaining(), system_clock().steady());
+    const auto said = connection_.await_notification(wake_, Deadline::after(wait));
     if (!said) {
       listening_ = false;
       return listen(deadline);
     }
-    if (take_wake() || concerns(*said, queues) || deadline.passed()) return {};
+    const auto now = system_clock().steady();
+    const bool is_ours = concerns(*said, queues);
+    if (announces_silent_writers(*said)) is_ours ? rechecks_.restart(now) : rechecks_.extend(now);
+    const bool is_due = rechecks_.take_due(now);
+    if (take_wake() || is_ours || is_due || deadline.passed()) return {};
   }
 }
 

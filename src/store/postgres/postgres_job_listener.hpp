@@ -13,6 +13,7 @@
 #include <postrider/clock.hpp>
 
 #include "store/postgres/postgres_connection.hpp"
+#include "store/postgres/postgres_rechecks.hpp"
 
 namespace postrider::store::postgres {
 
@@ -38,6 +39,7 @@ class PostgresJobListener {
   bool listening_ = false;
   bool only_polls_ = false;  // behind a pooler in transaction mode
   Instant next_wake_;
+  Rechecks rechecks_;
   int wake_;  // an eventfd
 };
 

@@ -63,7 +63,7 @@ inline constexpr Rule attempt_after_end{
     "Find who updates outbox_deliveries, or whether the database's clock was set back."};
 inline constexpr Rule too_many_attempts{
     "G10", "too_many_attempts",
-    "Correct the row and restore the constraint attempts_fit_the_delays."};
+    "Correct the row and restore the constraint or trigger that checks attempts."};
 inline constexpr Rule lock_without_saga{"G18", "lock_without_saga",
                                         "Delete the row from saga_locks."};
 inline constexpr Rule delivery_without_event{

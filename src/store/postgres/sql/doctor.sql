@@ -123,6 +123,8 @@ FROM (
       ('outbox_events', 'outbox_events_are_routed_once'),
       ('outbox_events', 'outbox_events_cut_ranges'),
       ('outbox_events', 'outbox_events_clear_ranges'),
+      ('outbox_events', 'outbox_events_wake_relay'),
+      ('outbox_deliveries', 'outbox_deliveries_stay_valid'),
       ('outbox_deliveries', 'outbox_deliveries_final_stays_final'),
       ('outbox_deliveries', 'outbox_deliveries_check_new'),
       ('outbox_deliveries', 'outbox_deliveries_check_changed'),
@@ -150,6 +152,13 @@ WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
   AND (
     NOT starts_with(n.trigger, 'outbox_job_rows_')
     OR to_regproc('{schema}{prefix}outbox_check_job_rows') IS NOT NULL)
+  -- Steps 024 and 025 add one trigger each.
+  AND (
+    n.trigger <> 'outbox_events_wake_relay'
+    OR to_regproc('{schema}{prefix}outbox_wake_relay') IS NOT NULL)
+  AND (
+    n.trigger <> 'outbox_deliveries_stay_valid'
+    OR to_regproc('{schema}{prefix}outbox_wake_workers') IS NOT NULL)
   -- In the insert mode `direct`, seq has a default in place of the trigger.
   AND NOT EXISTS (
     SELECT

@@ -3,6 +3,8 @@
 --
 -- The source `auto` needs no setup, and works the other way round: an insert notifies only while a
 -- relay holds the advisory lock (1349743998, oid of outbox_events).
+--
+-- With either source, at most two transactions notify at a time: see migration 024.
 
 -- name: wakeup_inspect
 -- The channel; no row without the trigger. Catalogs only.
@@ -32,7 +34,7 @@ SELECT
   END;
 
 -- name: wakeup_close_gate
--- Waits for writers that have notified. Those that come meanwhile already find it closed. No table.
+-- Writers that come while it waits already find the gate closed. No table.
 -- Only here: no other store wakes relays.
 SELECT pg_advisory_lock(1349743995, '{schema}{prefix}outbox_events'::regclass::integer);
 
@@ -48,16 +50,28 @@ CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_notify_relays()
 RETURNS trigger
 LANGUAGE plpgsql
 AS $$
+DECLARE
+  done boolean := CASE
+    WHEN NEW.routed_at IS NOT NULL
+      THEN true
+    WHEN pg_catalog.pg_try_advisory_xact_lock(1349743993, TG_RELID::integer)
+      THEN pg_catalog.pg_notify('postrider_events_' || TG_RELID, '') IS NULL
+    WHEN pg_catalog.pg_try_advisory_xact_lock(1349743994, TG_RELID::integer)
+      THEN pg_catalog.pg_notify('postrider_events_' || TG_RELID, '*') IS NULL
+  END;
 BEGIN
-  PERFORM pg_catalog.pg_notify('postrider_events_' || TG_RELID, '');
   RETURN NULL;
 END
 $$;
-CREATE TRIGGER {prefix}outbox_events_notify
+CREATE CONSTRAINT TRIGGER {prefix}outbox_events_notify
   AFTER INSERT ON {schema}{prefix}outbox_events
-  FOR EACH STATEMENT
-  WHEN (pg_catalog.pg_try_advisory_xact_lock_shared(
-    1349743995, '{schema}{prefix}outbox_events'::regclass::integer))
+  DEFERRABLE INITIALLY DEFERRED
+  FOR EACH ROW
+  WHEN (
+    pg_catalog.pg_try_advisory_lock_shared(
+      1349743995, '{schema}{prefix}outbox_events'::regclass::integer)
+    AND pg_catalog.pg_advisory_unlock_shared(
+      1349743995, '{schema}{prefix}outbox_events'::regclass::integer))
   EXECUTE FUNCTION {schema}{prefix}outbox_notify_relays();
 
 -- name: wakeup_remove
