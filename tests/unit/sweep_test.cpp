@@ -94,6 +94,19 @@ TEST_F(SweepTest, The_history_is_searched_one_bounded_slice_at_a_time) {
   EXPECT_EQ(read_from(Sweep::interval), "2");
 }
 
+TEST_F(SweepTest, The_history_waits_for_a_claim_without_events_but_not_for_ever) {
+  const auto examined_after = [&](milliseconds wait, std::size_t events) {
+    table_.examined = 0;
+    EXPECT_EQ(read_from(wait, events), "position");
+    return table_.examined;
+  };
+  constexpr auto both = Sweep::tail_numbers + Sweep::slice_rows;
+  EXPECT_EQ(examined_after(at_once, 1), both);
+  EXPECT_EQ(examined_after(Sweep::interval, 1), Sweep::tail_numbers);
+  EXPECT_EQ(examined_after(at_once, 0), both);
+  EXPECT_EQ(examined_after(Sweep::busy_interval, 1), both);
+}
+
 TEST_F(SweepTest, The_tail_is_checked_at_once_after_a_reconnect) {
   EXPECT_EQ(read_from(at_once), "position");
   table_.unrouted = {20'000};

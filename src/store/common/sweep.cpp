@@ -46,13 +46,13 @@ Result<std::optional<PositionCorrection>> Sweep::check(SweptTable& table,
   if (table.session() != session_ || partitions != partitions_) {
     session_ = table.session();
     partitions_ = partitions;
-    checked_at_.reset();
+    history_checked_at_.reset();
     history_begun_at_.reset();
   }
   const bool woke_up = std::exchange(idle_, !read_events) && read_events;
-  const bool due = has_elapsed(interval, checked_at_, now);
-  if (!due && !(woke_up && has_elapsed(idle_interval, tail_checked_at_, now))) return none;
-  if (due) checked_at_ = now;
+  const bool due = has_elapsed(read_events ? busy_interval : interval, history_checked_at_, now);
+  if (!due && !has_elapsed(woke_up ? idle_interval : interval, tail_checked_at_, now)) return none;
+  if (due) history_checked_at_ = now;
   tail_checked_at_ = now;
 
   const auto numbering = table.numbering();

@@ -75,6 +75,9 @@ class Sweep {
  public:
   /// The time between two checks, each of the tail and at most one slice of the history.
   static constexpr milliseconds interval{2000};
+  /// Events would wait for a slice of the history, so it is left to a claim that has read none. If
+  /// there is no such claim for this long, it runs anyway.
+  static constexpr milliseconds busy_interval{6000};
   /// When events arrive after an idle poll, the tail is checked this soon. That keeps a burst whose
   /// numbers straddle the position in order.
   static constexpr milliseconds idle_interval{100};
@@ -113,7 +116,7 @@ class Sweep {
   std::int64_t session_ = 0;
   std::vector<Partition> partitions_;
   bool idle_ = false;  // The previous claim returned nothing.
-  std::optional<Timestamp> checked_at_;
+  std::optional<Timestamp> history_checked_at_;
   std::optional<Timestamp> tail_checked_at_;
   std::optional<Timestamp> history_begun_at_;
   std::int64_t history_top_ = 0;  // The next slice ends here; zero between two passes.

@@ -35,6 +35,10 @@ void HeadKeys::add(const Event& event) {
   if (event.aggregate) keys_.insert(aggregate_key(*event.aggregate));
 }
 
+void HeadKeys::keep_only(const std::set<std::string>& wanted) {
+  std::erase_if(keys_, [&](const std::string& key) { return !wanted.contains(key); });
+}
+
 Result<std::vector<OpenHead>> list_heads(PostgresConnection& connection, const HeadKeys& keys,
                                          Deadline deadline) {
   Call call{"heads_list"};
@@ -57,7 +61,17 @@ bool HeadProbe::heads_exist(const Rows& rows) {
   constexpr std::chrono::seconds assumed_for{10};
   if (rows.any_integer(0, 1) > max_dead_entries)
     assumed_until_ = system_clock().steady() + assumed_for;
+  blocked_keys_.clear();
+  for (int row = 0; row < rows.size() && !rows.is_null(row, 2); ++row)
+    blocked_keys_.emplace(rows.text(row, 2));
   return rows.boolean(0, 0);
+}
+
+Result<std::vector<OpenHead>> HeadProbe::list(PostgresConnection& connection, HeadKeys keys,
+                                              Deadline deadline) const {
+  if (!blocked_keys_.empty()) keys.keep_only(blocked_keys_);
+  if (keys.keys().empty()) return std::vector<OpenHead>();
+  return list_heads(connection, keys, deadline);
 }
 
 ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed,
@@ -89,7 +103,7 @@ Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
     HeadKeys keys;
     for (const auto& claimed : batch_.events)
       keys.add(*claimed.event);
-    auto heads = list_heads(connection_, keys, deadline);
+    auto heads = heads_.list(connection_, std::move(keys), deadline);
     if (!heads) return heads.error();
     batch_.open_heads = std::move(heads).value();
   }

@@ -26,6 +26,7 @@ class HeadKeys {
  public:
   HeadKeys();
   void add(const Event& event);
+  void keep_only(const std::set<std::string>& wanted);
   [[nodiscard]] const std::set<std::string>& keys() const noexcept { return keys_; }
 
  private:
@@ -43,9 +44,13 @@ class HeadProbe {
   [[nodiscard]] Call call() const;
   /// Takes the answer to `call`.
   [[nodiscard]] bool heads_exist(const Rows& rows);
+  /// Like `list_heads`. If the last answer named the few blocked keys, it looks up only those.
+  [[nodiscard]] Result<std::vector<OpenHead>> list(PostgresConnection& connection, HeadKeys keys,
+                                                   Deadline deadline) const;
 
  private:
   Instant assumed_until_{};
+  std::set<std::string> blocked_keys_;  // empty unless all are known
 };
 
 /// One call of `claim`. Requires: the connection is open.

@@ -99,7 +99,7 @@ class StreamReader {
     HeadKeys keys;
     for (const auto& claimed : claim_.batch.events)
       keys.add(*claimed.event);
-    auto heads = list_heads(connection_, keys, deadline);
+    auto heads = heads_.list(connection_, std::move(keys), deadline);
     if (!heads) return heads.error();
     claim_.batch.open_heads = std::move(heads).value();
     return {};
