@@ -148,6 +148,15 @@ Result<void> repair_step(const CodeSaga& saga, const CodeIntervention& asked, Co
 
 }  // namespace
 
+DeadlineEffect effect_of_deadline(const CodeSaga& saga) {
+  const auto& instance = saga.instance;
+  if (instance.finished_at || instance.progress.turned_back || instance.progress.overdue)
+    return DeadlineEffect::none;
+  if (!saga.past_pivot) return DeadlineEffect::turn_back;
+  return saga.wait || instance.state != SagaState::running ? DeadlineEffect::alert
+                                                           : DeadlineEffect::alert_later;
+}
+
 Result<CodeRepair> repair(const CodeSaga& saga, const CodeIntervention& intervention,
                           Timestamp now) {
   using enum SagaAction;

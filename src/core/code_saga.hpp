@@ -56,7 +56,7 @@ struct CodeMessage {
   enum class Kind : std::uint8_t { cancel, undo, signal };
 
   Kind kind;
-  std::string signal = {};
+  std::string code = {};  ///< the name of a signal, or the cause of a cancellation
 };
 
 /// What a repair has to store. Without history, there was nothing to do.
@@ -68,6 +68,16 @@ struct CodeRepair {
   /// JSON: the value of the signal, or the result of the step.
   std::optional<std::string> value = {};
 };
+
+enum class DeadlineEffect : std::uint8_t {
+  none,
+  turn_back,
+  alert,
+  alert_later,  ///< a step may be running, and a write to the instance would discard its result
+};
+
+/// Decides what happens to a saga whose deadline has passed.
+[[nodiscard]] DeadlineEffect effect_of_deadline(const CodeSaga& saga);
 
 /// An intervention that gives a signal its value, or a step its result.
 struct CodeIntervention : SagaIntervention {

@@ -187,7 +187,8 @@ void SagaMachine::stop_step(Index step) {
 Result<void> SagaMachine::send(Index step, const StepFunctions& functions) {
   const auto& declared = graph_.steps[step];
   const auto& instance = change_.instance;
-  const auto [type, build] = is(step, undoing)  ? std::pair(&declared.undo, &functions.undo)
+  const bool is_undo = is(step, undoing, undo_failed);
+  const auto [type, build] = is_undo            ? std::pair(&declared.undo, &functions.undo)
                              : is(step, asking) ? std::pair(&declared.ask, &functions.ask)
                                                 : std::pair(&declared.command, &functions.command);
   const auto saga_data = json_codec().decode(instance.saga_data);
@@ -203,7 +204,7 @@ Result<void> SagaMachine::send(Index step, const StepFunctions& functions) {
   command.payload = std::move(payload).value();
   command.headers = {{saga_header::id, instance.id},
                      {saga_header::step, declared.name},
-                     {saga_header::command_id, is(step, undoing) ? undo_id(step) : action_id(step)},
+                     {saga_header::command_id, is_undo ? undo_id(step) : action_id(step)},
                      {saga_header::round, std::to_string(progress_.steps[step].round)},
                      {saga_header::reply_type, saga_event_type(instance.saga, "reply")}};
   if (auto checked = check(command); !checked) return checked;
@@ -212,10 +213,25 @@ Result<void> SagaMachine::send(Index step, const StepFunctions& functions) {
   const auto attempt = ++progress_.steps[step].attempts;
   change_.record("sent", declared.name,
                  attempt == 1 ? *type : *type + ", attempt " + std::to_string(attempt));
-  if (declared.timeout > milliseconds::zero()) {
+  if (is(step, undo_failed)) {
+    schedule_slow_undo(step);
+  } else if (declared.timeout > milliseconds::zero()) {
     change_.set_timer(TimerKind::timeout, declared.name, declared.timeout);
   }
   return {};
+}
+
+/// The timer is a timeout, which an orchestrator of 0.3.0 ignores in this state. After a timer of
+/// the kind `retry`, that version would send the step's action.
+void SagaMachine::schedule_slow_undo(Index step) {
+  constexpr milliseconds max_backoff{300'000};
+  const auto& declared = graph_.steps[step];
+  const auto& delays = declared.undo_retry_delays;
+  const auto doublings =
+      std::clamp<std::int64_t>(progress_.steps[step].attempts - std::ssize(delays) - 1, 0, 10);
+  auto pause = std::min(milliseconds(std::int64_t{1000} << doublings), max_backoff);
+  if (!delays.empty()) pause = std::max(pause, delays.back());
+  change_.set_timer(TimerKind::timeout, declared.name, declared.timeout + pause);
 }
 
 void SagaMachine::turn_back(std::string_view code) {

@@ -12,6 +12,8 @@
 ///                 └─▶ ok ───────(the saga turns back)─────────▶ undoing ─▶ undone
 ///                                                                  └─────▶ undo_failed
 ///
+/// An undo that was never answered is still sent from time to time while it is `undo_failed`.
+///
 /// The state of the saga follows from those of its steps. The work has two halves. Inputs change
 /// steps and mark commands as due; `advance` then starts further steps and builds the commands.
 /// An operator's process lacks the definition's functions, so it does the first half only.
@@ -103,6 +105,7 @@ class SagaMachine {
   void go_back();
   void stop_step(Index step);
   Result<void> send(Index step, const StepFunctions& functions);
+  void schedule_slow_undo(Index step);
   void turn_back(std::string_view code);
   void update_state();
   void move(Index step, StepState state);

@@ -116,6 +116,7 @@ void SagaMachine::give_up(Index step) {
   const auto& code = progress_.steps[step].code;
   if (is(step, undoing)) {
     move(step, undo_failed);
+    schedule_slow_undo(step);
   } else if (is(step, sent) && !declared.ask.empty()) {
     move(step, asking);
   } else if (declared.kind == StepKind::pivot) {
@@ -135,6 +136,10 @@ SagaResult SagaMachine::on_timer(const SagaInput& input) {
   const auto step = index_of(timer.step);
   switch (timer.kind) {
     case TimerKind::timeout:
+      if (is(step, undo_failed)) {
+        progress_.steps[step].send_due = true;
+        break;
+      }
       change_.record("timer", timer.step, "timeout");
       answer(step, {AnswerKind::unknown, "timeout"});
       if (is(step, waiting)) give_up(step);

@@ -4,6 +4,7 @@ postrider_library(observe
     backlog.hpp
     census.hpp census.cpp
     exporter.hpp exporter.cpp
+    forwarding_runner.hpp
     health.hpp health.cpp
     histogram_batch.hpp
     log.hpp log.cpp log_limiter.hpp log_line.cpp

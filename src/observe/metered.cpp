@@ -10,6 +10,7 @@
 #include <prometheus/histogram.h>
 
 #include "base/id_table.hpp"
+#include "observe/forwarding_runner.hpp"
 #include "observe/histogram_batch.hpp"
 
 namespace postrider::observe {
@@ -294,20 +295,22 @@ class MeteredPublisher final : public Publisher {
   IdTable<AttemptId, Flight> flights_;  // bounded by the window
 };
 
-class MeteredRunner final : public JobRunner {
+class MeteredRunner final : public ForwardingRunner {
  public:
-  MeteredRunner(std::unique_ptr<JobRunner> inner, Metrics& metrics)
-      : inner_(std::move(inner)), metrics_(metrics), running_(metrics.gauge(jobs_running)) {
-    metrics.gauge(worker_slots).Set(static_cast<double>(inner_->traits().slots));
+  MeteredRunner(std::unique_ptr<JobRunner> runner, Metrics& metrics)
+      : ForwardingRunner(std::move(runner)),
+        metrics_(metrics),
+        running_(metrics.gauge(jobs_running)) {
+    metrics.gauge(worker_slots).Set(static_cast<double>(inner().traits().slots));
   }
 
   void start(Task task) override {
     started(task);
-    inner_->start(std::move(task));
+    inner().start(std::move(task));
   }
 
   std::vector<RunnerReport> poll(Deadline deadline) override {
-    auto reports = inner_->poll(deadline);
+    auto reports = inner().poll(deadline);
     const MutexLock lock(mutex_);
     for (const auto& report : reports) {
       const auto run = runs_.extract(report.dispatch_id);
@@ -318,15 +321,6 @@ class MeteredRunner final : public JobRunner {
     running_.Set(static_cast<double>(runs_.size()));
     return reports;
   }
-
-  JobRunnerTraits traits() const override { return inner_->traits(); }
-  Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
-  void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
-  void recall(const DispatchId& dispatch) override { inner_->recall(dispatch); }
-  void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
-  bool responsive() const noexcept override { return inner_->responsive(); }
-  void wake() noexcept override { inner_->wake(); }
-  void close() override { inner_->close(); }
 
  private:
   struct Run {
@@ -346,7 +340,6 @@ class MeteredRunner final : public JobRunner {
     running_.Set(static_cast<double>(runs_.size()));
   }
 
-  const std::unique_ptr<JobRunner> inner_;
   Metrics& metrics_;
   prometheus::Gauge& running_;
   Mutex mutex_;

@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/try.hpp"
+
 namespace postrider::saga_sql {
 namespace {
 
@@ -161,6 +163,21 @@ Result<SagaResult> CodeJournal::store_reply(const SagaInstance& instance,
   return SagaResult::applied;
 }
 
+Result<bool> CodeJournal::pass_deadline(const std::string& id) {
+  // It takes no lock here, because a step holds that for as long as its transaction runs.
+  auto instance = tables_.get(id);
+  if (!instance && instance.error().code != ErrorCode::not_found) return instance.error();
+  if (!instance || !is_code(*instance)) return true;
+  const auto saga = POSTRIDER_TRY(read(std::move(instance).value()));
+  const auto effect = core::effect_of_deadline(saga);
+  if (effect == core::DeadlineEffect::alert) return report_overdue(saga);
+  if (effect == core::DeadlineEffect::turn_back) {
+    POSTRIDER_TRY(write_message(id, {core::CodeMessage::Kind::cancel, "deadline"}, std::nullopt));
+    POSTRIDER_TRY(enqueue_turn(saga.instance));
+  }
+  return effect != core::DeadlineEffect::alert_later;
+}
+
 Result<Erasure> CodeJournal::erase(const std::string& id, bool dry_run) {
   const auto instance = tables_.lock(id);
   if (!instance) return instance.error();
@@ -211,6 +228,7 @@ Result<void> CodeJournal::write_instance(const core::CodeRepair& repair) {
   if (!stored) return stored.error();
   auto progress = object_in(*stored);
   progress["history_size"] = instance.progress.history_size;
+  progress["overdue"] = instance.progress.overdue;
   if (repair.ends_wait) progress.erase("wait");
   if (instance.stuck_reason.empty()) progress.erase("stuck");
   const auto timer = next_timer(instance);
@@ -255,25 +273,49 @@ Result<void> CodeJournal::write_message(const std::string& id, const core::CodeM
   using enum core::CodeMessage::Kind;
   const bool is_signal = message.kind == signal;
   std::string row = message.kind == cancel ? "local/cancel" : "local/undo";
-  if (is_signal) row = "local/signal/" + message.signal + "/" + new_id();
+  if (is_signal) row = "local/signal/" + message.code + "/" + new_id();
   const auto written = try_write(tables_.session(), "journal_insert",
                                  {{":id", id},
                                   {":step", row},
                                   {":state", std::string(is_signal ? "open" : "done")},
-                                  {":code", message.signal},
+                                  {":code", message.code},
                                   {":reply", value.value_or(is_signal ? "true" : "null")}});
   if (!written) return written.error();
   return {};
 }
 
-Result<void> CodeJournal::report_abandoned(const core::CodeSaga& before,
-                                           const SagaInstance& instance) {
+Result<void> CodeJournal::announce(const core::CodeSaga& saga, std::string_view what,
+                                   const std::string& code) {
+  if (!saga.announces) return {};
+  const auto& instance = saga.instance;
   NewEvent event;
-  event.type = saga_event_type(instance.saga, "abandoned");
+  event.type = saga_event_type(instance.saga, what);
   event.payload = text_from({{"key", instance.key}});
   event.headers[saga_header::id] = instance.id;
-  if (!instance.failure_code.empty()) event.headers[saga_header::code] = instance.failure_code;
-  auto written = before.announces ? tables_.emit(event) : Result<void>();
+  if (!code.empty()) event.headers[saga_header::code] = code;
+  return tables_.emit(event);
+}
+
+Result<bool> CodeJournal::report_overdue(const core::CodeSaga& saga) {
+  const auto locked = POSTRIDER_TRY(tables_.lock(saga.instance.id));
+  if (locked.row_version != saga.instance.row_version) return false;
+  const auto now = POSTRIDER_TRY(tables_.now());
+  core::CodeRepair made{core::SagaChange(locked, now)};
+  auto& instance = made.change.instance;
+  instance.progress.overdue = true;
+  made.change.record("stuck", "", "deadline_passed: The saga is late, and has passed its pivot.");
+  if (instance.stuck_reason.empty()) {
+    instance.stuck_reason = "deadline_passed";
+    POSTRIDER_TRY(announce(saga, "stuck", instance.stuck_reason));
+  }
+  POSTRIDER_TRY(write_instance(made));
+  POSTRIDER_TRY(tables_.append_history(made.change));
+  return true;
+}
+
+Result<void> CodeJournal::report_abandoned(const core::CodeSaga& before,
+                                           const SagaInstance& instance) {
+  auto written = announce(before, "abandoned", instance.failure_code);
   if (!written || !instance.progress.parent) return written;
   const auto parent = tables_.get(instance.progress.parent->saga_id);
   if (parent) return enqueue_turn(*parent);

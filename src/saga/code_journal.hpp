@@ -45,6 +45,9 @@ class CodeJournal {
   Result<SagaResult> store_reply(const SagaInstance& instance, const std::string& command_id,
                                  const SagaReply& reply);
 
+  /// Applies a deadline that has passed. Returns false if that has to be repeated later.
+  Result<bool> pass_deadline(const std::string& id);
+
   /// Removes the input, the results, and the values of signals and replies. A child counts as
   /// finished only when its parent has finished too.
   Result<Erasure> erase(const std::string& id, bool dry_run);
@@ -59,6 +62,8 @@ class CodeJournal {
                           const std::optional<std::string>& result);
   Result<void> write_message(const std::string& id, const core::CodeMessage& message,
                              const std::optional<std::string>& value);
+  Result<void> announce(const core::CodeSaga& saga, std::string_view what, const std::string& code);
+  Result<bool> report_overdue(const core::CodeSaga& saga);
   Result<void> report_abandoned(const core::CodeSaga& before, const SagaInstance& instance);
   Result<void> enqueue_turn(const SagaInstance& instance);
   [[nodiscard]] std::string new_id() const;

@@ -204,7 +204,7 @@ TEST_F(SagaSuite, ST18_ST19_an_undo_that_stays_unknown_follows_its_schedule_and_
   succeed("a");
   reply("b", refusal);
   std::vector<int> sent_at;
-  for (int second = 0; second < 60; ++second, advance(1s)) {
+  for (int second = 0; second < 45; ++second, advance(1s)) {
     if (events("undo").size() == sent_at.size()) continue;
     sent_at.push_back(second);
     reply("a", doubt);
@@ -218,9 +218,36 @@ TEST_F(SagaSuite, ST21_an_undo_that_no_participant_handles_never_ends_as_compens
   start(four_steps());
   succeed("a");
   reply("b", refusal);
-  advance(24h);
+  advance(1h);
   EXPECT_EQ(state(), "undo_failed");
   EXPECT_THAT(events("saga.cart.compensated"), SizeIs(0));
+}
+
+TEST_F(SagaSuite, an_unanswered_undo_is_reported_once_and_sent_until_it_is_answered) {
+  start(four_steps());
+  succeed("ab");
+  reply("p", refusal);
+  advance(10min);
+  EXPECT_EQ(state(), "undo_failed");
+  const auto before = sent();
+  advance(10min);
+  EXPECT_THAT(sent().substr(before.size()), ::testing::MatchesRegex("(, undo b){1,3}"));
+  EXPECT_EQ(state(), "undo_failed");
+  EXPECT_THAT(events("saga.cart.stuck"), SizeIs(1));
+  succeed("ba");
+  EXPECT_EQ(state(), "compensated");
+}
+
+TEST_F(SagaSuite, a_refusal_ends_the_slow_retries_of_an_undo) {
+  start(four_steps());
+  succeed("a");
+  reply("b", refusal);
+  advance(10min);
+  reply("a", refusal);
+  const auto before = sent();
+  advance(1h);
+  EXPECT_EQ(sent(), before);
+  EXPECT_EQ(state(), "undo_failed");
 }
 
 TEST_F(SagaSuite, ST28_a_repeated_cancel_is_no_error_and_does_not_stop_the_undo) {

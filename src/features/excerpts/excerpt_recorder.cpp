@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/try.hpp"
+#include "observe/forwarding_runner.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -53,21 +54,21 @@ class ExcerptPublisher final : public Publisher {
   std::unordered_map<AttemptId, std::pair<Seq, EventId>> in_flight_;
 };
 
-class ExcerptRunner final : public JobRunner {
+class ExcerptRunner final : public observe::ForwardingRunner {
  public:
-  ExcerptRunner(std::unique_ptr<JobRunner> inner, std::shared_ptr<ExcerptRecorder> recorder)
-      : inner_(std::move(inner)), recorder_(std::move(recorder)) {}
+  ExcerptRunner(std::unique_ptr<JobRunner> runner, std::shared_ptr<ExcerptRecorder> recorder)
+      : ForwardingRunner(std::move(runner)), recorder_(std::move(recorder)) {}
 
   void start(Task task) override {
     {
       const MutexLock lock(mutex_);
       running_[task.dispatch_id] = {task.job.event_seq, task.job.event_id, task.job.route, "", ""};
     }
-    inner_->start(std::move(task));
+    inner().start(std::move(task));
   }
 
   std::vector<RunnerReport> poll(Deadline deadline) override {
-    auto reports = inner_->poll(deadline);
+    auto reports = inner().poll(deadline);
     const MutexLock lock(mutex_);
     for (auto& report : reports) {
       auto started = running_.extract(report.dispatch_id);
@@ -81,17 +82,7 @@ class ExcerptRunner final : public JobRunner {
     return reports;
   }
 
-  JobRunnerTraits traits() const override { return inner_->traits(); }
-  Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
-  void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
-  void recall(const DispatchId& dispatch) override { inner_->recall(dispatch); }
-  void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
-  bool responsive() const noexcept override { return inner_->responsive(); }
-  void wake() noexcept override { inner_->wake(); }
-  void close() override { inner_->close(); }
-
  private:
-  const std::unique_ptr<JobRunner> inner_;
   const std::shared_ptr<ExcerptRecorder> recorder_;
   Mutex mutex_;
   std::map<DispatchId, maintenance::Excerpt> running_ POSTRIDER_GUARDED_BY(mutex_);

@@ -196,7 +196,8 @@ ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console) {
                          : answer->delivery_id.value().to_string() + "\n");
   if (!answer->inserted && !job.json) {
     console.note(
-        "A job with this unique key is already waiting or running, so nothing was written.\n");
+        "A job with this unique key is already waiting or running, so nothing was written. "
+        "To run after that job or instead of it, use --replace.\n");
   }
   return ExitCode::ok;
 }

@@ -5,6 +5,7 @@ postrider_feature(sagas
     code_steps.hpp code_steps.cpp
     commands.hpp commands.cpp
     saga.hpp saga.cpp
+    saga_deadlines.hpp saga_deadlines.cpp
     saga_errors.cpp
     saga_flow.cpp
     saga_repair.cpp

@@ -90,6 +90,8 @@ std::string_view code_remedy(std::string_view stuck_reason) {
            "answer` or `saga retry-step`.";
   if (stuck_reason == "journal_damaged")
     return "Rows of its journal are missing. Restore them from a backup, and use `saga resume`.";
+  if (stuck_reason == "deadline_passed")
+    return "The saga is late, and can only go forward. Check what it waits for.";
   if (stuck_reason == "timer_overdue")
     return "Check that a worker has this saga and serves its queue. `saga resume` replaces a job "
            "that was cancelled or has failed.";

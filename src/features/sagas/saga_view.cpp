@@ -77,8 +77,12 @@ Json instance_json(const SagaInstance& instance) {
           {"finished_at", json_if(instance.finished_at)}};
 }
 
-std::string waits_for(const SagaStep& step, const StepProgress& progress) {
+std::string waits_for(const SagaStep& step, const StepProgress& progress,
+                      const std::vector<SagaTimer>& timers) {
   if (progress.send_due) return "the orchestrator";
+  if (progress.state == StepState::undo_failed &&
+      std::ranges::count(timers, step.name, &SagaTimer::step) > 0)
+    return "a retry of " + step.undo;
   switch (progress.state) {
     case StepState::sent:
       return "reply to " + step.command;
@@ -144,7 +148,9 @@ Json steps_json(const SagaDetail& saga, const core::CodeSaga* code) {
          {"attempts", progress.attempts},
          {"code", or_null(progress.code)},
          {"since", json_if(progress.since)},
-         {"waits_for", saga.instance.finished_at ? Json() : or_null(waits_for(step, progress))}});
+         {"waits_for", saga.instance.finished_at
+                           ? Json()
+                           : or_null(waits_for(step, progress, saga.instance.progress.timers))}});
     if (saga.instance.fingerprint == core::code_fingerprint) steps.back()["waits_for"] = nullptr;
     if (code != nullptr) add_journal(steps.back(), *code, saga);
   }

@@ -19,6 +19,7 @@
 #include "features/excerpts/excerpt_recorder.hpp"
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/relay/hosted_relay.hpp"
+#include "features/sagas/saga_deadlines.hpp"
 #include "features/schedules/job_scheduler.hpp"
 #include "features/status/stored_failures.hpp"
 #include "features/worker/commands.hpp"
@@ -150,6 +151,7 @@ class WorkerRun {
       excerpts_ = std::make_shared<ExcerptRecorder>(session_, log_);
       *runner = keeping_excerpts(*runner, excerpts_);
     }
+    if (choice->stdio) saga_deadlines_ = divert_saga_deadlines(*runner, session_);
     runner_ = registry::runner_name(*choice);
     return work(*runner, options);
   }
@@ -204,6 +206,7 @@ class WorkerRun {
   Result<void> start_services() {
     if (auto started = telemetry_.start(); !started) return started;
     if (auto started = services_.start(excerpts_); !started) return started;
+    if (auto started = services_.start(saga_deadlines_); !started) return started;
     if (auto started = services_.start(scheduler_); !started) return started;
     if (relay_.is_wanted()) return relay_.start();
     auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
@@ -270,6 +273,7 @@ class WorkerRun {
   std::string runner_;
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
+  std::shared_ptr<service::Service> saga_deadlines_;
   std::shared_ptr<ExcerptRecorder> excerpts_;
   std::shared_ptr<JobScheduler> scheduler_ = std::make_shared<JobScheduler>(session_, observer_);
   service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
