@@ -33,6 +33,7 @@ type Attempt struct {
 	Name, Queue string
 
 	run       *frame
+	worker    *Worker
 	session   updateReceiver
 	context   *attemptContext
 	held      atomic.Pointer[heldProgress]

@@ -42,7 +42,19 @@ func (c *Client[Tx]) enqueue(ctx context.Context, tx Tx, given *NewJob, needsSki
 	if sql.err != nil {
 		return Enqueued{}, sql.err
 	}
+	warnOfLostSuccessor(ctx, given, enqueued.ID)
 	return enqueued, nil
+}
+
+// warnOfLostSuccessor takes the ID that enqueueing the job has returned.
+func warnOfLostSuccessor(ctx context.Context, job *NewJob, id string) {
+	if job.UniqueKey == "" {
+		return
+	}
+	if own := AttemptFrom(ctx); own != nil && own.worker != nil && id == own.JobID {
+		own.worker.logf("Job %s %s has enqueued a job under its own unique key, so nothing was written."+
+			" To enqueue a successor, set Replace.", job.Name, id)
+	}
 }
 
 // preparedJob is a job that has passed all checks.

@@ -34,6 +34,7 @@ func (e *PanicError) Error() string { return fmt.Sprintf("panic: %v", e.Value) }
 
 // invoke calls a handler through the middleware, and turns a panic into an error.
 func (w *Worker) invoke(ctx context.Context, attempt *Attempt, handler Handler) (err error) {
+	attempt.worker = w
 	if len(w.middleware) == 0 {
 		return w.callReporting(ctx, attempt, handler)
 	}

@@ -54,6 +54,9 @@ type StepError struct {
 	// Failed is false for a refusal. It is true if the step has no attempt left, or if a child has not
 	// completed. Such a step has been undone, unless it is beyond the pivot.
 	Failed bool
+	// ErrorType and ErrorMessage describe the error of a failed step's last attempt. They are the same
+	// on every replay.
+	ErrorType, ErrorMessage string
 }
 
 func (e *StepError) Error() string {
@@ -67,13 +70,15 @@ func (e *StepError) Error() string {
 func (e *StepError) Unwrap() error { return refusal(e.Code) }
 
 // StepOptions has the delay before each retry of a step, and its timeout. An empty slice that is not nil
-// allows no retry.
+// allows no retry of the action.
 type StepOptions struct {
 	// RetryDelays is 1 s, 5 s and 30 s by default, and empty for Call.
 	RetryDelays []time.Duration
-	// UndoRetryDelays is 5 s, 30 s, 2 min and 10 min by default.
+	// UndoRetryDelays is 5 s, 30 s, 2 min and 10 min by default. After the last one the saga is reported,
+	// and the undo is still retried slowly.
 	UndoRetryDelays []time.Duration
 	// Timeout ends the context of each attempt of a Step and of its undo. It is at most a day.
+	// An attempt that returns later has failed, even if it returns no error.
 	Timeout time.Duration
 }
 

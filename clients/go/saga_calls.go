@@ -50,7 +50,8 @@ type NewSignal struct {
 type SendOutcome string
 
 const (
-	// SendAccepted means that the saga will see it.
+	// SendAccepted means that it is stored for the saga. It does not mean cancelled: the saga may still
+	// complete or pass its pivot. GetSaga tells how it ends.
 	SendAccepted SendOutcome = "sent"
 	// SendNotStarted means that it is kept for a saga that does not exist yet.
 	SendNotStarted SendOutcome = "not_started"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"time"
 )
 
 // SagaOptions has the settings of a saga. A field with the zero value has its default.
@@ -16,6 +17,9 @@ type SagaOptions struct {
 	// Announce makes the saga write the events saga.NAME.completed, .compensated, .cancelled,
 	// .abandoned and .stuck. Like all events, they need a route.
 	Announce bool
+	// Deadline is the time after which a saga is compensated, or is only reported if it has passed its
+	// pivot. By default there is none.
+	Deadline time.Duration
 }
 
 // SagaDefinition ties the name of a saga to the types of its input and its result. The function can
@@ -39,7 +43,8 @@ func DefineSaga[In, Out any](name string, options ...SagaOptions) SagaDefinition
 	if chosen.Version = orDefault(chosen.Version, 1); chosen.Version < 1 || chosen.Version > math.MaxInt32 {
 		err = invalid("Version must be from 1 to 2147483647")
 	}
-	if err := firstError(err, checkSagaNames(name, chosen.Queue), checkPayloadType[In](), checkPayloadType[Out]()); err != nil {
+	if err := firstError(err, checkSagaNames(name, chosen.Queue), checkDelays("Deadline", chosen.Deadline),
+		checkPayloadType[In](), checkPayloadType[Out]()); err != nil {
 		panic(fmt.Errorf("%w (in the definition of the saga %q)", err, name))
 	}
 	return SagaDefinition[In, Out]{name, chosen, version}

@@ -107,8 +107,8 @@ func (j *journal) enqueueTurn(name, id, queue string) {
 	j.enqueueJob(NewJob{Name: "saga." + name, Payload: sagaJob{ID: id}, Queue: queue, SerialKey: id})
 }
 
-func (j *journal) enqueueTimer(instance *sagaInstance, delay time.Duration) {
-	j.enqueueJob(NewJob{Name: "saga." + instance.saga, Payload: sagaJob{instance.id, instance.rowVersion},
+func (j *journal) enqueueTimer(instance *sagaInstance, timer int64, delay time.Duration) {
+	j.enqueueJob(NewJob{Name: "saga." + instance.saga, Payload: sagaJob{instance.id, timer},
 		Queue: instance.progress.Queue, Delay: delay})
 }
 
@@ -139,6 +139,9 @@ func (j *journal) lockProgress(id string) (name string, progress sagaProgress) {
 
 func (j *journal) fireTimer(id string, timer int64) {
 	name, progress := j.lockProgress(id)
+	if timer == deadlineTimer && name != "" { // The program runs this job itself, but a test has no program.
+		j.send(name, id, journalRow{cancelRow, "done", "deadline", "null"}, progress.Queue)
+	}
 	if progress.Wait != nil && progress.Wait.Timer == timer {
 		j.exec("UPDATE @saga_instances SET next_timer_at = "+j.now()+" WHERE id = ? AND next_timer_at > "+j.now(), id)
 	} else if progress.Stuck == nil || progress.Stuck.Timer != timer {
@@ -192,11 +195,12 @@ func (j *journal) instances(inputColumn, where string, args ...any) (found []*sa
 	return found
 }
 
-// entries returns the steps in order, and their inputs and refusals by the names of those rows.
+// entries returns the steps in order, and their inputs, refusals and failures by the names of those rows.
 func (j *journal) entries(id string) (entries []stepEntry, values map[string]string) {
 	values = map[string]string{}
-	for _, row := range j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ? AND (step LIKE ? OR step LIKE ? OR step LIKE ?)",
-		id, stepRows+"%", inputRows+"%", refusalRows+"%") {
+	for _, row := range j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ?"+
+		" AND (step LIKE ? OR step LIKE ? OR step LIKE ? OR step LIKE ?)",
+		id, stepRows+"%", inputRows+"%", refusalRows+"%", failureRows+"%") {
 		if strings.HasPrefix(row[0], stepRows) {
 			entries = append(entries, j.parseEntry(journalRow{step: row[0], code: row[1], reply: row[2]}))
 		} else {

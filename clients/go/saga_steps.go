@@ -28,8 +28,8 @@ type sagaStep struct {
 	attempt func(entry stepEntry, isUndo bool) error
 	// checkInput is called with the stored input when the function reaches the step. It can be nil.
 	checkInput func(stored string) error
-	// storedInput and refusal are written with the step's entry, unless they are empty.
-	storedInput, refusal string
+	// storedInput, refusal and failure are written with the step's entry, unless they are empty.
+	storedInput, refusal, failure string
 	// injected is the failure that a test has asked for.
 	injected SagaFailureKind
 }
@@ -97,7 +97,7 @@ func (s *sagaStep) nextDelay(failures int, isUndo bool) (time.Duration, bool) {
 	}
 	if failures <= len(delays) {
 		return delays[failures-1], true
-	} else if isUndo || !s.turn.isPastPivot() {
+	} else if isUndo && s.turn.rehearsal != nil || !isUndo && !s.turn.isPastPivot() {
 		return 0, false
 	}
 	delay := doubled(failures-len(delays)-1, maxStepBackoff)
@@ -105,6 +105,10 @@ func (s *sagaStep) nextDelay(failures int, isUndo bool) (time.Duration, bool) {
 		delay = clamp(delay, delays[len(delays)-1], maxDelay)
 	}
 	return delay, true
+}
+
+func (s *sagaStep) isUndoOverdue(entry stepEntry) bool {
+	return isOneOf(entry.Undo, "started", "unfinished") && entry.Attempts > len(s.undoDelays)
 }
 
 func (s *sagaStep) countError(entry *stepEntry, isUndo bool, code string) []historyLine {
@@ -210,6 +214,9 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 		err = u.runOutside(entry, isUndo)
 	}
 	if err != nil && stopOf(err) == nil {
+		if u.lateEntry != nil { // The undo gets the result of an action that has succeeded after its timeout.
+			entry.result = u.lateEntry.result
+		}
 		err = u.recordFailure(entry, isUndo, err)
 	}
 	if stop := stopOf(err); stop != nil && stop.trouble != nil && u.hasRun && u.kind == "transaction" {
@@ -260,7 +267,12 @@ func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error)
 		return err
 	})
 	var refused refusal
-	if u.isRunning = false; err != nil && ctx.Err() != nil && t.ctx.Err() == nil && !errors.As(err, &refused) {
+	if u.isRunning = false; ctx.Err() != nil && t.ctx.Err() == nil && !errors.As(err, &refused) {
+		if err == nil && !isUndo {
+			if result, err := t.encodeResult(u.name, value); err == nil {
+				u.lateEntry.result = result
+			}
+		}
 		err = Retry("timeout", "", 0)
 	}
 	if err := firstError(t.halt(nil), err); err != nil || isUndo { // The code cannot hide that it has misused a step.
@@ -340,12 +352,24 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 		if chosen.kind != "snooze" {
 			t.storeError(j, u.name, err)
 		}
-		if chosen.kind == "fail" && (isUndo || !t.isPastPivot()) {
+		isFinal := chosen.kind == "fail" && (isUndo || !t.isPastPivot())
+		if (isFinal || !mayRetry) && !isUndo {
+			cause := stepFailure{Type: typeOfCause(err)}
+			if t.keepsErrors() {
+				cause.Message = errorTextOf(err).Message
+			}
+			u.failure = j.json(cause)
+		}
+		if isFinal {
 			return u.giveUp(j, entry, isUndo, "failed", code, history...)
 		} else if !mayRetry {
 			return u.giveUp(j, entry, isUndo, "failed", "retries_exhausted", history...)
 		}
-		return t.saveWait(j, entry, sagaWait{For: "retry"}, clamp(orDefault(chosen.delay, delay), 0, maxDelay), history...)
+		var minimum time.Duration
+		if u.isUndoOverdue(entry) {
+			minimum = delay
+		}
+		return t.saveWait(j, entry, sagaWait{For: "retry"}, clamp(orDefault(chosen.delay, delay), minimum, maxDelay), history...)
 	})
 }
 

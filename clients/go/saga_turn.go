@@ -41,7 +41,7 @@ type sagaTurn struct {
 	ignoredStops int
 	written      *stepEntry
 
-	// values has the inputs and refusals of the steps, by the names of their rows.
+	// values has the inputs, refusals and failures of the steps, by the names of their rows.
 	values, writtenValues map[string]string
 	inputBytes            int
 	// displaced has what stored commands and children were given, where the function gives them something else now.
@@ -155,6 +155,8 @@ func (t *sagaTurn) prepare(id string) (mustRun bool, err error) {
 		return false, t.withJournal(func(j *journal) { j.enqueueTurn(t.instance.saga, id, progress.Queue) })
 	} else if isKnown && t.instance.state == SagaCompleted {
 		return true, t.fenced(oldWork, func(j *journal) error { return t.turnBack(j, "cancelled", true) })
+	} else if isKnown && t.handler.Deadline != 0 && len(t.order) == 0 && progress.DeadlineMs == 0 {
+		return true, t.fenced(oldWork, t.setDeadline)
 	}
 	return true, nil
 }
@@ -219,6 +221,9 @@ func (t *sagaTurn) completeOrTurnBack(j *journal, result string, ending error) e
 	case isRefused && !t.isPastPivot():
 		return t.turnBack(j, code, false)
 	case t.isCancelled:
+		if row := j.row(t.instance.id, cancelRow); row != nil && row.code != "" {
+			return t.turnBack(j, row.code, false)
+		}
 		return t.turnBack(j, "cancelled", true)
 	case isRefused:
 		return stuck("refused_after_pivot", t.lastReached, "The refusal "+code+" has left the function after its pivot.")
@@ -270,6 +275,8 @@ func lostUndo(step string) error {
 func (t *sagaTurn) advance(step *sagaStep, entry stepEntry, isUndo bool) error {
 	if err := step.attempt(entry, isUndo); err != nil || t.instance.progress.Wait == nil {
 		return err
+	} else if step.isUndoOverdue(t.entries[entry.name]) && !step.isUndoOverdue(entry) {
+		return stuck("undo_failed", entry.name, "The step's undo keeps failing. It is retried slowly until it succeeds.")
 	}
 	return errSuspended
 }
@@ -297,8 +304,6 @@ func (t *sagaTurn) report(stop *sagaStop) error {
 	}
 	if isOneOf(stop.reason, "unknown_version", "definition_changed") {
 		change.state = SagaNeedsVersion
-	} else if stop.reason == "undo_failed" {
-		change.state = SagaUndoFailed
 	}
 	if t.rehearsal == nil && (change.state == SagaNeedsVersion || isOneOf(stop.reason, "handler_failed", "refused_after_pivot")) {
 		mark.Timer = t.instance.rowVersion + 1
@@ -306,7 +311,7 @@ func (t *sagaTurn) report(stop *sagaStop) error {
 	err := t.fenced(oldWork, func(j *journal) error {
 		t.storeError(j, stop.step, stop.cause)
 		if t.write(j, change); mark.Timer != 0 {
-			j.enqueueTimer(&t.instance, doubled(mark.Turns-1, maxRecheck))
+			j.enqueueTimer(&t.instance, mark.Timer, doubled(mark.Turns-1, maxRecheck))
 		}
 		return nil
 	})
@@ -348,7 +353,7 @@ func (t *sagaTurn) reach(name string, define func(*sagaStep) error) (entry stepE
 	step := &sagaStep{turn: t, name: name}
 	err = protect(func() (err error) {
 		if err := firstError(checkShortName("a step's name", name), define(step)); err != nil {
-			return t.misused("A step has an invalid argument.", err)
+			return stuck("handler_failed", step.label(), "A step has an invalid argument. The worker's log has the details.").because(err)
 		}
 		t.rehearsal.intercept(step)
 		entry, err = t.settle(step)
@@ -360,7 +365,9 @@ func (t *sagaTurn) reach(name string, define func(*sagaStep) error) (entry stepE
 	if err := t.halt(err); err != nil {
 		return entry, err
 	} else if entry.Status != "ok" {
-		return entry, &StepError{name, entry.Code, entry.Status == "failed" && t.values[refusalRows+name] == ""}
+		var cause stepFailure
+		_ = decodeExactly(t.values[failureRows+name], &cause) // Without the row, it stays empty.
+		return entry, &StepError{name, entry.Code, entry.Status == "failed" && t.values[refusalRows+name] == "", cause.Type, cause.Message}
 	}
 	return entry, nil
 }

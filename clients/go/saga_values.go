@@ -25,7 +25,9 @@ const (
 	stepRows, signalRows, replyRows = "local/step/", "local/signal/", "local/reply/"
 	resultRow, cancelRow, undoRow   = "local/result", "local/cancel", "local/undo"
 	errorRows, inputRows            = "local/error/", "local/input/"
-	refusalRows                     = "local/refusal/"
+	refusalRows, failureRows        = "local/refusal/", "local/failure/"
+
+	deadlineTimer = -1
 
 	noTimer time.Duration = -1
 )
@@ -76,6 +78,8 @@ type sagaProgress struct {
 	Queue       string     `json:"queue"`
 	Entries     int        `json:"entries"`
 	Pivot       bool       `json:"pivot,omitempty"`
+	DeadlineMs  int64      `json:"deadline_ms,omitempty"`
+	Overdue     bool       `json:"overdue"`
 	Announce    bool       `json:"announce,omitempty"`
 	Erased      bool       `json:"erased,omitempty"`
 	Wait        *sagaWait  `json:"wait,omitempty"`
@@ -131,6 +135,12 @@ func (e stepEntry) state() string {
 		return "refused"
 	}
 	return "done"
+}
+
+// stepFailure is the error with which an action was given up.
+type stepFailure struct {
+	Type    string `json:"type"`
+	Message string `json:"message"`
 }
 
 type journalRow struct{ step, state, code, reply string }

@@ -86,7 +86,8 @@ func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 			"saga-round": round, "saga-reply-type": t.handler.replyType()})
 		t.rehearsal.answer(j, c, eventType, commandID, isUndo)
 		delay := c.timeout
-		if pause, _ := c.nextDelay(entry.Attempts+1, isUndo); delay != noTimer {
+		isReportNext := isUndo && entry.Attempts == len(c.undoDelays) // No pause may delay that.
+		if pause, _ := c.nextDelay(entry.Attempts+1, isUndo); delay != noTimer && !isReportNext {
 			delay = clamp(delay+pause, 0, maxDelay)
 		}
 		return t.saveWait(j, entry, sagaWait{For: "reply", Command: commandID}, delay,

@@ -126,7 +126,7 @@ func (t *sagaTurn) saveWait(j *journal, entry stepEntry, wait sagaWait, delay ti
 		wait.Timer, change.timer = t.instance.rowVersion+1, &due{delay: delay}
 	}
 	if t.write(j, change); delay != noTimer {
-		j.enqueueTimer(&t.instance, delay)
+		j.enqueueTimer(&t.instance, wait.Timer, delay)
 	}
 	return j.err
 }
@@ -139,7 +139,8 @@ func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine
 		}
 		change.reason, change.rows = t.alert(*entry), []journalRow{{stepRows + entry.name, entry.state(), j.json(entry), entry.result}}
 		if step := t.reached[entry.name]; step != nil {
-			for _, row := range [][2]string{{inputRows + entry.name, step.storedInput}, {refusalRows + entry.name, step.refusal}} {
+			for _, row := range [][2]string{{inputRows + entry.name, step.storedInput}, {refusalRows + entry.name, step.refusal},
+				{failureRows + entry.name, step.failure}} {
 				if row[1] != "" && row[1] != orDefault(t.writtenValues[row[0]], t.values[row[0]]) {
 					t.writtenValues[row[0]], change.rows = row[1], append(change.rows, journalRow{row[0], "done", "", row[1]})
 				}
@@ -149,9 +150,20 @@ func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine
 	return change
 }
 
+func (t *sagaTurn) setDeadline(j *journal) error {
+	milliseconds := t.handler.Deadline.Milliseconds()
+	t.instance.progress.DeadlineMs = milliseconds
+	j.enqueueTimer(&t.instance, deadlineTimer, t.handler.Deadline)
+	return t.save(j, nil, historyLine{"deadline", "", "in " + j.json(milliseconds) + " ms"})
+}
+
+func (t *sagaTurn) keepsErrors() bool {
+	return t.attempt.run == nil || t.attempt.run.KeepErrors == nil || *t.attempt.run.KeepErrors
+}
+
 // storeError keeps an error for operators, in the transaction that records the failure.
 func (t *sagaTurn) storeError(j *journal, step string, err error) {
-	if err == nil || (t.attempt.run != nil && t.attempt.run.KeepErrors != nil && !*t.attempt.run.KeepErrors) {
+	if err == nil || !t.keepsErrors() {
 		return
 	}
 	const upsert = "ON CONFLICT (saga_id, step) DO UPDATE SET reply = excluded.reply, created_at = excluded.created_at"
@@ -178,6 +190,9 @@ func (t *sagaTurn) liveState() SagaState {
 }
 
 func (t *sagaTurn) alert(entry stepEntry) string {
+	if step := t.reached[entry.name]; step != nil && step.isUndoOverdue(entry) {
+		return "undo_failed"
+	}
 	if t.isPastPivot() && isOneOf(entry.Status, "started", "unfinished") && entry.Attempts > len(t.reached[entry.name].retryDelays) {
 		return "retries_exhausted"
 	}
@@ -186,6 +201,11 @@ func (t *sagaTurn) alert(entry stepEntry) string {
 
 func (t *sagaTurn) write(j *journal, change sagaWrite) {
 	instance := &t.instance
+	if change.reason == "undo_failed" {
+		change.state = SagaUndoFailed
+	} else if change.reason == "" && instance.progress.Overdue && !change.state.isFinished() {
+		change.reason = "deadline_passed"
+	}
 	var lines []historyLine
 	if instance.isUntouched() {
 		instance.version = orDefault(instance.version, t.handler.Version)

@@ -31,7 +31,8 @@ function(code_saga_test name language store driver)
     ENVIRONMENT "${variables}")
 endfunction()
 
-set(basics steps_test faults_test.LostAnswers)
+set(basics steps_test faults_test.LostAnswers outages_test.SlowUndos outages_test.Deadlines
+           successors_test)
 foreach(cell IN ITEMS
     python.postgres:sagas python.mysql:sagas python.sqlite:sagas python.mariadb:mariadb
     typescript.postgres typescript.mysql:sagas typescript.sqlite:sagas typescript.mariadb:mariadb
@@ -50,6 +51,10 @@ endforeach()
 
 # With a pool, PostgreSQL does not start a process for each turn.
 code_saga_test(python.postgres.psycopg_pool python postgres psycopg_pool ${basics})
+
+foreach(language IN ITEMS python typescript go)
+  code_saga_test(${language}.sqlite.outage ${language} sqlite "" outages_test.Hundred)
+endforeach()
 
 # A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
 code_saga_test(python.sqlite.generated python sqlite "" generated_test)

@@ -14,12 +14,23 @@ class Repairs(Case):
     def test_a_failed_undo_is_retried_or_skipped(self):
         for words, effects in ((["retry-step", "b"], ["undo b", "undo a"]), (["skip-step", "b"], ["undo a"]),
                                (["answer", "b", "ok"], ["undo a"])):
-            flow = self.flow(transaction("a"), transaction("b"), refuse("no")).plan("undo b", "error").start()
-            flow.is_stuck("undo_failed")
+            flow = self.flow(transaction("a"), transaction("b"), refuse("no")).plan("undo b", ("fail", "gone"))
+            flow.start().is_stuck("undo_failed")
             self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck", "--format=json"))
             self.repair(flow, *words)
             flow.ends("compensated", "no")
             self.assertEqual(flow.effects[2:], effects)
+
+    def test_the_slow_retries_of_an_undo_are_hurried_or_stopped(self):
+        for words in (["retry-step", "a"], ["answer", "a", "refused"]):
+            flow = self.flow(step("a", undo_retry_ms=[HOUR]), refuse("no")).plan("undo a", "error", "error").start()
+            flow.waits_at("a", undo=True)
+            flow.fire_timers()
+            flow.is_stuck("undo_failed")
+            self.repair(flow, *words)
+            flow.settles()
+            self.assertEqual((flow.row["state"], flow.row["next_timer_at"]),
+                             ("undo_failed" if "refused" in words else "compensated", None))
 
     def test_a_refused_undo_command_is_sent_again_in_a_new_round(self):
         flow = self.flow(call("a"), refuse("no")).start()

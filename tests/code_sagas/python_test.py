@@ -94,6 +94,17 @@ class InTransaction(unittest.TestCase):
         cursor.execute("SELECT label FROM effects ORDER BY id")
         return [label for label, in cursor.fetchall()]
 
+    def test_a_rehearsal_applies_the_deadline_and_ends_at_an_undo_that_keeps_failing(self):
+        for state, undo in (("compensated", lambda *_: None), ("undo_failed", lambda *_: 1 / 0)):
+            def flow(saga, _, undo=undo):
+                saga.step("a", str, undo=undo)
+                saga.wait("never")
+
+            definition = self.define(flow, deadline=datetime.timedelta(days=2))
+            self.assertEqual(run_saga(self.worker, self.db, definition, state, advance=86_400).state, "waiting")
+            run = run_saga(self.worker, self.db, definition, state)
+            self.assertEqual((run.state, run.failure_code), (state, "deadline"))
+
     def test_inputs_and_results_have_their_types_on_the_first_run_and_on_replay(self):
         parcel, seen = Parcel(3, datetime.date(2030, 1, 2)), []
 

@@ -118,6 +118,16 @@ class SideBySide(Case):
         worker.process.wait(PATIENCE)
         return self.start_worker(is_new)
 
+    def test_an_undo_that_the_released_worker_has_given_up_stays_with_the_operator(self):
+        worker = self.start_worker(False)
+        flow = self.flow(step("a"), refuse("no"), queue=self.queue).plan("undo a", "error").start()
+        flow.is_stuck("undo_failed")
+        self.replace(worker, True)
+        flow.signal("unused")
+        flow.settles()
+        self.assertEqual((flow.row["state"], flow.row["next_timer_at"], flow.calls),
+                         ("undo_failed", None, ["a", "undo a"]))
+
     def order(self, ending):
         flow = self.flow(queue=self.queue)
         kids, flow.kids = flow.children("kids", *[[transaction("k", input=n), sleep("nap", 1)] for n in range(2)])

@@ -366,7 +366,7 @@ class Flow:
         info = self.request("get")
         assert (info["state"], info["failure_code"], info["stuck_reason"]) == (state, code, ""), (info, self.history)
         announced = [headers.get("saga-code", "") for _, headers in self.events(f"saga.{self.saga}.{state}")]
-        assert announced == [code] * (self.saga == "flow"), announced
+        assert announced == [code] * (self.saga != "placed"), announced
         return info["result"]
 
     def settles(self):

@@ -128,7 +128,7 @@ class Steps(Case):
         self.assertEqual((flow.calls[2:], flow.effects), (["undo b"] * 2 + ["undo a"] * 2, ["a", "undo a"]))
 
     def test_a_failed_undo_is_never_reported_as_compensated(self):
-        for outcomes in (["error", "error"], [("refuse", "cannot")]):
+        for outcomes in (["error", ("fail", "gone")], [("refuse", "cannot")]):
             flow = self.flow(transaction("a"), transaction("b", undo_retry_ms=[0]), refuse("no"))
             row = flow.plan("undo b", *outcomes).start().is_stuck("undo_failed")
             flow.cancel()
@@ -136,6 +136,26 @@ class Steps(Case):
             self.assertEqual((row["stuck"]["step"], flow.row["state"]), ("b", "undo_failed"))
             self.assertEqual((flow.calls[2:], flow.effects), (["undo b"] * len(outcomes), ["a", "b"]))
             self.assertEqual([headers["saga-code"] for _, headers in flow.events("saga.flow.stuck")], ["undo_failed"])
+
+    def test_a_failed_step_gives_the_function_its_last_error_on_every_replay(self):
+        flow = self.flow(step("a", undo_retry_ms=[HOUR], catch="failure"), BUG)
+        flow.plan("a", ("fail", "closed")).plan("undo a", "error").start().waits_at("a", undo=True)
+        flow.fire_timers()
+        flow.is_stuck("handler_failed")  # Two later errors have now been stored under the step's name.
+        flow.plan("b", "error").deploy(flow.script[0], transaction("b", catch="failure"))
+        first, second = flow.ends("completed")
+        self.assertIn("closed", first[1])
+        kind = {"python": "RuntimeError", "typescript": "Error", "go": "*errors.errorString"}[LANGUAGE]
+        self.assertEqual(second, [kind, "c4n4ry"])
+
+    def test_an_invalid_argument_is_reported_for_its_own_step(self):
+        large = "x" * 2**20
+        for bad in (step("b", input=large), call("b", payload=large), transaction("b", retry_ms=[-1]),
+                    sleep("b", 100_000 * HOUR)):
+            flow = self.flow(step("a"), bad).start()
+            self.assertEqual(flow.until(lambda row: "stuck" in row)["stuck"]["step"], "b")
+            flow.cancel()
+            flow.ends("cancelled", "cancelled")
 
     def test_after_the_pivot_a_step_is_retried_without_end(self):
         flow = self.flow(transaction("a"), PIVOT, step("b")).plan("b", "error", ("fail", "hopeless"))
@@ -311,6 +331,11 @@ class Timeouts(Case):
         hold = flow.hold("a")
         self.addCleanup(hold.release)
         self.assertEqual(flow.start().ends("completed"), ["A", "B"])
+        self.assertIn("error a attempt 1: timeout", flow.history)
+
+    def test_an_action_that_succeeds_after_its_timeout_has_failed(self):
+        flow = self.flow(step("a", timeout_ms=300, undo_retry_ms=[0] * 100)).plan("a", ("block", 600))
+        flow.start().ends("compensated", "retries_exhausted")
         self.assertIn("error a attempt 1: timeout", flow.history)
 
     def test_an_action_that_cannot_be_stopped_is_undone_again_when_it_ends(self):

@@ -93,7 +93,8 @@ class Views(Case):
         def repair(*words):
             return json.loads(self.db.cli("saga", "repair", *words, "--saga=placed", "--format=json"))
 
-        stuck = [self.flow(step(name), refuse("no"), saga="placed").plan(f"undo {name}", "error") for name in "aab"]
+        stuck = [self.flow(step(name), refuse("no"), saga="placed").plan(f"undo {name}", ("fail", "gone"))
+                 for name in "aab"]
         broken, early, late = (self.flow(*ops, saga="placed") for ops in ([BUG], [wait("x")], [PIVOT, wait("x")]))
         for flow in stuck:
             flow.start().is_stuck("undo_failed")
@@ -158,7 +159,7 @@ class Views(Case):
         self.db.cli("saga", "abandon", flow.id, "--reason=test")
 
     def test_check_reports_a_stuck_saga_and_a_dry_run_leaves_it(self):
-        flow = self.flow(step("a"), refuse("no")).plan("undo a", "error").start()
+        flow = self.flow(step("a"), refuse("no")).plan("undo a", ("fail", "gone")).start()
         flow.is_stuck("undo_failed")
         self.assertIn("saga", self.db.cli("check", codes=(1,)))
         self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck"))

@@ -136,18 +136,19 @@ class Worker:
         return register
 
     def saga(self, name: str, connect: Connect[Tx], *, version: int = 1, queue: str | None = None,
-             announce: bool = False) -> SagaDecorator[Tx]:
+             announce: bool = False, deadline: Duration | None = None) -> SagaDecorator[Tx]:
         """Registers a function `(saga, input)` as a saga. `connect` is what `inbox` takes.
 
         A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others. With
         `announce`, it writes an event such as saga.NAME.completed when it ends or gets stuck. These need a route.
+        When its `deadline` passes, a saga is compensated, or is only reported if it has passed its pivot.
         """
         wants_last_values()  # A misspelt value fails here, and not in the middle of a compensation.
         client = Writer(schema=self._names[0], prefix=self._names[1])
 
         def define(function: Any) -> SagaDefinition[Any, Any]:
             saga = SagaDefinition[Any, Any](client, self._pipeline, self._sagas, name, connect, function, version,
-                                            queue, announce)
+                                            queue, announce, deadline)
             self._register("message", f"saga.{name}.reply", self._register("job", f"saga.{name}", saga._handler()))
             self._sagas[name] = saga
             return saga

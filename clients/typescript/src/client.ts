@@ -37,6 +37,7 @@ import { callAll, Line, type Member } from "./sharing.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
 import { type Dialect, drive, type Flow, type Steps, wait } from "./steps.js";
+import { warnOfLostSuccessor } from "./successors.js";
 import { type Database, type Merging, type Proof, Transactions } from "./transactions.js";
 import {
   type AnyEventType, type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS,
@@ -174,7 +175,7 @@ export class Client {
     tx: Tx, job: AnyJob, payloads: readonly unknown[], given: JobOptions | OptionsOfEach<never> = {},
   ) {
     return this.run(tx, (sql) => {
-      if (typeof given === "function") return enqueueEach(sql, this.#jobsOf(job, payloads, given));
+      if (typeof given === "function") return this.#enqueueEach(sql, this.#jobsOf(job, payloads, given));
       checkOptions(given, JOB_OPTIONS);
       const options = withDefaults(job, given);
       if (options.uniqueKey != null || options.idempotencyKey != null) {
@@ -400,7 +401,14 @@ export class Client {
     if (reports) written.isPlain = false;
     const replacesHere = written.replace && sql.dialect !== "postgres";
     const id = yield* replacesHere ? replaceJob(sql, written) : sql.enqueue(written, key);
+    if (written.uniqueKey !== null) warnOfLostSuccessor(written.event.type, id);
     return reports ? { id, skipped: id !== written.event.id } : id;
+  }
+
+  *#enqueueEach(sql: Statements, jobs: NewJob[]): Steps<string[]> {
+    const ids = yield* enqueueEach(sql, jobs);
+    jobs.forEach(({ event }, at) => warnOfLostSuccessor(event.type, ids[at] ?? ""));
+    return ids;
   }
 
   #jobsOf(job: AnyJob, payloads: readonly unknown[], optionsOf: OptionsOfEach<never>): NewJob[] {

@@ -6,6 +6,7 @@ import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
 import { doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 import { Starts } from "./starts.js";
+import { runningJobs } from "./successors.js";
 
 const FIRST_FETCH_MS = 10_000;
 const CANCEL_MS = 5000;
@@ -171,6 +172,7 @@ export class Session {
     this.running.set(id, attempt);
     this.watchIdleness();
     const { logger } = this.options;
+    runningJobs.set(attempt.jobId, logger);
     const began = performance.now();
     let end: Outcome;
     try {
@@ -189,6 +191,7 @@ export class Session {
       logger.debug(`${attempt.describe()} ended with "${end.outcome}" after ${ms} ms.`);
     }
     this.running.delete(id);
+    runningJobs.delete(attempt.jobId);
     this.watchIdleness();
   }
 

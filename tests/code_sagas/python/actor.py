@@ -10,6 +10,7 @@ import signal
 import socket
 import sqlite3
 import sys
+import time
 import urllib.parse
 
 import postrider
@@ -126,6 +127,8 @@ async def act(saga, op, is_undo, given, *values):
             await execute(given, "COMMIT")
         case "sql":
             await execute(given, answer["value"])
+        case "block":
+            time.sleep(seconds(answer["value"]))
         case "nest":
             await done(saga.sleep("inner", 0))
     return answer["value"]
@@ -186,6 +189,8 @@ async def follow(saga, script):
         except BaseException as error:
             if op.get("catch") == "refusal" and isinstance(error, postrider.Refused):
                 results.append({"caught": error.code})
+            elif op.get("catch") == "failure" and isinstance(error, postrider.StepFailed):
+                results.append([error.error_type, error.error_message])
             elif op.get("catch") != "everything":
                 raise
     return results
@@ -215,12 +220,23 @@ def disturb_commits():
     kind.transaction = transaction
 
 
+async def chain(attempt):
+    async with contextlib.AsyncExitStack() as stack:
+        enter = stack.enter_async_context if IS_ASYNC else stack.enter_context
+        db = await done(enter(connect()))
+        await done(enter(adapt(ASYNC if IS_ASYNC else SYNC, db, "").transaction()))
+        await done(method("enqueue")(db, "chain", unique_key=attempt.payload["key"], delay=3600,
+                                     replace=attempt.payload["replace"]))
+
+
 def work():
     if os.environ.get("ACTOR_COMMITS"):
         disturb_commits()
     worker, version = postrider.Worker(**NAMES), int(os.environ["ACTOR_VERSION"])
     worker.saga("flow", connect, version=version, announce=True)(as_callback(flow))
     worker.saga("placed", connect, version=version, queue="elsewhere")(as_callback(flow))
+    worker.saga("timed", connect, announce=True, deadline=3600)(as_callback(flow))
+    worker.job("chain")(as_callback(chain))
     worker.work(STORE, queues=[QUEUE] if QUEUE else None)
 
 

@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import {
-  Client, type Database, Fail, type Orm, Refused, type Saga, SagaFailed, type SagaFilter, SagaNotFound,
+  Client, type Database, Fail, type Orm, Refused, type Saga, SagaFailed, type SagaFilter, SagaNotFound, StepFailed,
   type SignalOptions, type Transaction, WaitTimeout, Worker,
 } from "postrider";
 import { fromDrizzle } from "postrider/adapters";
@@ -102,6 +102,7 @@ async function act(saga: Saga, op: Operation, isUndo: boolean, given: unknown, .
   if (then === "not_json") return { lost: new Set([1]) };
   if (then === "commit") await backend.execute(tx, "COMMIT /* This comment keeps the client from deferring it. */");
   if (then === "sql") await backend.execute(tx, value);
+  if (then === "block") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(value));
   if (then === "nest") await saga.sleep("inner", 0);
   return value;
 }
@@ -123,7 +124,7 @@ interface Operation {
   test: Operation;
   then: Operation[];
   else: Operation[];
-  catch?: "refusal" | "everything";
+  catch?: "refusal" | "failure" | "everything";
 }
 
 async function perform(saga: Saga, op: Operation): Promise<unknown> {
@@ -173,6 +174,7 @@ async function follow(saga: Saga, script: Operation[]): Promise<unknown[]> {
       results.push(await perform(saga, op));
     } catch (error) {
       if (op.catch === "refusal" && error instanceof Refused) results.push({ caught: error.code });
+      else if (op.catch === "failure" && error instanceof StepFailed) results.push([error.errorType, error.errorMessage]);
       else if (op.catch !== "everything") throw error;
     }
   }
@@ -198,6 +200,11 @@ async function work(): Promise<void> {
   const [worker, version, queue] = [new Worker(names), Number(process.env.ACTOR_VERSION), process.env.ACTOR_QUEUE];
   worker.saga("flow", database, flow, { version, announce: true });
   worker.saga("placed", database, flow, { version, queue: "elsewhere" });
+  worker.saga("timed", database, flow, { announce: true, deadlineMs: 3_600_000 });
+  worker.job<{ key: string; replace: boolean }>("chain", client.inbox(database, async ({ payload }, given) => {
+    const tx = (backend.adapt?.(given) ?? given) as Transaction;
+    await client.enqueue(tx, "chain", {}, { uniqueKey: payload.key, replace: payload.replace, delayMs: 3_600_000 });
+  }));
   await worker.work({ store, queues: queue ? [queue] : undefined });
 }
 

@@ -44,9 +44,10 @@ class SagaDefinition(Generic[In, Out]):
 
     def __init__(self, client: Writer, pipeline: Pipeline, neighbours: "Mapping[str, SagaDefinition[Any, Any]]",
                  name: str, connect: Callable[[], Any], function: Callable[[Any, In], object], version: int,
-                 queue: str | None, announce: bool) -> None:
+                 queue: str | None, announce: bool, deadline: Duration | None = None) -> None:
         self.name, self.version = check_saga_name(name), whole_number("version", version, 1, 2**31 - 1)
         self.queue, self.announce = None if queue is None else check_queue(queue), announce
+        self._deadline_ms = None if deadline is None else duration_ms("deadline", deadline, 1, 3650)
         if not callable(connect):
             raise TypeError("`connect` must return a context manager for a connection, as `pool.connection` does.")
         if is_async(function) and str(getattr(connect, "__module__", "")).startswith("postrider."):
@@ -164,14 +165,19 @@ class BaseSaga:
             raise Error("Only an action or an undo can read current_step.")
         return step
 
+    def _enter(self, name: str) -> None:
+        """Precedes the checks of a step's arguments, so that their errors are reported for this step."""
+        self._turn.called = check_name("step", name)
+
     async def _reach(self, step: Step) -> Entry:
-        check_name("step", step.name)
+        self._enter(step.name)
         intercept = self._definition._intercept
         return await self._turn.reach(intercept(step) if intercept else step)
 
     async def _user_code(self, kind: type[UserCode], name: str, action: Callable[..., object],
                          undo: Callable[..., object] | None, input: object, retry_delays: Delays,
                          undo_retry_delays: Delays, returns: type | None, timeout: Duration | None = None) -> Any:
+        self._enter(name)
         if not callable(action) or not (undo is None or callable(undo)):
             raise TypeError("A step's action and its undo must be functions.")
         step = kind(self._turn, name, action, undo, input, _reader(returns), returns,
@@ -182,8 +188,9 @@ class BaseSaga:
 
     async def _call(self, name: str, command: str, payload: object, undo: str | None, timeout: Duration | None,
                     retry_delays: Delays, undo_retry_delays: Delays) -> Any:
+        self._enter(name)
         check_names(command=command or "", undo=undo)
-        if check_name("step", name).startswith("local/"):
+        if name.startswith("local/"):
             raise ValueError('The name of a call must not start with "local/".')
         body = json_of("A command", {} if payload is None else payload)
         entry = await self._reach(Call(self._turn, name, command, body, undo, _timeout(timeout),
@@ -192,9 +199,11 @@ class BaseSaga:
         return json.loads(entry.result)
 
     async def _sleep(self, name: str, duration: Duration) -> None:
+        self._enter(name)
         await self._reach(Sleep(self._turn, name, (), _time_left("A sleep", duration)))
 
     async def _wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None) -> Signal | None:
+        self._enter(name)
         if isinstance(signals, str) or not 0 < len(signals) <= 100:
             raise ValueError("`signals` must be a list of 1 to 100 names.")
         names = [check_name("signal", each) for each in signals]
@@ -218,6 +227,7 @@ class BaseSaga:
 
     async def _map(self, name: str, saga: "SagaDefinition[Any, Any] | str", inputs: Iterable[object],
                    queue: str | None) -> Any:
+        self._enter(name)
         if isinstance(inputs, str | bytes | set | frozenset):
             raise TypeError("`inputs` must be a list, or another collection that has an order.")
         child = saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)

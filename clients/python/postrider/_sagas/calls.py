@@ -77,7 +77,10 @@ class SagaCalls(Writer):
         return await adapt(ASYNC_CALLS, tx, self._tables).run(operation)
 
     def cancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> SendOutcome:
-        """Asks a saga to undo its steps. Returns what `signal` does, or "past_pivot" if it is too late."""
+        """Asks a saga to undo its steps. Returns what `signal` does, or "past_pivot" if it is too late.
+
+        "sent" does not mean cancelled: the saga may still complete or pass its pivot. `get_saga` tells how it ends.
+        """
         return adapt(SYNC, tx, self._tables).run(self._send(saga, key, CANCELLATION, queue))
 
     async def acancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> SendOutcome:

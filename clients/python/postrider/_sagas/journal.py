@@ -10,7 +10,7 @@ from .._writer import Writer
 from .values import FINISHED, Entry, Instance, Line, SagaInfo, SendOutcome, clean_code, saga_id
 
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
-INPUT, REFUSAL = "local/input/", "local/refusal/"
+INPUT, REFUSAL, FAILURE = "local/input/", "local/refusal/", "local/failure/"
 RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
 
 INITIAL_PROGRESS = {
@@ -18,6 +18,7 @@ INITIAL_PROGRESS = {
     "overdue": False, "parked": "", "held": [], "locks": [], "parent_undoes": False, "queue": "default", "entries": 0}
 JOB_RETRY_DELAYS = [1] * 16 + [30] * 48
 BARRIER_COLUMNS = "saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"
+DEADLINE_TIMER = -1
 RECENT_EVENTS = 100_000
 IDS_PER_QUERY = 500
 
@@ -81,8 +82,8 @@ class Journal:
     def enqueue_turn(self, name: str, id: str, queue: str) -> Steps[None]:
         yield from self._enqueue(name, {"id": id}, {"queue": queue, "serial_key": id})
 
-    def enqueue_timer(self, instance: Instance, delay_ms: int) -> Steps[None]:
-        yield from self._enqueue(instance.saga, {"id": instance.id, "timer": instance.row_version},
+    def enqueue_timer(self, instance: Instance, delay_ms: int, timer: int = 0) -> Steps[None]:
+        yield from self._enqueue(instance.saga, {"id": instance.id, "timer": timer or instance.row_version},
                                  {"queue": instance.progress["queue"], "delay": delay_ms / 1000})
 
     def _enqueue(self, name: str, payload: dict[str, object], options: dict[str, object]) -> Steps[None]:
@@ -104,6 +105,8 @@ class Journal:
 
     def fire_timer(self, id: str, timer: int) -> Steps[None]:
         name, progress = yield from self._lock_progress(id)
+        if timer == DEADLINE_TIMER and name:  # The program runs this job itself, but a test has no program.
+            yield from self.send(name, id, (CANCEL, "done", "deadline", "null"), progress["queue"])
         if progress.get("wait", {}).get("timer") == timer:
             yield (f"UPDATE {self.tables}saga_instances SET next_timer_at = {self.now}"
                    f" WHERE id = ? AND next_timer_at > {self.now}", (*self.now_values, id, *self.now_values))
@@ -131,9 +134,10 @@ class Journal:
                 for id, saga, key, parent, state, code, reason, version, row_version, progress, stored in rows]
 
     def entries(self, id: str) -> Steps[tuple[dict[str, Entry], dict[str, str]]]:
-        """Returns the steps in order, and their inputs and refusals by the names of those rows."""
+        """Returns the steps in order, and their inputs, refusals and failures by the names of those rows."""
         rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ?"
-                      " AND (step LIKE ? OR step LIKE ? OR step LIKE ?)", (id, STEP + "%", INPUT + "%", REFUSAL + "%"))
+                      " AND (step LIKE ? OR step LIKE ? OR step LIKE ? OR step LIKE ?)",
+                      (id, STEP + "%", INPUT + "%", REFUSAL + "%", FAILURE + "%"))
         texts = [tuple(map(text_of, row)) for row in rows]
         entries = (Entry.parse(step[len(STEP):], code, reply) for step, code, reply in texts if step.startswith(STEP))
         return ({entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)},

@@ -13,7 +13,7 @@ from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Steps
 from .._writer import Writer
-from .journal import INPUT, RESULT, STEP, UNDO, Journal, Row
+from .journal import CANCEL, DEADLINE_TIMER, INPUT, RESULT, STEP, UNDO, Journal, Row
 from .runtime import Runtime
 from .stops import Interrupted, Stuck, TurnBack
 from .values import FINISHED, MAX_JOURNAL_BYTES, Entry, Instance, Line
@@ -51,7 +51,7 @@ class Ledger:
         self.definition, self.runtime = definition, runtime
         self.entries: dict[str, Entry] = {}
         self.values: dict[str, str] = {}
-        """The inputs and refusals of the steps, by the names of their rows."""
+        """The inputs, refusals and failures of the steps, by the names of their rows."""
         self.step: str | None = None
         """The step that runs now."""
         self.is_cancelled = False
@@ -64,6 +64,10 @@ class Ledger:
     @property
     def progress(self) -> dict[str, Any]:
         return self.instance.progress
+
+    @property
+    def keeps_errors(self) -> bool:
+        return self.runtime.attempt._run.get("keep_errors") is not False
 
     @property
     def past_pivot(self) -> bool:
@@ -182,7 +186,7 @@ class Ledger:
             timer = {} if delay_ms is None else {"timer": self.instance.row_version + 1}
             undo = {"undo": True} if entry.undo == "started" else {}
             self.progress["wait"] = {"step": entry.name, **wait, **undo, **timer}
-        await self._write(self._live_state(), reason=alert, history=list(history),
+        await self._write(self._live_state(alert), reason=alert, history=list(history),
                           timer=None if delay_ms is None else Due(None, delay_ms), rows=rows)
         if delay_ms is not None:
             await self.sql(lambda journal: journal.enqueue_timer(self.instance, delay_ms))
@@ -190,7 +194,17 @@ class Ledger:
     async def keep_waiting(self, alert: str) -> None:
         """Writes only if the saga was stuck, and has now got as far as it was."""
         if "stuck" in self.progress:
-            await self._write(self._live_state(), reason=alert, keep_timer=True)
+            await self._write(self._live_state(alert), reason=alert, keep_timer=True)
+
+    async def set_deadline(self, delay_ms: int) -> None:
+        self.progress["deadline_ms"] = delay_ms
+        await self.save(None, Line("deadline", "", f"in {delay_ms} ms"))
+        await self.sql(lambda journal: journal.enqueue_timer(self.instance, delay_ms, DEADLINE_TIMER))
+
+    async def obey_cancellation(self) -> None:
+        row = await self.sql(lambda journal: journal.row(self.instance.id, CANCEL))
+        cause = row and row[2]
+        await self.turn_back(cause or "cancelled", cancelled=not cause)
 
     async def turn_back(self, code: str, *, cancelled: bool) -> None:
         self.progress.update(turned_back=True, cancelled=cancelled)
@@ -229,7 +243,7 @@ class Ledger:
 
     async def store_error(self, step: str, error: BaseException | None) -> None:
         """Keeps it for operators, in the transaction that records the failure."""
-        if error and self.runtime.attempt._run.get("keep_errors") is not False:
+        if error and self.keeps_errors:
             text = error_text(error)
             await self.sql(lambda journal: journal.write_error(self.instance.id, step, text))
 
@@ -238,7 +252,9 @@ class Ledger:
         if error:
             self.definition._pipeline.report(error, self.runtime.attempt)
 
-    def _live_state(self) -> str:
+    def _live_state(self, alert: str) -> str:
+        if alert == "undo_failed":
+            return alert
         if self.progress["turned_back"]:
             return "compensating"
         return "waiting" if self.progress.get("wait", {}).get("for") in ("sleep", "signal") else "running"
@@ -254,6 +270,8 @@ class Ledger:
             instance.progress["announce"] = True
         if state != instance.state and {state, instance.state} != {"running", "waiting"}:
             lines.append(Line("state", "", f"{instance.state} -> {state}"))
+        if not reason and instance.progress.get("overdue") and state not in FINISHED:
+            reason = "deadline_passed"
         is_newly_stuck = reason not in ("", instance.stuck_reason)
         if reason or instance.stuck_reason != "late_undo_failed":
             instance.stuck_reason = reason

@@ -173,11 +173,14 @@ class AsyncRuntime(Runtime):
         """The task is cancelled, and has ended when this returns."""
         deadline = time.monotonic() + seconds
         try:
-            return await asyncio.wait_for(self.call(function), seconds)
+            result = await asyncio.wait_for(self.call(function), seconds)
         except asyncio.TimeoutError:
             if time.monotonic() < deadline - 0.001:  # It is the action's own.
                 raise
             raise Retry("timeout") from None
+        if time.monotonic() > deadline:  # It has blocked the loop, or has ignored its cancellation.
+            raise Retry("timeout")
+        return result
 
     async def extend(self, seconds: float) -> None:
         await self.attempt.aupdate(extend=seconds)

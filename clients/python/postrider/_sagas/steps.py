@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from .._errors import Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS, Reply, Steps
-from .journal import INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
+from .journal import FAILURE, INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
 from .ledger import Ledger
 from .stops import Stuck
 from .turn import Turn
@@ -41,6 +41,8 @@ class Step:
     undo_retry_delays: Sequence[int] = field(default=(), kw_only=True)
     stored_input: str | None = field(default=None, init=False)
     """What is stored with the step's entry, or will be."""
+    failure: str | None = field(default=None, init=False)
+    """The error with which the action is given up."""
 
     @property
     def ledger(self) -> Ledger:
@@ -82,14 +84,19 @@ class Step:
                 self.turn.displaced.add(before)
 
     async def save(self, entry: Entry, *history: Line, refusal: str | None = None, **wait: Any) -> None:
-        values = {INPUT + self.name: self.stored_input, REFUSAL + self.name: refusal}
+        values = {INPUT + self.name: self.stored_input, REFUSAL + self.name: refusal, FAILURE + self.name: self.failure}
         await self.ledger.save(entry, *history, values={row: text for row, text in values.items() if text},
                                alert=self.alert_for(entry), **wait)
 
     async def keep_waiting(self, entry: Entry) -> None:
         await self.ledger.keep_waiting(self.alert_for(entry))
 
+    def is_undo_overdue(self, entry: Entry) -> bool:
+        return entry.undo in ("started", "unfinished") and entry.attempts > len(self.undo_retry_delays)
+
     def alert_for(self, entry: Entry) -> str:
+        if self.is_undo_overdue(entry):
+            return "undo_failed"
         is_late = entry.attempts > len(self.retry_delays) and entry.status in ("started", "unfinished")
         return "retries_exhausted" if is_late and self.ledger.past_pivot else ""
 
@@ -119,7 +126,8 @@ class Step:
         delays = self.undo_retry_delays if undoing else self.retry_delays
         if failures <= len(delays):
             return delays[failures - 1]
-        if undoing or not self.ledger.past_pivot:
+        is_endless = not self.ledger.definition._intercept if undoing else self.ledger.past_pivot
+        if not is_endless:
             return None
         return max(min(1000 << min(failures - len(delays) - 1, 10), MAX_BACKOFF_MS), *delays[-1:], 0)
 
@@ -268,8 +276,9 @@ class Call(Step):
             headers = {"saga-id": id, "saga-step": self.name, "saga-command-id": command_id,
                        "saga-round": str(entry.round), "saga-reply-type": self.reply_type}
             await ledger.sql(lambda journal: self.send(journal, type, headers))
-            delay = None if self.timeout_ms is None else min(
-                self.timeout_ms + (self.next_delay(entry.attempts + 1, undoing) or 0), MAX_DELAY_MS)
+            is_report_next = undoing and entry.attempts == len(self.undo_retry_delays)  # No pause may delay that.
+            pause = 0 if is_report_next else self.next_delay(entry.attempts + 1, undoing) or 0
+            delay = None if self.timeout_ms is None else min(self.timeout_ms + pause, MAX_DELAY_MS)
             await self.save(entry, *history, *[Line("sent", self.name, type)] * (entry.attempts <= MAX_RECORDED_ERRORS),
                             wait={"for": "reply", "command": command_id}, delay_ms=delay)
 

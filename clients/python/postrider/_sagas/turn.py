@@ -11,7 +11,7 @@ from typing import Any, Protocol, cast
 from .._errors import Cancelled, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import time_of
 from .captures import Trail
-from .journal import INPUT, REFUSAL
+from .journal import FAILURE, INPUT, REFUSAL
 from .ledger import Ledger, Owner
 from .runtime import Runtime, in_context
 from .stops import Interrupted, Stop, Stuck, Suspended, TurnBack, Undone
@@ -27,6 +27,7 @@ class Definition(Owner, Protocol):
     """What a turn needs of a SagaDefinition."""
 
     queue: str | None
+    _deadline_ms: int | None
     _result: Declared | None
 
     async def _call(self, turn: "Turn") -> object: ...
@@ -44,6 +45,7 @@ class Step(Protocol):
     @property
     def has_code(self) -> bool: ...
     def check_input(self, stored: str | None) -> None: ...
+    def is_undo_overdue(self, entry: Entry) -> bool: ...
     def on_next_step(self) -> None: ...
     def before_undos(self) -> None: ...
     def check_undo(self) -> None: ...
@@ -71,6 +73,8 @@ class Turn:
         self.trail = Trail()
         self.patches: dict[str, bool] = {}
         self.stopped: Stop | None = None
+        self.called = ""
+        """The step that the function has called last, even if its arguments were refused."""
         self.has_ended, self.unawaited = False, 0
         self._undoing: Step | None = None
         """The step for whose undo the function runs once more."""
@@ -120,6 +124,9 @@ class Turn:
         if is_known and ledger.instance.state == "completed":
             async with ledger.transaction():
                 await ledger.turn_back("cancelled", cancelled=True)
+        elif is_known and self.definition._deadline_ms and not (ledger.entries or "deadline_ms" in ledger.progress):
+            async with ledger.transaction():
+                await ledger.set_deadline(self.definition._deadline_ms)
         return True
 
     async def replay(self) -> str | Refused | Stop:
@@ -139,7 +146,7 @@ class Turn:
         except (KeyboardInterrupt, GeneratorExit):
             raise
         except BaseException as error:
-            ending = refusal_in(error) or self._stop_for(error, next(reversed(self.reached), ""), "The function")
+            ending = refusal_in(error) or self._stop_for(error, self.called, "The function")
         self._leave_step()
         if ledger.step is not None or self.unawaited:
             self.stopped = self.stopped or Stuck("handler_failed", ledger.step or "", "A step has not been awaited.")
@@ -181,7 +188,7 @@ class Turn:
                 if isinstance(ending, Refused) and not ledger.past_pivot:
                     await ledger.turn_back(clean_code(ending.code), cancelled=False)
                 elif ledger.is_cancelled:
-                    await ledger.turn_back("cancelled", cancelled=True)
+                    await ledger.obey_cancellation()
                 elif isinstance(ending, Refused):
                     raise Stuck("refused_after_pivot", next(reversed(self.reached), ""),
                                 f"The refusal {clean_code(ending.code)} has left the function after its pivot.")
@@ -227,6 +234,9 @@ class Turn:
             self._check_time()
             await step.undo(entry if entry.undo == "started" else
                             entry._replace(undo="due", attempts=0, repeated=False, lost=0))
+            if step.is_undo_overdue(self.ledger.entries[entry.name]) and not step.is_undo_overdue(entry):
+                raise Stuck("undo_failed", entry.name,
+                            "The step's undo keeps failing. It is retried slowly until it succeeds.")
             self._suspend_if_waiting()
         if self.ledger.entries[entry.name].undo == "failed":
             raise Stuck("undo_failed", entry.name, "The step's undo has failed. Retry it, or undo the step by hand and"
@@ -262,7 +272,8 @@ class Turn:
         if self.stopped:
             raise self.stopped
         if entry.status != "ok":
-            raise error_of(entry, self.ledger.values.get(REFUSAL + step.name))
+            values = self.ledger.values
+            raise error_of(entry, values.get(REFUSAL + step.name), values.get(FAILURE + step.name))
         return entry
 
     async def _settle(self, step: Step) -> Entry:

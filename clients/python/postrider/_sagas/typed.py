@@ -156,11 +156,14 @@ def _subclasses(kind: type[Refused]) -> Iterator[type[Refused]]:
         yield from _subclasses(each)
 
 
-def error_of(entry: Entry, refusal: str | None) -> Refused:
+def error_of(entry: Entry, refusal: str | None, failure: str | None) -> Refused:
     """What a step raises that has not succeeded. A subclass is restored without its constructor."""
     stored = json.loads(refusal or "null")
     if not stored or stored["code"] != entry.code:
-        return StepFailed(entry.code, entry.name) if entry.status == "failed" else Refused(entry.code)
+        if entry.status != "failed":
+            return Refused(entry.code)
+        cause = json.loads(failure or "{}")
+        return StepFailed(entry.code, entry.name, cause.get("type", ""), cause.get("message", ""))
     # A module is `__main__` in one process and has its name in another, so it only decides between namesakes.
     namesakes = [each for each in _subclasses(Refused) if each.__qualname__ in stored["types"][:1]]
     kind = max(reversed(namesakes), key=lambda each: each.__module__ == stored.get("module"), default=Refused)

@@ -14,6 +14,7 @@ from typing import Any
 
 from .._calls import log
 from .._codec import check_read_back
+from .._error_text import error_text
 from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS
@@ -204,12 +205,17 @@ class UserCode(Step):
         async with ledger.transaction():
             if chosen.get("outcome") != "snooze":
                 await ledger.store_error(self.name, error)
-            if isinstance(error, Fail) and (undoing or not ledger.past_pivot):
+            is_final = isinstance(error, Fail) and (undoing or not ledger.past_pivot)
+            if (is_final or delay is None) and not undoing:
+                text = error_text((error.__cause__ or error) if chosen else error)
+                self.failure = json.dumps({"type": text["type"], "message": text["message"] * ledger.keeps_errors})
+            if is_final:
                 await self.give_up(entry, undoing, "failed", code, *history)
             elif delay is None:
                 await self.give_up(entry, undoing, "failed", "retries_exhausted", *history)
             else:
-                delay = delay if chosen.get("delay_ms") is None else min(max(chosen["delay_ms"], 0), MAX_DELAY_MS)
+                if chosen.get("delay_ms") is not None:
+                    delay = min(max(chosen["delay_ms"], delay if self.is_undo_overdue(entry) else 0), MAX_DELAY_MS)
                 await self.save(entry, *history, wait={"for": "retry"}, delay_ms=delay)
 
     def function_for(self, entry: Entry, undoing: bool) -> tuple[Callable[..., object], tuple[object, ...]]:

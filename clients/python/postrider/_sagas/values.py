@@ -30,11 +30,14 @@ SagaKey = str | int | uuid.UUID
 
 
 class StepFailed(Refused):
-    """A step has used up its attempts, or a child saga has not completed. The step has already been undone."""
+    """A step has used up its attempts, or a child saga has not completed. The step has already been undone.
 
-    def __init__(self, code: str, step: str = "") -> None:
+    `error_type` and `error_message` describe what the last attempt has raised. They are the same on every replay.
+    """
+
+    def __init__(self, code: str, step: str = "", error_type: str = "", error_message: str = "") -> None:
         super().__init__(code)
-        self.step = step
+        self.step, self.error_type, self.error_message = step, error_type, error_message
 
 
 class Signal(NamedTuple):

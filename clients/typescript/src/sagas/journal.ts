@@ -13,6 +13,7 @@ import {
 export const STEP = "local/step/";
 export const INPUT = "local/input/";
 export const REFUSAL = "local/refusal/";
+export const FAILURE = "local/failure/";
 export const SIGNAL = "local/signal/";
 const ERROR = "local/error/";
 export const RESULT = "local/result";
@@ -26,6 +27,7 @@ const INITIAL_PROGRESS = {
 };
 const JOB_POLICY = { retryDelaysMs: Array.from({ length: 64 }, (_, at) => (at < 16 ? 1000 : 30_000)), maxDeaths: 64 };
 const BARRIER_COLUMNS = "saga_id, step, state, round_no, code, reply, created_at";
+export const DEADLINE_TIMER = -1;
 const RECENT_EVENTS = 100_000;
 const IDS_PER_QUERY = 512;
 
@@ -48,7 +50,7 @@ export interface Child {
 export interface StoredSteps {
   /** In the order of the steps. */
   entries: Entry[];
-  /** Their inputs and refusals, by the names of those rows. */
+  /** Their inputs, refusals and failures, by the names of those rows. */
   values: Map<string, string>;
 }
 
@@ -113,8 +115,8 @@ export class Journal {
     yield* this.sql.enqueue(this.turn(name, id, queue));
   }
 
-  *enqueueTimer({ saga, id, rowVersion, progress }: Instance, delayMs: number): Steps<void> {
-    yield* this.sql.enqueue(this.job(saga, { id, timer: rowVersion }, { queue: progress.queue, delayMs }));
+  *enqueueTimer({ saga, id, rowVersion, progress }: Instance, delayMs: number, timer = rowVersion): Steps<void> {
+    yield* this.sql.enqueue(this.job(saga, { id, timer }, { queue: progress.queue, delayMs }));
   }
 
   *emit(type: string, body: string, headers: Record<string, string>): Steps<void> {
@@ -140,6 +142,8 @@ export class Journal {
     if (!found) return;
     const [name, { wait, stuck, queue }] = found;
     const { now } = this.sql;
+    // The program runs this job itself, but a test has no program.
+    if (timer === DEADLINE_TIMER) yield* this.send(name, id, [CANCEL, "done", "deadline", "null"], queue);
     if (wait?.timer === timer) {
       yield [`UPDATE ${this.instances} SET next_timer_at = ${now} WHERE id = ? AND next_timer_at > ${now}`, [id]];
     } else if (stuck?.timer !== timer) {
@@ -187,7 +191,8 @@ export class Journal {
   *steps(id: string): Steps<StoredSteps> {
     const rows = yield [
       `SELECT step, code, reply FROM ${this.barrier}
-       WHERE saga_id = ? AND (step LIKE '${STEP}%' OR step LIKE '${INPUT}%' OR step LIKE '${REFUSAL}%')`,
+       WHERE saga_id = ? AND (step LIKE '${STEP}%' OR step LIKE '${INPUT}%' OR step LIKE '${REFUSAL}%'
+         OR step LIKE '${FAILURE}%')`,
       [id],
     ];
     const stored: StoredSteps = { entries: [], values: new Map() };

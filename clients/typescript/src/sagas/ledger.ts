@@ -3,11 +3,14 @@
 import { Postponed } from "../postponed.js";
 import { errorText } from "../error_text.js";
 import type { Flow, Steps } from "../steps.js";
-import { type Change, INPUT, type Journal, RESULT, type Row, rowOf, type StoredSteps } from "./journal.js";
+import {
+  CANCEL, type Change, DEADLINE_TIMER, INPUT, type Journal, RESULT, type Row, rowOf, type StoredSteps,
+} from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
 import { Interrupted, Stuck, TurnBack } from "./stops.js";
 import {
-  type Entry, type Instance, isUntouched, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState, type WaitsFor,
+  type Entry, type Instance, isFinished, isUntouched, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState,
+  type WaitsFor,
 } from "./values.js";
 
 const MAX_RECHECK_MS = 30_000;
@@ -27,7 +30,7 @@ interface Saving {
 export class Ledger {
   /** In the order of the steps. */
   readonly entries: Map<string, Entry>;
-  /** The inputs and refusals of the steps, by the names of their rows. */
+  /** The inputs, refusals and failures of the steps, by the names of their rows. */
   readonly values = new Map<string, string>();
   /** What stored commands and children were given, where the function gives them something else now. */
   readonly displaced = new Set<string>();
@@ -143,13 +146,24 @@ export class Ledger {
       this.written = entry;
       progress.entries = Math.max(progress.entries, entry.n);
     }
-    yield* this.write(journal, this.liveState, { rows, history, timer: delayMs }, alert);
+    yield* this.write(journal, this.liveState(alert), { rows, history, timer: delayMs }, alert);
     if (delayMs !== undefined) yield* journal.enqueueTimer(this.instance, delayMs);
   }
 
   /** Writes only if the saga was stuck, and has now got as far as it was. */
   *keepWaiting(journal: Journal, alert: string): Steps<void> {
-    if (this.progress.stuck) yield* this.write(journal, this.liveState, { timer: "keep" }, alert);
+    if (this.progress.stuck) yield* this.write(journal, this.liveState(alert), { timer: "keep" }, alert);
+  }
+
+  *setDeadline(journal: Journal, delayMs: number): Steps<void> {
+    this.progress.deadline_ms = delayMs;
+    yield* this.save(journal, undefined, [["deadline", "", `in ${delayMs} ms`]]);
+    yield* journal.enqueueTimer(this.instance, delayMs, DEADLINE_TIMER);
+  }
+
+  *obeyCancellation(journal: Journal): Steps<void> {
+    const cause = (yield* journal.row(this.instance.id, CANCEL))?.[2];
+    yield* this.turnBack(journal, cause || "cancelled", !cause);
   }
 
   *turnBack(journal: Journal, code: string, isCancelled: boolean): Steps<void> {
@@ -189,7 +203,8 @@ export class Ledger {
     return isNew;
   }
 
-  private get liveState(): SagaState {
+  private liveState(alert?: string): SagaState {
+    if (alert === "undo_failed") return alert;
     const { turned_back, wait } = this.progress;
     return turned_back ? "compensating" : wait?.for === "sleep" || wait?.for === "signal" ? "waiting" : "running";
   }
@@ -206,6 +221,7 @@ export class Ledger {
     if (this.code.announce) progress.announce = true;
     const isRoutine = [instance.state, state].every((each) => each === "running" || each === "waiting");
     if (state !== instance.state && !isRoutine) history.push(["state", "", `${instance.state} -> ${state}`]);
+    if (progress.overdue && !isFinished(state)) reason ||= "deadline_passed";
     const isNewlyStuck = reason !== "" && reason !== instance.stuckReason;
     if (reason || instance.stuckReason !== "late_undo_failed") instance.stuckReason = reason;
     instance.state = state;

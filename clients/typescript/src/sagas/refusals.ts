@@ -53,9 +53,10 @@ export function refusalJson(error: Refused, code: string): string {
 }
 
 /** What a step rejects with that has not succeeded. */
-export function errorOf({ name, status, code }: Entry, refusal = "null"): Refused {
+export function errorOf({ name, status, code }: Entry, refusal = "null", failure = "{}"): Refused {
   const stored = parseStored(refusal) as StoredRefusal | null;
-  if (stored?.code !== code) return status === "failed" ? new StepFailed(code, name) : new Refused(code);
+  const { type, message } = JSON.parse(failure) as { type?: string; message?: string };
+  if (stored?.code !== code) return status === "failed" ? new StepFailed(code, name, type, message) : new Refused(code);
   const error = Object.assign(new Refused(code), stored.fields);
   storedTypes.set(error, stored.types);
   return error;

@@ -4,7 +4,7 @@ import type { Attempt } from "../attempt.js";
 import type { Client } from "../client.js";
 import { describeError } from "../error_text.js";
 import { Fail } from "../errors.js";
-import { checkFunction, checkOptions, integerIn } from "../options.js";
+import { checkFunction, checkOptions, integerIn, numberIn } from "../options.js";
 import type { Pipeline } from "../pipeline.js";
 import type { Logger } from "../results.js";
 import type { Steps } from "../steps.js";
@@ -16,7 +16,9 @@ import { Saga } from "./saga.js";
 import type { Step } from "./steps.js";
 import { Interrupted, Suspended } from "./stops.js";
 import { Turn } from "./turn.js";
-import { type AnySaga, checkQueue, type Instance, isFinished, isUntouched, MAX_VERSION, nameOf } from "./values.js";
+import {
+  type AnySaga, checkQueue, type Instance, isFinished, isUntouched, MAX_DELAY_MS, MAX_VERSION, nameOf,
+} from "./values.js";
 
 export interface SagaOptions {
   /** By default that of the definition, or 1. A saga keeps its starter's version, and older workers leave it alone. */
@@ -24,6 +26,8 @@ export interface SagaOptions {
   queue?: string;
   /** Writes an event such as saga.NAME.completed when the saga ends or gets stuck. These events need a route. */
   announce?: boolean;
+  /** After that long a saga is compensated, or is only reported if it has passed its pivot. */
+  deadlineMs?: number;
   /** The client whose `inject` and `maxTransactions` apply. It must have the worker's schema and prefix. */
   client?: Client;
 }
@@ -43,6 +47,7 @@ export class Runner {
   readonly version: number;
   readonly queue: string | undefined;
   readonly announce: boolean;
+  readonly deadlineMs: number | undefined;
   readonly client: Client;
   /** Set while `runSaga` runs, which also keeps a stuck saga from trying again. */
   rehearsal: { intercept(step: Step): void; errors: unknown[] } | undefined;
@@ -59,12 +64,14 @@ export class Runner {
       throw new TypeError("The second argument must be what `inbox` takes, such as a pool.");
     }
     checkFunction("The saga's function", body);
-    checkOptions(options, ["version", "queue", "announce", "client"]);
+    checkOptions(options, ["version", "queue", "announce", "deadlineMs", "client"]);
     const defined = typeof saga === "string" ? undefined : saga;
     const queue = options.queue ?? defined?.queue;
     this.version = integerIn("version", options.version ?? defined?.version ?? 1, 1, MAX_VERSION);
     this.queue = queue === undefined ? undefined : checkQueue(queue);
     this.announce = Boolean(options.announce);
+    const { deadlineMs } = options;
+    this.deadlineMs = deadlineMs == null ? undefined : Math.round(numberIn("deadlineMs", deadlineMs, 1, MAX_DELAY_MS));
     this.client = options.client ?? host.client;
   }
 

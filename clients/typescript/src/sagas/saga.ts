@@ -21,7 +21,7 @@ export interface StepOptions<Undo> {
   undo?: Undo;
   /** The delay before each retry. By default they are 1 s, 5 s and 30 s, but a call has none. */
   retryDelaysMs?: readonly number[];
-  /** By default 5 s, 30 s, 2 min and 10 min. */
+  /** By default 5 s, 30 s, 2 min and 10 min. After that the saga is reported, and slower retries follow. */
   undoRetryDelaysMs?: readonly number[];
 }
 
@@ -100,6 +100,7 @@ export class Saga<Tx = unknown> {
     options?: StepOptions<(tx: Tx, result: Stored<Awaited<T>>) => unknown>,
   ): Promise<Stored<Awaited<T>>>;
   transaction(name: string, action: unknown, options: StepOptions<unknown> = {}): Promise<unknown> {
+    this.#enter(name);
     return this.#reach(new TransactionStep(this.#turn, name, ...codeOf(action, options)));
   }
 
@@ -119,6 +120,7 @@ export class Saga<Tx = unknown> {
     options?: StepTimeout & StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown>,
   ): Promise<Stored<Awaited<T>>>;
   step(name: string, action: unknown, options: StepTimeout & StepOptions<unknown> = {}): Promise<unknown> {
+    this.#enter(name);
     const code = codeOf(action, options, "timeoutMs");
     const timeoutMs = options.timeoutMs == null ? undefined : numberIn("timeoutMs", options.timeoutMs, 1, 86_400_000);
     return this.#reach(new OutsideStep(this.#turn, name, ...code, timeoutMs));
@@ -126,8 +128,9 @@ export class Saga<Tx = unknown> {
 
   /** Sends an event of the type `command` to a participant, and returns the payload of its reply. */
   call<Reply = unknown>(name: string, command: string, payload?: unknown, options: CallOptions = {}): Promise<Reply> {
+    this.#enter(name);
     checkOptions(options, [...STEP_OPTIONS, "timeoutMs"]);
-    if (checkName("A step's name", name).startsWith("local/")) {
+    if (name.startsWith("local/")) {
       throw new RangeError('The name of a call must not start with "local/".');
     }
     return this.#reach(new Call(this.#turn, name, delaysOf(options, []), {
@@ -139,6 +142,7 @@ export class Saga<Tx = unknown> {
   }
 
   sleep(name: string, durationMs: number): Promise<void> {
+    this.#enter(name);
     return this.#reach(new Wait(this.#turn, name, [], timeLeft("A sleep", durationMs)), () => undefined);
   }
 
@@ -149,6 +153,7 @@ export class Saga<Tx = unknown> {
   wait<Value = unknown>(signal: string, options?: { name?: string; timeoutMs?: undefined }): Promise<Value>;
   wait<Value = unknown>(signal: string, options: { name?: string; timeoutMs?: number }): Promise<Value | undefined>;
   wait(signal: string, options: { name?: string; timeoutMs?: number } = {}): Promise<unknown> {
+    this.#enter(options?.name ?? signal);
     checkOptions(options, ["name", "timeoutMs"]);
     return this.#reach(this.#wait(options.name ?? signal, [signal], options), (entry) => signalOf(entry)?.value);
   }
@@ -159,6 +164,7 @@ export class Saga<Tx = unknown> {
     signals: readonly Name[],
     options: { timeoutMs?: number } = {},
   ): Promise<Signal<Name, Value> | undefined> {
+    this.#enter(name);
     checkOptions(options, ["timeoutMs"]);
     return this.#reach(this.#wait(name, signals, options), signalOf);
   }
@@ -226,6 +232,7 @@ export class Saga<Tx = unknown> {
   }
 
   #children(name: string, saga: AnySaga, inputs: readonly unknown[], options: ChildOptions): Children {
+    this.#enter(name);
     checkOptions(options, ["queue"]);
     if (!Array.isArray(inputs)) throw new TypeError("inputs must be an array.");
     const { runner, ledger } = this.#turn;
@@ -235,9 +242,14 @@ export class Saga<Tx = unknown> {
     return new Children(this.#turn, name, child, [...inputs], queue, given?.version ?? known?.version ?? 0);
   }
 
+  /** Precedes the checks of a step's arguments, so that their errors are reported for this step. */
+  #enter(name: string): void {
+    this.#turn.called = checkName("A step's name", name);
+  }
+
   #reach<T>(step: Step, read = (entry: Entry) => parseStored(entry.result)): Promise<T> {
     const turn = this.#turn;
-    checkName("A step's name", step.name);
+    this.#enter(step.name);
     turn.runner.rehearsal?.intercept(step);
     turn.unawaited.add(step);
     return new LazyPromise(async () => read(await turn.reach(step)) as T);

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { Refused } from "../errors.js";
 import type { Steps } from "../steps.js";
-import { type Child, INPUT, type Journal, REFUSAL, UNDO } from "./journal.js";
+import { type Child, FAILURE, INPUT, type Journal, REFUSAL, UNDO } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import { isSubclass, refusalJson } from "./refusals.js";
 import { type Stop, Stuck } from "./stops.js";
@@ -23,6 +23,7 @@ export interface Delays {
 /** What a step needs of its turn. */
 export interface Owner {
   readonly ledger: Ledger;
+  readonly runner: { readonly rehearsal: unknown };
   readonly signal: AbortSignal;
   readonly stopped: Stop | undefined;
   /** Set while an action or an undo runs. */
@@ -37,8 +38,10 @@ export abstract class Step {
   readonly ledger: Ledger;
   /** What is stored with the step's entry, or will be. */
   protected storedInput: string | undefined;
+  /** The error with which the action is given up. */
+  protected failure: string | undefined;
 
-  constructor(readonly turn: Owner, readonly name: string, private delays: Delays = { action: [], undo: [] }) {
+  constructor(readonly turn: Owner, readonly name: string, protected delays: Delays = { action: [], undo: [] }) {
     this.ledger = turn.ledger;
   }
 
@@ -99,7 +102,8 @@ export abstract class Step {
   /** Returns the delay after that many failed attempts, or undefined if the step is given up. */
   protected nextDelay(failures: number, isUndo: boolean): number | undefined {
     const delays = isUndo ? this.delays.undo : this.delays.action;
-    if (failures <= delays.length || isUndo || !this.ledger.isPastPivot) return delays[failures - 1];
+    const isEndless = isUndo ? !this.turn.runner.rehearsal : this.ledger.isPastPivot;
+    if (failures <= delays.length || !isEndless) return delays[failures - 1];
     return Math.max(Math.min(1000 * 2 ** (failures - delays.length - 1), MAX_BACKOFF_MS), delays.at(-1) ?? 0);
   }
 
@@ -118,7 +122,7 @@ export abstract class Step {
   }
 
   protected save(journal: Journal, entry: Entry, history: Line[], wait?: WaitsFor, delayMs?: number): Steps<void> {
-    const values = { [INPUT + this.name]: this.storedInput };
+    const values = { [INPUT + this.name]: this.storedInput, [FAILURE + this.name]: this.failure };
     return this.ledger.save(journal, entry, history, { wait, delayMs, values, alert: this.alertFor(entry) });
   }
 
@@ -151,7 +155,13 @@ export abstract class Step {
     return this.save(journal, { ...entry, status, code, undo }, [...history, this.line(status, code)]);
   }
 
-  private alertFor({ status, attempts }: Entry): string {
+  isUndoOverdue({ undo, attempts }: Entry): boolean {
+    return (undo === "started" || undo === "unfinished") && attempts > this.delays.undo.length;
+  }
+
+  private alertFor(entry: Entry): string {
+    if (this.isUndoOverdue(entry)) return "undo_failed";
+    const { status, attempts } = entry;
     const isOpen = status === "started" || status === "unfinished";
     return this.ledger.isPastPivot && isOpen && attempts > this.delays.action.length ? "retries_exhausted" : "";
   }
@@ -275,8 +285,9 @@ export class Call extends Bookkeeping {
     command.payload = this.storedInput ?? command.payload;
     const type = (isUndo && command.undoType) || command.type;
     yield* this.send(journal, type, commandId, entry.round);
-    const delayMs = command.timeoutMs === undefined ? undefined
-      : Math.min(command.timeoutMs + (this.nextDelay(entry.attempts + 1, isUndo) ?? 0), MAX_DELAY_MS);
+    const isReportNext = isUndo && entry.attempts === this.delays.undo.length; // No pause may delay that.
+    const pauseMs = isReportNext ? 0 : (this.nextDelay(entry.attempts + 1, isUndo) ?? 0);
+    const delayMs = command.timeoutMs === undefined ? undefined : Math.min(command.timeoutMs + pauseMs, MAX_DELAY_MS);
     history.push(...this.lineOfAttempt(entry, "sent", type));
     yield* this.save(journal, entry, history, { for: "reply", command: commandId }, delayMs);
   }

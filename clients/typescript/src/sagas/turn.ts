@@ -8,7 +8,7 @@ import { Postponed } from "../postponed.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
 import type { Steps } from "../steps.js";
-import { INPUT, type Journal, REFUSAL } from "./journal.js";
+import { FAILURE, INPUT, type Journal, REFUSAL } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import { errorOf } from "./refusals.js";
 import type { Step } from "./steps.js";
@@ -34,6 +34,7 @@ type Ending = string | Refused | Stop;
 export interface Registered {
   readonly version: number;
   readonly queue: string | undefined;
+  readonly deadlineMs: number | undefined;
   readonly host: { readonly sagas: ReadonlyMap<string, Registered> };
   readonly rehearsal: { intercept(step: Step): void } | undefined;
   call(turn: Turn): unknown;
@@ -46,6 +47,8 @@ export class Turn {
   /** The steps that the function has called, and that start when it awaits them. */
   readonly unawaited = new Set<Step>();
   currentStep: StepInfo | undefined;
+  /** The step that the function has called last, even if its arguments were refused. */
+  called = "";
   private readonly reached = new Map<string, Step>();
   private readonly unreached: Set<string>;
   private readonly endsAt = performance.now() + TURN_MS;
@@ -95,7 +98,7 @@ export class Turn {
   }
 
   private async prepare(): Promise<boolean> {
-    const { ledger, runner: { queue } } = this;
+    const { ledger, runner: { queue, deadlineMs } } = this;
     const { id, saga, state, version } = ledger.instance;
     const isKnown = version <= this.runner.version;
     if (isKnown && isUntouched(ledger.instance) && queue !== undefined && queue !== ledger.progress.queue) {
@@ -110,6 +113,8 @@ export class Turn {
     }
     if (isKnown && state === "completed") {
       await ledger.transaction((journal) => ledger.turnBack(journal, "cancelled", true));
+    } else if (isKnown && deadlineMs && ledger.entries.size === 0 && !ledger.progress.deadline_ms) {
+      await ledger.transaction((journal) => ledger.setDeadline(journal, deadlineMs));
     }
     return true;
   }
@@ -144,7 +149,7 @@ export class Turn {
     try {
       return this.encodeResult("", await this.runner.call(this));
     } catch (error) {
-      return error instanceof Refused ? error : this.stopFor(error, this.lastReached, "The function");
+      return error instanceof Refused ? error : this.stopFor(error, this.called, "The function");
     }
   }
 
@@ -165,7 +170,7 @@ export class Turn {
     if (ending instanceof Refused && !ledger.isPastPivot) {
       return ledger.turnBack(journal, cleanCode(ending.code), false);
     }
-    if (ledger.isCancelled) return ledger.turnBack(journal, "cancelled", true);
+    if (ledger.isCancelled) return ledger.obeyCancellation(journal);
     if (typeof ending === "string") return ledger.finish(journal, "completed", ending);
     if (!(ending instanceof Refused)) throw ending;
     throw new Stuck("refused_after_pivot", this.lastReached,
@@ -179,6 +184,10 @@ export class Turn {
       this.checkTime();
       const fresh = { undo: "due", attempts: 0, repeated: undefined, lost: undefined } as const;
       await step.undo(entry.undo === "started" ? entry : { ...entry, ...fresh });
+      if (step.isUndoOverdue(this.ledger.entries.get(entry.name) as Entry) && !step.isUndoOverdue(entry)) {
+        throw new Stuck("undo_failed", entry.name,
+          "The step's undo keeps failing. It is retried slowly until it succeeds.");
+      }
       if (this.ledger.progress.wait) throw new Suspended();
     }
     if (this.ledger.entries.get(entry.name)?.undo !== "failed") return;
@@ -212,7 +221,7 @@ export class Turn {
     if (this.isMisused || this.hasEnded) return never();
     if (!entry) return this.suspend();
     if (entry.status === "ok") return entry;
-    throw errorOf(entry, this.ledger.values.get(REFUSAL + step.name));
+    throw errorOf(entry, this.ledger.values.get(REFUSAL + step.name), this.ledger.values.get(FAILURE + step.name));
   }
 
   /** Makes the function let go of what it holds, such as a lock or a place in a limiter. */

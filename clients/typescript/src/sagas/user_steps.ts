@@ -2,6 +2,7 @@
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { isUnpreparable } from "../database_errors.js";
+import { errorText } from "../error_text.js";
 import { Refused, Retry } from "../errors.js";
 import { Postponed } from "../postponed.js";
 import { OUTCOME, typeName } from "../reasons.js";
@@ -137,11 +138,16 @@ export abstract class UserStep extends Step {
       await this.turn.report(text, error);
     }
     const isFinal = isFail && (isUndo || !ledger.isPastPivot);
+    if ((isFinal || usualMs === undefined) && !isUndo) {
+      const { type, message } = errorText((chosen && (error as Error).cause) ?? error);
+      this.failure = JSON.stringify({ type, message: ledger.runtime.attempt.keepsErrors ? message : "" });
+    }
     const record = (journal: Journal) => {
       if (isFinal) return this.giveUp(journal, entry, isUndo, "failed", code, history);
       if (usualMs === undefined) return this.giveUp(journal, entry, isUndo, "failed", "retries_exhausted", history);
       const wantedMs = chosen?.delay_ms ?? NaN;
-      const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, 0), MAX_DELAY_MS);
+      const minMs = this.isUndoOverdue(entry) ? usualMs : 0;
+      const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, minMs), MAX_DELAY_MS);
       return this.save(journal, entry, history, { for: "retry" }, delayMs);
     };
     await ledger.transaction((journal) =>
@@ -251,8 +257,10 @@ export class OutsideStep extends UserStep {
     let timer: NodeJS.Timeout | undefined;
     const timed = { ...info, signal: controller.signal };
     return this.as(timed, () => new Promise((resolve, reject) => {
+      const endsAt = performance.now() + timeoutMs;
       const work = overlapping.run({ turn: this.turn, info: timed }, () => this.call(entry, isUndo));
-      work.then(resolve, reject);
+      // Code that has blocked the event loop ends before its timer can fire.
+      work.then((value) => (performance.now() > endsAt ? reject(new Retry("timeout")) : resolve(value)), reject);
       timer = setTimeout(() => {
         reject(new Retry("timeout"));
         controller.abort(new DOMException("The step has timed out.", "TimeoutError"));

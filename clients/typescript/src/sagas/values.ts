@@ -25,6 +25,7 @@ export type SagaKey = string | number | bigint;
 /**
  * What has become of a signal or a cancellation. With "not_started" it is kept for a saga that does not exist yet. With
  * "duplicate", "finished" and, for a cancellation, "past_pivot" it was dropped.
+ * "sent" does not mean cancelled: the saga may still complete or pass its pivot. `getSaga` tells how it ends.
  */
 export type SendOutcome = "sent" | "not_started" | "duplicate" | "finished" | "past_pivot";
 
@@ -80,9 +81,12 @@ export interface StepInfo {
   readonly signal: AbortSignal;
 }
 
-/** A step has used up its attempts, or a child saga has not completed. The step has already been undone. */
+/**
+ * A step has used up its attempts, or a child saga has not completed. The step has already been undone.
+ * `errorType` and `errorMessage` describe what the last attempt has thrown. They are the same on every replay.
+ */
 export class StepFailed extends Refused {
-  constructor(code: string, readonly step: string = "") {
+  constructor(code: string, readonly step: string = "", readonly errorType = "", readonly errorMessage = "") {
     super(code);
   }
 }
@@ -142,6 +146,8 @@ export interface Progress {
   queue: string;
   entries: number;
   pivot?: boolean;
+  deadline_ms?: number;
+  overdue?: boolean;
   wait?: Readonly<WaitsFor & { step: string; undo?: boolean; timer?: number }>;
   stuck?: Readonly<{ step: string; turns: number; timer?: number }>;
   announce?: boolean;

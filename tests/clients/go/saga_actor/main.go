@@ -107,6 +107,9 @@ func (a actor[Tx]) act(ctx context.Context, saga *postrider.Saga[Tx], label stri
 		return nil, execute("COMMIT")
 	case "sql":
 		return nil, execute(answer.Value.(string))
+	case "block":
+		milliseconds, _ := answer.Value.(json.Number).Int64()
+		time.Sleep(durations(milliseconds)[0])
 	case "nest":
 		return nil, saga.Sleep("inner", 0)
 	}
@@ -233,11 +236,23 @@ func (a actor[Tx]) follow(saga *postrider.Saga[Tx], script []operation) ([]any, 
 			results = append(results, result)
 		} else if op.Catch == "refusal" && errors.As(err, &refused) {
 			results = append(results, object{"caught": refused.Code})
+		} else if op.Catch == "failure" && errors.As(err, &refused) {
+			results = append(results, []string{refused.ErrorType, refused.ErrorMessage})
 		} else if op.Catch != "everything" {
 			return nil, err
 		}
 	}
 	return results, nil
+}
+
+func (a actor[Tx]) chain(ctx context.Context, tx Tx, attempt *postrider.Attempt) error {
+	var next struct {
+		Key     string
+		Replace bool
+	}
+	check(attempt.Decode(&next))
+	_, err := a.client.Enqueue(ctx, tx, postrider.NewJob{Name: "chain", UniqueKey: next.Key, Replace: next.Replace, Delay: time.Hour})
+	return err
 }
 
 func (a actor[Tx]) work(ctx context.Context) error {
@@ -248,6 +263,9 @@ func (a actor[Tx]) work(ctx context.Context) error {
 	placed := postrider.DefineSaga[any, []any]("placed", postrider.SagaOptions{Version: version, Queue: "elsewhere"})
 	postrider.HandleSaga(worker, a.client, a.flow, a.function)
 	postrider.HandleSaga(worker, a.client, placed, a.function)
+	timed := postrider.DefineSaga[any, []any]("timed", postrider.SagaOptions{Announce: true, Deadline: time.Hour})
+	postrider.HandleSaga(worker, a.client, timed, a.function)
+	worker.Job("chain", a.client.Inbox(a.chain))
 	if queue := os.Getenv("ACTOR_QUEUE"); queue != "" {
 		return worker.Work(ctx, queue)
 	}
