@@ -89,6 +89,7 @@ def described(value, is_exact=True):
     if isinstance(value, list | tuple | set | frozenset):
         items = [described(each, False) for each in value]
         return sorted(items, key=lambda each: each if type(each) is str else "")
+    value = int(value) if isinstance(value, bool) else value  # Pydantic reads true as Literal[1].
     return str(pydantic_core.to_jsonable_python(value)).replace("+00:00", "Z")
 
 

@@ -51,7 +51,9 @@ def _field_types(kind: Any) -> dict[Any, Any]:
 def _types_at(kinds: list[Any], read: Any, key: str | int) -> Iterator[Any]:
     for kind in [read.__class__] if is_record(type(read)) else _members(kinds):
         arguments = typing.get_args(kind)
-        if is_record(kind) or hasattr(kind, "__required_keys__"):
+        if kind in (Any, object):
+            yield kind
+        elif is_record(kind) or hasattr(kind, "__required_keys__"):
             yield _field_types(kind).get(key)
         elif _class_of(kind) is tuple and ... not in arguments and isinstance(key, int):
             yield from arguments[key:key + 1]

@@ -1,5 +1,6 @@
 """Runs a task of `django.tasks` as a job's handler, with the results and signals that Django's own backends give."""
 
+import contextlib
 import inspect
 import json
 import logging
@@ -72,7 +73,9 @@ def json_form(returned: object) -> object:
     try:
         return normalize_json(returned)
     except TypeError:
-        return json.loads(write(returned))
+        with contextlib.suppress(TypeError):
+            return json.loads(write(returned))
+        raise
 
 
 class Run:

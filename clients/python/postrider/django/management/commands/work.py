@@ -49,7 +49,10 @@ class Command(BaseCommand):
         connections.close_all()
         limits = [f"--queue-concurrency={limit}" for limit in options["queue_concurrency"] or ()]
         further = options["further"]
-        if options["concurrency"] and not any(word.startswith("--concurrency") for word in further):
+        flags = {word.partition("=")[0] for word in further}
+        if "--schema" in flags:  # With django-tenants, the schema has a default.
+            worker._names = "", worker._names[1]
+        if options["concurrency"] and "--concurrency" not in flags:
             limits.append(f"--concurrency={worker._concurrency}")  # A flag wins over worker.concurrency.
         try:
             worker.work(store, queues=options["queue"] or _settings.options().QUEUES or None, args=[*limits, *further],
