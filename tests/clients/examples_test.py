@@ -1,5 +1,6 @@
 """The examples in each language, and the packages of `make dist`, as a new user runs them."""
 
+import json
 import os
 import pathlib
 import re
@@ -61,6 +62,33 @@ class Examples(EmptyFolder):
                                  "order.paid\nwrite_invoice\n")
             for file in self.folder.glob("app.db*"):
                 file.unlink()
+
+    def test_the_settings_of_a_worker_replace_the_defaults_of_each_client(self):
+        program = BUILD / "bin/postrider"
+        self.environment["POSTRIDER_STORE"] = "sqlite:app.db"
+        self.run_program(program, "migrate")
+        for number, command in enumerate(self.first_jobs()):
+            if number == 0:
+                (self.folder / "postrider.toml").write_text('[worker]\nqueues = ["q0:2"]\n')
+            else:
+                self.environment["POSTRIDER_WORKER_QUEUES"] = f"q{number}"
+            with self.subTest(command):
+                self.run_program(program, "job", "enqueue", "welcome", f"--queue=q{number}", '--payload={"name":"Bo"}')
+                self.assertEqual(self.run_program(*command), "Welcome, Bo\n")
+        (self.folder / "app.py").write_text(first_program_of("python").replace("idle_", 'queues=["named"], idle_'))
+        self.run_program(program, "job", "enqueue", "welcome", "--queue=named", '--payload={"name":"Cy"}')
+        self.assertEqual(self.run_program(sys.executable, "app.py"), "Welcome, Cy\n")
+
+    def test_a_configuration_with_only_jobs_has_no_warning(self):
+        program = BUILD / "bin/postrider"
+        for settings in ("", '[worker]\nqueues = ["mail", "default"]\n'):
+            (self.folder / "postrider.toml").write_text(f'store = "sqlite:app.db"\n{settings}')
+            self.run_program(program, "migrate")
+            findings = json.loads(self.run_program(program, "doctor", "--format=json"))["findings"]
+            # The machine's version of SQLite may deserve a warning.
+            self.assertEqual([each for each in findings if each["severity"] != "note" and "sqlite" not in each["code"]],
+                             [])
+        self.assertNotIn("warning", self.run_program(program, "config", "check"))
 
     def test_a_missing_program_is_explained(self):
         self.environment["POSTRIDER"] = str(self.folder / "missing")

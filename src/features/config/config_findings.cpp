@@ -47,7 +47,8 @@ void diagnose_queues(const config::Settings& settings, std::vector<Finding>& fin
     if (each.route.job) fed.insert(each.route.job->queue);
   for (const auto& share : settings.worker.queues)
     served.insert(share.queue);
-  if (served.empty()) return;
+  // Jobs need no route, so a queue without one is suspect only beside a route without a worker.
+  if (served.empty() || std::ranges::includes(served, fed)) return;
   for (const auto& queue : served) {
     if (fed.contains(queue)) continue;
     findings.push_back({"worker_queue_unfed", FindingSeverity::warning, "queue " + queue,
@@ -82,7 +83,10 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
                                      const std::optional<std::string>& path) {
   auto findings = loaded.findings;
   const auto& settings = loaded.settings;
-  if (settings.routes.empty()) {
+  const bool runs_handlers = std::ranges::any_of(loaded.values, [](const config::SetValue& value) {
+    return value.key->section == "worker" || value.key->section == "receive";
+  });
+  if (settings.routes.empty() && !runs_handlers) {
     findings.push_back({"no_route", FindingSeverity::warning, path.value_or("configuration"),
                         "no route is configured.",
                         "A relay with this configuration delivers no events.",

@@ -47,15 +47,6 @@ Finding not_examined(std::string subject, const Error& error) {
           "Run `postrider doctor` with a role that can read Postrider's tables."};
 }
 
-/// Tells whether the database has jobs or an inbox, and no event that waits for a route.
-bool works_without_routes(const Status& status, const Backlogs& backlogs) {
-  if (status.events.unrouted > 0 || needs_relay(status, {})) return false;
-  return std::ranges::count(status.routes, enqueue_route, &DeliveryCounts::route) > 0 ||
-         std::ranges::any_of(backlogs, [](const observe::Backlog& backlog) {
-           return backlog.feature == "jobs" || backlog.feature == "inbox";
-         });
-}
-
 /// What waits, fails or is paused, and patterns that match nothing.
 void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto operations = session.backend().operations();
@@ -73,7 +64,8 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
   const auto report = collect_backlogs(session.settings(), session.backend(), tables, nullptr);
   append(findings, backlog_findings(report));
-  if (status && works_without_routes(*status, report.backlogs))
+  // An application with only jobs or an inbox needs no route, also before its first job.
+  if (status && status->events.unrouted == 0 && !needs_relay(*status, {}))
     std::erase_if(findings, [](const Finding& finding) { return finding.code == "no_route"; });
   EventFilter latest;
   latest.limit = sample;
