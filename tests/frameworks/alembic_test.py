@@ -17,6 +17,61 @@ from alembic.operations import Operations
 from databases import KIND, PATIENCE, SOURCE, Database, eventually
 
 import postrider.alembic
+from postrider._schema import steps_of
+
+
+class Interrupted(Exception):
+    pass
+
+
+class Steps(unittest.TestCase):
+    LAST = len(steps_of(KIND))
+
+    def setUp(self):
+        self.db = Database(self)
+
+    def upgrade(self):
+        with self.db.engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection, \
+                Operations.context(MigrationContext.configure(connection)):
+            postrider.alembic.upgrade(self.LAST)
+
+    def test_each_interrupted_step_is_finished_and_later_steps_are_judged_by_their_version(self):
+        seen = set()
+
+        @sqlalchemy.event.listens_for(self.db.engine, "before_cursor_execute")
+        def interrupt_once_before_each_record(_connection, _cursor, statement, *_):
+            if "postrider_schema (number, name)" in statement and statement not in seen:
+                seen.add(statement)
+                raise Interrupted
+
+        for number in range(1, self.LAST + 1):
+            with self.assertLogs("postrider", "INFO") as logged, self.assertRaises(Interrupted):
+                self.upgrade()
+            self.assertIn(f"step {number:03}", logged.output[-1])
+        self.upgrade()
+        self.assertIn("up to date", self.db.cli("migrate"))
+
+        self.db.sql(f"INSERT INTO postrider_schema (name, number) VALUES ('add_a >=0.4.0', {self.LAST + 1})")
+        self.upgrade()
+        with self.db.engine.begin() as tx:
+            event = postrider.emit(tx, "a")
+        self.assertIn(event, self.db.cli("relay", "--to=stdout:"))
+        self.db.sql("INSERT INTO postrider_schema (name, number) VALUES ('b >=9.10.0', 998), ('c >=9.9.0', 999)")
+        self.assertRaisesRegex(postrider.Error, "needs Postrider 9.10.0", self.upgrade)
+
+    @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has invalid indexes.")
+    def test_an_invalid_index_is_refused(self):
+        self.upgrade()
+        self.db.cli("migrate", "--down-to=18")
+        self.db.sql("CREATE INDEX outbox_deliveries_time_idx ON outbox_deliveries (route)")
+        self.db.sql("UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'outbox_deliveries_time_idx'::regclass")
+        self.assertRaisesRegex(sqlalchemy.exc.DBAPIError, "outbox_deliveries_time_idx is invalid", self.upgrade)
+        self.assertEqual(self.db.sql("SELECT count(*) FROM postrider_schema"), [(18,)])
+
+    @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has schemas.")
+    def test_tables_in_another_schema_get_no_second_set(self):
+        self.db.cli("migrate", "--schema=clinic")
+        self.assertRaisesRegex(postrider.Error, "in the schema clinic", self.upgrade)
 
 
 class Helpers(unittest.TestCase):

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -18,6 +19,14 @@ import (
 //go:embed schema/*.json
 var schemas embed.FS
 
+const version = "0.4.0"
+
+// step is a migration whose names are filled in.
+type step struct {
+	number     int
+	statements []string
+}
+
 var plainName = regexp.MustCompile(`^([a-z_][a-z0-9_]*)?$`)
 
 // CreateTables creates or updates Postrider's tables in a test's database, without the postrider
@@ -27,14 +36,22 @@ func CreateTables[Tx any](t T, client *postrider.Client[Tx]) {
 	t.Helper()
 	ctx, driver := context.Background(), client.Driver()
 	err := driver.InTransaction(ctx, func(tx Tx) error {
-		statements, err := missingStatements(driver.Dialect, client.Schema, client.Prefix, func(query string) ([][]string, error) {
+		steps, err := missingSteps(driver.Dialect, client.Schema, client.Prefix, func(query string) ([][]string, error) {
 			return driver.Query(ctx, tx, query)
 		})
-		for i := 0; i < len(statements) && err == nil; i++ {
-			if driver.Exec != nil {
-				_, err = driver.Exec(ctx, tx, statements[i])
-			} else {
-				_, err = driver.Query(ctx, tx, statements[i])
+		for _, step := range steps {
+			if logger, ok := t.(interface{ Logf(string, ...any) }); ok {
+				logger.Logf("Applying step %03d of Postrider's schema.", step.number)
+			}
+			for _, statement := range step.statements {
+				if driver.Exec != nil {
+					_, err = driver.Exec(ctx, tx, statement)
+				} else {
+					_, err = driver.Query(ctx, tx, statement)
+				}
+				if err != nil {
+					return err
+				}
 			}
 		}
 		return err
@@ -44,8 +61,8 @@ func CreateTables[Tx any](t T, client *postrider.Client[Tx]) {
 	}
 }
 
-func missingStatements(dialect postrider.Dialect, schema, prefix string,
-	query func(string) ([][]string, error)) (statements []string, err error) {
+func missingSteps(dialect postrider.Dialect, schema, prefix string,
+	query func(string) ([][]string, error)) (missing []step, err error) {
 	first := func(statement string) string {
 		var rows [][]string
 		if err == nil {
@@ -73,19 +90,58 @@ func missingStatements(dialect postrider.Dialect, schema, prefix string,
 			kind = "mariadb"
 		}
 	}
-	applied := 0
+	var steps, records [][]string
 	if first(findRecord) != "" {
-		applied, _ = strconv.Atoi(first("SELECT max(number) FROM " + record)) // NULL is 0.
+		records, err = query("SELECT abs(number), name FROM " + record)
 	}
-	var steps [][]string
 	if file, _ := schemas.ReadFile("schema/" + kind + ".json"); err == nil {
 		err = json.Unmarshal(file, &steps)
 	}
+	if err != nil {
+		return nil, err
+	}
+	applied, err := appliedSteps(records, len(steps))
+	if err != nil {
+		return nil, err
+	}
 	names := strings.NewReplacer("<schema>", schema, "<prefix>", prefix)
-	for ; applied < len(steps); applied++ {
-		for _, statement := range steps[applied] {
-			statements = append(statements, names.Replace(statement))
+	for at, statements := range steps {
+		if !applied[at+1] {
+			for i := range statements {
+				statements[i] = names.Replace(statements[i])
+			}
+			missing = append(missing, step{at + 1, statements})
 		}
 	}
-	return statements, err
+	return missing, nil
+}
+
+// appliedSteps reads the numbers and names of postrider_schema. The name of a step that this client
+// does not know ends with the oldest version that can run on it.
+func appliedSteps(records [][]string, known int) (map[int]bool, error) {
+	applied, needed := map[int]bool{}, version
+	for _, record := range records {
+		number, _ := strconv.Atoi(record[0])
+		applied[number] = true
+		_, oldest, found := strings.Cut(record[1], " >=")
+		if !found {
+			oldest = "of a newer version"
+		}
+		if number > known && sortable(oldest) > sortable(needed) {
+			needed = oldest
+		}
+	}
+	if needed != version {
+		return nil, fmt.Errorf("the database's schema needs at least Postrider %s, and this client is %s; "+
+			"upgrade the client", needed, version)
+	}
+	return applied, nil
+}
+
+// sortable pads the parts of a version, so that versions compare as strings.
+func sortable(dotted string) (padded string) {
+	for _, part := range strings.Split(dotted, ".") {
+		padded += fmt.Sprintf("%9s", part)
+	}
+	return padded
 }

@@ -164,9 +164,20 @@ test("a tenant's search path cannot send work where no worker looks", { skip: di
   assert.deepEqual(await column("SELECT count(*) FROM public.t_outbox_deliveries"), ["2"]);
 });
 
-test("createTables applies each step once", async () => {
+test("createTables applies each step once, and accepts later steps that allow its version", async () => {
   const other = { schema: names.schema, prefix: "other_" };
-  for (let round = 0; round < 2; round++) await createTables(db, new Client(other));
+  const create = () => createTables(db, new Client(other));
+  const records = `${other.schema ? `${other.schema}.` : ""}other_postrider_schema`;
+  await create();
+  if (dialect === "mysql") { // This is what an interruption before the record of each step leaves.
+    await column(`DELETE FROM ${records}`);
+    await create();
+  }
+  await column(`INSERT INTO ${records} (number, name)
+    VALUES (997, 'a >=0.4.0'), (998, 'b >=9.10.0'), (999, 'c >=9.9.0')`);
+  await assert.rejects(create, /needs at least Postrider 9\.10\.0/);
+  await column(`DELETE FROM ${records} WHERE number > 997`);
+  await create();
   if (dialect === "mysql") await column("BEGIN");
   await new Client(other).enqueueMany(db, "a", [1]);
   assert.equal((await runJobs(new Worker(other).job("a", (job) => job.payload), db))[0].result, 1);

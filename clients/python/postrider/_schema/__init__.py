@@ -1,13 +1,15 @@
 """Creates Postrider's tables on the application's own connection, without the program.
 
 Each JSON file of this folder holds the statements of `postrider migrate --print` for one database, step by step.
-tests/frameworks/schema_test.py writes and checks them.
+tests/frameworks/schema_test.py writes and checks them. It makes those of MySQL and MariaDB repeatable.
 """
 
 import json
+import logging
 import re
-from collections.abc import Callable, Sequence
-from contextlib import closing
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager, nullcontext, suppress
 from importlib import resources
 from typing import Any
 
@@ -15,6 +17,7 @@ from .._errors import Error
 
 Execute = Callable[[str], Sequence[Sequence[Any]]]
 
+VERSION = "0.4.0"
 TABLES = {
     "postgres": "SELECT c.relname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace"
                 " WHERE n.nspname = '<schema>'",
@@ -37,8 +40,23 @@ def table_names(prefix: str) -> set[str]:
             for name in re.findall(r'CREATE TABLE (?:IF NOT EXISTS )?(?:"<schema>"\.)?<prefix>(\w+)', sql)}
 
 
-def missing_statements(query: Execute, dialect: str, schema: str, prefix: str, to: int | None) -> list[str]:
-    """The statements of those steps up to `to` that the database has not recorded yet."""
+def check_version(names: Sequence[str]) -> None:
+    """Takes the names of the recorded steps that this client does not know. Each ends with its oldest version."""
+    def parts(version: str) -> list[int]:
+        return [int(part) for part in re.findall(r"\d+", version)] or [sys.maxsize]
+
+    needed = max([VERSION, *(name.partition(" >=")[2] for name in names)], key=parts)
+    if needed != VERSION:
+        wanted = f"Postrider {needed} or later" if needed else "a newer Postrider"
+        raise Error(f"The database's schema needs {wanted}, and this client is {VERSION}. Upgrade the client.")
+
+
+def log_step(number: int) -> None:
+    logging.getLogger("postrider").info("Applying step %03d of Postrider's schema.", number)
+
+
+def missing_steps(query: Execute, dialect: str, schema: str, prefix: str, to: int | None) -> dict[int, list[str]]:
+    """The statements of those steps up to `to` that the database has not recorded yet, by the step's number."""
     is_mariadb = dialect == "mysql" and "mariadb" in str(query("SELECT version()")[0][0]).lower()
     steps = steps_of("mariadb" if is_mariadb else dialect)
     if to is not None and not 1 <= to <= len(steps):
@@ -52,28 +70,31 @@ def missing_statements(query: Execute, dialect: str, schema: str, prefix: str, t
         return sql.replace("<prefix>", prefix).replace("<schema>", schema)
 
     present = {name for name, in query(named(TABLES[dialect]))}
-    applied = set()
-    if prefix + "postrider_schema" in present:
+    applied = {}
+    if has_records := prefix + "postrider_schema" in present:
         table = '"<schema>".<prefix>postrider_schema' if dialect == "postgres" else "<prefix>postrider_schema"
-        applied = {number for number, in query(named(f"SELECT number FROM {table}"))}
-    if not applied and (clashes := present & table_names(prefix) - {prefix + "postrider_schema"}):
+        applied = {abs(number): name for number, name in query(named(f"SELECT number, name FROM {table}"))}
+    check_version([name for number, name in applied.items() if number > len(steps)])
+    # On MySQL, an interrupted first step leaves some tables and no record.
+    has_begun = applied or (has_records and dialect == "mysql")
+    if not has_begun and (clashes := present & table_names(prefix) - {prefix + "postrider_schema"}):
         raise Error(f"The table {min(clashes)} exists, but no migration of Postrider is recorded. If the table is"
                     " yours, give Postrider a `prefix`. Otherwise run `postrider migrate` to repair the records.")
     has_own_outbox = not applied and prefix + "outbox" in present
-    return [named(sql) for number, step in enumerate(steps[:to], 1) if number not in applied for sql in step
-            if not (has_own_outbox and VIEW_STATEMENT.match(sql))]
+    return {number: [named(sql) for sql in step if not (has_own_outbox and VIEW_STATEMENT.match(sql))]
+            for number, step in enumerate(steps[:to], 1) if number not in applied}
 
 
 def refuse_second_set(query: Execute, dialect: str, schema: str, prefix: str) -> None:
-    """A tool that migrates each tenant's schema in turn would create tables in which no worker looks for jobs."""
+    """No worker would look into a second set, unless the client, the URL or the role has named its schema."""
     if dialect != "postgres" or schema:
         return
     rows = query("SELECT schemaname, schemaname = current_schema() FROM pg_tables WHERE tablename ="
                  f" '{prefix}postrider_schema' AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path'"
-                 " AND source = 'session') ORDER BY 1")
+                 " AND source NOT IN ('client', 'user', 'database user')) ORDER BY 1")
     if rows and not any(is_current for _, is_current in rows):
         raise Error(f"Postrider's tables are in the schema {rows[0][0]}, and this migration would create a second set"
-                    " in the schema to which it has set search_path. No worker would run the jobs there. Name the"
+                    " in the first schema of its search_path. No worker would run the jobs there. Name the"
                     ' schema: give the client `schema`, or in Django set POSTRIDER["SCHEMA"].')
 
 
@@ -93,6 +114,26 @@ def executor(connection: Any) -> Execute:
 
 
 def apply(connection: Any, dialect: str, schema: str, prefix: str, to: int | None = None) -> None:
+    """Each step is atomic where the database allows it, even on a connection that commits every statement."""
     execute = executor(connection)
-    for sql in missing_statements(execute, dialect, schema, prefix, to):
-        execute(sql)
+    for number, step in missing_steps(execute, dialect, schema, prefix, to).items():
+        log_step(number)
+        if dialect == "postgres":
+            execute(f"DO $step$ BEGIN EXECUTE $script${';'.join(step)}$script$; END $step$")
+            continue
+        with savepoint(execute) if dialect == "sqlite" else nullcontext():
+            for sql in step:
+                execute(sql)
+
+
+@contextmanager
+def savepoint(execute: Execute) -> Iterator[None]:
+    execute("SAVEPOINT postrider_step")
+    try:
+        yield
+    except BaseException:
+        with suppress(Exception):  # Some errors have ended the whole transaction.
+            execute("ROLLBACK TO postrider_step")
+            execute("RELEASE postrider_step")
+        raise
+    execute("RELEASE postrider_step")

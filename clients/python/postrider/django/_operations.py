@@ -30,8 +30,11 @@ class ApplySteps(Operation):
             return
         place = _schema.executor(connection), DIALECTS[connection.vendor], chosen.SCHEMA, chosen.PREFIX
         _schema.refuse_second_set(*place)
-        for sql in _schema.missing_statements(*place, self.to):
-            schema_editor.execute(sql, params=None)
+        for number, step in _schema.missing_steps(*place, self.to).items():
+            if not schema_editor.collect_sql:
+                _schema.log_step(number)
+            for sql in step:
+                schema_editor.execute(sql, params=None)
 
     def database_backwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,
                            to_state: ProjectState) -> None:

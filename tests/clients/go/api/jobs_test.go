@@ -220,10 +220,28 @@ func TestRunJobsReportsAMissingHandlerAnErrorAndALoop(t *testing.T) {
 	}
 }
 
+// transcript keeps what a helper reports to its test.
+type transcript struct{ strings.Builder }
+
+func (*transcript) Helper()                             {}
+func (s *transcript) Logf(format string, args ...any)   { fmt.Fprintf(s, format, args...) }
+func (s *transcript) Fatalf(format string, args ...any) { s.Logf(format, args...) }
+
 func TestAWorkerServesTheQueueOfItsDefinitionOnTheTablesOfCreateTables(t *testing.T) {
 	db := open(t)
 	db.client.Schema, db.client.Prefix = "", "fresh_"
+	var said transcript
+	postridertest.CreateTables(&said, db.client)
+	equal(t, strings.Contains(said.String(), "Applying step 007"), true)
+	if db.dialect == postrider.MySQL { // This is what an interruption before the record of each step leaves.
+		db.exec("DELETE FROM fresh_postrider_schema")
+	}
 	postridertest.CreateTables(t, db.client)
+	db.exec("INSERT INTO fresh_postrider_schema (number, name) " +
+		"VALUES (997, 'a >=0.4.0'), (998, 'b >=9.10.0'), (999, 'c >=9.9.0')")
+	postridertest.CreateTables(&said, db.client)
+	equal(t, strings.Contains(said.String(), "needs at least Postrider 9.10.0"), true)
+	db.exec("DELETE FROM fresh_postrider_schema WHERE number > 997")
 	postridertest.CreateTables(t, db.client)
 	worker := quietWorker()
 	wrap := postrider.Define[string]("a:b", postrider.JobOptions{Queue: "named_only_here"})

@@ -2,12 +2,15 @@ package starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static starter.Database.IS_POSTGRES;
 import static starter.Database.WITHOUT_JPA;
 
 import io.postrider.NewEvent;
 import io.postrider.Postrider;
 import io.postrider.spring.Outbox;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.sql.Connection;
 import java.util.Collections;
 import java.util.List;
@@ -99,6 +102,10 @@ class MigrationsTest {
     String name = IS_POSTGRES ? "schema=box" : "prefix=pr_";
     assertWorks(start(NO_FLYWAY, "postrider." + name), "--" + name);
     assertThatThrownBy(() -> start(NO_FLYWAY)).hasStackTraceContaining("no relay would read a second set");
+    if (IS_POSTGRES) {
+      database.postrider("migrate", "--schema=box", "--prefix=pr_");
+      assertThatThrownBy(() -> start(NO_FLYWAY, "postrider.prefix=pr_")).hasStackTraceContaining("box.pr_");
+    }
   }
 
   @Test
@@ -126,6 +133,42 @@ class MigrationsTest {
     threads.shutdown();
     assertThat(database.postrider("migrate")).containsIgnoringCase("up to date");
     assertThat(database.postrider("relay", "--to=stdout:")).contains("slow", "passing");
+  }
+
+  @Test
+  void eachStepIsLoggedAndLaterStepsAreJudgedByTheirVersion() throws Exception {
+    PrintStream console = System.out;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(log));
+    try {
+      start(NO_FLYWAY, "logging.level.io.postrider=info");
+    } finally {
+      System.setOut(console);
+    }
+    assertThat(log.toString()).contains("Applying step 001 of Postrider's schema", "Applying step 023");
+    database.sql.execute("INSERT INTO postrider_schema (number, name) VALUES (997, 'a >=0.4.0')");
+    assertWorks(start(NO_FLYWAY));
+    database.sql.execute("INSERT INTO postrider_schema (number, name) VALUES (998, 'b >=9.10.0'), (999, 'c >=9.9.0')");
+    assertThatThrownBy(() -> start(NO_FLYWAY)).hasStackTraceContaining("needs at least Postrider 9.10.0");
+  }
+
+  @Test
+  void stepsThatWereInterruptedOnMysqlAreFinished() throws Exception {
+    assumeFalse(IS_POSTGRES, "There, a step is one transaction.");
+    migrate();
+    database.sql.execute("DELETE FROM postrider_schema");
+    database.sql.execute("DROP TABLE outbox_targets");
+    database.sql.execute("DROP INDEX inbox_messages_due_idx ON inbox_messages");
+    assertWorks(start(NO_FLYWAY));
+    assertThat(database.column("SELECT id FROM inbox_messages FORCE INDEX (inbox_messages_due_idx)"
+        + " CROSS JOIN outbox_targets")).isEmpty();
+  }
+
+  @Test
+  void flywayMigratesAfterTheProgramWithABaselineOfZero() throws Exception {
+    database.postrider("migrate");
+    assertWorks(start(NOT_AT_START, "spring.flyway.baseline-on-migrate=true", "spring.flyway.baseline-version=0"));
+    assertThat(database.column("SELECT script FROM flyway_schema_history")).contains("V1__accounts.sql");
   }
 
   @Test

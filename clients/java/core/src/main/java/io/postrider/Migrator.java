@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -16,11 +17,22 @@ import java.util.regex.Pattern;
 
 /** Applies the steps of {@code postrider migrate}, under the program's lock and with its limits on waiting. */
 final class Migrator {
+  private static final String VERSION = "0.4.0";
+  private static final System.Logger LOG = System.getLogger(Migrator.class.getName());
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern TABLE =
       Pattern.compile("CREATE TABLE (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>(\\w+)");
   private static final Pattern VIEW =
       Pattern.compile("CREATE (?:VIEW|TRIGGER) (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>outbox(?:_insert)?\\s");
+
+  /** A missing step. Its statements for MySQL can be repeated, so a run that was interrupted just starts it again. */
+  private record Step(int number, List<String> statements) {
+    /** Logs the step, and returns its statements. */
+    List<String> begin() {
+      LOG.log(System.Logger.Level.INFO, "Applying step {0,number,000} of Postrider''s schema.", number);
+      return statements;
+    }
+  }
 
   private final Sql sql;
   private final List<List<String>> steps;
@@ -57,9 +69,9 @@ final class Migrator {
         // An older snapshot would lack the steps that another instance has applied while this one waited.
         sql.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(1349743989, 1);"
             + " SET LOCAL lock_timeout = '2s'");
-        List<List<String>> missing = missingSteps();
+        List<Step> missing = missingSteps();
         isDone = missing.isEmpty();
-        for (String statement : isDone ? List.<String>of() : missing.get(0)) {
+        for (String statement : isDone ? List.<String>of() : missing.get(0).begin()) {
           sql.execute(statement);
         }
         sql.connection.commit();
@@ -83,8 +95,10 @@ final class Migrator {
     }
     try {
       sql.execute("SET lock_wait_timeout = 2");
-      for (String statement : missingStatements()) {
-        executeOnMysql(statement);
+      for (Step step : missingSteps()) {
+        for (String statement : step.begin()) {
+          executeOnMysql(statement);
+        }
       }
     } finally {
       sql.execute("SET lock_wait_timeout = " + lockTimeout);
@@ -107,36 +121,58 @@ final class Migrator {
   private void letWritersThrough(SQLException error) throws SQLException {
     boolean isLocked = sql.isPostgres ? "55P03".equals(error.getSQLState()) : error.getErrorCode() == 1205;
     if (!isLocked || System.nanoTime() - started > TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
-      throw new SQLException("Postrider's migration has failed. `postrider migrate` also finishes one that was"
-          + " interrupted. " + error.getMessage(), error.getSQLState(), error.getErrorCode(), error);
+      throw new SQLException("Postrider's migration has failed, and the next one continues it. " + error.getMessage(),
+          error.getSQLState(), error.getErrorCode(), error);
     }
     LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
   }
 
   List<String> missingStatements() throws SQLException {
-    return missingSteps().stream().flatMap(List::stream).toList();
+    return missingSteps().stream().flatMap(step -> step.begin().stream()).toList();
   }
 
-  private List<List<String>> missingSteps() throws SQLException {
+  private List<Step> missingSteps() throws SQLException {
     String schema = schema();
     List<String> present = sql.strings(sql.pick(
         "SELECT relname FROM pg_class JOIN pg_namespace AS n ON n.oid = relnamespace WHERE nspname = ?",
         "SELECT table_name FROM information_schema.tables WHERE table_schema = ?"), schema);
     String records = sql.prefix + "postrider_schema";
-    List<String> applied = !present.contains(records) ? List.of()
-        : sql.strings("SELECT number FROM " + sql.pick("\"" + schema + "\".", "") + records);
-    if (applied.isEmpty()) {
+    String table = sql.pick("\"" + schema + "\".", "") + records;
+    List<String> applied = present.contains(records) ? sql.strings("SELECT abs(number) FROM " + table) : List.of();
+    if (!applied.isEmpty()) {
+      checkVersion(sql.strings("SELECT name FROM " + table + " WHERE number > " + steps.size()));
+    } else if (sql.isPostgres || !present.contains(records)) {
+      // On MySQL, an empty table of records means that the first step has passed this check and was interrupted.
       checkFirstMigration(present);
     }
     boolean hasOwnOutbox = present.contains(sql.prefix + "outbox");
-    List<List<String>> missing = new ArrayList<>();
+    List<Step> missing = new ArrayList<>();
     for (int number = 1; number <= steps.size(); number++) {
       if (!applied.contains(Integer.toString(number))) {
-        missing.add(steps.get(number - 1).stream().filter(text -> !(hasOwnOutbox && VIEW.matcher(text).lookingAt()))
-            .map(text -> text.replace("<prefix>", sql.prefix).replace("<schema>", schema)).toList());
+        missing.add(new Step(number, steps.get(number - 1).stream()
+            .filter(text -> !(hasOwnOutbox && VIEW.matcher(text).lookingAt()))
+            .map(text -> text.replace("<prefix>", sql.prefix).replace("<schema>", schema)).toList()));
       }
     }
     return missing;
+  }
+
+  /** Takes the names of the recorded steps that this client does not know. Each ends with its oldest version. */
+  private static void checkVersion(List<String> names) {
+    String needed = VERSION;
+    for (String name : names) {
+      String oldest = name.contains(" >=") ? name.split(" >=", 2)[1] : "of a newer version";
+      needed = Arrays.compare(partsOf(oldest), partsOf(needed)) > 0 ? oldest : needed;
+    }
+    if (!needed.equals(VERSION)) {
+      throw new PostriderException(CONFIGURATION, "The database's schema needs at least Postrider " + needed
+          + ", and this client is " + VERSION + ". Upgrade the client.");
+    }
+  }
+
+  private static int[] partsOf(String version) {
+    return Arrays.stream(version.split("\\."))
+        .mapToInt(part -> part.matches("\\d{1,9}") ? Integer.parseInt(part) : Integer.MAX_VALUE).toArray();
   }
 
   /** Returns the schema in which a write would find the tables, or in which they are to be created. */
@@ -154,7 +190,7 @@ final class Migrator {
   private void checkFirstMigration(List<String> present) throws SQLException {
     for (String statement : steps.stream().flatMap(List::stream).toList()) {
       Matcher table = TABLE.matcher(statement);
-      if (table.lookingAt() && !table.group(1).equals("postrider_schema")
+      if (table.find() && !table.group(1).equals("postrider_schema")
           && present.contains(sql.prefix + table.group(1))) {
         throw new PostriderException(CONFIGURATION, "The table " + sql.prefix + table.group(1) + " exists, but this"
             + " user sees no recorded migration of Postrider. If the table is yours, give Postrider a prefix."
@@ -165,7 +201,12 @@ final class Migrator {
         "SELECT schemaname || '.' || tablename FROM pg_tables WHERE tablename",
         "SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_name")
         + " LIKE '%postrider_schema'");
-    if (!others.isEmpty() && !present.contains("postrider_schema")) {
+    String records = sql.prefix + "postrider_schema";
+    if (sql.isPostgres && sql.schema.isEmpty() && !sql.prefix.isEmpty()) {
+      others = sql.strings("SELECT schemaname || '.' || tablename FROM pg_tables, pg_settings WHERE tablename = ?"
+          + " AND name = 'search_path' AND source NOT IN ('client', 'user', 'database user')", records);
+    }
+    if (!others.isEmpty() && !present.contains(records)) {
       throw new PostriderException(CONFIGURATION, "This database already has Postrider's tables, such as "
           + others.get(0) + ", and no relay would read a second set. Give the client their schema and prefix. For a"
           + " second set, name its schema or its prefix.");
