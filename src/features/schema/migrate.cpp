@@ -193,7 +193,7 @@ $$)";
       });
 }
 
-/// Refuses a first migration whose configuration seems to have left out the names of existing tables.
+/// Refuses a first migration whose configuration seems to omit the names of existing tables.
 Result<void> check_no_unnamed_second_set(const Session& session) {
   if (!session.settings().names.schema.empty()) return {};
   auto checked = session.backend().store()->check_schema(session.deadline());
