@@ -115,7 +115,7 @@ class Frameworks(NodeTest):
                        capture_output=True)
 
     def assert_finishes_its_job_at_sigterm(self, folder, *words, act=lambda: None, **variables):
-        self.migrate()
+        self.migrate("--schema=public")
         self.db.sql("DELETE FROM outbox_deliveries")
         log = folder / "log"
         with log.open("w") as output, subprocess.Popen(
