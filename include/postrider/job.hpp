@@ -162,8 +162,8 @@ struct Job {
   /// The id of the job's first row. It may be absent if that is this row.
   std::optional<DeliveryId> first_id = {};
 
-  /// Returns the id that the job got when it was enqueued. An operator's retry writes a new row, but
-  /// does not change this id.
+  /// Returns the id that the job got when it was enqueued. An operator's retry writes a new row,
+  /// but does not change this id.
   [[nodiscard]] const DeliveryId& id() const noexcept { return first_id ? *first_id : delivery_id; }
 
   /// A failure of this attempt would be final: no retry delay is left.
