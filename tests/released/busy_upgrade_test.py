@@ -127,7 +127,7 @@ class Small(empty_databases.Postgres):
 
     def test_no_job_is_lost_or_repeated(self):
         self.run_program(*self.shell[:2], "-Xq", "--set=ON_ERROR_STOP=1",
-                         stdin=(release.HERE / "schema13/postgres.sql").read_text())
+                         stdin=release.read_recording(13)["postgres.sql"])
         self.cursor = self.connect()
         self.cursor.execute(FILL, {"jobs": self.JOBS})
         others = self.rows(OTHERS)

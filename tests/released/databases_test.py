@@ -11,7 +11,7 @@ from harness import Receiver, eventually
 # Fields of the JSON output whose values do not depend on the time of asking.
 STABLE = {"id", "event_id", "seq", "type", "status", "state", "route", "attempts", "job", "queue", "name", "key",
           "version", "consumer", "message_id", "created_at", "action", "who", "reason", "priority", "result",
-          "payload"}
+          "payload", "fairness_key", "expires_at", "input", "stack"}
 # A later schema has another version, and what a worker or saga is called depends on its age.
 CHANGING = {("status", "version"), ("worker list", "state"), ("saga list", "reason"), ("saga show", "reason")}
 
@@ -49,10 +49,11 @@ def one_row_per_job(rows):
 class StoredData:
     states = release.STATES
 
-    def restore(self, folder):
-        dump = (folder / f"{self.STORE}.sql").read_text()
+    def restore(self, schema):
+        files = release.read_recording(schema)
+        dump = files[f"{self.STORE}.sql"]
         self.run_program(*self.loader(), stdin=dump)
-        self.recorded = json.loads((folder / f"{self.STORE}.json").read_text())
+        self.recorded = json.loads(files[f"{self.STORE}.json"])
         release.configure(self)
         return set(re.findall(r"(?m)^CREATE TABLE (?:IF NOT EXISTS )?(?:public\.)?\W?(\w+)", dump))
 
@@ -140,7 +141,7 @@ class StoredData:
                 self.assertEqual(new[field], value, field)
 
     def test_the_database_of_schema_7(self):
-        self.migrate_and_compare_every_row(self.restore(release.HERE / "schema7"))
+        self.migrate_and_compare_every_row(self.restore(7))
         self.compare_the_json_output()
         self.finish_the_deliveries()
         self.finish_the_jobs()
@@ -149,7 +150,7 @@ class StoredData:
         self.compare_the_archive_format()
 
     def test_the_database_of_schema_7_works_before_it_is_migrated(self):
-        self.restore(release.HERE / "schema7")
+        self.restore(7)
         self.compare_the_json_output()
         self.finish_the_deliveries()
         self.finish_the_jobs()
@@ -158,12 +159,12 @@ class StoredData:
         self.compare_the_archive_format()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["7"])
 
-    def restore_schema_13(self, folder="schema13"):
+    def restore_schema_13(self, schema=13):
         self.states = release.STATES | release.STATES_13
         self.endpoints = {name: self.enterContext(Receiver()) for name in release.ENDPOINTS}
         if self.STORE == "postgres":
             self.environment["POSTRIDER_RELAY_MARK"] = "cursor"
-        return self.restore(release.HERE / folder)
+        return self.restore(schema)
 
     def finish_the_features_of_schema_13(self):
         """Each adopted table has an unsent row 4, and the replays have three events each."""
@@ -202,12 +203,12 @@ class StoredData:
         self.finish_the_work_of_schema_13()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["13"])
 
-    def restore_schema_18(self):
-        tables = self.restore_schema_13("schema18")
+    def restore_schema_18(self, schema=18):
+        tables = self.restore_schema_13(schema)
         self.states |= release.STATES_18
         return tables
 
-    def finish_the_sagas_as_code_and_their_jobs(self, shop):
+    def finish_the_sagas_as_code_and_their_jobs(self, shop, more_effects):
         """Today's client goes on with the journals of the released one. No step may take effect again."""
         (self.folder / "repaired").touch()
         shop.run("signal", "to_approve=true", "to_refuse=false", "parent_to_refuse=false",
@@ -218,7 +219,7 @@ class StoredData:
         undone = ["undone", "to_refuse", "undoing", "parent_to_refuse", "part"]
         expected = [*(f"{name} taken" for name in {*shipped, *undone, "parent"}),
                     *(f"{name} shipped" for name in shipped), *(f"{name} untaken" for name in undone),
-                    "parent shipped+early+late", "part recalled"]
+                    "parent shipped+early+late", "part recalled", *more_effects]
         shop.work_until({
             "SELECT saga_key FROM saga_instances WHERE fingerprint = 'code' AND finished_at IS NULL": [],
             "SELECT effect FROM effects": expected,
@@ -234,24 +235,57 @@ class StoredData:
         receiver.stop()
         self.assertEqual([message["id"] for message in self.lines_of("messages")], ["second", "third", "fourth"])
 
-    def finish_the_work_of_schema_18(self):
-        self.compare_the_json_output()
+    def finish_the_work_of_schema_18(self, more_effects=()):
         # However old the data is by now, no worker or receiver may purge it during the test.
         self.environment["POSTRIDER_WORKER_HOUSEKEEPING"] = "false"
         shop = release.Shop(self)
-        self.finish_the_sagas_as_code_and_their_jobs(shop)
+        self.finish_the_sagas_as_code_and_their_jobs(shop, more_effects)
         self.finish_the_messages(shop)
         self.finish_the_work_of_schema_13()
         self.assertIn("retried", self.endpoints["search"].accepted)
 
     def test_the_database_of_schema_18(self):
         self.migrate_and_compare_every_row(self.restore_schema_18())
+        self.compare_the_json_output()
         self.finish_the_work_of_schema_18()
 
     def test_the_database_of_schema_18_works_before_it_is_migrated(self):
         self.restore_schema_18()
+        self.compare_the_json_output()
         self.finish_the_work_of_schema_18()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["18"])
+
+    def restore_schema_23(self):
+        tables = self.restore_schema_18(23)
+        self.states |= release.STATES_23
+        return tables
+
+    def finish_the_work_of_schema_23(self):
+        self.compare_the_json_output()
+        release.Shop(self).run("signal-refill", "before_patch=true", "after_patch=true", "to_undo=false")
+        self.environment["POSTRIDER_WORKER_HOUSEKEEPING"] = "false"
+        worker = self.start("worker", "--queue=fair", "--queue=expiring", "--concurrency=1",
+                            "--exec", "sh", "-c", "cat >> turns.jsonl")
+        eventually(lambda: self.query("SELECT status FROM outbox_deliveries WHERE queue = 'fair'") == ["completed"] * 5)
+        worker.stop()
+        ran = [json.loads(job["payload"]) for job in self.lines_of("turns")]
+        self.assertCountEqual(ran, ["large"] * 4 + ["small"])  # The job of the other queue has expired.
+        self.assertIn("small", ran[:2])
+        self.finish_the_work_of_schema_18([
+            "before_patch reserved 1", "before_patch paid 10",
+            "after_patch reserved 2", "after_patch inspected", "after_patch paid 20",
+            "to_undo reserved 3", "to_undo inspected", "to_undo freed 3"])
+
+    def test_the_database_of_schema_23(self):
+        self.migrate_and_compare_every_row(self.restore_schema_23())
+        self.finish_the_work_of_schema_23()
+        # Version 0.3.0 starts as long as it sees no later number.
+        self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["23"])
+
+    def test_the_database_of_schema_23_works_before_it_is_migrated(self):
+        self.restore_schema_23()
+        self.finish_the_work_of_schema_23()
+        self.assertEqual(self.query("SELECT count(*) FROM postrider_schema"), ["23"])
 
 
 class Sqlite(StoredData, empty_databases.Sqlite):

@@ -6,7 +6,8 @@ import subprocess
 import release
 from harness import BUILD, SOURCE, Deployment
 
-RECORDED = {line for folder in release.RELEASES for line in (folder / "interface.txt").read_text().splitlines()}
+RECORDINGS = [release.read_recording(schema) for schema in release.SCHEMAS]
+RECORDED = {line for files in RECORDINGS for line in files["interface.txt"].splitlines()}
 KEYS = {line for line in RECORDED if line.startswith("key ")}
 
 
@@ -30,8 +31,8 @@ class Interface(Deployment):
 
     def test_every_command_keeps_its_arguments_choices_and_defaults(self):
         recorded = set()
-        for page in release.HERE.glob("schema*/help.txt"):
-            for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", page.read_text()):
+        for page in (files.get("help.txt", "") for files in RECORDINGS):
+            for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", page):
                 recorded.update(arguments_in(words.split(), text))
         self.assertIn("postrider replay --rate defaults to 1000", recorded)
         self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)}, set())

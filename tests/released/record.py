@@ -1,4 +1,4 @@
-"""Records what a release writes and offers, into the folder schemaN of its schema version.
+"""Records what a release writes and offers, into the archive schemaN.tar.xz of its schema version.
 
 Run it once for each release, and never change the result. It needs pg_dump and mariadb-dump, and the
 tree and a build of that release, with its servers running:
@@ -19,7 +19,8 @@ import release
 from harness import BUILD, Deployment, Receiver, eventually, need
 
 SOURCE = BUILD.parents[1]
-FOLDER = release.HERE / f"schema{len(list(SOURCE.glob('src/store/sqlite/migrations/*.up.sql')))}"
+SCHEMA = len(list(SOURCE.glob("src/store/sqlite/migrations/*.up.sql")))
+FILES = {}
 # Events with every kind of content. Their ids are fixed, so that tests can name them.
 ORDERS = [
     {"payload": '{"customer":"Zo\u00eb \u6771\u4eac","total":12345678901234567890}', "header": "trace=a b"},
@@ -28,6 +29,11 @@ ORDERS = [
 ]
 
 ADOPTED = {"marked": [], "deleted": ["--delete-rows"], "triggered": []}
+
+
+def tearDownModule():
+    """Stack traces name the folder of the tree, which says nothing about the release."""
+    release.write_recording(SCHEMA, {name: text.replace(str(SOURCE), "/app") for name, text in FILES.items()})
 
 
 class Speaking(Receiver.Handler):
@@ -181,14 +187,13 @@ class Recording:
 
     def work_in_the_shop(self, shop):
         shop.work_until({"SELECT id FROM outbox_deliveries WHERE queue = 'shop' AND status IN ('pending', 'dispatched')"
-                         " AND (serial_key IS NOT NULL OR job = 'add')": []})
+                         " AND (serial_key IS NOT NULL OR job IN ('add', 'locate'))": []})
 
     def write_sagas_as_code_and_results(self, shop):
         """Each saga's key says where it is left, or how it is to end."""
         def start(**plans):
             shop.run("start", *(json.dumps({"name": name} | plan) for name, plan in plans.items()))
 
-        self.query("CREATE TABLE effects (effect text)")
         start(shipped={"approved": True}, undone={"approved": False}, to_approve={}, to_refuse={}, signalled={},
               booking={"hotel": True, "approved": True}, undoing={"hotel": True, "approved": False},
               parent={"approved": True, "parts": [{"name": "early", "approved": True}, {"name": "late"}]},
@@ -204,6 +209,21 @@ class Recording:
         shop.run("signal", "signalled=true")
         start(new={"approved": True})
 
+    def write_patched_sagas_and_errors(self, shop):
+        (self.folder / "unpatched").touch()
+        shop.run("start-refill", '{"name": "before_patch", "count": 1}')
+        self.cli("job", "enqueue", "locate", "--queue", "shop", "--retry-delays", "none")
+        self.enqueue("expiring", "--expires-after", "1s")
+        self.work_in_the_shop(shop)
+        (self.folder / "unpatched").unlink()
+        shop.run("start-refill", '{"name": "after_patch", "count": 2}', '{"name": "to_undo", "count": 3}')
+        self.work_in_the_shop(shop)
+
+    def leave_fairness_keys_and_expiries(self):
+        for key in ["large"] * 4 + ["small"]:
+            self.cli("job", "enqueue", "ship", "--queue", "fair", "--fairness-key", key, "--payload", json.dumps(key))
+        self.enqueue("expiring", "--expires-after", "1s")
+
     def write_messages(self, shop):
         """`first` is processed, `second` is a dead letter, and `third` is stored behind it."""
         receiver = shop.receive("grep --quiet first")
@@ -214,7 +234,7 @@ class Recording:
 
     def leave_retries_and_schedules(self):
         for delivery in self.query("SELECT id FROM outbox_deliveries WHERE status = 'failed'"
-                                   f" AND (queue = 'shop' OR event_id = '{release.RETRIED_EVENT}')"):
+                                   f" AND (job = 'add' OR event_id = '{release.RETRIED_EVENT}')"):
             self.cli("dead", "retry", delivery, "--yes", "--operator", "ops")
         for name, number in ("minutely", 60), ("paused", 61):
             self.cli("schedule", "set", name, "--cron", "* * * * *", "--job", "add", "--queue", "shop",
@@ -223,10 +243,14 @@ class Recording:
 
     def listings(self):
         jobs = self.query("SELECT delivery_id FROM outbox_job_results")
-        sagas = self.query("SELECT id FROM saga_instances WHERE saga_key IN ('shipped', 'undoing', 'parent')")
+        sagas = self.query("SELECT id FROM saga_instances WHERE saga_key IN ('shipped', 'undoing', 'parent')"
+                           " OR saga = 'refill'")
+        shown = self.query("SELECT id FROM outbox_deliveries"
+                           " WHERE job = 'locate' OR queue = 'expiring' OR fairness_key = 'small'")
         [message] = self.query("SELECT id FROM inbox_messages WHERE consumer = 'crm' AND status = 'failed'")
         return [*release.LISTINGS, *release.LISTINGS_13, *(f"job result {job}" for job in jobs),
-                *(f"saga show {saga} --data" for saga in sagas), f"inbox show {message} --payload"]
+                *(f"saga show {saga} --data" for saga in sagas), f"inbox show {message} --payload",
+                *(f"job show {job}" for job in shown), "job list --error-contains warehouse"]
 
     def test_record(self):
         release.configure(self)
@@ -235,6 +259,8 @@ class Recording:
         self.write_orders()
         self.write_jobs()
         shop = release.Shop(self)
+        self.query("CREATE TABLE effects (effect text)")
+        self.write_patched_sagas_and_errors(shop)
         self.write_sagas_as_code_and_results(shop)
         self.write_messages(shop)
         self.write_sagas()
@@ -245,16 +271,15 @@ class Recording:
         self.cli("emit", "--type", "order.unread", "--aggregate", "order/9", "--payload", "unread")
         self.leave_a_running_job()
         self.leave_retries_and_schedules()
-        for query, states in (release.STATES | release.STATES_13 | release.STATES_18).items():
+        self.leave_fairness_keys_and_expiries()
+        for query, states in (release.STATES | release.STATES_13 | release.STATES_18 | release.STATES_23).items():
             self.assertEqual(set(self.query(query)), states, query)
 
-        FOLDER.mkdir(exist_ok=True)
-        (FOLDER / f"{self.STORE}.sql").write_text(self.dump())
+        FILES[f"{self.STORE}.sql"] = self.dump()
         outputs = {command: self.cli_json(*shlex.split(command)) for command in self.listings()}
         for name in ("recorded", "archive"):
             outputs[name] = list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
-        lines = (f"{json.dumps(name)}: {json.dumps(output)}" for name, output in outputs.items())
-        (FOLDER / f"{self.STORE}.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
+        FILES[f"{self.STORE}.json"] = json.dumps(outputs, indent=1)
 
 
 class Sqlite(Recording, empty_databases.Sqlite):
@@ -324,10 +349,9 @@ class Interface(Deployment):
                                         (SOURCE / "docs/reference/configuration.md").read_text()):
             prefix = "" if section == "Top level" else f"{section}."
             lines |= {f"key {prefix}{key}" for key in re.findall(r"(?m)^\| `(\w+)` \|", rows)}
-        FOLDER.mkdir(exist_ok=True)
-        (FOLDER / "interface.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
-        (FOLDER / "help.txt").write_text("".join(f"$ {' '.join(['postrider', *words])} --help\n{text}"
-                                                 for words, text in release.help_pages(self)))
+        FILES["interface.txt"] = "".join(f"{line}\n" for line in sorted(lines))
+        FILES["help.txt"] = "".join(f"$ {' '.join(['postrider', *words])} --help\n{text}"
+                                    for words, text in release.help_pages(self))
 
 
 if __name__ == "__main__":

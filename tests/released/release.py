@@ -3,16 +3,18 @@
 import base64
 import hashlib
 import hmac
+import io
 import json
 import pathlib
 import re
 import sys
+import tarfile
 import time
 
 from harness import BUILD, PATIENCE, SOURCE, Client, eventually
 
 HERE = pathlib.Path(__file__).resolve().parent
-RELEASES = sorted(HERE.glob("schema*"))
+SCHEMAS = sorted(int(re.sub(r"\D", "", path.name)) for path in HERE.glob("schema*.tar.xz"))
 # Commands whose JSON output is recorded together with each database.
 LISTINGS = ["status", "events --limit 1000", "deliveries", "dead list", "route list", "job list", "queue list",
             "worker list", "schedule list", "saga list", "saga versions", "inbox status", "inbox list", "audit"]
@@ -54,6 +56,29 @@ STATES_18 = {
     "SELECT kind FROM outbox_deliveries WHERE generation = 2 AND status = 'completed'": {"job"},
 }
 RETRIED_EVENT = "01900000-0000-7000-8000-000000000018"
+
+# What schema 23 has in addition.
+STATES_23 = {
+    "SELECT fairness_key FROM outbox_deliveries WHERE queue = 'fair' AND status = 'pending'": {"large", "small"},
+    "SELECT status FROM outbox_deliveries WHERE expires_at IS NOT NULL": {"pending", "cancelled"},
+    "SELECT message FROM outbox_job_errors WHERE type = 'ValueError'": {"no such warehouse"},
+    "SELECT saga_key FROM saga_instances WHERE saga = 'refill' AND state = 'waiting'":
+        {"before_patch", "after_patch", "to_undo"},
+}
+
+
+def read_recording(schema):
+    """Returns the text of each file of a release's archive, by its name."""
+    with tarfile.open(HERE / f"schema{schema}.tar.xz") as archive:
+        return {file.name: archive.extractfile(file).read().decode() for file in archive}
+
+
+def write_recording(schema, texts):
+    with tarfile.open(HERE / f"schema{schema}.tar.xz", "w:xz") as archive:
+        for name, text in sorted(texts.items()):
+            file = tarfile.TarInfo(name)
+            file.size = len(text.encode())
+            archive.addfile(file, io.BytesIO(text.encode()))
 
 
 class Shop:

@@ -5,6 +5,8 @@ A change of the saga's steps would make the recorded instances unreadable.
     shop.py work
     shop.py start PLAN...          each a JSON object, whose `name` is the key
     shop.py signal KEY=VALUE...
+    shop.py start-refill PLAN...   likewise for the saga `refill`, which is there since schema 23
+    shop.py signal-refill KEY=VALUE...
 """
 
 import contextlib
@@ -54,6 +56,28 @@ def order(saga, plan):
     return plan["name"]
 
 
+def note_effect(db, effect):
+    db.cursor().execute(f"INSERT INTO effects VALUES ('{effect}')")
+
+
+@worker.saga("refill", connect, queue="shop")
+def refill(saga, plan):
+    """While the file `unpatched` exists, this is the code from before the patch."""
+    saga.transaction("reserve", lambda db, order: note_effect(db, "{name} reserved {count}".format(**order)),
+                     input=plan, undo=lambda db, order, _: note_effect(db, "{name} freed {count}".format(**order)))
+    if not os.path.exists("unpatched") and saga.patched("inspection"):
+        saga.transaction("inspect", note_effect, input=f"{plan['name']} inspected")
+    price = saga.step("price", lambda _, count: 10 * count, input=plan["count"])
+    if not saga.wait("approved"):
+        raise postrider.Refused("not_approved")
+    saga.transaction("pay", note_effect, input=f"{plan['name']} paid {price}")
+
+
+@worker.job("locate")
+def locate(_job):
+    raise ValueError("no such warehouse")
+
+
 @worker.job("add")
 def add(job):
     if job.payload.get("needs_repair") and not os.path.exists("repaired"):
@@ -68,16 +92,17 @@ def main(mode, *words):
     if mode == "work":
         worker.work(STORE, queues=["shop"])
         return
+    saga = refill if mode.endswith("-refill") else order
     with connect() as db:
         if URL.scheme != "postgresql":
             db.cursor().execute("BEGIN IMMEDIATE" if URL.scheme == "sqlite" else "BEGIN")
         for word in words:
-            if mode == "start":
+            if mode.startswith("start"):
                 plan = json.loads(word)
-                postrider.start_saga(db, order, plan["name"], plan)
+                postrider.start_saga(db, saga, plan["name"], plan)
             else:
                 key, value = word.split("=")
-                postrider.signal(db, order, key, "approved", json.loads(value))
+                postrider.signal(db, saga, key, "approved", json.loads(value))
         db.commit()
 
 
