@@ -152,7 +152,8 @@ class Identity:
         own = {"numbered": "41", "spelled": ID.upper(), "asked": "42", "marked": "43"}
         for table, row_id in (own | {"declined": "44", "earlier": "45"}).items():
             self.sql(f"INSERT INTO {table} (id, type, payload) VALUES ('{row_id}', 'order.a', '{table}')")
-        self.cli("emit", "--type", "order.a", "--header", "id=7", "--payload", "emitted", "--content-type", "text/plain")
+        self.cli("emit", "--type", "order.a", "--header", "id=7", "--payload", "emitted",
+                 "--content-type", "text/plain")
 
         event_ids = {each["payload"]: each["id"] for each in self.relay(None)}
 

@@ -128,7 +128,8 @@ class Dashboard(Browser):
                 self.use_screen(*screen)
                 self.screenshot(f"{size}-long-key-{view.lower()}")
                 self.assertEqual(set(self.evaluate("""[...document.querySelectorAll('td button')].map((each) =>
-                    each.getBoundingClientRect().right <= each.closest('.card').getBoundingClientRect().right)""")), {True})
+                    each.getBoundingClientRect().right <= each.closest('.card').getBoundingClientRect().right)""")),
+                    {True})
         self.click(key[:100])
         self.use('//dl[dd="send_report"][dd="mail"]')
 

@@ -172,7 +172,8 @@ class JobAccidents(Deployment):
         endpoint = self.enterContext(Recorder())
         endpoint.status = 422
         command = self.handler(f"""{BUILD}/bin/postrider attempt progress 50 &&
-            {BUILD}/bin/postrider attempt current --store sqlite:app.db && echo $POSTRIDER_DELIVERY_ID >> ids; exit 1""")
+            {BUILD}/bin/postrider attempt current --store sqlite:app.db && echo $POSTRIDER_DELIVERY_ID >> ids
+            exit 1""")
         for words in (["--exec", command], ["--http", endpoint.url], ["--exec", command]):
             worker = self.worker(*words)
             eventually(lambda: self.jobs() == [("failed", 1)])

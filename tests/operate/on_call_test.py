@@ -53,6 +53,16 @@ class OnCall:
         eventually(lambda: "Following" in notes.read_text())
         return process, lambda: [json.loads(line)["id"] for line in output.read_text().split("\n")[:-1]]
 
+    def test_lists_can_leave_out_jobs_and_the_events_of_sagas(self):
+        event = self.write("order/1", "--delay", "1h")
+        self.write("saga/1", kind="saga.order.timer")
+        self.cli("job", "enqueue", "welcome", "--queue", "mail")
+        self.cli("relay")
+        self.assertEqual((len(self.found()), self.found("--hide-jobs")), (3, [event]))
+        for words in ([], ["--status", "pending"]):
+            listed = self.cli_json("deliveries", "--hide-jobs", *words)["deliveries"]
+            self.assertEqual({each["event_id"] for each in listed}, {event})
+
     def test_one_search_finds_an_old_event_by_each_of_its_fields(self):
         value = 'a/é "b" 100%_'
         old = self.write("order/4711", "--header", f"trace={value}", "--header", "filler=" + "x" * 5000,

@@ -137,7 +137,7 @@ class LocalQueue:
                                     " status = 'cancelled'", f"<= {now}", now_values * 2)
         chosen = f" AND queue IN ({', '.join('?' * len(self.queues))})" if self.queues else ""
         rows = yield (
-            f"SELECT {sql.time_text('available_at')}, {first_id(sql)}, {', '.join(Row._fields[1:])}"
+            f"SELECT {sql.time_text('available_at')}, {first_id(sql)} AS job_id, {', '.join(Row._fields[1:])}"
             f" FROM {sql.tables}outbox_deliveries AS d"
             f" WHERE kind = 'job' AND status = 'pending' AND available_at <= {now}{chosen}"
             f" AND (serial_key IS NULL OR serial_limit > (SELECT count(*) FROM {sql.tables}outbox_deliveries AS o"
