@@ -156,6 +156,7 @@ class BrokersTest {
   void stop() {
     beans.getBean(RabbitListenerEndpointRegistry.class).stop();
     beans.getBean(AmqpAdmin.class).deleteQueue(database.name);
+    CONTAINER_TRANSACTIONS.forEach(beans.getBean(AmqpAdmin.class)::deleteQueue);
     database.close();
     CALLS.clear();
   }
