@@ -21,7 +21,7 @@ enum class SagaState : std::uint8_t {
   compensating,    ///< has turned back
   completed,       ///< finished: every step is done
   compensated,     ///< finished: failed, and everything is undone
-  undo_failed,     ///< an undo was refused or never answered; needs an operator
+  undo_failed,     ///< an undo was refused and needs an operator, or is being retried slowly
   needs_decision,  ///< the pivot's outcome is unknown, or a function of the definition fails
   needs_version,   ///< the process that received its last message lacks its definition
   cancelled,       ///< finished: cancelled, and everything is undone
