@@ -28,3 +28,5 @@ class Block:
     goals: Sequence[Goal] = ()
     once: Sequence[str] = ()
     """These contestants run only in the first round, to save time."""
+    profile: str = "local"
+    """The database on which it runs: "local" or "production". A profile is published only as a whole."""

@@ -15,13 +15,13 @@ from tables import TABLES
 Writer = Callable[[str, str, int], tuple[int, float]]
 
 
-def pgbench(protocol: str, db: str, table: str, seconds: int) -> tuple[int, float]:
+def pgbench(protocol: str, db: str, table: str, seconds: int, writers: int = 8) -> tuple[int, float]:
     (LIVE / "business.sql").write_text(
-        "\\set a random(0, 9999)\n\\set i :i + 1\n\\set n :i * 8 + :client_id\nBEGIN;\n"
+        f"\\set a random(0, 9999)\n\\set i :i + 1\n\\set n :i * {writers} + :client_id\nBEGIN;\n"
         "UPDATE accounts SET balance = balance + 1 WHERE id = :a;\n"
         "INSERT INTO journal (account, amount) VALUES (:a, 1);\n"
         f"{TABLES[table].insert(':a::int', ':n::bigint')};\nCOMMIT;\n")
-    out = call("pgbench", "-n", "-M", protocol, "-c", 8, "-j", 2, "-T", seconds, "-D", "i=0", "-f",
+    out = call("pgbench", "-n", "-M", protocol, "-c", writers, "-j", 2, "-T", seconds, "-D", "i=0", "-f",
                LIVE / "business.sql", db)
     return int(re.findall(r"actually processed: (\d+)", out)[0]), float(re.findall(r"tps = ([\d.]+)", out)[0])
 

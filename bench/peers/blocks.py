@@ -34,10 +34,13 @@ def load(db: str, table: str, numbers: range, per_commit: int = 100, aggregates:
 
 
 class Bench:
+    role = "postgres"  # of the contestants
+
     def __init__(self, stack: ExitStack, quick: bool = False) -> None:
         self.stack, self.quick = stack, quick
         self.postgres, self.server = stack.enter_context(postgres())
         self.admin = f"{self.server}/postgres"
+        self.server = self.server.replace("//postgres@", f"//{self.role}@")
         self.templates: dict[object, str] = {}
         self.runs = 0
         self.heaps_tried: list[Figures] = []
@@ -62,39 +65,57 @@ class Bench:
                 self.drain("Postrider")
         return self.to
 
-    def template(self, key: object, fill: Callable[[str], None]) -> str:
+    def template(self, key: object, fill: Callable[[str], None], base: str = "template1") -> str:
         if key not in self.templates:
             self.runs += 1
             name = f"template_{self.runs}"
             with self.setup():
-                sql(self.admin, f"CREATE DATABASE {name}")
+                sql(self.admin, f"CREATE DATABASE {name} OWNER {self.role} TEMPLATE {base} STRATEGY file_copy")
                 fill(f"{self.server}/{name}")
             self.templates[key] = name
         return self.templates[key]
 
+    def nearby(self, db: str) -> str:
+        """Returns the fastest way to a database, for writes that are not measured."""
+        return db
+
+    def retain_events(self, db: str, table: str) -> None:
+        """Adds the history with which each run begins. The local profile has none."""
+
+    def retain_jobs(self, db: str, worker: Worker) -> None:
+        """The same for jobs."""
+
     def with_events(self, table: str, count: int = 0, aggregates: int = 10000) -> str:
-        def fill(db: str) -> None:
+        def create(db: str) -> None:
             if TABLES[table].migrated:
                 call(POSTRIDER, "init", "--force", "--config", LIVE / "relay.toml", "--store", db)
                 call(POSTRIDER, "migrate", "--config", LIVE / "relay.toml")
-            sql(db, BUSINESS, TABLES[table].ddl)
+            sql(db, BUSINESS, TABLES[table].ddl, "VACUUM ANALYZE accounts")
+            self.retain_events(db, table)
+
+        def fill(db: str) -> None:
             load(db, table, range(count), aggregates=aggregates)
-            sql(db, "VACUUM ANALYZE" if count else "VACUUM ANALYZE accounts")
-        return self.template((table, count, aggregates), fill)
+            sql(db, "VACUUM ANALYZE")
+        base = self.template(table, create)
+        return self.template((table, count, aggregates), fill, base) if count else base
 
     def with_jobs(self, worker: Worker, count: int) -> str:
-        def fill(db: str) -> None:
+        def create(db: str) -> None:
             worker.migrate(db)
-            if count:
-                worker.load(db, count)
-                sql(db, "VACUUM ANALYZE")
-        return self.template((worker.family, count), fill)
+            sql(db, BUSINESS, "VACUUM ANALYZE accounts")
+            self.retain_jobs(db, worker)
+
+        def fill(db: str) -> None:
+            worker.load(db, count)
+            sql(db, "VACUUM ANALYZE")
+        base = self.template((worker.family, 0), create)
+        return self.template((worker.family, count), fill, base) if count else base
 
     @contextmanager
     def fresh(self, template: str, to: str | None = None) -> Iterator[tuple[str, str]]:
         self.runs += 1
         name = f"run{self.runs}"
-        sql(self.admin, f"CREATE DATABASE {name} TEMPLATE {template} STRATEGY file_copy")
+        sql(self.admin, f"CREATE DATABASE {name} OWNER {self.role} TEMPLATE {template} STRATEGY file_copy")
         if to:
             probe("create", to=to, topic=name)
         try:
@@ -121,7 +142,8 @@ class Bench:
             relay.prepare(db)
             if from_log:
                 load(db, relay.table, range(count))
-                sql(db, "VACUUM ANALYZE", "CHECKPOINT")
+                sql(db, "VACUUM ANALYZE")
+                sql(self.admin, "CHECKPOINT")
             spent = self.meter()
             with relay.start(db, to, topic) as process:
                 until(lambda: not process.alive(), 0.3)
@@ -173,8 +195,8 @@ class Bench:
             insert = TABLES[RELAYS[name].table].insert
             if isinstance(RELAYS[name], Debezium):
                 early = "($1::bigint - 1000000)"
-                probe("trickle", db=db, sql=insert(scattered(early), early), rate=1500, count=self.size(30000),
-                      seconds=5, **where)
+                probe("trickle", db=self.nearby(db), sql=insert(scattered(early), early), rate=1500,
+                      count=self.size(30000), seconds=5, **where)
             commits, arrivals = probe("trickle", db=db, sql=insert(scattered("$1::bigint"), "$1::bigint"), rate=rate,
                                       count=count, seconds=5, **where)
         return quantiles(commits, arrivals)

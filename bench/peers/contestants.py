@@ -4,6 +4,7 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass, field
+from urllib.parse import urlsplit
 
 from machine import BIN, CACHE, HERE, LIVE, POSTRIDER, PYTHON, TOOLS, Process, call, flags, free_port, sql
 from tables import payload
@@ -61,7 +62,8 @@ class Debezium(Relay):
         settings: Settings = {
             "name": "bench", "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
             "topic.prefix": "bench", "database.hostname": "127.0.0.1", "database.port": port,
-            "database.user": "postgres", "database.dbname": name, "plugin.name": "pgoutput", "slot.name": "dbz",
+            "database.user": urlsplit(db).username, "database.dbname": name,
+            "plugin.name": "pgoutput", "slot.name": "dbz",
             "publication.name": "dbz", "publication.autocreate.mode": "disabled", "snapshot.mode": "no_data",
             "table.include.list": "public.outbox", "offset.storage.file.filename": LIVE / "offsets",
             "transforms": "outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter",
@@ -85,6 +87,7 @@ RELAYS: dict[str, Relay] = {
     "Debezium, tuned": Debezium("debezium", {"max.batch.size": 8192, "max.queue.size": 32768, "poll.interval.ms": 50}),
     "Debezium, 1 ms": Debezium("debezium", {"poll.interval.ms": 1, "producer.linger.ms": 0}),
     "poller": Poller("poller", {"batch": 1000, "sleep": "100ms"}),
+    "poller, equal delay": Poller("poller", {"batch": 1000, "sleep": "10ms"}),
     "poller, tuned": Poller("poller, one index", {"batch": 5000, "sleep": "5ms", "delete": "true"}),
 }
 

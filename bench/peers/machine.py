@@ -137,12 +137,13 @@ class Process:
 @contextlib.contextmanager
 def postgres() -> Iterator[tuple[Process, str]]:
     port = free_port()
-    with Process("initdb", postgres_program("initdb"), "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8",
+    data = f"postgres-{port}"
+    with Process("initdb", postgres_program("initdb"), "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8",
                  "--locale=C", "-N", unprivileged=True) as initdb:
         initdb.child.wait()
     settings = ["wal_level=logical", "shared_buffers=1GB", "max_wal_size=8GB", "min_wal_size=2GB",
                 "checkpoint_timeout=30min", "listen_addresses=127.0.0.1", "unix_socket_directories=", f"port={port}"]
-    with Process("postgres", postgres_program("postgres"), "-D", "data", *(f"--{each}" for each in settings),
+    with Process(data, postgres_program("postgres"), "-D", data, *(f"--{each}" for each in settings),
                  unprivileged=True) as server:
         try:
             until(lambda: server.alive() and "ready to accept" in server.err.read_text(), 60)

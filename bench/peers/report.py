@@ -1,8 +1,6 @@
 """Turns the runs into medians, the goals' ratios, and the published tables and chart."""
 
-import json
 import re
-import textwrap
 from pathlib import Path
 from statistics import median
 from typing import Any, NamedTuple
@@ -13,43 +11,36 @@ from machine import HERE, ROOT
 
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
-PUBLISHED = HERE / "results.json"
+PROFILES = ("production", "local")
 
 
 class Headline(NamedTuple):
-    """A ratio in the project's README."""
+    """A row in the project's README, from the profile `production`."""
 
+    label: str
     block: str
     figure: str
     ours: str
-    peer: str
-    name: str
-    elsewhere: float | None = None  # The ratio on the second machine that README.md describes.
+    peers: dict[str, str]  # the contestants, and what the README calls them
 
 
-HEADLINES = {
-    "Backlog to Kafka": [
-        Headline("drain", "per_s", "Postrider", "Debezium, tuned", "Debezium's rate", 1.71),
-        Headline("drain", "peak_mib", "Postrider", "Debezium, tuned", "its memory", 0.17),
-        Headline("drain", "per_s", "Postrider", "poller, tuned", "a poller's rate", 1.37)],
-    "Latency": [
-        Headline("latency", "p50_ms", "Postrider", "Debezium, 1 ms", "Debezium's median", 0.92),
-        Headline("latency", "p99_ms", "Postrider", "Debezium, 1 ms", "its p99", 0.82)],
-    "Your own transactions per second": [
-        Headline("sustained", "per_s", "Postrider", "poller", "the rate with a poller's table", 0.74)],
-    "Jobs per second": [
-        Headline("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned", "graphile-worker", 0.62),
-        Headline("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River", 0.97),
-        Headline("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate", 23)],
-    "Other rates": [
-        Headline("enqueue_many", "per_s", "Postrider, Go", "River", "River for batches of jobs", 0.57),
-        Headline("sagas", "per_s", "Postrider, SQLAlchemy", "DBOS, tuned", "DBOS for sagas, both with SQLAlchemy",
-                 1.22)],
-}
-CHARTED = [("drain", "per_s", "Backlog to Kafka, events per second"),
-           ("latency", "p50_ms", "Median latency at 200 events per second, ms (lower is better)"),
-           ("sustained", "per_s", "Business transactions per second beside the relay"),
-           ("jobs", "per_s", "Jobs per second")]
+QUEUES = {"River, tuned": "River", "graphile-worker, tuned": "graphile-worker"}
+PROMPT_RELAYS = {"Debezium, 1 ms": "Debezium", "poller, tuned": "a poller"}
+BULK_RELAYS = {"Debezium, tuned": "Debezium", "poller, tuned": "a poller"}
+HEADLINES = [
+    Headline("Your commits per second, with an event", "writers", "per_s", "Postrider",
+             {"poller, equal delay": "a poller's table"}),
+    Headline("Your commits per second, with a job", "job_writers", "per_s", "Postrider, Go, tuned", QUEUES),
+    Headline("From commit to Kafka, median in ms", "latency", "p50_ms", "Postrider", PROMPT_RELAYS),
+    Headline("From commit to Kafka, p99 in ms", "latency", "p99_ms", "Postrider", PROMPT_RELAYS),
+    Headline("Backlog to Kafka, events per second", "drain", "per_s", "Postrider", BULK_RELAYS),
+    Headline("Jobs per second", "jobs", "per_s", "Postrider, Go, tuned", QUEUES),
+]
+CHARTED = [("production_drain", "per_s", "Backlog to Kafka, events per second"),
+           ("production_latency", "p50_ms", "Median latency, ms (lower is better)"),
+           ("production_writers", "per_s", "Business transactions per second, with an event"),
+           ("production_job_writers", "per_s", "Business transactions per second, with a job"),
+           ("production_jobs", "per_s", "Jobs per second")]
 Medians = dict[str, dict[str, dict[str, float]]]
 
 
@@ -105,23 +96,13 @@ def ratios(found: Medians, blocks: dict[str, Block]) -> list[Ratio]:
     return result
 
 
-def span(found: Medians, line: Headline) -> str:
-    """Returns the ratios of both machines, the smaller one first."""
-    block = found[line.block]
-    both = [block[line.ours][line.figure] / block[line.peer][line.figure], line.elsewhere]
-    texts = [f"{value:.{2 if value < 1 else 1 if value < 10 else 0}f}" for value in sorted(filter(None, both))]
-    return " to ".join(dict.fromkeys(texts))
-
-
 def headlines(found: Medians) -> str:
-    lines = []
-    for label, wanted in HEADLINES.items():
-        parts = [f"{span(found, line)} × {line.name}" for line in wanted
-                 if {line.ours, line.peer} <= found.get(line.block, {}).keys()]
-        if parts:
-            lines += textwrap.wrap(f"- **{label}:** {', '.join(parts)}.", 120, subsequent_indent="  ",
-                                   break_on_hyphens=False)
-    return "".join(f"{line}\n" for line in lines)
+    rows = []
+    for line in HEADLINES:
+        values = {name: number(each[line.figure]) for name, each in found[f"production_{line.block}"].items()}
+        rows.append([line.label, values[line.ours],
+                     "; ".join(f"{called} {values[name]}" for name, called in line.peers.items())])
+    return table(["workload", "Postrider", "others"], rows)
 
 
 def tables(found: Medians, blocks: dict[str, Block]) -> str:
@@ -154,24 +135,21 @@ def chart(found: Medians) -> str:
                       "</svg>\n"])
 
 
-def fill_in(page: Path, text: str) -> None:
-    between_marks = re.compile(r"(?s)(<!-- results -->\n).*(<!-- end of results -->)")
+def fill_in(page: Path, mark: str, text: str) -> None:
+    between_marks = re.compile(rf"(?s)(<!-- {mark} -->\n).*(<!-- end of {mark} -->)")
     page.write_text(between_marks.sub(lambda marks: marks[1] + text + marks[2], page.read_text()))
 
 
 def publish(runs: list[Run], blocks: dict[str, Block]) -> list[str]:
-    """Replaces each block of which all contestants have run, and keeps the others. Returns what it has left out."""
-    found: Medians = json.loads(PUBLISHED.read_text())
-    measured = medians([run for run in runs if not run["quick"]])
-    left_out = []
-    for name in dict.fromkeys(run["block"] for run in runs):
-        if measured.get(name, {}).keys() == set(blocks[name].contestants):
-            found[name] = measured[name]
-        else:
-            left_out.append(f"publishing {name}, which lacks a full run of some contestant")
-    found = {name: found[name] for name in blocks if name in found}
-    PUBLISHED.write_text(json.dumps(found, indent=1) + "\n")
-    fill_in(HERE / "README.md", tables(found, blocks))
-    fill_in(ROOT / "README.md", headlines(found))
-    (ROOT / "docs/images/peers.svg").write_text(chart(found))
+    """Replaces each profile of which all contestants have run, so that none mixes runs. Returns the others."""
+    measured, left_out = medians([run for run in runs if not run["quick"]]), []
+    for profile in dict.fromkeys(blocks[run["block"]].profile for run in runs):
+        found = {name: measured.get(name, {}) for name in blocks if blocks[name].profile == profile}
+        if any(found[name].keys() != set(blocks[name].contestants) for name in found):
+            left_out.append(f"publishing the profile {profile}, which lacks a full run of some contestant")
+            continue
+        fill_in(HERE / "README.md", profile, tables(found, blocks))
+        if profile == "production":
+            fill_in(ROOT / "README.md", "results", headlines(found))
+            (ROOT / "docs/images/peers.svg").write_text(chart(found))
     return left_out

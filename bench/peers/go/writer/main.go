@@ -1,4 +1,4 @@
-// Eight writers commit a business transaction with one event, through Postrider's client or with a plain INSERT.
+// Writers commit a business transaction with one event or one job, through a client or with plain SQL.
 package main
 
 import (
@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/riverqueue/river"
+	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 
 	"postrider"
 	"postrider/postriderpgx"
@@ -26,23 +28,42 @@ var (
 	ctx       = context.Background()
 	db        = flag.String("db", "", "")
 	useClient = flag.Bool("client", false, "write through the client, and not into the poller's table")
+	jobs      = flag.String("jobs", "", "write jobs of postrider, river or graphile")
+	count     = flag.Int("writers", 8, "")
+	theirs    = Must(river.NewClient(riverpgxv5.New(nil), &river.Config{}))
 	seconds   = flag.Float64("seconds", 4, "")
 	pad       = strings.Repeat("x", 246)
 )
+
+type args struct {
+	A   int    `json:"a"`
+	N   int64  `json:"n"`
+	Pad string `json:"pad"`
+}
+
+func (args) Kind() string { return "noop" }
 
 func write(conn *pgx.Conn, end time.Time, written *atomic.Int64) {
 	client := postrider.NewClient(postriderpgx.New(conn))
 	for time.Now().Before(end) {
 		account := rand.Intn(10000)
 		id := strconv.Itoa(account)
-		payload := fmt.Sprintf(`{"a": %d, "n": %d, "t": %d, "pad": "%s"}`, account, written.Add(1), time.Now().UnixMilli(), pad)
+		job := args{account, written.Add(1), pad}
+		payload := fmt.Sprintf(`{"a": %d, "n": %d, "t": %d, "pad": "%s"}`, account, job.N, time.Now().UnixMilli(), pad)
 		tx := Must(conn.Begin(ctx))
 		Must(tx.Exec(ctx, `UPDATE accounts SET balance = balance + 1 WHERE id = $1`, account))
 		Must(tx.Exec(ctx, `INSERT INTO journal (account, amount) VALUES ($1, 1)`, account))
-		if *useClient {
+		switch {
+		case *jobs == "postrider":
+			Must(client.Enqueue(ctx, tx, postrider.NewJob{Name: "noop", Queue: "bench", Payload: job}))
+		case *jobs == "river":
+			Must(theirs.InsertTx(ctx, tx, job, nil))
+		case *jobs == "graphile":
+			Must(tx.Exec(ctx, `SELECT (graphile_worker.add_job('noop', $1)).id`, job))
+		case *useClient:
 			Must(client.Emit(ctx, tx, postrider.NewEvent{Type: "order.paid", Payload: []byte(payload),
 				ContentType: "application/json", Aggregate: postrider.Aggregate{Type: "order", ID: id}}))
-		} else {
+		default:
 			Must(tx.Exec(ctx, plainInsert, id, payload))
 		}
 		Check(tx.Commit(ctx))
@@ -52,7 +73,7 @@ func write(conn *pgx.Conn, end time.Time, written *atomic.Int64) {
 func main() {
 	flag.Parse()
 	var conns []*pgx.Conn
-	for range 8 {
+	for range *count {
 		conns = append(conns, Must(pgx.Connect(ctx, *db)))
 	}
 	var written atomic.Int64

@@ -1,0 +1,64 @@
+"""The profile `production`, which gives the figures in the project's README."""
+
+import functools
+import json
+from collections.abc import Callable
+from contextlib import ExitStack
+
+from block import Block, Figures, Goal
+from block_jobs import jobs, start
+from block_writers import pgbench, sustained
+from blocks import Bench
+from contestants import WORKERS
+from machine import BIN, call, flags, sql
+from production import Production
+
+WRITERS = 16
+UNREAD = "plain table, not read"
+production_beside = functools.cache(Production)
+
+
+def event_writers(bench: Bench, name: str) -> Figures:
+    write = functools.partial(pgbench, "prepared", writers=WRITERS)
+    if name != UNREAD:
+        return sustained(write, bench, name)
+    with bench.fresh(bench.with_events("poller")) as (db, _):
+        return {"per_s": write(db, "poller", bench.size(4))[1]}
+
+
+def job_writers(bench: Bench, name: str) -> Figures:
+    """`open` counts the jobs that the worker has not finished when the writers stop."""
+    worker = WORKERS[name]
+    with bench.fresh(bench.with_jobs(worker, 0)) as (db, _), ExitStack() as stack:
+        processes, spent = start(stack, worker, db, 0), bench.meter(broker=False)
+        count, rate = json.loads(
+            call(BIN / "writer", *flags(db=db, jobs=worker.family, writers=WRITERS, seconds=bench.size(4))))
+        return {"per_s": rate, **spent(processes, count), "open": int(sql(db, worker.open_jobs))}
+
+
+def block(name: str, contestants: list[str], measure: Callable[[Bench, str], Figures], *goals: Goal) -> Block:
+    return Block(f"production_{name}", contestants, lambda bench, who: measure(production_beside(bench), who), goals,
+                 profile="production")
+
+
+GO, TYPESCRIPT = "Postrider, Go, tuned", "Postrider, TypeScript, tuned"
+RIVER, GRAPHILE = "River, tuned", "graphile-worker, tuned"
+BLOCKS = [
+    block("writers", ["Postrider", "poller, equal delay", UNREAD], event_writers,
+          Goal("writers of events", "per_s", "Postrider", ["poller, equal delay"], "0.75 or more"),
+          Goal("writers of events", "per_s", "Postrider", [UNREAD])),
+    block("job_writers", [GO, RIVER, GRAPHILE], job_writers,
+          Goal("writers of jobs", "per_s", GO, [RIVER], "1 or more"),
+          Goal("writers of jobs", "per_s", GO, [GRAPHILE], "1 or more")),
+    block("latency", ["Postrider", "poller, tuned", "Debezium, 1 ms"],
+          functools.partial(Bench.latency, rate=60, count=900),
+          Goal("median latency", "p50_ms", "Postrider", ["Debezium, 1 ms"]),
+          Goal("p99 latency", "p99_ms", "Postrider", ["Debezium, 1 ms"], "1 or less")),
+    block("drain", ["Postrider", "poller, tuned", "Debezium, tuned"], Bench.drain,
+          Goal("backlog to Kafka", "per_s", "Postrider", ["poller, tuned"], "1.5 or more"),
+          Goal("backlog to Kafka", "per_s", "Postrider", ["Debezium, tuned"])),
+    block("jobs", [GO, TYPESCRIPT, "Postrider, Python, tuned", RIVER, GRAPHILE, "Procrastinate, tuned"], jobs,
+          Goal("jobs", "per_s", GO, [RIVER]),
+          Goal("jobs", "per_s", TYPESCRIPT, [GRAPHILE]),
+          Goal("jobs", "per_s", "Postrider, Python, tuned", ["Procrastinate, tuned"])),
+]
