@@ -162,7 +162,9 @@ func (c *Client[Tx]) reschedule(ctx context.Context, tx Tx, id string, at time.T
 func (s *statements) updateJob(id, condition, assignments string, args ...any) bool {
 	where := " WHERE id = " + s.cast("uuid") + " AND kind = 'job' AND " + condition
 	change := func(row string) bool {
-		return s.changeRow("UPDATE @outbox_deliveries SET "+assignments, args, "outbox_deliveries", where, row)
+		// Through the index of states, InnoDB would lock out other jobs.
+		update := "UPDATE @outbox_deliveries" + s.pick("", " FORCE INDEX (PRIMARY)", "")
+		return s.changeRow(update+" SET "+assignments, args, "outbox_deliveries", where, row)
 	}
 	if id = s.jobID(id); change(id) {
 		return true

@@ -235,7 +235,7 @@ def _update_row(sql: Statements, job_id: str, states: tuple[str, ...], changes: 
     """Returns False unless the job is in one of the states. MySQL's row count leaves out an unchanged row."""
     if sql.dialect == "mysql" and (yield from _locked_status(sql, job_id)) not in states:
         return False
-    rows = yield (f"UPDATE {sql.tables}outbox_deliveries SET {changes} WHERE id = {sql.cast('uuid')} AND kind = 'job'"
+    rows = yield (f"UPDATE {sql.job_by_id} SET {changes} WHERE id = {sql.cast('uuid')} AND kind = 'job'"
                   f" AND status IN ({', '.join(map(repr, states))}){'' if sql.dialect == 'mysql' else ' RETURNING 1'}",
                   (*values, job_id))
     return sql.dialect == "mysql" or bool(rows)

@@ -142,12 +142,12 @@ def _replace(sql: Statements, job: NewJob) -> Steps[str]:
 def _release(sql: Statements, earlier: str, job: NewJob) -> Steps[None]:
     """Cancels a job that waits. One that runs gives up its unique key, and makes the new job wait for it."""
     now, now_values = sql.time(Due())
-    yield (f"UPDATE {sql.tables}outbox_deliveries SET finished_at = CASE status WHEN 'pending' THEN {now} END,"
+    yield (f"UPDATE {sql.job_by_id} SET finished_at = CASE status WHEN 'pending' THEN {now} END,"
            " failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,"
            " failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,"
            " unique_key = CASE status WHEN 'pending' THEN unique_key END,"
            " status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END"
            " WHERE id = ? AND status IN ('pending', 'dispatched')", (*now_values, earlier))
-    yield (f"UPDATE {'IGNORE' if sql.dialect == 'mysql' else 'OR IGNORE'} {sql.tables}outbox_deliveries"
+    yield (f"UPDATE {'IGNORE' if sql.dialect == 'mysql' else 'OR IGNORE'} {sql.job_by_id}"
            " SET serial_key = ?, serial_limit = 1, serial_slot = 0"
            " WHERE id = ? AND status = 'dispatched' AND serial_key IS NULL", (job.serial_key, earlier))

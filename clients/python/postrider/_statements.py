@@ -180,6 +180,11 @@ class Statements:
                 f" VALUES (?, ?, ?, {self.cast('uuid')})", (*key, event_id))
 
     @property
+    def job_by_id(self) -> str:
+        """The table for an UPDATE of one job. Through the index of states, InnoDB would lock out other jobs."""
+        return f"{self.tables}outbox_deliveries" + " FORCE INDEX (PRIMARY)" * (self.dialect == "mysql")
+
+    @property
     def key_column(self) -> str:
         return "`key`" if self.dialect == "mysql" else "key"
 

@@ -242,7 +242,7 @@ function ending(sql: Statements, code: string, also: string): string {
 /** A job that an operator has retried is in a later row, which has another id. */
 function* changeJob(sql: Statements, id: string, [set, values]: Statement, state: string): Steps<boolean> {
   const jobs = `${sql.tables}outbox_deliveries`;
-  const change = (row: string) => sql.changeRow("outbox_deliveries", [`UPDATE ${jobs} ${set}`, values],
+  const change = (row: string) => sql.changeRow("outbox_deliveries", [`UPDATE ${sql.jobById} ${set}`, values],
     [`id = ${sql.cast("uuid")} AND kind = 'job' AND ${state}`, [row]]);
   if (yield* change(id)) return true;
   const [later] = yield [
@@ -291,7 +291,8 @@ export function* replaceJob(sql: Statements, given: NewJob): Steps<string> {
       ];
     }
     const set = ending(sql, "replaced", "unique_key = CASE status WHEN 'pending' THEN unique_key END");
-    const release: Statement[] = id ? [[`UPDATE ${jobs} ${set} WHERE ${PROCEED} AND id = ? AND ${OPEN}`, [id]]] : [];
+    const release: Statement[] =
+      id ? [[`UPDATE ${sql.jobById} ${set} WHERE ${PROCEED} AND id = ? AND ${OPEN}`, [id]]] : [];
     const [eventInsert, jobInsert] = sql.jobInserts(job);
     const [counts = []] = yield {
       statements: [eventInsert, ...release, jobInsert],

@@ -437,6 +437,11 @@ export class Statements {
       ELSE true END`;
   }
 
+  /** The table for an UPDATE of one job. Through the index of states, InnoDB would lock out other jobs. */
+  get jobById(): string {
+    return `${this.tables}outbox_deliveries${this.dialect === "mysql" ? " FORCE INDEX (PRIMARY)" : ""}`;
+  }
+
   get forUpdate(): string {
     return this.dialect === "sqlite" ? "" : "FOR UPDATE";
   }

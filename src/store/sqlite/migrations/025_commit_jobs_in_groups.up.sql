@@ -1,4 +1,4 @@
--- Changes functions and triggers on PostgreSQL only. The step exists here so that a schema number
+-- Changes triggers and an index on the servers only. The step exists here so that a schema number
 -- means the same in every database.
 --
 -- Oldest version: 0.3.0
