@@ -5,7 +5,7 @@
 #include <postrider/store/sagas.hpp>
 
 #include "bench/sagas.hpp"
-#include "core/saga_machine.hpp"
+#include "core/sagas/saga_machine.hpp"
 
 namespace postrider::bench {
 namespace {

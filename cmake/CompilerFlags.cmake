@@ -54,7 +54,7 @@ endif()
 # postrider_compile_flags(<target>)
 #
 # Warnings, and source paths in assertions that do not depend on where the tree was checked out:
-# "src/core/relay_core.cpp", in headers as well, although these are found through include_roots
+# "src/core/relay/relay_core.cpp", in headers as well, although these are found through include_roots
 # (see Targets.cmake). The compilers prefer the longer of two matching prefixes.
 #
 #   postrider_compile_flags(postrider_core)

@@ -12,7 +12,7 @@ endif()
 # Gives every statement of the files as a constant.
 #
 #   # src/store/sqlite/CMakeLists.txt
-#   postrider_embed_sql(store_sqlite FILES sql/events.sql sql/leases.sql)
+#   postrider_embed_sql(store_sqlite FILES outbox/events.sql outbox/keys.sql)
 #
 #   #include "store_sqlite_sql.hpp"
 #   connection.prepare(postrider::sql::store_sqlite::events_claim);
@@ -30,7 +30,7 @@ endfunction()
 # Gives the folder's migrations, NNN_verb_object.up.sql and .down.sql, as the table `migrations` in
 # ascending order.
 #
-#   postrider_embed_migrations(store_sqlite DIR migrations)
+#   postrider_embed_migrations(store_sqlite DIR schema/sqlite/migrations)
 function(postrider_embed_migrations name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "DIR" "")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_DIR)
@@ -38,14 +38,14 @@ function(postrider_embed_migrations name)
   endif()
   # Listed and not named one by one: a migration that is on disk but not in the program would leave
   # a gap in every database it is run on.
-  file(GLOB files CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${arg_DIR}/*.sql")
+  file(GLOB files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${arg_DIR}/*.sql")
   if(NOT files)
     message(FATAL_ERROR "postrider_embed_migrations(${name}): no .sql file in ${arg_DIR}")
   endif()
   postrider_generate_sql_header(${name} POSTRIDER_MIGRATION_FILES ${files})
   # The upgrade tests replace the object of the file that reads the migrations.
   string(REPLACE "store_" "" store ${name})
-  set_source_files_properties(${store}_schema.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_source_files_properties(schema/${store}_schema.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 # postrider_embed_mysql_migrations(<target> DIR <folder> FROM <number>)
@@ -54,7 +54,7 @@ endfunction()
 # target's own migrations from that number on must have a file of the same name in the folder.
 function(postrider_embed_mysql_migrations name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "DIR;FROM" "")
-  set(source "${CMAKE_CURRENT_SOURCE_DIR}/${arg_DIR}")
+  set(source "${PROJECT_SOURCE_DIR}/${arg_DIR}")
   get_target_property(steps postrider_${name} POSTRIDER_MIGRATION_FILES)
   set(files "")
   foreach(step IN LISTS steps)

@@ -43,19 +43,20 @@ macro(postrider_parse function one_value multi_value)
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "${function}(${name}): unexpected arguments: ${arg_UNPARSED_ARGUMENTS}")
   endif()
-  if(NOT arg_SOURCES)
+  if(NOT arg_SOURCES AND NOT arg_SUBJECTS)
     message(FATAL_ERROR "${function}(${name}): SOURCES is missing")
   endif()
 endmacro()
 
 # postrider_library(<name> [OPTIMIZE <level>] SOURCES <file>... [DEPENDS <target>...]
-#                   [PRIVATE_DEPENDS <target>...])
+#                   [PRIVATE_DEPENDS <target>...] [SUBJECTS <folder>...])
 #
 # The library of one folder below src/: target postrider_<name>, alias postrider::<name>. <name> is
 # the folder with `/` replaced by `_`, and without `testkit/`. A connector has up to three libraries:
 # broker_<folder>, publisher_<folder> and consumer_<folder>. DEPENDS are libraries that the folder's
 # own headers include, PRIVATE_DEPENDS those that only its .cpp files include. OPTIMIZE is for code
-# that does not run for each event: see postrider_optimize_less.
+# that does not run for each event: see postrider_optimize_less. SUBJECTS are subfolders that call
+# postrider_subject, each after those that it uses.
 #
 # Includes name the folder ("store/sqlite/sqlite_store.hpp") and compile only when the target
 # depends on that folder: instead of src/, which would open all folders to everybody, each library
@@ -67,7 +68,7 @@ endmacro()
 #     DEPENDS base store_common
 #     PRIVATE_DEPENDS postrider_dep_sqlite3 postrider_dep_fmt)
 function(postrider_library name)
-  postrider_parse(postrider_library "OPTIMIZE" "SOURCES;DEPENDS;PRIVATE_DEPENDS")
+  postrider_parse(postrider_library "OPTIMIZE" "SOURCES;SUBJECTS;DEPENDS;PRIVATE_DEPENDS")
 
   file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}/src" "${CMAKE_CURRENT_SOURCE_DIR}")
   string(REPLACE "/" "_" expected_name "${folder}")
@@ -110,6 +111,37 @@ function(postrider_library name)
                                   PRIVATE ${private_targets} "$<BUILD_INTERFACE:${private_headers}>")
   # For Package.cmake, which tells applications what to link.
   set_property(TARGET ${target} PROPERTY POSTRIDER_LINKS ${public_targets} ${private_targets})
+
+  set(library ${name})
+  set(earlier_subjects "")
+  foreach(subject IN LISTS arg_SUBJECTS)
+    include(${subject}/CMakeLists.txt)
+    list(APPEND earlier_subjects ${subject})
+  endforeach()
+endfunction()
+
+# postrider_subject(<name> [USES <subject>...] SOURCES <file>...)
+#
+# Adds a subfolder's C++ and SQL to the library that lists it in SUBJECTS. USES are the other
+# subjects whose headers it includes; scripts/lint-tree compares them with the includes.
+#
+#   # src/core/worker/CMakeLists.txt
+#   postrider_subject(worker USES failure jobs SOURCES worker_core.hpp worker_core.cpp)
+function(postrider_subject name)
+  postrider_parse(postrider_subject "" "USES;SOURCES")
+  foreach(used IN LISTS arg_USES)
+    if(NOT used IN_LIST earlier_subjects)
+      message(FATAL_ERROR "${name} uses ${used}, so list that first in the SUBJECTS of ${library}. "
+                          "If they use each other, move what they share into a third subject.")
+    endif()
+  endforeach()
+  foreach(file IN LISTS arg_SOURCES)
+    if(file MATCHES "[.]sql$")
+      postrider_embed_sql(${library} FILES ${name}/${file})
+    else()
+      target_sources(postrider_${library} PRIVATE ${name}/${file})
+    endif()
+  endforeach()
 endfunction()
 
 # postrider_executable(<name> SOURCES <file>... [DEPENDS <target>...])

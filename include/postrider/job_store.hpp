@@ -5,7 +5,7 @@
 /// One call is one transaction, and the rules of `Store` hold: calls block, each with a deadline;
 /// `now` is the time to judge by, empty means the database's own clock; nothing stays locked.
 /// A store translates: what an attempt's end means is decided by the core, in
-/// src/core/job_verdict.hpp.
+/// src/core/jobs/job_verdict.hpp.
 ///
 /// Rows of jobs need no lease: each is claimed by itself, and every change names its dispatch.
 ///

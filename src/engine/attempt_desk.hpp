@@ -17,7 +17,7 @@
 #include <postrider/job_store.hpp>
 
 #include "base/mutex.hpp"
-#include "core/worker_steps.hpp"
+#include "core/worker/worker_steps.hpp"
 
 namespace postrider::engine {
 

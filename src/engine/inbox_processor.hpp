@@ -5,7 +5,8 @@
 ///   delivered   {receipt, checks, handler}; if that is rolled back: {insert the row}
 ///   stored      {count the attempt}, {lock, receipt, checks, handler, delete the row};
 ///               if that is rolled back: {update the row}
-///   lookup      one read, after which a clear message skips the checks; see core/read_ahead.hpp
+///   lookup      one read, after which a clear message skips the checks; see
+/// core/receiver/read_ahead.hpp
 ///
 /// A handler's failure counts only if the same connection can then record it. That is what tells a
 /// bad message from a database that is down, whatever error the handler has made of it.
@@ -19,8 +20,8 @@
 
 #include <postrider/inbox_store.hpp>
 
-#include "core/inbox_verdict.hpp"
-#include "core/receiver_core.hpp"
+#include "core/receiver/inbox_verdict.hpp"
+#include "core/receiver/receiver_core.hpp"
 #include "values/inbox_lookup.hpp"
 
 namespace postrider::engine {

@@ -16,7 +16,7 @@
 #include <postrider/relay.hpp>
 #include <postrider/result.hpp>
 
-#include "core/job_keeper.hpp"
+#include "core/jobs/job_keeper.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/publisher_lane.hpp"
 

@@ -12,7 +12,7 @@
 
 #include "base/bounded_queue.hpp"
 #include "base/mutex.hpp"
-#include "core/receiver_core.hpp"
+#include "core/receiver/receiver_core.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/inbox_processor.hpp"
 #include "values/message_decoding.hpp"

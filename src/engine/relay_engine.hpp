@@ -16,8 +16,8 @@
 
 #include <postrider/relay.hpp>
 
-#include "core/lease_guard.hpp"
-#include "core/relay_core.hpp"
+#include "core/relay/lease_guard.hpp"
+#include "core/relay/relay_core.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/publisher_lane.hpp"
 

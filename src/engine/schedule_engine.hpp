@@ -18,8 +18,8 @@
 #include <postrider/schedule_store.hpp>
 
 #include "base/mutex.hpp"
-#include "core/backoff.hpp"
-#include "core/schedule_plan.hpp"
+#include "core/failure/backoff.hpp"
+#include "core/jobs/schedule_plan.hpp"
 
 namespace postrider::engine {
 

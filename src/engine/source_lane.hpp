@@ -12,7 +12,7 @@
 #include <postrider/task_source.hpp>
 
 #include "base/mutex.hpp"
-#include "core/worker_steps.hpp"
+#include "core/worker/worker_steps.hpp"
 
 namespace postrider::engine {
 

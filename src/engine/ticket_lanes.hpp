@@ -10,7 +10,7 @@
 #include <postrider/job_store.hpp>
 #include <postrider/task_source.hpp>
 
-#include "core/worker_steps.hpp"
+#include "core/worker/worker_steps.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/source_lane.hpp"
 

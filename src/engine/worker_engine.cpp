@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "core/backoff.hpp"
+#include "core/failure/backoff.hpp"
 
 namespace postrider::engine {
 namespace {

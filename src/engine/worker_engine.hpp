@@ -11,7 +11,7 @@
 
 #include <postrider/worker.hpp>
 
-#include "core/worker_core.hpp"
+#include "core/worker/worker_core.hpp"
 #include "engine/attempt_desk.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/runner_lane.hpp"

@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "values/saga_json.hpp"
 
 namespace postrider::testing {

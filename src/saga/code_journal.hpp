@@ -9,7 +9,7 @@
 
 #include <postrider/saga/operations.hpp>
 
-#include "core/code_saga.hpp"
+#include "core/sagas/code_saga.hpp"
 #include "saga/saga_tables.hpp"
 
 namespace postrider::saga_sql {

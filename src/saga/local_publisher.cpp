@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/mutex.hpp"
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 
 namespace postrider {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "saga/barrier.hpp"
 
 namespace postrider::saga_sql {

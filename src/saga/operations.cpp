@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/try.hpp"
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "saga/code_journal.hpp"
 #include "saga/saga_tables.hpp"
 #include "values/name_check.hpp"

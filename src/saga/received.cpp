@@ -3,7 +3,7 @@
 #include <cctype>
 
 #include "base/text.hpp"
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 
 namespace postrider {
 

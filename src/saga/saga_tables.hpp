@@ -9,7 +9,7 @@
 
 #include <postrider/content_hash.hpp>
 
-#include "core/saga_machine.hpp"
+#include "core/sagas/saga_machine.hpp"
 #include "saga/portable_sql.hpp"
 
 namespace postrider::saga_sql {

@@ -13,7 +13,7 @@
 #include <postrider/saga.hpp>
 
 #include "base/mutex.hpp"
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "saga/code_journal.hpp"
 #include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"

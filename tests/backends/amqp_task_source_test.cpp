@@ -13,7 +13,7 @@
 
 #include <postrider/publisher/amqp.hpp>
 
-#include "core/job_keeper.hpp"
+#include "core/jobs/job_keeper.hpp"
 #include "servers/chaos_proxy.hpp"
 #include "servers/need_rabbitmq.hpp"
 #include "servers/rabbitmq_server.hpp"

@@ -1,7 +1,7 @@
 // How many rows the server reads to find the due deliveries of one busy aggregate, with the
 // statement for a database before step 019. The folder tests/cost counts the others.
 
-#include "store/mariadb/mariadb_due.hpp"
+#include "store/mariadb/outbox/mariadb_due.hpp"
 
 #include "backends/mariadb_database.hpp"
 #include "conformance/store_builders.hpp"

@@ -9,7 +9,7 @@
 #include "conformance/job_locks.hpp"
 #include "conformance/job_operations.hpp"
 #include "store/common/durations_codec.hpp"
-#include "store/mariadb/mariadb_connection.hpp"
+#include "store/mariadb/connection/mariadb_connection.hpp"
 
 namespace postrider::testing {
 namespace {

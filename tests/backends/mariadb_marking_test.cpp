@@ -6,8 +6,8 @@
 #include "backends/mariadb_database.hpp"
 #include "conformance/store_builders.hpp"
 #include "process/patience.hpp"
-#include "store/mariadb/mariadb_lease.hpp"
-#include "store/mariadb/mariadb_settle.hpp"
+#include "store/mariadb/outbox/mariadb_lease.hpp"
+#include "store/mariadb/outbox/mariadb_settle.hpp"
 
 namespace postrider::testing {
 namespace {

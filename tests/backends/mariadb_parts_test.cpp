@@ -10,11 +10,11 @@
 #include <mariadb/errmsg.h>
 #include <mariadb/mysqld_error.h>
 
-#include "store/mariadb/mariadb_errors.hpp"
-#include "store/mariadb/mariadb_query.hpp"
-#include "store/mariadb/mariadb_read_mark.hpp"
-#include "store/mariadb/mariadb_script.hpp"
-#include "store/mariadb/mariadb_url.hpp"
+#include "store/mariadb/connection/mariadb_errors.hpp"
+#include "store/mariadb/connection/mariadb_query.hpp"
+#include "store/mariadb/connection/mariadb_url.hpp"
+#include "store/mariadb/outbox/mariadb_read_mark.hpp"
+#include "store/mariadb/schema/mariadb_script.hpp"
 
 namespace postrider::store::mariadb {
 namespace {

@@ -8,7 +8,7 @@
 #include "backends/postgres_database.hpp"
 #include "conformance/store_builders.hpp"
 #include "servers/chaos_proxy.hpp"
-#include "store/postgres/postgres_connection.hpp"
+#include "store/postgres/connection/postgres_connection.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -6,10 +6,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "store/postgres/postgres_conninfo.hpp"
-#include "store/postgres/postgres_errors.hpp"
-#include "store/postgres/postgres_read_mark.hpp"
-#include "store/postgres/postgres_rows.hpp"
+#include "store/postgres/connection/postgres_conninfo.hpp"
+#include "store/postgres/connection/postgres_errors.hpp"
+#include "store/postgres/connection/postgres_rows.hpp"
+#include "store/postgres/outbox/postgres_read_mark.hpp"
 
 namespace postrider::store::postgres {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "backends/sqlite_database.hpp"
 #include "conformance/store_builders.hpp"
-#include "store/sqlite/sqlite_doctor.hpp"
+#include "store/sqlite/doctor/sqlite_doctor.hpp"
 
 namespace postrider::testing {
 namespace {

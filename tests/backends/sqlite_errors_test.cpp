@@ -1,6 +1,6 @@
 // One row per line of the table from SQLite's result codes to ours.
 
-#include "store/sqlite/sqlite_errors.hpp"
+#include "store/sqlite/connection/sqlite_errors.hpp"
 
 #include <gmock/gmock.h>
 #include <sqlite3.h>

@@ -15,7 +15,7 @@
 #include "base/timestamp_text.hpp"
 #include "conformance/job_store_builders.hpp"
 #include "store/common/sql_names.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
+#include "store/sqlite/connection/sqlite_connection.hpp"
 
 namespace postrider::testing {
 

@@ -10,7 +10,7 @@
 #include "backends/sqlite_database.hpp"
 #include "conformance/store_builders.hpp"
 #include "store/common/sql_names.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
+#include "store/sqlite/connection/sqlite_connection.hpp"
 #include "store_sqlite_sql.hpp"
 
 namespace postrider::testing {

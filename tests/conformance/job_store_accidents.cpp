@@ -71,7 +71,7 @@ TEST_P(JobStoreConformance, A_batch_ends_with_the_job_that_reaches_the_byte_limi
   EXPECT_TRUE(sent.more);
 }
 
-// Long enough for a store to remember it; see src/store/common/serial_backlog.hpp.
+// Long enough for a store to remember it; see src/store/common/finders/serial_backlog.hpp.
 TEST_P(JobStoreConformance, A_long_backlog_of_one_key_keeps_its_order_and_hides_nothing) {
   for (const bool brokered : {false, true}) {
     const auto transport = brokered ? over_broker() : with({});

@@ -16,7 +16,8 @@ using ::testing::ElementsAre;
 using ::testing::ElementsAreArray;
 using ::testing::SizeIs;
 
-/// More jobs than a fetch of one job sees at the front; see src/store/common/turn_finder.hpp.
+/// More jobs than a fetch of one job sees at the front; see
+/// src/store/common/finders/turn_finder.hpp.
 constexpr std::size_t long_backlog = 20;
 
 JobChange of_tenant(std::string key) {

@@ -1,4 +1,4 @@
-#include "core/receiver_core.hpp"
+#include "core/receiver/receiver_core.hpp"
 
 #include <map>
 

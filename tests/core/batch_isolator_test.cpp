@@ -1,4 +1,4 @@
-#include "core/batch_isolator.hpp"
+#include "core/failure/batch_isolator.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/byte_budget.hpp"
+#include "core/relay/byte_budget.hpp"
 
 #include <gtest/gtest.h>
 

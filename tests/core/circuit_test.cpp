@@ -1,10 +1,10 @@
-#include "core/circuit.hpp"
+#include "core/failure/circuit.hpp"
 
 #include <memory>
 
 #include <gtest/gtest.h>
 
-#include "core/outcome_rules.hpp"
+#include "core/failure/outcome_rules.hpp"
 
 namespace postrider::core {
 namespace {

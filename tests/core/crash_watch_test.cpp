@@ -1,4 +1,4 @@
-#include "core/crash_watch.hpp"
+#include "core/relay/crash_watch.hpp"
 
 #include <gtest/gtest.h>
 

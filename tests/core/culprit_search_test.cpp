@@ -1,4 +1,4 @@
-#include "core/culprit_search.hpp"
+#include "core/failure/culprit_search.hpp"
 
 #include <map>
 

@@ -1,5 +1,5 @@
 // When missing heartbeats and results count against a worker.
-#include "core/database_watch.hpp"
+#include "core/jobs/database_watch.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 
 #include <gtest/gtest.h>
 

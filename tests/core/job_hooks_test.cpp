@@ -1,5 +1,5 @@
 // What a job tells of its transitions, and what joins its history.
-#include "core/job_hooks.hpp"
+#include "core/jobs/job_hooks.hpp"
 
 #include <memory>
 #include <string>
@@ -11,7 +11,7 @@
 
 #include <postrider/codec.hpp>
 
-#include "core/job_verdict.hpp"
+#include "core/jobs/job_verdict.hpp"
 #include "values/job_hooks.hpp"
 
 namespace postrider::core {

@@ -1,5 +1,5 @@
 // What a relay does for jobs: ending attempts that nobody else ends, and handing tasks to brokers.
-#include "core/job_keeper.hpp"
+#include "core/jobs/job_keeper.hpp"
 
 #include <deque>
 #include <optional>

@@ -1,5 +1,5 @@
 // The whole policy of jobs: what each end of an attempt makes of its row.
-#include "core/job_verdict.hpp"
+#include "core/jobs/job_verdict.hpp"
 
 #include <cstdint>
 #include <fstream>

@@ -1,4 +1,4 @@
-#include "core/lease_guard.hpp"
+#include "core/relay/lease_guard.hpp"
 
 #include <chrono>
 

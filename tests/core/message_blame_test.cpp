@@ -1,4 +1,4 @@
-#include "core/message_blame.hpp"
+#include "core/failure/message_blame.hpp"
 
 #include <gtest/gtest.h>
 

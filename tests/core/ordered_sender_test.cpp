@@ -1,4 +1,4 @@
-#include "core/ordered_sender.hpp"
+#include "core/failure/ordered_sender.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // When a slice of what is old is deleted: the plan alone, and within the relay's core.
-#include "core/purge_plan.hpp"
+#include "core/housekeeping/purge_plan.hpp"
 
 #include <vector>
 

@@ -1,4 +1,4 @@
-#include "core/reading.hpp"
+#include "core/relay/reading.hpp"
 
 #include <vector>
 

@@ -9,9 +9,9 @@
 
 #include <gmock/gmock.h>
 
-#include "core/relay_core.hpp"
+#include "core/relay/relay_core.hpp"
+#include "core/relay/send_ahead.hpp"
 #include "core/script.hpp"
-#include "core/send_ahead.hpp"
 
 namespace postrider::core {
 namespace {

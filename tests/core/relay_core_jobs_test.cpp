@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "core/job_route.hpp"
-#include "core/relay_core.hpp"
+#include "core/jobs/job_route.hpp"
+#include "core/relay/relay_core.hpp"
 #include "core/script.hpp"
 
 namespace postrider::core {

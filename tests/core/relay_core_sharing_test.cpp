@@ -1,7 +1,7 @@
 // A loop beside other relays, and the pace at which it polls.
 #include <gmock/gmock.h>
 
-#include "core/poll_pace.hpp"
+#include "core/relay/poll_pace.hpp"
 #include "core/script.hpp"
 
 namespace postrider::core {

@@ -1,5 +1,5 @@
 // What scenarios cannot show: single steps, and failures of the store at each of them.
-#include "core/relay_core.hpp"
+#include "core/relay/relay_core.hpp"
 
 #include <string>
 #include <utility>

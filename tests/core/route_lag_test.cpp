@@ -1,11 +1,11 @@
-#include "core/route_lag.hpp"
+#include "core/relay/route_lag.hpp"
 
 #include <chrono>
 #include <vector>
 
 #include <gmock/gmock.h>
 
-#include "core/due_plan.hpp"
+#include "core/relay/due_plan.hpp"
 
 namespace postrider::core {
 namespace {

@@ -1,4 +1,4 @@
-#include "core/route_queue.hpp"
+#include "core/relay/route_queue.hpp"
 
 #include <optional>
 #include <string>

@@ -1,5 +1,5 @@
 // Which slots are run, which are passed over, and when to look again.
-#include "core/schedule_plan.hpp"
+#include "core/jobs/schedule_plan.hpp"
 
 #include <chrono>
 #include <string>

@@ -12,7 +12,7 @@
 
 #include <postrider/testing/manual_clock.hpp>
 
-#include "core/relay_core.hpp"
+#include "core/relay/relay_core.hpp"
 
 namespace postrider::core {
 

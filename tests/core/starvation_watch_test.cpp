@@ -1,4 +1,4 @@
-#include "core/starvation_watch.hpp"
+#include "core/relay/starvation_watch.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/take_plan.hpp"
+#include "core/worker/take_plan.hpp"
 
 #include <map>
 #include <string>

@@ -1,5 +1,5 @@
 // Which ticket is whose, and when it may be acknowledged.
-#include "core/ticket_desk.hpp"
+#include "core/worker/ticket_desk.hpp"
 
 #include <string>
 #include <vector>

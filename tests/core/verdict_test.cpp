@@ -1,4 +1,4 @@
-#include "core/verdict.hpp"
+#include "core/failure/verdict.hpp"
 
 #include <string>
 #include <vector>

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/job_isolation.hpp"
+#include "core/jobs/job_isolation.hpp"
 #include "worker_script.hpp"
 
 namespace postrider::core {

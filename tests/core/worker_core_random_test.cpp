@@ -12,7 +12,7 @@
 
 #include <gmock/gmock.h>
 
-#include "core/worker_core.hpp"
+#include "core/worker/worker_core.hpp"
 #include "core/worker_script.hpp"
 
 namespace postrider::core {

@@ -6,10 +6,10 @@
 
 #include <gmock/gmock.h>
 
-#include "core/job_expiry.hpp"
-#include "core/job_verdict.hpp"
-#include "core/release_brake.hpp"
-#include "core/start_line.hpp"
+#include "core/jobs/job_expiry.hpp"
+#include "core/jobs/job_verdict.hpp"
+#include "core/worker/release_brake.hpp"
+#include "core/worker/start_line.hpp"
 #include "worker_script.hpp"
 
 namespace postrider::core {

@@ -1,5 +1,5 @@
 // Each rule of the worker, one step at a time.
-#include "core/worker_core.hpp"
+#include "core/worker/worker_core.hpp"
 
 #include <algorithm>
 #include <string>

@@ -15,7 +15,7 @@
 
 #include <postrider/testing/manual_clock.hpp>
 
-#include "core/worker_core.hpp"
+#include "core/worker/worker_core.hpp"
 
 namespace postrider::core {
 

@@ -3,7 +3,7 @@
 
 #include "backends/mariadb_database.hpp"
 #include "cost/counted_database.hpp"
-#include "store/mariadb/mariadb_connection.hpp"
+#include "store/mariadb/connection/mariadb_connection.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "backends/postgres_database.hpp"
 #include "cost/counted_database.hpp"
-#include "store/postgres/postgres_session.hpp"
+#include "store/postgres/connection/postgres_session.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "backends/sqlite_database.hpp"
 #include "cost/counted_database.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
+#include "store/sqlite/connection/sqlite_connection.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -14,7 +14,7 @@
 #include "fuzz/targets.hpp"
 #include "runner/exec/result_line.hpp"
 #include "runner/process/frames.hpp"
-#include "store/postgres/pgoutput.hpp"
+#include "store/postgres/wal/pgoutput.hpp"
 
 namespace postrider::fuzz {
 namespace {

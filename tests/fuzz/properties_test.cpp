@@ -16,12 +16,12 @@
 #include "base/utf8.hpp"
 #include "config/duration.hpp"
 #include "connectors/common/server_url.hpp"
-#include "core/backoff.hpp"
-#include "core/route_queue.hpp"
-#include "core/verdict.hpp"
+#include "core/failure/backoff.hpp"
+#include "core/failure/verdict.hpp"
+#include "core/relay/route_queue.hpp"
 #include "servers/mariadb_server.hpp"
 #include "store/common/headers_codec.hpp"
-#include "store/mariadb/mariadb_query.hpp"
+#include "store/mariadb/connection/mariadb_query.hpp"
 
 namespace postrider::testing {
 namespace {

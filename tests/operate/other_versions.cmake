@@ -28,7 +28,7 @@ function(postrider_add_store_of_version version store)
     DEPENDS "${script}" ${statements} ${migrations}
     VERBATIM)
 
-  set(sources "${PROJECT_SOURCE_DIR}/src/store/${store}/${store}_schema.cpp")
+  set(sources "${PROJECT_SOURCE_DIR}/src/store/${store}/schema/${store}_schema.cpp")
   target_sources(postrider-${version} PRIVATE ${sources} "${header}")
   target_include_directories(postrider-${version} PRIVATE "${folder}"
                              $<TARGET_PROPERTY:${library},INCLUDE_DIRECTORIES>)

@@ -5,7 +5,7 @@
 set -eu
 git init --quiet --initial-branch=main "$2"
 cd "$1"
-cp -R CMakeLists.txt cmake include packaging src "$2"
+cp -R CMakeLists.txt cmake include packaging schema src "$2"
 cd "$2"
 git add --all
 git -c user.name=test -c user.email=test@example.invalid -c commit.gpgsign=false \

@@ -17,7 +17,7 @@
 #include <postrider/store.hpp>
 
 #include "servers/postgres_server.hpp"
-#include "store/postgres/postgres_read_mark.hpp"
+#include "store/postgres/outbox/postgres_read_mark.hpp"
 
 namespace postrider::testing {
 

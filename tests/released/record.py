@@ -19,7 +19,7 @@ import release
 from harness import BUILD, Deployment, Receiver, eventually, need
 
 SOURCE = BUILD.parents[1]
-SCHEMA = len(list(SOURCE.glob("src/store/sqlite/migrations/*.up.sql")))
+SCHEMA = len(list(SOURCE.glob("schema/sqlite/migrations/*.up.sql")))
 FILES = {}
 # Events with every kind of content. Their ids are fixed, so that tests can name them.
 ORDERS = [

@@ -218,8 +218,8 @@ def metric_lines(source):
 def file_lines(source):
     for header in source.glob("include/**/*.hpp"):
         yield f"header {header.relative_to(source / 'include')}"
-    for step in source.glob("src/store/*/*migrations/*.sql"):
-        store = "mysql" if step.parent.name == "mysql_migrations" else step.parts[-3]
+    for step in source.glob("schema/*/migrations/*.sql"):
+        store = step.parts[-3]
         yield f"migration {store} {step.name} {hashlib.sha256(step.read_bytes()).hexdigest()[:16]}"
 
 

@@ -2,7 +2,7 @@
 
 #include <postrider/saga/bench.hpp>
 
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "sagas/booking.hpp"
 
 namespace postrider::testing {

@@ -10,7 +10,7 @@
 #include <latch>
 #include <set>
 
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "saga/saga_tables.hpp"
 #include "sagas/booking.hpp"
 

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "store/postgres/postgres_rechecks.hpp"
+#include "store/postgres/connection/postgres_rechecks.hpp"
 
 namespace postrider::store::postgres {
 namespace {

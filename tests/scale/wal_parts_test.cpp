@@ -1,9 +1,9 @@
 // The parts of WAL mode that need no server.
 #include <gtest/gtest.h>
 
-#include "store/postgres/pgoutput.hpp"
-#include "store/postgres/wal_ledger.hpp"
-#include "store/postgres/wal_slot.hpp"
+#include "store/postgres/wal/pgoutput.hpp"
+#include "store/postgres/wal/wal_ledger.hpp"
+#include "store/postgres/wal/wal_slot.hpp"
 
 namespace postrider::store::postgres {
 namespace {

@@ -1,6 +1,6 @@
 // What a `DueFinder` returns and how much it reads, on a table in memory.
 
-#include "store/common/due_finder.hpp"
+#include "store/common/finders/due_finder.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -1,4 +1,4 @@
-#include "store/common/sweep.hpp"
+#include "store/common/finders/sweep.hpp"
 
 #include <gtest/gtest.h>
 

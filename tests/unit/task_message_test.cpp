@@ -8,7 +8,7 @@
 
 #include <postrider/consumer/amqp.hpp>
 
-#include "core/job_keeper.hpp"
+#include "core/jobs/job_keeper.hpp"
 
 namespace postrider::tasks {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// One run of a saga as it is stored. The state diagram is in src/core/saga_machine.hpp.
+/// One run of a saga as it is stored. The state diagram is in src/core/sagas/saga_machine.hpp.
 ///
 /// Thread safety: values.
 

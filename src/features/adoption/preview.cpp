@@ -10,7 +10,7 @@
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "base/utf8.hpp"
-#include "core/batch_isolator.hpp"
+#include "core/failure/batch_isolator.hpp"
 #include "features/adoption/framework_check.hpp"
 #include "features/adoption/history_check.hpp"
 #include "features/adoption/identity_check.hpp"

@@ -18,7 +18,7 @@
 
 #include <postrider/clock.hpp>
 
-#include "core/batch_isolator.hpp"
+#include "core/failure/batch_isolator.hpp"
 #include "features/adoption/event_ids.hpp"
 #include "features/adoption/unsent_rows.hpp"
 

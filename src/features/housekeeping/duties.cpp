@@ -8,8 +8,8 @@
 #include <postrider/saga/retention.hpp>
 
 #include "base/try.hpp"
-#include "core/job_keeper.hpp"
-#include "core/purge_plan.hpp"
+#include "core/housekeeping/purge_plan.hpp"
+#include "core/jobs/job_keeper.hpp"
 #include "engine/schedule_engine.hpp"
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/retention/purger.hpp"

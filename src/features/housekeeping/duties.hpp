@@ -12,7 +12,7 @@
 
 #include "base/mutex.hpp"
 #include "cli/session.hpp"
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 #include "observe/log.hpp"
 #include "service/service.hpp"
 

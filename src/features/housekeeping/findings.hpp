@@ -8,7 +8,7 @@
 #include <postrider/diagnosis.hpp>
 
 #include "cli/session.hpp"
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 
 namespace postrider::housekeeping {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "core/purge_plan.hpp"
+#include "core/housekeeping/purge_plan.hpp"
 #include "features/common/tables.hpp"
 #include "features/housekeeping/duties.hpp"
 #include "features/housekeeping/findings.hpp"

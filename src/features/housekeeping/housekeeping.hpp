@@ -8,7 +8,7 @@
 #include <postrider/observer.hpp>
 
 #include "cli/session.hpp"
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 #include "observe/health.hpp"
 #include "observe/log.hpp"
 #include "service/runner.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "config/load.hpp"
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 #include "features/common/tables.hpp"
 
 namespace postrider::housekeeping {

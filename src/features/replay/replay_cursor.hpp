@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "core/ordered_sender.hpp"
+#include "core/failure/ordered_sender.hpp"
 #include "features/replay/replay.hpp"
 
 namespace postrider::replay {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/batch_isolator.hpp"
+#include "core/failure/batch_isolator.hpp"
 #include "features/replay/event_reader.hpp"
 #include "features/replay/replay_cursor.hpp"
 #include "features/replay/replay_table.hpp"

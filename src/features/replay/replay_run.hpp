@@ -8,7 +8,7 @@
 #include <postrider/publisher.hpp>
 #include <postrider/route.hpp>
 
-#include "core/ordered_sender.hpp"
+#include "core/failure/ordered_sender.hpp"
 #include "features/common/tables.hpp"
 #include "features/replay/archive_file.hpp"
 #include "features/replay/replay.hpp"

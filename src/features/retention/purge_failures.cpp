@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "core/purge_plan.hpp"
+#include "core/housekeeping/purge_plan.hpp"
 #include "features/retention/purger.hpp"
 #include "observe/service_failures.hpp"
 

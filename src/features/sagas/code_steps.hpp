@@ -10,7 +10,7 @@
 
 #include <postrider/error_text.hpp>
 
-#include "core/code_saga.hpp"
+#include "core/sagas/code_saga.hpp"
 
 namespace postrider::cli {
 

@@ -9,7 +9,7 @@
 #include <postrider/saga.hpp>
 
 #include "cli/console.hpp"
-#include "core/code_saga.hpp"
+#include "core/sagas/code_saga.hpp"
 #include "features/sagas/commands.hpp"
 #include "registry/registry.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <postrider/schedule.hpp>
 
-#include "core/schedule_plan.hpp"
+#include "core/jobs/schedule_plan.hpp"
 #include "features/jobs/job_writing.hpp"
 
 namespace postrider::cli {

@@ -2,9 +2,9 @@ postrider_library(store_common
   SOURCES
     dialect_texts.hpp dialect_texts.cpp
     attempt_check.hpp
-    due_finder.hpp due_finder.cpp
+    finders/due_finder.hpp finders/due_finder.cpp
     brief_lock_waits.hpp
-    deferred_jobs.hpp deferred_jobs.cpp
+    finders/deferred_jobs.hpp finders/deferred_jobs.cpp
     durations_codec.cpp
     event_pool.hpp event_pool.cpp
     event_row.cpp
@@ -12,21 +12,21 @@ postrider_library(store_common
     hooks_codec.hpp hooks_codec.cpp
     job_results.hpp
     job_without_event.hpp
-    keyless_search.hpp keyless_search.cpp
-    lane_reads.hpp
+    finders/keyless_search.hpp finders/keyless_search.cpp
+    finders/lane_reads.hpp
     step_record.hpp step_record.cpp
     usable_schema.hpp
-    open_rows.hpp
+    finders/open_rows.hpp
     outbox_writing.cpp
-    route_lines.hpp route_lines.cpp
+    finders/route_lines.hpp finders/route_lines.cpp
     schema_change.hpp schema_change.cpp
-    serial_backlog.hpp
+    finders/serial_backlog.hpp
     sql_names.cpp
     storable_text.hpp
     strings_codec.hpp strings_codec.cpp
-    sweep.hpp sweep.cpp
+    finders/sweep.hpp finders/sweep.cpp
     token_bucket.hpp
-    turn_finder.hpp turn_finder.cpp
+    finders/turn_finder.hpp finders/turn_finder.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
 target_compile_definitions(postrider_store_common

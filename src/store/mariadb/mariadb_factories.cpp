@@ -10,8 +10,8 @@
 #include <postrider/store/table_readers.hpp>
 
 #include "base/bell.hpp"
-#include "store/mariadb/mariadb_connection.hpp"
-#include "store/mariadb/mariadb_read_mark.hpp"
+#include "store/mariadb/connection/mariadb_connection.hpp"
+#include "store/mariadb/outbox/mariadb_read_mark.hpp"
 #include "store/sql/factories.hpp"
 
 namespace postrider {

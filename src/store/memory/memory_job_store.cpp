@@ -6,8 +6,8 @@
 
 #include "base/assert.hpp"
 #include "store/common/attempt_check.hpp"
+#include "store/common/finders/turn_finder.hpp"
 #include "store/common/token_bucket.hpp"
-#include "store/common/turn_finder.hpp"
 #include "store/memory/memory_database.hpp"
 #include "store/memory/memory_events.hpp"
 #include "store/memory/memory_lane.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "store/common/lane_reads.hpp"
+#include "store/common/finders/lane_reads.hpp"
 
 namespace postrider::testing {
 

@@ -8,8 +8,8 @@
 #include <postrider/store/sagas.hpp>
 #include <postrider/store/table_readers.hpp>
 
-#include "store/postgres/postgres_read_mark.hpp"
-#include "store/postgres/postgres_session.hpp"
+#include "store/postgres/connection/postgres_session.hpp"
+#include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
 

@@ -8,7 +8,7 @@
 
 #include <postrider/diagnosis.hpp>
 
-#include "store/common/sweep.hpp"
+#include "store/common/finders/sweep.hpp"
 #include "store/sql/connection.hpp"
 
 namespace postrider::store {

@@ -10,7 +10,7 @@
 #include <postrider/store.hpp>
 
 #include "store/common/event_row.hpp"
-#include "store/common/open_rows.hpp"
+#include "store/common/finders/open_rows.hpp"
 #include "store/sql/connection.hpp"
 
 namespace postrider::store {

@@ -8,9 +8,9 @@
 #include <postrider/store/table_readers.hpp>
 
 #include "store/sql/factories.hpp"
-#include "store/sqlite/sqlite_commit_watch.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
-#include "store/sqlite/sqlite_sweep.hpp"
+#include "store/sqlite/connection/sqlite_commit_watch.hpp"
+#include "store/sqlite/connection/sqlite_connection.hpp"
+#include "store/sqlite/outbox/sqlite_sweep.hpp"
 
 namespace postrider {
 namespace store::sqlite {

@@ -29,6 +29,6 @@ postrider_library(simulation
 if(TARGET postrider_store_postgres)
   target_link_libraries(postrider_simulation PRIVATE postrider_store_postgres)
 else()
-  target_sources(postrider_simulation PRIVATE ../../store/postgres/postgres_read_mark.cpp)
+  target_sources(postrider_simulation PRIVATE ../../store/postgres/outbox/postgres_read_mark.cpp)
   target_include_directories(postrider_simulation PRIVATE "${PROJECT_SOURCE_DIR}/src")
 endif()

@@ -17,7 +17,7 @@
 
 #include <postrider/testing/memory_store.hpp>
 
-#include "core/relay_core.hpp"
+#include "core/relay/relay_core.hpp"
 #include "testkit/simulation/world.hpp"
 
 namespace postrider::simulation {

@@ -11,7 +11,7 @@
 #include <postrider/store.hpp>
 
 #include "store/memory/memory_database.hpp"
-#include "store/postgres/postgres_read_mark.hpp"
+#include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "testkit/simulation/choices.hpp"
 #include "testkit/simulation/history.hpp"
 #include "testkit/simulation/sql_database.hpp"

@@ -2,7 +2,7 @@
 
 #include <variant>
 
-#include "core/job_isolation.hpp"
+#include "core/jobs/job_isolation.hpp"
 
 namespace postrider::simulation {
 namespace {

@@ -10,7 +10,7 @@
 
 #include <postrider/route.hpp>
 
-#include "core/relay_steps.hpp"
+#include "core/relay/relay_steps.hpp"
 #include "store/memory/memory_database.hpp"
 
 namespace postrider::simulation {

@@ -23,7 +23,7 @@
 #include <postrider/testing/manual_clock.hpp>
 #include <postrider/testing/memory_store.hpp>
 
-#include "core/relay_core.hpp"
+#include "core/relay/relay_core.hpp"
 #include "testkit/simulation/checker.hpp"
 #include "testkit/simulation/event_log.hpp"
 #include "testkit/simulation/mutants.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "core/saga_decisions.hpp"
+#include "core/sagas/saga_decisions.hpp"
 #include "testkit/simulation/saga_participants.hpp"
 #include "testkit/simulation/scheduler.hpp"
 

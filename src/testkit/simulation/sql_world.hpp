@@ -3,7 +3,7 @@
 /// What the relay world takes as one atomic call of the store, statement by statement on the
 /// model of PostgreSQL: the insert trigger, reading by position and in-flight list, the takeover
 /// and the fenced settle with row and cursor mark (ADR 0001 to 0003, 0042). The read mark is moved
-/// and swept by the store's own code; the statements model those in src/store/postgres/sql.
+/// and swept by the store's own code; the statements model those in src/store/postgres/outbox.
 
 #include <array>
 #include <cstddef>
@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
-#include "store/common/sweep.hpp"
-#include "store/postgres/postgres_read_mark.hpp"
+#include "store/common/finders/sweep.hpp"
+#include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "testkit/simulation/scheduler.hpp"
 #include "testkit/simulation/sql_table.hpp"
 #include "testkit/simulation/world.hpp"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "store/common/turn_finder.hpp"
+#include "store/common/finders/turn_finder.hpp"
 #include "store/memory/memory_lane.hpp"
 #include "testkit/simulation/world.hpp"
 

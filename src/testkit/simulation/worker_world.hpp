@@ -18,8 +18,8 @@
 #include <variant>
 #include <vector>
 
-#include "core/job_keeper.hpp"
-#include "core/worker_core.hpp"
+#include "core/jobs/job_keeper.hpp"
+#include "core/worker/worker_core.hpp"
 #include "testkit/simulation/job_checker.hpp"
 #include "testkit/simulation/scheduler.hpp"
 #include "testkit/simulation/world.hpp"

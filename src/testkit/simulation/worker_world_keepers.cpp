@@ -1,7 +1,7 @@
 // What the engine, the store and the publisher are to a simulated keeper.
 #include <algorithm>
 
-#include "core/housekeeping_plan.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
 #include "testkit/simulation/worker_world.hpp"
 
 namespace postrider::simulation {

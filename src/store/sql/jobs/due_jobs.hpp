@@ -18,9 +18,9 @@
 #include <postrider/clock.hpp>
 #include <postrider/result.hpp>
 
-#include "store/common/serial_backlog.hpp"
+#include "store/common/finders/serial_backlog.hpp"
+#include "store/common/finders/turn_finder.hpp"
 #include "store/common/token_bucket.hpp"
-#include "store/common/turn_finder.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/rows.hpp"
 

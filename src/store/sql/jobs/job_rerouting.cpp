@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "store/common/brief_lock_waits.hpp"
-#include "store/common/deferred_jobs.hpp"
+#include "store/common/finders/deferred_jobs.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 
 namespace postrider::store::jobs {

@@ -12,7 +12,7 @@ namespace postrider::store::jobs {
 /// Implements `JobStore::reroute`. Requires: an open transaction that writes.
 Result<std::size_t> reroute_jobs(Connection& connection, const RerouteRequest& request);
 
-/// Releases the jobs that a settle has set aside; see store/common/deferred_jobs.hpp.
+/// Releases the jobs that a settle has set aside; see store/common/finders/deferred_jobs.hpp.
 class DeferredJobs {
  public:
   /// Works for about a second, with one transaction for each job. Requires: none is open.

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "store/common/lane_reads.hpp"
+#include "store/common/finders/lane_reads.hpp"
 #include "store/sql/connection.hpp"
 
 namespace postrider::store::jobs {

@@ -1,0 +1,94 @@
+#pragma once
+/// \file
+/// A saga that is written as code, and what an operator's repair does to it. The clients run such
+/// sagas; docs/reference/saga-journal.md defines every field.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/saga/instance.hpp>
+
+#include "core/sagas/saga_machine.hpp"
+
+namespace postrider::core {
+
+/// What such a saga has in place of the fingerprint of a definition.
+inline constexpr std::string_view code_fingerprint = "code";
+
+struct CodeStep {
+  std::string name;
+  std::int64_t position = 0;
+  std::string kind;
+  std::string status;
+  std::string code;
+  std::string undo;
+  std::int64_t attempts = 0;  ///< the failed ones
+  std::int64_t round = 0;
+  bool skipped = false;
+  Timestamp began_at;
+  std::string child_saga = {};
+  std::int64_t children = 0;
+};
+
+struct CodeWait {
+  std::string step;
+  std::string what;  ///< sleep, signal, reply, retry or children
+  bool undo = false;
+  std::vector<std::string> signals;
+};
+
+struct CodeSaga {
+  SagaInstance instance;
+  std::string queue;
+  bool past_pivot = false;
+  bool erased = false;
+  bool announces = false;  ///< it writes an event when it ends
+  std::optional<CodeWait> wait;
+  std::string stuck_step;
+  std::vector<CodeStep> steps;  ///< by position
+};
+
+/// A row that tells the saga's next turn something.
+struct CodeMessage {
+  enum class Kind : std::uint8_t { cancel, undo, signal };
+
+  Kind kind;
+  std::string code = {};  ///< the name of a signal, or the cause of a cancellation
+};
+
+/// What a repair has to store. Without history, there was nothing to do.
+struct CodeRepair {
+  SagaChange change;
+  std::optional<CodeStep> step = {};
+  std::optional<CodeMessage> message = {};
+  bool ends_wait = false;
+  /// JSON: the value of the signal, or the result of the step.
+  std::optional<std::string> value = {};
+};
+
+enum class DeadlineEffect : std::uint8_t {
+  none,
+  turn_back,
+  alert,
+  alert_later,  ///< a step may be running, and a write to the instance would discard its result
+};
+
+/// Decides what happens to a saga whose deadline has passed.
+[[nodiscard]] DeadlineEffect effect_of_deadline(const CodeSaga& saga);
+
+/// An intervention that gives a signal its value, or a step its result.
+struct CodeIntervention : SagaIntervention {
+  std::optional<std::string> value = {};  ///< JSON
+};
+
+/// Errors: `invalid_argument` when the saga's state does not allow it, with the native code
+///   "too_late" when the saga can no longer turn back.
+Result<CodeRepair> repair(const CodeSaga& saga, const CodeIntervention& intervention,
+                          Timestamp now);
+
+Result<CodeRepair> repair(const CodeSaga& saga, const SagaMigration& migration, Timestamp now);
+
+}  // namespace postrider::core

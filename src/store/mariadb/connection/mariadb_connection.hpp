@@ -1,0 +1,127 @@
+#pragma once
+/// \file
+/// One connection to MariaDB or MySQL: opened when needed, never blocking beyond a deadline.
+///
+/// Waiting is ours: the client library is used in its non-blocking form and the socket is polled.
+/// A call that is cut by its deadline closes the connection, and the server ends the statement by
+/// itself a little later, so that no lock outlives it for long.
+///
+/// Session: utf8mb4, READ COMMITTED (no locks on gaps), strict mode, UTC.
+///
+/// Ownership: the object owns the connection and closes it.
+/// Thread safety: one thread at a time.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <postrider/clock.hpp>
+#include <postrider/result.hpp>
+#include <postrider/store/mariadb.hpp>
+
+#include "store/mariadb/connection/mariadb_errors.hpp"
+#include "store/mariadb/connection/mariadb_query.hpp"
+
+struct st_mysql;
+
+namespace postrider::store::mariadb {
+
+class MariadbConnection final : public Connection, private Executor {
+ public:
+  explicit MariadbConnection(MariadbOptions options);
+  ~MariadbConnection() override;
+
+  /// Connects when there is no connection, or when the one there is was closed by the other side.
+  /// Until the next call, waiting ends at `deadline`.
+  Result<void> ready(Deadline deadline) override;
+  void limit_lock_waits(bool brief) noexcept override { wants_brief_waits_ = brief; }
+  [[nodiscard]] Dialect dialect() const override {
+    return mysql_ ? Dialect::mysql : Dialect::mariadb;
+  }
+  [[nodiscard]] const SchemaNames& names() const override { return options_.names; }
+  [[nodiscard]] int partitions() const override { return options_.partitions; }
+  [[nodiscard]] std::span<const Migration> migrations() const override {
+    return known_migrations();
+  }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return std::make_unique<MariadbQuery>(make_query(*this, name, sql));
+  }
+  /// An INSERT that changed an existing row counts 2.
+  [[nodiscard]] std::int64_t changes() const override { return changes_; }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return insert_tuples(*this, mysql_ && orders_events_, events, ids);
+  }
+
+  /// `statement` is a constant of store_mariadb_sql.hpp.
+  MariadbQuery query(std::string_view statement);
+  /// A statement with its names filled in; `doing` is for messages.
+  Result<void> run_text(const std::string& sql, std::string_view doing);
+
+  /// Another number for each session, from 1 on. Requires: the connection is ready.
+  [[nodiscard]] std::int64_t session() const noexcept { return session_; }
+
+  [[nodiscard]] const MariadbOptions& options() const noexcept { return options_; }
+
+  /// Whether the server is MySQL. Requires: the connection is ready.
+  [[nodiscard]] bool mysql() const noexcept { return mysql_; }
+
+  // The next two are called before the first connection, and apply to every session.
+
+  /// Writes events without the locks of their aggregates.
+  void write_without_order() noexcept { orders_events_ = false; }
+  /// Makes the server end a session that falls silent inside a transaction, so that a frozen
+  /// process does not keep its locks.
+  void limit_silence_in_transactions(int seconds) noexcept { silence_limit_s_ = seconds; }
+
+  /// Closes without a word to the server, which would have to be waited for.
+  void abandon() noexcept;
+
+ private:
+  struct CloseHandle {
+    void operator()(st_mysql* handle) const noexcept;
+  };
+
+  /// More deadlocks in a row than this are a pattern and not chance.
+  static constexpr int most_repeats = 5;
+
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+  Result<void> run_writing(Deadline deadline, const Work& work) override;
+  Result<void> run_reading(Deadline deadline, const Work& work) override;
+  Result<void> transaction(const char* begin, Phase end, const Work& work);
+
+  Result<ResultRows> execute(const std::string& sql, std::string_view doing) override;
+  [[nodiscard]] Quoting quoting() const override { return Quoting::backslashes; }
+
+  Result<ResultRows> execute(const std::string& sql, std::string_view doing, Phase phase);
+  Result<void> connect();
+  Result<void> check_server();
+  Result<void> ask_packet_limit();
+  Result<void> limit_statements();
+  Result<void> open_transaction(const char* begin);
+  void lift_silence_limit() noexcept;
+  Result<void> commit(Phase phase);
+  void roll_back() noexcept;
+  [[nodiscard]] bool closed_by_server() const;
+  /// Waits for what the client library waits for; what of it has come, or nothing at the deadline.
+  [[nodiscard]] std::optional<int> await(int wanted) const;
+  Error failed(std::string_view doing, Phase phase);
+
+  MariadbOptions options_;
+  std::unique_ptr<st_mysql, CloseHandle> handle_;
+  Deadline deadline_;
+  bool mysql_ = false;
+  bool orders_events_ = true;
+  bool wants_brief_waits_ = false;
+  bool has_brief_waits_ = false;  ///< in the server's session
+  int silence_limit_s_ = 0;       ///< 0: none
+  std::int64_t changes_ = 0;
+  std::int64_t session_ = 0;
+  std::int64_t statement_limit_ms_ = 0;
+  std::int64_t most_packet_bytes_ = 0;  ///< what the server takes; 0 until it has been asked
+};
+
+}  // namespace postrider::store::mariadb

@@ -1,0 +1,5 @@
+postrider_subject(doctor
+  USES connection outbox
+  SOURCES
+    mariadb_doctor.cpp
+    doctor.sql)

@@ -1,0 +1,3 @@
+postrider_subject(inbox
+  SOURCES
+    inbox.sql)

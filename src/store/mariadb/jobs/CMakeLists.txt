@@ -1,0 +1,3 @@
+postrider_subject(jobs
+  SOURCES
+    job_sessions.sql)

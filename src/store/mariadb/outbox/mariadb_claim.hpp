@@ -1,0 +1,61 @@
+#pragma once
+/// \file
+/// Reading of events that are new or were late: `Store::claim`. Writes nothing and needs no
+/// transaction: each look is one statement, and so one snapshot.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include <postrider/store.hpp>
+
+#include "store/mariadb/connection/mariadb_connection.hpp"
+#include "store/mariadb/connection/mariadb_rows.hpp"
+#include "store/mariadb/outbox/mariadb_open_rows.hpp"
+#include "store/mariadb/outbox/mariadb_read_mark.hpp"
+#include "store/sql/outbox/settling.hpp"
+
+namespace postrider::store::mariadb {
+
+/// Of `keys`, the pairs with a blocking delivery. Requires: the connection is ready.
+[[nodiscard]] Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection,
+                                                       LineIndex& index, const HeadKeys& keys);
+
+/// An SQL condition on `e.seq` that all late rows meet, and no other.
+[[nodiscard]] std::string missing_condition(const ReadPosition& position);
+
+/// One call of `claim`. Requires: the connection is ready.
+class ClaimReader {
+ public:
+  ClaimReader(MariadbConnection& connection, LineIndex& index, const ClaimRequest& request);
+
+  Result<ClaimedBatch> read(Deadline deadline);
+
+ private:
+  /// What became of one look.
+  enum class Look { filled, exhausted, again };
+
+  Result<Look> look();
+  [[nodiscard]] MariadbQuery claim_query();
+  /// One row of either kind; false when the batch is full without it.
+  bool take(const MariadbQuery& row);
+  Result<void> fetch_large();
+  Result<void> give_up_missing();
+  Result<bool> can_be_given_up(const Missing& missing);
+  [[nodiscard]] std::int64_t row_limit() const;
+  [[nodiscard]] std::int64_t now_ms() const;
+
+  MariadbConnection& connection_;
+  LineIndex& index_;
+  const ClaimRequest& request_;
+  std::size_t limit_;
+  std::vector<std::int64_t> partitions_;
+  ReadPosition position_;
+  int looks_ = 0;
+  std::size_t bytes_ = 0;
+  std::vector<std::int64_t> large_;  ///< came without their payloads
+  Timestamp now_;
+  ClaimedBatch batch_;
+};
+
+}  // namespace postrider::store::mariadb

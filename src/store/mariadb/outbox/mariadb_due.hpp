@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// Which deliveries may be attempted now, and which events wait for a route. Reads only.
+
+#include <postrider/store.hpp>
+
+#include "store/common/finders/due_finder.hpp"
+#include "store/mariadb/connection/mariadb_connection.hpp"
+#include "store/mariadb/outbox/mariadb_open_rows.hpp"
+
+namespace postrider::store::mariadb {
+
+/// Order: by event seq; of every (route, ordering key) an unbroken run from its head on.
+/// Requires: the connection is ready.
+[[nodiscard]] Result<DueBatch> read_due(MariadbConnection& connection, DueFinder& finder,
+                                        const DueRequest& request);
+
+/// The same for a database before step 019. It reads every open row that cannot be sent.
+[[nodiscard]] Result<DueBatch> scan_due(MariadbConnection& connection, const DueRequest& request);
+
+/// Requires: the connection is ready.
+[[nodiscard]] Result<HeldBatch> read_held(MariadbConnection& connection, LineIndex& index,
+                                          const HeldRequest& request);
+
+}  // namespace postrider::store::mariadb

@@ -1,0 +1,66 @@
+#pragma once
+/// \file
+/// The reads that use the index of step 019, and the way back for a database without it.
+
+#include <chrono>
+
+#include "store/common/finders/open_rows.hpp"
+#include "store/mariadb/connection/mariadb_connection.hpp"
+#include "store/sql/outbox/settling.hpp"
+
+namespace postrider::store::mariadb {
+
+/// Requires: the connection is ready.
+class MariadbOpenRows final : public OpenRowReader {
+ public:
+  explicit MariadbOpenRows(MariadbConnection& connection) : connection_(connection) {}
+
+  Result<std::vector<OpenRows>> by_time(std::span<const TimeRange> ranges) override;
+  Result<OpenRows> of_keys(const std::string& route, std::span<const std::string> keys,
+                           std::size_t per_key) override;
+  Result<OpenRows> of_ids(std::span<const std::string> ids) override;
+  Result<OpenRows> after_key(const std::string& route, const std::string& key,
+                             std::size_t limit) override;
+  Result<OpenRows> without_key(const std::string& route, std::int64_t after_seq,
+                               std::size_t limit) override;
+
+  /// Of `keys`, the pairs with a blocking delivery. It takes one statement if nothing blocks.
+  Result<std::vector<OpenHead>> open_heads(const HeadKeys& keys);
+
+ private:
+  [[nodiscard]] OpenRow open_row(const Query& row) const;
+  Result<OpenRows> all_of(Query& rows) const;
+  Result<void> add_dispatched(std::span<const TimeRange> ranges, std::vector<OpenRows>& found);
+  /// The rows of `lines_at_place` for the first `places` places, from one snapshot.
+  MariadbQuery first_places(std::size_t places, const std::string& route,
+                            std::span<const std::string> keys);
+
+  MariadbConnection& connection_;
+};
+
+/// Remembers for a while that the database lacks the index.
+class LineIndex {
+ public:
+  /// Returns what `indexed` reads, or else what `unindexed` reads.
+  template <class Indexed, class Unindexed>
+  auto read(Indexed indexed, Unindexed unindexed) {
+    if (system_clock().steady() >= missing_until_) {
+      auto result = indexed();
+      if (result || !is_missing(result.error())) return result;
+      missing_until_ = system_clock().steady() + retry_interval;
+    }
+    return unindexed();
+  }
+
+ private:
+  static constexpr std::chrono::seconds retry_interval{10};
+
+  /// The server knows no such column, or no such index.
+  static bool is_missing(const Error& error) {
+    return error.native_code == "1054" || error.native_code == "1176";
+  }
+
+  Instant missing_until_{};
+};
+
+}  // namespace postrider::store::mariadb

@@ -1,0 +1,506 @@
+#include "store/postgres/connection/postgres_connection.hpp"
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "store/common/sql_names.hpp"
+#include "store/postgres/connection/postgres_conninfo.hpp"
+#include "store/postgres/connection/postgres_error_field.hpp"
+#include "store/postgres/connection/postgres_session_setup.hpp"
+#include "store/postgres/connection/postgres_socket.hpp"
+#include "store_postgres_sql.hpp"
+
+namespace postrider::store::postgres {
+namespace {
+
+namespace statements = sql::store_postgres;
+
+/// xid8 and pg_current_snapshot came with 13.
+constexpr int least_server_version = 130'000;
+constexpr int most_partitions = 1024;
+
+constexpr std::string_view begin_statement = "session_begin";
+constexpr std::string_view commit_statement = "session_commit";
+constexpr std::string_view rollback_statement = "session_rollback";
+constexpr std::string_view snapshot_statement = "session_begin_snapshot";
+constexpr std::string_view tune_statement = "session_tune_transaction";
+constexpr std::string_view limits_statement = "session_limits";
+
+constexpr std::string_view division_by_zero = "22012";
+
+/// So that the server answers before the caller gives up, a lock is waited for less long than a
+/// statement, and a statement less long than the call.
+constexpr int lock_share_percent = 60;
+constexpr int statement_share_percent = 80;
+constexpr std::int64_t brief_lock_wait_ms = 250;
+
+using ResultOwner = std::unique_ptr<pg_result, decltype(&PQclear)>;
+
+Error failure(ErrorCode code, Disposition disposition, std::string message) {
+  return {code, disposition, std::move(message), "postgres", ""};
+}
+
+Result<void> check_options(const PostgresOptions& options) {
+  if (options.partitions < 1 || options.partitions > most_partitions) {
+    return failure(ErrorCode::config_invalid, Disposition::stop,
+                   fmt::format("{} partitions were asked for. Give 1 to {}.", options.partitions,
+                               most_partitions));
+  }
+  if (is_malformed(options.conninfo)) {
+    return failure(ErrorCode::config_invalid, Disposition::stop,
+                   "the connection string cannot be read. Check the names of its parameters, and "
+                   "in a URL write @, / and % of a password as %40, %2F and %25.");
+  }
+  return validate(options.names, SchemaSupport::optional);
+}
+
+Parameters limits(Deadline deadline, bool brief_lock_waits) {
+  const auto share = [&](int percent) {
+    return std::max<std::int64_t>(deadline.remaining().count() * percent / 100, 1);
+  };
+  auto lock_wait = share(lock_share_percent);
+  if (brief_lock_waits) lock_wait = std::min(lock_wait, brief_lock_wait_ms);
+  Parameters parameters;
+  parameters.text(std::to_string(lock_wait)).text(std::to_string(share(statement_share_percent)));
+  return parameters;
+}
+
+}  // namespace
+
+/// A result that is awaited; without a statement the end of a transaction.
+struct PostgresConnection::Answer {
+  std::string_view statement;
+  bool preparing = false;
+  bool discarded = false;  ///< The caller did not ask for its rows.
+};
+
+PostgresConnection::PostgresConnection(PostgresOptions options, Use use)
+    : options_(std::move(options)), use_(use), connection_(nullptr, &PQfinish) {}
+
+PostgresConnection::~PostgresConnection() = default;
+
+void PostgresConnection::close() noexcept {
+  connection_.reset();
+  prepared_.clear();
+  locked_ = false;
+  mode_ = Mode::opening;
+  keeps_session_.reset();
+}
+
+Result<void> PostgresConnection::open(Deadline deadline) {
+  if (connection_ && !closed_by_server()) return check_server();
+  close();
+  if (auto checked = check_options(options_); !checked) return checked;
+  if (auto connected = connect(deadline); !connected) {
+    close();
+    return connected;
+  }
+  if (auto ready = prepare_session(deadline); !ready) {
+    close();
+    return ready;
+  }
+  return check_server();
+}
+
+Result<void> PostgresConnection::check_server() const {
+  if (!held_to_ || *held_to_ == identity_) return {};
+  return failure(ErrorCode::unavailable, Disposition::retry,
+                 "another server has taken over, and the leases were granted by the previous one. "
+                 "No action is needed: they are acquired again.");
+}
+
+/// Looks before anything is sent: a request that goes into a dead connection would be in doubt.
+bool PostgresConnection::closed_by_server() {
+  pollfd waiting{PQsocket(connection_.get()), POLLIN, 0};
+  while (::poll(&waiting, 1, 0) > 0) {
+    if (PQconsumeInput(connection_.get()) == 0) return true;
+    static_cast<void>(PQisBusy(connection_.get()));  // Takes up what was read.
+    if (PQstatus(connection_.get()) == CONNECTION_BAD) return true;
+  }
+  return PQstatus(connection_.get()) == CONNECTION_BAD;
+}
+
+Result<void> PostgresConnection::connect(Deadline deadline) {
+  const auto conninfo = current_conninfo(options_, deadline);
+  if (!conninfo) return conninfo.error();
+  auto made = connect_to(*conninfo, Protocol::sql, deadline);
+  if (!made) return made.error();
+  connection_ = std::move(made).value();
+  ++session_;
+  auto* const connection = connection_.get();
+  if (PQserverVersion(connection) < least_server_version) {
+    return failure(ErrorCode::unsupported, Disposition::stop,
+                   fmt::format("the server is PostgreSQL {} and 13 is needed. Use a newer server.",
+                               PQserverVersion(connection) / 10'000));
+  }
+  if (PQsetnonblocking(connection, 1) != 0 || PQenterPipelineMode(connection) == 0) {
+    return lost("connect", Stage::before_commit);
+  }
+  return {};
+}
+
+Result<void> PostgresConnection::prepare_session(Deadline deadline) {
+  const auto run_calls = [&](std::span<const Call> calls) -> Result<std::vector<Rows>> {
+    if (!connection_) return lost("connect", Stage::before_commit);
+    return exchange(calls, Syncs::at_end, deadline);
+  };
+  auto session = set_up_session(run_calls, PQbackendPID(connection_.get()), options_.names, use_);
+  if (!session) return session.error();
+  identity_ = std::move(session->identity);
+  names_ = std::move(session->names);
+  server_start_ = session->server_start;
+  mode_ = session->pooled ? Mode::pooled : Mode::direct;
+  return lock_session(deadline);
+}
+
+Result<bool> PostgresConnection::keeps_session(Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  if (!pooled()) return true;
+  if (!keeps_session_) {
+    const auto kept = pooler_keeps_session(*this, deadline);
+    if (!kept) return kept.error();
+    keeps_session_ = *kept;
+  }
+  return *keeps_session_;
+}
+
+Result<void> PostgresConnection::lock_session(Deadline deadline) {
+  if (!lock_key_ || locked_ || pooled()) return {};
+  Call call{"session_lock"};
+  call.parameters.small_integer(*lock_key_);
+  auto rows = exchange(std::vector<Call>{std::move(call)}, Syncs::after_each, deadline);
+  if (!rows) return rows.error();
+  locked_ = rows->front().boolean(0, 0);
+  return {};
+}
+
+Result<std::optional<std::int32_t>> PostgresConnection::session_lock(Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  if (auto tried = lock_session(deadline); !tried) return tried.error();
+  return locked_ ? lock_key_ : std::nullopt;
+}
+
+std::string PostgresConnection::render(const Call& call) const {
+  if (!call.text.empty()) return substitute_names(call.text, names_);
+  const auto found =
+      std::find_if(std::begin(statements::statements), std::end(statements::statements),
+                   [&](const auto& row) { return row.name == call.statement; });
+  POSTRIDER_ASSERT(found != std::end(statements::statements));
+  return substitute_names(found->text, names_);
+}
+
+Result<std::vector<Rows>> PostgresConnection::read(std::span<const Call> calls, Deadline deadline) {
+  if (!in_transaction()) {
+    if (auto opened = open(deadline); !opened) return opened.error();
+  }
+  if (!pooled()) return exchange(calls, Syncs::after_each, deadline);
+  // A pooler may take the session away when a transaction ends, even if the next is half sent.
+  std::vector<Rows> all;
+  for (const auto& call : calls) {
+    auto rows = exchange({&call, 1}, Syncs::at_end, deadline);
+    if (!rows) return rows;
+    all.push_back(std::move(rows->front()));
+  }
+  return all;
+}
+
+Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> calls,
+                                                            std::span<const Call> afterwards,
+                                                            Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  const auto in_snapshot = std::ssize(calls);
+  // A statement that the server ends is named exactly, and leaves the session usable.
+  calls.insert(calls.begin(), {{snapshot_statement}, {limits_statement, limits(deadline, false)}});
+  calls.push_back({"session_end_snapshot"});
+  calls.insert(calls.end(), afterwards.begin(), afterwards.end());
+  auto rows = exchange(calls, Syncs::at_end, deadline);
+  if (!rows) {
+    rollback(deadline);
+    return rows;
+  }
+  rows->erase(rows->begin(), rows->begin() + 2);
+  rows->erase(rows->begin() + in_snapshot);
+  return rows;
+}
+
+Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
+                                                    Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  std::vector<Call> all;
+  all.reserve(calls.size() + 3);
+  all.push_back({begin_statement});
+  all.push_back({limits_statement, limits(deadline, brief_lock_waits_)});
+  all.insert(all.end(), calls.begin(), calls.end());
+  all.push_back({commit_statement});
+  auto rows = exchange(all, Syncs::at_end, deadline);
+  if (!rows) {
+    rollback(deadline);
+    return rows;
+  }
+  rows->erase(rows->begin(), rows->begin() + 2);
+  rows->pop_back();
+  return rows;
+}
+
+Result<void> PostgresConnection::begin(Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened;
+  const std::vector<Call> calls = {{begin_statement},
+                                   {limits_statement, limits(deadline, brief_lock_waits_)}};
+  auto begun = exchange(calls, Syncs::at_end, deadline);
+  if (begun) return {};
+  rollback(deadline);
+  return begun.error();
+}
+
+Result<std::vector<Rows>> PostgresConnection::run(std::span<const Call> calls, Deadline deadline) {
+  if (!in_transaction()) return lost("a transaction", Stage::before_commit);
+  auto rows = exchange(calls, Syncs::at_end, deadline);
+  if (!rows) rollback(deadline);
+  return rows;
+}
+
+Result<void> PostgresConnection::commit(Deadline deadline) {
+  if (!in_transaction()) return lost("a transaction", Stage::before_commit);
+  auto committed = exchange(std::vector<Call>{{commit_statement}}, Syncs::at_end, deadline);
+  if (committed) return {};
+  rollback(deadline);
+  return committed.error();
+}
+
+bool PostgresConnection::in_transaction() const {
+  return connection_ && PQtransactionStatus(connection_.get()) == PQTRANS_INTRANS;
+}
+
+/// A connection whose transaction cannot be ended is closed, which ends it too.
+void PostgresConnection::rollback(Deadline deadline) {
+  if (!connection_ || PQtransactionStatus(connection_.get()) == PQTRANS_IDLE) return;
+  const std::string detail = std::move(error_detail_);
+  const auto rolled_back =
+      exchange(std::vector<Call>{{rollback_statement}}, Syncs::at_end, deadline);
+  if (!rolled_back) close();
+  error_detail_ = detail;
+}
+
+Result<void> PostgresConnection::run_script(std::string_view sql, std::string_view doing,
+                                            Deadline deadline) {
+  if (!in_transaction()) return lost(doing, Stage::before_commit);
+  auto* const connection = connection_.get();
+  // Several statements in one string are not for pipelines.
+  const bool sent =
+      PQexitPipelineMode(connection) != 0 && PQsendQuery(connection, std::string(sql).c_str()) != 0;
+  if (!sent) return lost(doing, Stage::before_commit);
+  Result<void> done;
+  for (;;) {
+    if (auto there = await_result(doing, Stage::before_commit, deadline); !there) return there;
+    const ResultOwner result(PQgetResult(connection), &PQclear);
+    if (!result) break;
+    const auto status = PQresultStatus(result.get());
+    if (status == PGRES_FATAL_ERROR && done.ok()) {
+      done = take_error(result.get(), doing, Stage::before_commit, Stage::before_commit);
+      if (!connection_) return done;
+    }
+  }
+  if (PQenterPipelineMode(connection) == 0) return lost(doing, Stage::before_commit);
+  if (!done) rollback(deadline);
+  return done;
+}
+
+Result<std::vector<std::string>> PostgresConnection::await_notification(int wake,
+                                                                        Deadline deadline) {
+  constexpr std::string_view doing = "a notification";
+  if (!connection_) return lost(doing, Stage::before_commit);
+  for (;;) {
+    if (PQconsumeInput(connection_.get()) == 0) return lost(doing, Stage::before_commit);
+    auto said = notifications();
+    const auto left = deadline.remaining().count();
+    if (!said.empty() || left == 0) return said;
+    std::array<pollfd, 2> waiting{{{PQsocket(connection_.get()), POLLIN, 0}, {wake, POLLIN, 0}}};
+    ::poll(waiting.data(), waiting.size(), static_cast<int>(std::min<std::int64_t>(left, 60'000)));
+    if (waiting[1].revents != 0) return said;
+  }
+}
+
+std::vector<std::string> PostgresConnection::notifications() {
+  std::vector<std::string> said;
+  while (auto* const notification = PQnotifies(connection_.get())) {
+    said.emplace_back(notification->extra);
+    PQfreemem(notification);
+  }
+  return said;
+}
+
+Result<std::vector<Rows>> PostgresConnection::exchange(std::span<const Call> calls, Syncs syncs,
+                                                       Deadline deadline) {
+  POSTRIDER_ASSERT(!calls.empty());
+  error_detail_.clear();
+  if (deadline.passed()) return deadline_passed(calls.front().statement, Stage::before_commit);
+  const bool commits = calls.back().statement == commit_statement;
+  const Stage when_lost = commits ? Stage::commit : Stage::before_commit;
+  std::vector<Answer> awaited;
+  const bool sent =
+      mode_ == Mode::direct ? send(calls, syncs, awaited) : send_unprepared(calls, awaited);
+  if (!sent) return lost(calls.front().statement, when_lost);
+  return receive(awaited, when_lost, deadline);
+}
+
+bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
+                              std::vector<Answer>& awaited) {
+  auto* const connection = connection_.get();
+  std::set<std::string_view> preparing;
+  for (const auto& call : calls) {
+    const std::string name(call.statement);
+    if (!prepared_.contains(name) && preparing.insert(call.statement).second) {
+      const auto text = render(call);
+      if (PQsendPrepare(connection, name.c_str(), text.c_str(), 0, nullptr) == 0) return false;
+      awaited.push_back({call.statement, true});
+    }
+    const auto raw = call.parameters.raw();
+    if (PQsendQueryPrepared(connection, name.c_str(), call.parameters.count(), raw.values.data(),
+                            raw.lengths.data(), raw.formats.data(), 1) == 0) {
+      return false;
+    }
+    awaited.push_back({call.statement});
+    const bool sync = syncs == Syncs::after_each || &call == &calls.back();
+    if (!sync) continue;
+    if (PQpipelineSync(connection) == 0) return false;
+    awaited.push_back({});
+  }
+  return true;
+}
+
+bool PostgresConnection::send_unprepared(std::span<const Call> calls,
+                                         std::vector<Answer>& awaited) {
+  auto* const connection = connection_.get();
+  const auto send_one = [&](const Call& call, bool discarded) {
+    const auto raw = call.parameters.raw();
+    awaited.push_back({call.statement, false, discarded});
+    return PQsendQueryParams(connection, render(call).c_str(), call.parameters.count(), nullptr,
+                             raw.values.data(), raw.lengths.data(), raw.formats.data(), 1) != 0;
+  };
+  // Each transaction may run in another session, so it brings the relay's settings along.
+  if (pooled() && use_ == Use::relay && PQtransactionStatus(connection) == PQTRANS_IDLE) {
+    const auto first = calls.front().statement;
+    if (first == begin_statement || first == snapshot_statement) {
+      if (!send_one(calls.front(), false)) return false;
+      calls = calls.subspan(1);
+    }
+    Call tune{tune_statement};
+    tune.parameters.time(server_start_);
+    if (!send_one(tune, true)) return false;
+  }
+  for (const auto& call : calls) {
+    if (!send_one(call, false)) return false;
+  }
+  awaited.push_back({});
+  return PQpipelineSync(connection) != 0;
+}
+
+Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>& awaited,
+                                                      Stage when_lost, Deadline deadline) {
+  std::vector<Rows> rows;
+  std::optional<Error> first_error;
+  for (const auto& answer : awaited) {
+    // A server that has refused one statement takes none of the rest.
+    const Stage stage = first_error ? Stage::before_commit : when_lost;
+    const auto doing =
+        answer.statement.empty() ? std::string_view("the end of a transaction") : answer.statement;
+    if (auto there = await_result(doing, stage, deadline); !there) {
+      if (first_error) return *first_error;
+      if (!deadline.passed()) return there.error();
+      return deadline_passed(name_unanswered({&answer, &awaited.back() + 1}, doing), stage);
+    }
+    ResultOwner result(PQgetResult(connection_.get()), &PQclear);
+    const auto status = PQresultStatus(result.get());
+    if (status == PGRES_PIPELINE_SYNC) continue;
+    if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
+      if (answer.preparing) {
+        prepared_.emplace(answer.statement);
+      } else if (!answer.discarded) {
+        rows.emplace_back(result.release());
+      }
+    } else if (status != PGRES_PIPELINE_ABORTED && !first_error) {
+      const bool commit = answer.statement == commit_statement;
+      first_error =
+          take_error(result.get(), doing, commit ? Stage::commit : Stage::before_commit, stage);
+      if (!connection_) return *first_error;
+    }
+    // The end of this statement's results.
+    if (auto there = await_result(doing, stage, deadline); !there) {
+      return first_error ? *first_error : there.error();
+    }
+    const ResultOwner end(PQgetResult(connection_.get()), &PQclear);
+  }
+  if (first_error) return *first_error;
+  return rows;
+}
+
+/// The server sends the answers of a pipeline together, so any statement before the next
+/// synchronization may be the slow one. Those that only begin or end a transaction are left out.
+std::string PostgresConnection::name_unanswered(std::span<const Answer> answers,
+                                                std::string_view first) {
+  std::vector<std::string_view> names;
+  for (const auto& answer : answers) {
+    if (answer.statement.empty()) break;
+    const bool is_known = std::ranges::count(names, answer.statement) > 0;
+    if (!is_known && !answer.statement.starts_with("session_")) names.push_back(answer.statement);
+  }
+  return names.empty() ? std::string(first) : fmt::format("{}", fmt::join(names, " or "));
+}
+
+Result<void> PostgresConnection::await_result(std::string_view doing, Stage when_lost,
+                                              Deadline deadline) {
+  auto* const connection = connection_.get();
+  for (;;) {
+    const int unsent = PQflush(connection);
+    if (PQisBusy(connection) == 0) return {};
+    const short events = static_cast<short>(unsent == 1 ? POLLIN | POLLOUT : POLLIN);
+    if (!wait_for_socket(connection, events, deadline)) {
+      close();
+      return deadline_passed(doing, when_lost);
+    }
+    // A failure here does not end the loop: what the server said last may have been read before.
+    if (PQconsumeInput(connection) == 0 && PQisBusy(connection) != 0) {
+      return lost(doing, when_lost);
+    }
+  }
+}
+
+/// A failed result, and with it perhaps the end of the connection. The server's last word before it
+/// closes has a state; an end without a word has none, and then nobody knows how far it came.
+Error PostgresConnection::take_error(pg_result* result, std::string_view doing, Stage stage,
+                                     Stage when_lost) {
+  const std::string state(error_field(result, PG_DIAG_SQLSTATE));
+  error_detail_ = error_field(result, PG_DIAG_MESSAGE_DETAIL);
+  if (state.empty()) return lost(doing, when_lost);
+  if (doing == tune_statement && state == division_by_zero) {
+    close();
+    return connection_lost("the pooler now leads to another server, or the server has restarted",
+                           "the start of a transaction", Stage::before_commit);
+  }
+  auto error = server_error(state, error_field(result, PG_DIAG_MESSAGE_PRIMARY),
+                            error_field(result, PG_DIAG_CONSTRAINT_NAME), doing, stage);
+  // After these, what was prepared is gone or wrong: a fresh session prepares it again.
+  const bool stale = mode_ == Mode::direct && (state.starts_with("26") || state == "0A000");
+  const bool forget = stale || state.starts_with("57P");
+  // A session stays read-only after the database's default is lifted or its address has moved on.
+  const bool read_only = error.code == ErrorCode::primary_not_writable;
+  if (forget || read_only || PQstatus(connection_.get()) == CONNECTION_BAD) close();
+  return error;
+}
+
+Error PostgresConnection::lost(std::string_view doing, Stage stage) {
+  const std::string said = connection_ ? PQerrorMessage(connection_.get()) : "";
+  close();
+  return connection_lost(said, doing, stage);
+}
+
+}  // namespace postrider::store::postgres

@@ -1,0 +1,108 @@
+#include "store/postgres/connection/postgres_conninfo.hpp"
+
+#include <libpq-fe.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include <memory>
+#include <sstream>
+#include <string_view>
+
+#include "base/text.hpp"
+
+namespace postrider::store::postgres {
+namespace {
+
+auto parse_conninfo(const std::string& conninfo) {
+  return std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)>(
+      PQconninfoParse(conninfo.c_str(), nullptr), &PQconninfoFree);
+}
+
+/// From the connection string, else from the keyword's environment variable, else empty.
+std::string connection_setting(const PQconninfoOption* option, std::string_view keyword) {
+  for (; option != nullptr && option->keyword != nullptr; ++option) {
+    if (option->keyword != keyword) continue;
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): libpq reads it in the same way
+    const char* const value = option->val != nullptr ? option->val : std::getenv(option->envvar);
+    return value == nullptr ? "" : value;
+  }
+  return {};
+}
+
+bool is_this_machine(std::string_view host) {
+  const bool socket = host.empty() || host.starts_with('/') || host.starts_with('@');
+  const bool numeric = host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return socket || host == "localhost" || host == "::1" || (numeric && host.starts_with("127."));
+}
+
+/// An empty string is an empty list.
+std::vector<std::string> split_at_commas(const std::string& text) {
+  return text.empty() ? std::vector<std::string>() : split(text, ',');
+}
+
+}  // namespace
+
+bool is_malformed(const std::string& conninfo) {
+  const bool url = conninfo.starts_with("postgresql://") || conninfo.starts_with("postgres://");
+  if (!parse_conninfo(conninfo)) return url || conninfo.find('=') != std::string::npos;
+  if (!url) return false;
+  // libpq looks for the end of the credentials only up to here.
+  const auto end = conninfo.find_first_of("/@", conninfo.find("//") + 2);
+  return end != std::string::npos && conninfo.find('@', end + 1) < conninfo.find('?', end);
+}
+
+Result<std::string> current_conninfo(const PostgresOptions& options, Deadline deadline) {
+  if (!options.conninfo_source) return options.conninfo;
+  auto conninfo = options.conninfo_source(deadline);
+  if (!conninfo || !is_malformed(*conninfo)) return conninfo;
+  return Error{
+      ErrorCode::config_invalid, Disposition::stop,
+      "the connection string has changed and cannot be read. In a URL, write @, / and % of "
+      "a password as %40, %2F and %25.",
+      "postgres", ""};
+}
+
+const char* default_ssl_mode(const std::string& conninfo) {
+  auto options = parse_conninfo(conninfo);
+  if (!options) options = parse_conninfo("");  // a bare name of a database
+  const auto setting = [&](const char* name) { return connection_setting(options.get(), name); };
+  if (!setting("sslmode").empty() || !setting("service").empty()) return nullptr;
+  std::istringstream hosts(setting("host") + "," + setting("hostaddr"));
+  for (std::string host; std::getline(hosts, host, ',');) {
+    if (!is_this_machine(host)) return "verify-full";
+  }
+  return nullptr;
+}
+
+HostList host_list(const std::string& conninfo) {
+  auto options = parse_conninfo(conninfo);
+  if (!options) options = parse_conninfo("");  // a bare name of a database
+  const auto setting = [&](const char* name) { return connection_setting(options.get(), name); };
+  const auto names = split_at_commas(setting("host"));
+  const auto addresses = split_at_commas(setting("hostaddr"));
+  auto ports = split_at_commas(setting("port"));
+  const auto count = std::max(names.size(), addresses.size());
+  if (ports.size() == 1) ports.assign(count, std::string(ports.front()));
+  std::ranges::replace(ports, std::string(), std::string("5432"));
+  const auto is_complete = [&](const std::vector<std::string>& entries) {
+    return entries.empty() ||
+           (entries.size() == count && std::ranges::count(entries, std::string()) == 0);
+  };
+  if (count < 2 || !is_complete(names) || !is_complete(addresses) || !is_complete(ports)) return {};
+
+  HostList list{std::vector<Host>(count)};
+  for (std::size_t i = 0; i < count; ++i) {
+    if (!names.empty()) list.hosts[i].name = names[i];
+    if (!addresses.empty()) list.hosts[i].address = addresses[i];
+    if (!ports.empty()) list.hosts[i].port = ports[i];
+  }
+  const auto timeout = setting("connect_timeout");
+  int seconds = 0;
+  std::from_chars(timeout.data(), timeout.data() + timeout.size(), seconds);
+  if (seconds > 0) list.connect_timeout = std::chrono::seconds(seconds);
+  list.prefer_writable = setting("target_session_attrs").empty();
+  return list;
+}
+
+}  // namespace postrider::store::postgres

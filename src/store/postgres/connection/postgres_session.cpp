@@ -1,0 +1,206 @@
+#include "store/postgres/connection/postgres_session.hpp"
+
+#include <fmt/format.h>
+#include <libpq-fe.h>
+
+#include <bit>
+#include <functional>
+#include <map>
+
+#include "base/assert.hpp"
+#include "store/common/outbox_writing.hpp"
+#include "store/common/sql_names.hpp"
+#include "store/postgres/connection/libpq_driver.hpp"
+#include "store/postgres/connection/postgres_event_columns.hpp"
+#include "store/sql/schema.hpp"
+#include "store_postgres_sql.hpp"
+
+namespace postrider::store::postgres {
+namespace {
+
+/// Each `:name` becomes a numbered parameter with the type of its value, or NULL if it is not
+/// bound.
+class PostgresQuery final : public Query {
+ public:
+  PostgresQuery(CallSender& sender, std::string_view name, std::string_view sql)
+      : sender_(sender), name_(name), sql_(sql) {}
+
+  Query& bind(const char* name, std::int64_t value) override {
+    return keep(name, "bigint", parameters_.integer(value));
+  }
+  Query& bind(const char* name, std::string_view text) override {
+    return keep(name, "text", parameters_.text(text));
+  }
+  Query& bind(const char* name, Timestamp time) override {
+    return keep(name, "timestamptz", parameters_.time(time));
+  }
+  Query& bind_real(const char* name, double value) override {
+    return keep(name, "float8", parameters_.integer(std::bit_cast<std::int64_t>(value)));
+  }
+  Query& bind_bytes(const char* name, std::string_view bytes) override {
+    return keep(name, "bytea", parameters_.bytes(bytes));
+  }
+  Query& bind_list(const char* name, std::span<const std::int64_t> values) override {
+    return keep(name, "bigint[]", parameters_.integers(values));
+  }
+  Query& bind_list(const char* name, std::span<const std::string> texts) override {
+    return keep(name, "text[]", parameters_.texts(texts));
+  }
+  Query& bind_id(const char* name, const Uuid& id) override {
+    return keep(name, "uuid", parameters_.uuid(id));
+  }
+  Query& bind_ids(const char* name, std::span<const Uuid> ids) override {
+    return keep(name, "uuid[]", parameters_.uuids(ids));
+  }
+
+  void infer_types() override { typed_ = false; }
+
+  bool next() override {
+    if (row_ < 0) execute();
+    return ++row_ < rows_.size();
+  }
+  Result<void> result() const override { return result_; }
+
+  bool is_null(int column) const override { return rows_.is_null(row_, column); }
+  std::int64_t integer(int column) const override { return rows_.any_integer(row_, column); }
+  double real(int column) const override { return std::bit_cast<double>(integer(column)); }
+  std::string text(int column) const override {
+    if (!is_null(column) && rows_.is_uuid(column)) return rows_.uuid(row_, column).to_string();
+    return std::string(rows_.text(row_, column));
+  }
+  std::optional<Timestamp> time(int column) const override { return rows_.time_if(row_, column); }
+
+ private:
+  Query& keep(const char* name, std::string_view type, const Parameters& with_value) {
+    POSTRIDER_ASSERT(sql_.find(name) != std::string_view::npos);
+    numbered_[name] = fmt::format("${}", with_value.count());
+    if (typed_) numbered_[name].append("::").append(type);
+    return *this;
+  }
+
+  [[nodiscard]] std::string render() const {
+    std::string text;
+    auto rest = sql_;
+    for (auto colon = rest.find(':'); colon != std::string_view::npos; colon = rest.find(':')) {
+      const bool is_cast = rest.substr(colon).starts_with("::");
+      const auto end =
+          is_cast ? colon + 2 : rest.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", colon + 1);
+      const auto word = rest.substr(colon, end - colon);
+      const auto bound = numbered_.find(word);
+      text.append(rest.substr(0, colon));
+      text.append(bound != numbered_.end() ? bound->second.c_str() : is_cast ? "::" : "NULL");
+      rest.remove_prefix(colon + word.size());
+    }
+    return text.append(rest);
+  }
+
+  /// The text depends on what is bound, so it is prepared under a name that tells its forms apart.
+  void execute() {
+    const auto text = render();
+    const auto form = fmt::format("{}_{:x}", name_, std::hash<std::string>()(text));
+    auto answer = sender_.send({form, std::move(parameters_), text});
+    if (answer) {
+      rows_ = std::move(answer).value();
+      return;
+    }
+    auto& message = answer.error().message;
+    if (const auto at = message.find(form); at != std::string::npos)
+      message.replace(at, form.size(), name_);
+    result_ = std::move(answer).error();
+  }
+
+  CallSender& sender_;
+  std::string_view name_;
+  std::string_view sql_;
+  Parameters parameters_;
+  std::map<std::string_view, std::string> numbered_;
+  bool typed_ = true;
+  Rows rows_;
+  int row_ = -1;
+  Result<void> result_;
+};
+
+}  // namespace
+
+const DialectTexts& all_statements() {
+  static const auto all = shared_statements().add(sql::store_postgres::statements);
+  return all;
+}
+
+std::unique_ptr<Query> CallSender::make_query(std::string_view name, std::string_view sql) {
+  return std::make_unique<PostgresQuery>(*this, name, sql);
+}
+
+Result<void> CallSender::send_events(std::span<const NewEvent> events,
+                                     std::span<const EventId> ids) {
+  NewEventColumns columns;
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    if (auto added = columns.add(events[i], ids[i]); !added) return added;
+  }
+  const auto rows =
+      send({"events_insert", columns.insert_parameters(), sql::store_postgres::events_insert});
+  if (!rows) return rows.error();
+  if (rows->affected() != std::ssize(events)) return nothing_written("postgres");
+  return {};
+}
+
+Result<void> PostgresSession::ready(Deadline deadline) {
+  deadline_ = deadline;
+  return native_.open(deadline);
+}
+
+/// Inside a transaction, `run` fails once that has ended, where `read` would connect again.
+Result<Rows> PostgresSession::send(const Call& call) {
+  const auto rows =
+      in_transaction_ ? native_.run({&call, 1}, deadline_) : native_.read({&call, 1}, deadline_);
+  if (!rows) return rows.error();
+  changes_ = rows->front().affected();
+  return rows->front();
+}
+
+Result<void> PostgresSession::run_writing(Deadline deadline, const Work& work) {
+  deadline_ = deadline;
+  if (auto begun = native_.begin(deadline); !begun) return begun;
+  in_transaction_ = true;
+  auto done = work();
+  in_transaction_ = false;
+  if (done) return native_.commit(deadline);
+  native_.rollback(deadline);
+  return done;
+}
+
+Result<void> PostgresSession::run_reading(Deadline deadline, const Work& work) {
+  deadline_ = deadline;
+  const auto begun = send({"session_begin_snapshot"});
+  in_transaction_ = true;
+  auto done = begun ? work() : Result<void>(begun.error());
+  in_transaction_ = false;
+  native_.rollback(deadline);
+  return done;
+}
+
+Result<void> BorrowedPostgres::check_transaction() {
+  return LibpqDriver(connection_).check_transaction();
+}
+
+Result<Rows> BorrowedPostgres::send(const Call& call) {
+  const auto raw = call.parameters.raw();
+  ResultHandle result(PQexecParams(connection_, substitute_names(call.text, names()).c_str(),
+                                   call.parameters.count(), nullptr, raw.values.data(),
+                                   raw.lengths.data(), raw.formats.data(), /*resultFormat=*/1));
+  const auto status = PQresultStatus(result.get());
+  if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) {
+    return error_of(connection_, result.get(), call.statement);
+  }
+  Rows rows(result.release());
+  changes_ = rows.affected();
+  return rows;
+}
+
+Result<void> compare_schema(PostgresConnection& connection, Deadline deadline) {
+  PostgresSession session(connection);
+  if (auto opened = session.ready(deadline); !opened) return opened;
+  return store::compare_schema(session);
+}
+
+}  // namespace postrider::store::postgres

@@ -1,0 +1,106 @@
+#pragma once
+/// \file
+/// PostgreSQL behind the interface of src/store/sql, for everything that does not run for each
+/// event. A statement is a round trip of its own here, and its values are sent as parameters.
+
+#include <memory>
+#include <optional>
+
+#include "store/postgres/connection/postgres_connection.hpp"
+#include "store/sql/connection.hpp"
+
+namespace postrider::store::postgres {
+
+/// The shared statements and those of this store.
+[[nodiscard]] const DialectTexts& all_statements();
+[[nodiscard]] std::span<const Migration> known_migrations();
+
+/// Who sends a statement.
+class CallSender {
+ public:
+  virtual Result<Rows> send(const Call& call) = 0;
+
+ protected:
+  ~CallSender() = default;
+
+  /// These two implement the functions of `Session`.
+  std::unique_ptr<Query> make_query(std::string_view name, std::string_view sql);
+  Result<void> send_events(std::span<const NewEvent> events, std::span<const EventId> ids);
+};
+
+class PostgresSession final : public Connection, private CallSender {
+ public:
+  PostgresSession(PostgresOptions options, Use use)
+      : owned_(std::in_place, std::move(options), use), native_(*owned_) {}
+  /// Ownership: borrows the connection.
+  explicit PostgresSession(PostgresConnection& connection) : native_(connection) {}
+
+  [[nodiscard]] PostgresConnection& native() const noexcept { return native_; }
+
+  [[nodiscard]] Dialect dialect() const override { return Dialect::postgres; }
+  /// Once connected, it has the schema that an empty one stands for.
+  [[nodiscard]] const SchemaNames& names() const override {
+    return native_.names().schema.empty() ? native_.options().names : native_.names();
+  }
+  [[nodiscard]] int partitions() const override { return native_.options().partitions; }
+  [[nodiscard]] std::span<const Migration> migrations() const override {
+    return known_migrations();
+  }
+  Result<void> ready(Deadline deadline) override;
+  void limit_lock_waits(bool brief) noexcept override { native_.limit_lock_waits(brief); }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return make_query(name, sql);
+  }
+  [[nodiscard]] std::int64_t changes() const override { return changes_; }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return send_events(events, ids);
+  }
+
+  /// Sends one of the store's own statements, with its numbered parameters.
+  Result<Rows> send(const Call& call) override;
+  /// Requires: it is called inside `write`.
+  Result<void> run_script(std::string_view sql, std::string_view doing) {
+    return native_.run_script(sql, doing, deadline_);
+  }
+
+ private:
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+  Result<void> run_writing(Deadline deadline, const Work& work) override;
+  Result<void> run_reading(Deadline deadline, const Work& work) override;
+
+  std::optional<PostgresConnection> owned_;
+  PostgresConnection& native_;
+  Deadline deadline_ = Deadline::after({});
+  bool in_transaction_ = false;
+  std::int64_t changes_ = 0;
+};
+
+class BorrowedPostgres final : public Borrowed, private CallSender {
+ public:
+  BorrowedPostgres(pg_conn* connection, const SchemaNames& names)
+      : Borrowed(names), connection_(connection) {}
+
+  Result<void> check_transaction() override;
+  [[nodiscard]] Dialect dialect() const override { return Dialect::postgres; }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return make_query(name, sql);
+  }
+  [[nodiscard]] std::int64_t changes() const override { return changes_; }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return send_events(events, ids);
+  }
+
+ private:
+  Result<Rows> send(const Call& call) override;
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+
+  pg_conn* connection_;
+  std::int64_t changes_ = 0;
+};
+
+/// Connects if necessary, and runs `store::compare_schema`.
+[[nodiscard]] Result<void> compare_schema(PostgresConnection& connection, Deadline deadline);
+
+}  // namespace postrider::store::postgres

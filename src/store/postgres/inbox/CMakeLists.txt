@@ -1,0 +1,5 @@
+postrider_subject(inbox
+  USES connection
+  SOURCES
+    postgres_inbox.cpp
+    inbox.sql)

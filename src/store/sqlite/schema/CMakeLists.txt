@@ -1,0 +1,6 @@
+postrider_subject(schema
+  USES connection
+  SOURCES
+    sqlite_migrator.cpp
+    sqlite_schema.cpp
+    schema.sql)
