@@ -6,7 +6,7 @@
 ///   stored      {count the attempt}, {lock, receipt, checks, handler, delete the row};
 ///               if that is rolled back: {update the row}
 ///   lookup      one read, after which a clear message skips the checks; see
-/// core/receiver/read_ahead.hpp
+///               core/receiver/read_ahead.hpp
 ///
 /// A handler's failure counts only if the same connection can then record it. That is what tells a
 /// bad message from a database that is down, whatever error the handler has made of it.

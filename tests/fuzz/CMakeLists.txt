@@ -62,8 +62,8 @@ postrider_fuzz_sources(runner_exec result_line)
 postrider_fuzz_sources(runner_process frames)
 postrider_fuzz_sources(schedule cron)
 postrider_fuzz_sources(store_common durations_codec headers_codec hooks_codec strings_codec)
-postrider_fuzz_sources(store_mariadb mariadb_read_mark mariadb_url)
-postrider_fuzz_sources(store_postgres pgoutput postgres_read_mark)
+postrider_fuzz_sources(store_mariadb outbox/mariadb_read_mark connection/mariadb_url)
+postrider_fuzz_sources(store_postgres wal/pgoutput outbox/postgres_read_mark)
 postrider_fuzz_sources(values event_template json_codec saga_json webhook)
 
 set(sanitizers -fsanitize=address,undefined,float-cast-overflow -fno-sanitize-recover=all
