@@ -1,5 +1,5 @@
 # What `cmake --install` makes of the libraries: archives, headers, a CMake package and pkg-config
-# files. Why it is done this way stands in docs/adr/0009-one-component-per-backend.md.
+# files. Why it is done this way stands in docs/internals/library.md.
 
 # Where the package finds its own files, below the prefix.
 set(postrider_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/postrider")

@@ -44,7 +44,7 @@ struct Lease {
   friend bool operator==(const Lease&, const Lease&) = default;
 };
 
-/// What is known of owners of a partition that died. A diagram stands in ARCHITECTURE.md under
+/// What is known of owners of a partition that died. See docs/internals/leases.md under
 /// "Crash suspicion".
 struct Suspicion {
   /// Takeovers from owners that had released nothing, since the last round that was settled whole.

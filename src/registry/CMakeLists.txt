@@ -1,7 +1,7 @@
 # The only place that lists backends: URL scheme to factory.
 
 # Adding a destination's name here is all that the program needs outside of that destination's own
-# folder: see docs/extend/publisher.md. Messages list the schemes in this order.
+# folder: see docs/internals/publisher.md. Messages list the schemes in this order.
 set(destinations file amqp kafka nats redis http telegram mail aws)
 
 set(backends "")

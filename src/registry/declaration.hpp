@@ -5,7 +5,8 @@
 /// The destination NAME defines `Declaration declare_NAME()` in
 /// src/connectors/NAME/NAME_declaration.cpp. It is compiled with the registry in every build,
 /// so that the keys and schemes of a missing destination are still known. Whatever calls into the
-/// destination's library belongs inside `#if POSTRIDER_BUILT_NAME`. See docs/extend/publisher.md.
+/// destination's library belongs inside `#if POSTRIDER_BUILT_NAME`.
+/// See docs/internals/publisher.md.
 
 #include <memory>
 #include <string>

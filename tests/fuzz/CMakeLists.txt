@@ -1,5 +1,5 @@
 # Generated input: properties by RapidCheck, and every parser under libFuzzer. See
-# docs/extend/checker.md.
+# docs/internals/checker.md.
 
 # Both reach into every backend.
 foreach(backend IN ITEMS SQLITE POSTGRES MARIADB RABBITMQ NATS HTTP)

@@ -7,7 +7,7 @@
 ///       fault    1 down                    # the first attempt does not arrive
 ///       pass     sends nothing
 ///
-/// One command a line; `#` begins a comment. docs/extend/scenarios.md lists the commands.
+/// One command a line; `#` begins a comment. docs/internals/scenarios.md lists the commands.
 
 #include <string>
 #include <vector>

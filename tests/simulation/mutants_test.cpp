@@ -29,7 +29,7 @@ TEST(Mutants, Every_one_is_caught_as_the_table_in_the_docs_says) {
             std::string(shrunk.violation->guarantee) + " | " + std::to_string(sweep.seeds) + " | " +
             std::to_string(shrunk.steps()) + " |\n";
   }
-  expect_golden("../../docs/extend/mutants.md", page);
+  expect_golden("../../docs/internals/mutants.md", page);
 }
 
 TEST(Mutants, A_failure_is_printed_as_a_time_line_with_the_command_that_replays_it) {

@@ -243,7 +243,7 @@ struct Decoder {
 
 Error bad_record(const std::string& why) {
   return {ErrorCode::invalid_argument, Disposition::reject,
-          why + ". Write records as docs/extend/checker.md describes them.", "history", ""};
+          why + ". Write records as docs/internals/checker.md describes them.", "history", ""};
 }
 
 }  // namespace

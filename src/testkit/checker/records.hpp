@@ -3,7 +3,7 @@
 /// The records of a history: what an observer saw happen, and what it found in the tables. An
 /// observer leaves out what it cannot see. No record holds a payload.
 ///
-/// Their form as JSON Lines is described in docs/extend/checker.md.
+/// Their form as JSON Lines is described in docs/internals/checker.md.
 
 #include <cstdint>
 #include <optional>

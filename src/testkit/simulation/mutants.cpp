@@ -130,7 +130,7 @@ void purge_by_age(const PurgeRequest& request, Tables& tables) {
 
 constexpr Mutant none{};
 
-// Each is described in docs/extend/simulator.md.
+// Each is described in docs/internals/simulator.md.
 constexpr auto mutants = std::to_array<Mutant>({
     {.name = "pipelined_aggregate", .route = [](Route& route) { route.order = Order::none; }},
     {.name = "dead_letter_skipped",

@@ -28,7 +28,7 @@ std::vector<std::string_view> relay_mutant_names() {
   return names;
 }
 
-// Each mutant is described in docs/extend/simulator.md.
+// Each mutant is described in docs/internals/simulator.md.
 const std::vector<World>& all_worlds() {
   static const std::vector<World> worlds{
       {"relay", play_relay_world, 400, relay_mutant_names()},

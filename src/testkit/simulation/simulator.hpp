@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The deterministic simulator: `sweep` looks for a broken guarantee, `explain` tells
-/// how it came about. What is simulated, and what is not: docs/extend/simulator.md.
+/// how it came about. What is simulated, and what is not: docs/internals/simulator.md.
 ///
 /// The same seed plays the same schedule with the same version of Postrider.
 /// Thread safety: functions without shared state. Blocking: they compute, and do no I/O.
