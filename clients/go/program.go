@@ -108,5 +108,5 @@ func howToGetTheProgram() string {
 			"or set POSTRIDER to its path or to a command that runs it"
 	}
 	return "it runs only on Linux, so load the image that `make dist` builds into Docker, and set POSTRIDER to `" +
-		containerCommand + "` (see docs/how-to/laptop.md)"
+		containerCommand + "` (see docs/start/laptop.md)"
 }

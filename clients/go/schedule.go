@@ -13,7 +13,7 @@ const (
 )
 
 // Schedule enqueues a job at the times of a cron expression. However many workers there are, each time
-// produces one job. docs/operate/schedules.md has the rules.
+// produces one job. docs/jobs/schedules.md has the rules.
 type Schedule struct {
 	// Name is that of the job by default.
 	Name string

@@ -1,4 +1,4 @@
-"""The Python snippets of docs/how-to. how_to_test.py tests them."""
+"""The Python snippets of docs/jobs. how_to_test.py tests them."""
 
 import logging
 import sqlite3

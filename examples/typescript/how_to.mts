@@ -1,4 +1,4 @@
-/** The TypeScript snippets of docs/how-to. how_to.test.mts tests them. */
+/** The TypeScript snippets of docs/jobs. how_to.test.mts tests them. */
 
 import * as api from "@opentelemetry/api";
 import {

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Adopting a table in Debezium's outbox layout: the application goes on writing to it, and each
-/// row becomes an event in the same transaction. See docs/learn/from-debezium.md.
+/// row becomes an event in the same transaction. See docs/events/adopt.md.
 
 #include <string>
 

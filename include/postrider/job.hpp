@@ -55,7 +55,7 @@ enum class JobTransport : std::uint8_t {
 ///
 /// A job that ends as cancelled tells nothing, nor does one that failed before it was dispatched.
 /// The exception is a job that has expired, which writes its `failed_event`.
-/// The payload is described in docs/learn/jobs.md.
+/// The payload is described in docs/jobs/hooks.md.
 struct JobHooks {
   /// How many hooks may stand between an event and the one that no job wrote: at this depth a job
   /// has no hooks any more, so that none can feed itself for ever.

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The receiver: takes messages from a broker and gives each its effect in the application's
-/// database exactly once, in order per aggregate. See docs/learn/consuming.md.
+/// database exactly once, in order per aggregate. See docs/events/receive.md.
 ///
 /// A message is acknowledged after one of two commits: that of its receipt and effect, or that of a
 /// row in `inbox_messages`, from which it is retried or where it stays as a dead letter. Later

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The orchestrator: business processes over several services that complete, or are undone in
-/// reverse. See docs/learn/sagas.md.
+/// reverse. See docs/sagas/declared.md.
 ///
 /// `Sagas` has no thread and no connection. Each call joins a transaction of the caller and writes
 /// there the receipt, the instance, its history, and its commands and timers as outbox events.

@@ -3,7 +3,7 @@
 /// A schedule: an event that is written again and again, at the times of a cron expression.
 ///
 /// What the event becomes, routes say, as for any other: a job, a message, or both. The rules for
-/// times that clocks skip and repeat stand in docs/operate/schedules.md.
+/// times that clocks skip and repeat stand in docs/jobs/schedules.md.
 ///
 /// Thread safety: values and functions without state.
 

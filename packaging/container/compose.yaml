@@ -1,4 +1,4 @@
-# PostgreSQL, two relays and Redis, to try things out. See docs/operate/install.md.
+# PostgreSQL, two relays and Redis, to try things out. See docs/start/install.md.
 name: postrider
 
 x-postrider: &postrider

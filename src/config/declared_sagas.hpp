@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Sagas declared in a TOML file; docs/learn/sagas.md lists the keys.
+/// Sagas declared in a TOML file; docs/sagas/declared.md lists the keys.
 ///
 /// The start event's payload is the saga's data. Every command carries all of the data, and a
 /// successful reply is added to it as the member `<step>_reply`.

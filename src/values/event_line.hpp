@@ -7,7 +7,7 @@
 
 namespace postrider {
 
-/// One event as one line of JSON with its newline, in the format of docs/brokers/file.md.
+/// One event as one line of JSON with its newline, in the format of docs/integrations/file.md.
 ///
 /// Errors: `invalid_argument` when a text other than the payload is not valid UTF-8: a JSON string
 /// cannot hold it unchanged, and changing it silently would be worse.

@@ -12,9 +12,9 @@ import application
 from harness import BUILD, SOURCE, eventually
 from pages import Block, Reader, blocks_of, shown
 
-README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/django-events.md"
-EXISTING, INSTALL = "docs/learn/existing-application.md", "docs/operate/install.md"
-POLLER = "docs/how-to/from-a-poller.md"
+README, START, DJANGO = "README.md", "docs/start/first-steps.md", "docs/integrations/django-events.md"
+EXISTING, INSTALL = "docs/integrations/orms.md", "docs/start/install.md"
+POLLER = "docs/migrate/poller.md"
 
 # Blocks that need a package or a toolchain, by their beginning, with the test that reads and runs each.
 ELSEWHERE = {
@@ -99,7 +99,7 @@ class OnSqlite(Following, application.Sqlite):
         reader.run("postrider check; postrider doctor --strict")
 
     def test_a_binary_payload(self):
-        self.reader().follow(blocks_to_follow("docs/how-to/avro-protobuf.md"))
+        self.reader().follow(blocks_to_follow("docs/events/avro-protobuf.md"))
 
     def test_getting_started(self):
         reader = self.reader()
@@ -172,25 +172,25 @@ class OnPostgres(WithPostgres):
             return {tuple(row) for row in self.sql(f"SELECT {columns} FROM outbox_deliveries")}
 
         self.cli("migrate")
-        self.assertEqual(jobs("learn/jobs", "job"), {("write_invoice",)})
-        self.assertEqual(jobs("how-to/retry", "retry_delays::jsonb ->> 2"), {("600000",)})
-        self.assertEqual(jobs("how-to/timeout", "timeout_ms, timeout_limit_ms"), {(30_000, 3_600_000)})
-        self.assertEqual(jobs("how-to/debounce", "status"), {("cancelled",), ("pending",)})
+        self.assertEqual(jobs("jobs/run", "job"), {("write_invoice",)})
+        self.assertEqual(jobs("jobs/retry", "retry_delays::jsonb ->> 2"), {("600000",)})
+        self.assertEqual(jobs("jobs/timeout", "timeout_ms, timeout_limit_ms"), {(30_000, 3_600_000)})
+        self.assertEqual(jobs("jobs/unique", "status"), {("cancelled",), ("pending",)})
 
-        enqueue, postpone = self.statements("how-to/cancel")
+        enqueue, postpone = self.statements("jobs/cancel")
         [[job]] = self.sql(enqueue)
         self.sql(postpone.replace(":job_id", f"'{job}'"))
         [[late]] = self.sql("SELECT id FROM outbox_deliveries WHERE available_at > now() + interval '6 days'")
         self.assertEqual(late, job)
 
-        add, remove = self.statements("how-to/schedule")
+        add, remove = self.statements("jobs/schedules")
         self.sql(add)
         self.assertIn("digest:7", self.cli("schedule", "list"))
         self.sql(remove)
         self.assertNotIn("digest:7", self.cli("schedule", "list"))
 
         self.sql("CREATE TABLE orders (id integer, status text)")
-        self.sql(";".join(self.statements("learn/writing-events")))
+        self.sql(";".join(self.statements("events/write")))
         self.assertEqual(self.relay("type"), ["order.paid"])
 
 

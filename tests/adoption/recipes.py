@@ -1,4 +1,4 @@
-"""Runs a recipe of examples/recipes as docs/learn/existing-application.md describes it."""
+"""Runs a recipe of examples/recipes as docs/integrations/orms.md describes it."""
 
 import json
 import shutil
@@ -16,7 +16,7 @@ class Recipes:
         self.environment.pop("POSTRIDER_STORE", None)
         path = f"{BUILD}/bin:{SOURCE}/build/recipes-python/bin:{self.environment['PATH']}"
         self.environment |= {"DATABASE_URL": url, "POSTRIDER_TO": "file:out.jsonl", "PATH": path}
-        for command in shown("docs/learn/existing-application.md", beginning).splitlines():
+        for command in shown("docs/integrations/orms.md", beginning).splitlines():
             self.environment["DATABASE_URL"] = migration_url if migration_url and "migrat" in command else url
             self.run_program("sh", "-c", command)
 

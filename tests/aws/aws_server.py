@@ -120,7 +120,7 @@ def broken_limit(entries):
 
 
 def describe(message):
-    """A stored message, and its content as docs/brokers/aws.md tells a consumer to decode it."""
+    """A stored message, and its content as docs/integrations/aws.md tells a consumer to decode it."""
     attributes = {name: each["StringValue"] for name, each in message.message_attributes.items()}
     headers = dict(attributes)
     body = message.body

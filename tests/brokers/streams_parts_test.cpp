@@ -187,7 +187,7 @@ TEST(StreamTraits, The_pages_for_users_tell_them_as_they_are) {
   const auto word = [](bool value) { return value ? "yes" : "no"; };
   for (const auto& traits :
        {make_nats_publisher({})->traits(), make_redis_publisher({})->traits()}) {
-    std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/" + std::string(traits.name) +
+    std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/" + std::string(traits.name) +
                        ".md");
     const std::string page(std::istreambuf_iterator<char>(file), {});
     for (const auto& [name, value] :

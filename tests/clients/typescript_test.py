@@ -92,7 +92,7 @@ class Orms(NodeTest):
 
 
 class Frameworks(NodeTest):
-    """The recipes of docs/how-to/node-frameworks.md and docs/how-to/schema-tools.md, on PostgreSQL."""
+    """The recipes of docs/integrations/node.md and docs/integrations/schema-tools.md, on PostgreSQL."""
 
     def setUp(self):
         self.installed = pathlib.Path(

@@ -1,4 +1,4 @@
-// A shop that ships orders by jobs; docs/learn/use-as-a-library.md shows its handlers.
+// A shop that ships orders by jobs; docs/integrations/cpp.md shows its handlers.
 #include <atomic>
 #include <chrono>
 #include <cstdint>

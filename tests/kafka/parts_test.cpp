@@ -114,7 +114,7 @@ TEST(KafkaParts, A_bad_property_is_named_without_its_value) {
 TEST(KafkaParts, The_page_for_users_states_the_traits) {
   const auto traits = make_kafka_publisher(options_of())->traits();
   std::ostringstream page;
-  page << std::ifstream(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/kafka.md").rdbuf();
+  page << std::ifstream(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/kafka.md").rdbuf();
   const auto word = [](bool value) { return value ? "yes" : "no"; };
   EXPECT_THAT(
       page.str(),

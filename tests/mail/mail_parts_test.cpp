@@ -134,7 +134,7 @@ TEST(MailSettings, All_faults_are_reported_at_once) {
 
 TEST(MailTraits, The_page_for_users_states_the_limits) {
   const auto traits = make_mail_publisher({})->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/mail.md");
+  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/mail.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
 
   EXPECT_THAT(page, HasSubstr("| `window` | " + std::to_string(traits.window) + " |"));

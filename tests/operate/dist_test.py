@@ -112,7 +112,7 @@ class Dist(WithKafka, empty_databases.Postgres):
         self.root.chmod(0o755)
         self.variables, self.home = dict(each.split("=", 1) for each in config["Env"]), config["WorkingDir"]
 
-        _, *runs = shown("docs/operate/install.md", "docker load").splitlines()
+        _, *runs = shown("docs/start/install.md", "docker load").splitlines()
         runs = [line.replace("VERSION", self.cli("version").split()[1]) for line in runs]
         *setup, daemon = (shlex.split(line.split(f":{self.home} {listed['RepoTags'][0]}")[1]) for line in runs)
         self.assertEqual(daemon or config["Cmd"], ["relay", "--loop"])

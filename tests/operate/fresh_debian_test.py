@@ -143,11 +143,11 @@ class FreshDebian(Browser):
             sudo() { if [ "$1" = -u ]; then user=$2; shift 2; runuser -u "$user" -- "$@"; else "$@"; fi; }
             sudoedit() { printf '[admin]\\nlisten = "127.0.0.1:0"\\n' >> "$1"; }
             """
-        self.inside(functions + shown("docs/operate/install.md", "sudo apt install"))
+        self.inside(functions + shown("docs/start/install.md", "sudo apt install"))
         event = self.inside(f"{AS_SERVICE} postrider emit --type order.placed")
         eventually(lambda: event in self.inside("cat /var/lib/postrider/events.jsonl", check=False), 0.2)
 
-        self.inside(functions + shown("docs/operate/install.md", "sudo mkdir"))
+        self.inside(functions + shown("docs/start/install.md", "sudo mkdir"))
         self.assertEqual(self.inside("/usr/local/bin/postrider version"), self.inside("postrider version"))
 
     def test_install_upgrade_mend_an_outage_from_the_page_and_remove(self):

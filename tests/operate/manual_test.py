@@ -73,6 +73,6 @@ class Manual(Deployment):
         self.assertEqual([line.split()[0] for line in lines], list(COMPLETIONS.values()))
 
     def test_the_course_prints_what_it_says(self):
-        course = (SOURCE / "docs/learn/course.md").read_text()
+        course = (SOURCE / "docs/start/course.md").read_text()
         script, printed = ("".join(re.findall(f"(?s)```{kind}\n(.*?)```", course)) for kind in ("bash", "text"))
         self.assertEqual(self.run_program("bash", "-ec", f"mkdir empty; cd empty\n{script}"), printed)

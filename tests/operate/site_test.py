@@ -12,29 +12,29 @@ from harness import SOURCE, eventually
 SITE = SOURCE / "build/docs/site"
 # What a newcomer types, and the pages that answer it.
 QUESTIONS = {
-    "how do I retry a failed job": ["how-to/retry"],
-    "run a job every night": ["how-to/schedule", "operate/schedules"],
-    "send events to kafka": ["brokers/kafka"],
-    "is delivery exactly once": ["docs/guarantees"],
+    "how do I retry a failed job": ["jobs/retry"],
+    "run a job every night": ["jobs/schedules", "jobs/cron"],
+    "send events to kafka": ["integrations/kafka"],
+    "is delivery exactly once": ["start/guarantees"],
     "why is my event stuck": ["operate/runbooks"],
-    "unit test a job": ["how-to/test"],
+    "unit test a job": ["jobs/test"],
     "deploy on kubernetes": ["operate/kubernetes"],
-    "does it work on mac": ["how-to/laptop", "operate/install"],
-    "replace celery": ["how-to/from-celery"],
-    "undo a step when a saga fails": ["learn/sagas-as-code", "learn/sagas"],
+    "does it work on mac": ["start/laptop", "start/install"],
+    "replace celery": ["migrate/celery"],
+    "undo a step when a saga fails": ["sagas/write", "sagas/declared"],
     # Others type only keywords.
-    "install": ["operate/install"],
-    "retry a failed job": ["how-to/retry", "operate/runbooks", "operate/workers"],
-    "cron schedule": ["operate/schedules"],
-    "django": ["docs/django-events"],
-    "kafka sasl login": ["brokers/kafka"],
-    "dead letter": ["operate/runbooks", "docs/glossary"],
-    "migrate from debezium": ["learn/from-debezium"],
-    "duplicate messages": ["learn/consuming", "learn/received-messages", "docs/guarantees"],
+    "install": ["start/install"],
+    "retry a failed job": ["jobs/retry", "operate/runbooks", "operate/workers"],
+    "cron schedule": ["jobs/cron"],
+    "django": ["integrations/django-events"],
+    "kafka sasl login": ["integrations/kafka"],
+    "dead letter": ["operate/runbooks", "start/concepts"],
+    "migrate from debezium": ["migrate/debezium"],
+    "duplicate messages": ["events/receive", "events/other-producers", "start/guarantees"],
     "prometheus metrics": ["operate/monitoring"],
     "delete old events": ["operate/retention"],
 }
-SHOWN = "learn/jobs", "reference/configuration", "reference/python", "reference/typescript", "reference/go"
+SHOWN = "jobs/run", "reference/configuration", "reference/python", "reference/typescript", "reference/go"
 REFERENCES = {
     "python": "enqueue cancel_job set_schedule JobOptions inbox receive start_saga signal sleep run_saga",
     "typescript": "enqueue cancelJob setSchedule JobOptions inbox receive startSaga signal sleep runSaga",
@@ -89,7 +89,7 @@ class Site(Browser):
             self.assertEqual(set(names.split()) - headings, set(), client)
 
     def test_examples_have_a_tab_for_each_language(self):
-        for page in "learn/writing-events", "learn/jobs", "how-to/retry", "how-to/cancel", "how-to/debounce":
+        for page in "events/write", "jobs/run", "jobs/retry", "jobs/cancel", "jobs/unique":
             tabs = re.findall(r'<label for="__tabbed_1_\d">(\w+)', (SITE / f"docs/{page}/index.html").read_text())
             self.assertEqual(tabs, ["Python", "TypeScript", "Go", "SQL"], page)
 

@@ -1,4 +1,4 @@
-"""The lines for Python of docs/learn/receiving-webhooks.md, run by webhook_receiver_test.cpp.
+"""The lines for Python of docs/events/webhooks.md, run by webhook_receiver_test.cpp.
 
 SECRET ID TIMESTAMP SIGNATURES BODY: succeeds when the body is signed, and a changed one is not.
 """

@@ -1,4 +1,4 @@
-// A receiver of webhooks as docs/learn/receiving-webhooks.md has it, behind a real publisher.
+// A receiver of webhooks as docs/events/webhooks.md has it, behind a real publisher.
 
 #include <postrider/sqlite.hpp>
 #include <postrider/webhook.hpp>

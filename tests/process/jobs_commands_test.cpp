@@ -54,7 +54,7 @@ class JobsCommands : public JobProcesses {
 TEST_P(JobsCommands, the_Python_handler_of_the_page_does_its_jobs) {
   prepare("", route("ship_order", "retry_delays = [\"1h\"]\n"));
   const auto relay = start_relay();
-  const auto worker = start_handler_shown_in("docs/operate/jobs-exec-http.md");
+  const auto worker = start_handler_shown_in("docs/jobs/any-language.md");
   order("1", R"({"orderId":1,"item":"lamp"})");
   EXPECT_TRUE(come_to(1, "status = 'pending' AND attempts = 1")) << "there is no table yet";
   in_shop("CREATE TABLE shipments (event_id TEXT PRIMARY KEY, order_id INTEGER, item TEXT)");

@@ -78,7 +78,7 @@ TEST_F(PythonHandler, an_exception_that_it_did_not_expect_is_final) {
 TEST(PythonHandlerPage, shows_the_handler_that_is_tested) {
   const auto region = handler_region(text_of("examples/jobs/ship_order.py"));
   EXPECT_GT(region.size(), 500U);
-  EXPECT_THAT(text_of("docs/operate/jobs-exec-http.md"), HasSubstr("```python\n" + region + "```"));
+  EXPECT_THAT(text_of("docs/jobs/any-language.md"), HasSubstr("```python\n" + region + "```"));
 }
 
 }  // namespace

@@ -170,7 +170,7 @@ TEST(AmqpTraits, ThePageForUsersTellsThemAsTheyAre) {
   AmqpOptions options;
   options.url = "amqp://localhost";
   const auto traits = make_amqp_publisher(options)->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/rabbitmq.md");
+  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/rabbitmq.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
   const auto yes_or_no = [](bool value) { return std::string(value ? "yes" : "no"); };
   const std::pair<std::string, std::string> rows[] = {

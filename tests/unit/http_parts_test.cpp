@@ -400,7 +400,7 @@ TEST(HttpTraits, The_page_for_users_tells_them_as_they_are) {
   HttpOptions options;
   options.url = "https://hook.example/";
   const auto traits = make_http_publisher(options)->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/http.md");
+  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/http.md");
   const std::string page((std::istreambuf_iterator<char>(file)), {});
   const auto yes_or_no = [](bool value) { return std::string(value ? "yes" : "no"); };
   const std::vector<std::pair<std::string, std::string>> rows = {

@@ -43,7 +43,7 @@ FIELDS = (Field("minute", 0, 59), Field("hour", 0, 23), Field("day of the month"
 
 
 def check_cron(expression: object) -> None:
-    """Accepts what docs/operate/schedules.md describes."""
+    """Accepts what docs/jobs/schedules.md describes."""
     if not isinstance(expression, str):
         raise TypeError(f"cron must be a string, not {type(expression).__name__}.")
     texts = re.split("[ \t]+", expression.lower().strip(" \t"))

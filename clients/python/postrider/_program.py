@@ -41,7 +41,7 @@ def command(words: Sequence[str], schema: str, prefix: str) -> list[str]:
         advice = ("Install the wheel for Linux that `make dist` builds, put postrider on the PATH, or set POSTRIDER to"
                   " its path or to a command that runs it." if sys.platform == "linux" else
                   "Postrider's program runs only on Linux. Load the image that `make dist` builds into Docker, and set"
-                  f" POSTRIDER to `{CONTAINER}`. See docs/how-to/laptop.md.")
+                  f" POSTRIDER to `{CONTAINER}`. See docs/start/laptop.md.")
         raise ProgramError(f"Cannot find the program {program[0]}. {advice}")
     return [*program, *words, *(["--schema", schema] if schema else []), *(["--prefix", prefix] if prefix else [])]
 

@@ -28,7 +28,7 @@ function valuesOf([name, minimum, maximum, words = []]: Field, part: string): nu
   return Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, at) => first + at * step);
 }
 
-/** Accepts what docs/operate/schedules.md describes. */
+/** Accepts what docs/jobs/schedules.md describes. */
 export function checkCron(cron: unknown): void {
   const texts = typeof cron === "string" && /^[\t -~]{1,256}$/.test(cron) ? cron.toLowerCase().trim().split(/\s+/) : [];
   if (NICKNAMES.includes(texts.join(" "))) return;

@@ -1,4 +1,4 @@
-/** Definitions of events, and their codecs. See docs/learn/typed-events.md. */
+/** Definitions of events, and their codecs. See docs/events/typed.md. */
 
 import { types } from "node:util";
 import { type Event, JSON_TYPE } from "./event.js";

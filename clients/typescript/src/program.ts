@@ -18,7 +18,7 @@ function howToGetTheProgram(): string {
     ? "Install the package for Linux that `make dist` builds, put postrider on the PATH, or set POSTRIDER to its " +
         "path or to a command that runs it."
     : "Postrider's program runs only on Linux. Load the image that `make dist` builds into Docker, and set " +
-        `POSTRIDER to \`${CONTAINER}\`. See docs/how-to/laptop.md.`;
+        `POSTRIDER to \`${CONTAINER}\`. See docs/start/laptop.md.`;
 }
 
 function warnOfSharedSqlite(store: string | undefined): void {

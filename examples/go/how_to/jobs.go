@@ -1,4 +1,4 @@
-// Package howto has the Go code of the guides in docs/how-to.
+// Package howto has the Go code of the guides in docs/jobs.
 package howto
 
 import (

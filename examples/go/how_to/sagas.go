@@ -9,7 +9,7 @@ import (
 	"postrider"
 )
 
-// Purchase is the input of the saga in docs/learn/sagas-as-code.md.
+// Purchase is the input of the saga in docs/sagas/write.md.
 type Purchase struct {
 	ID      string `json:"id"`
 	Cents   int    `json:"cents"`

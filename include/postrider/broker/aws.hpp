@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// How to reach Amazon SQS and SNS. Credentials come from the same places as those of the AWS SDKs,
-/// but the EC2 instance metadata service is asked only on request: docs/brokers/aws.md.
+/// but the EC2 instance metadata service is asked only on request: docs/integrations/aws.md.
 
 #include <functional>
 #include <optional>

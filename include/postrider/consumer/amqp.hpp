@@ -2,7 +2,7 @@
 /// \file
 /// A queue of RabbitMQ (AMQP 0-9-1) as consumer or as source of tasks, over rabbitmq-c: manual
 /// acknowledgement, bounded prefetch, nothing declared, nothing requeued.
-/// See docs/brokers/rabbitmq.md.
+/// See docs/integrations/rabbitmq.md.
 
 #include <memory>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A member of a Kafka consumer group. An offset is committed only when every record before it has
-/// been acknowledged. Rebalances, limits and failures: docs/brokers/kafka.md.
+/// been acknowledged. Rebalances, limits and failures: docs/integrations/kafka.md.
 
 #include <memory>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A client of a durable pull consumer of JetStream. Several clients of one consumer keep the order
-/// of the stream only if its max_ack_pending is 1: docs/brokers/nats.md.
+/// of the stream only if its max_ack_pending is 1: docs/integrations/nats.md.
 
 #include <memory>
 #include <string>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A member of a consumer group of Redis Streams. By default one member holds entries at a time,
-/// so the group keeps the order of the stream: docs/brokers/redis.md.
+/// so the group keeps the order of the stream: docs/integrations/redis.md.
 
 #include <memory>
 #include <string>

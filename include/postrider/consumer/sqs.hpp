@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A consumer of an Amazon SQS queue. Only a FIFO queue keeps the order of an aggregate's events:
-/// docs/brokers/aws.md.
+/// docs/integrations/aws.md.
 
 #include <chrono>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// RabbitMQ (AMQP 0-9-1) as destination, over rabbitmq-c: persistent, mandatory, with publisher
-/// confirms. What each outcome means: docs/brokers/rabbitmq.md.
+/// confirms. What each outcome means: docs/integrations/rabbitmq.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// An Amazon SQS queue or SNS topic as destination, standard or FIFO. The layout of a message and
-/// what each error means: docs/brokers/aws.md.
+/// what each error means: docs/integrations/aws.md.
 
 #include <cstddef>
 #include <memory>

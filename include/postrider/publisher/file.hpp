@@ -4,7 +4,7 @@
 ///
 /// One event is one line: {id, seq, aggregate_type, aggregate_id, type, content_type, headers,
 /// created_at, payload}; `payload` is a JSON string when the bytes are valid UTF-8, else the member
-/// `payload_base64` stands in its place. Source of the format: docs/brokers/file.md.
+/// `payload_base64` stands in its place. Source of the format: docs/integrations/file.md.
 
 #include <cstddef>
 #include <memory>

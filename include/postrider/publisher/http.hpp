@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// An HTTP endpoint as destination, over libcurl: one POST per message, the payload as its body,
-/// signed by Standard Webhooks. What each status means: docs/brokers/http.md.
+/// signed by Standard Webhooks. What each status means: docs/integrations/http.md.
 
 #include <cstddef>
 #include <cstdint>

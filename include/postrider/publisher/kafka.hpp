@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Apache Kafka as destination, over librdkafka: an idempotent producer with `acks=all`, keyed by
-/// aggregate. What each outcome means: docs/brokers/kafka.md.
+/// aggregate. What each outcome means: docs/integrations/kafka.md.
 
 #include <cstddef>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Mail as destination, over libcurl's SMTP client. An event's payload is a JSON object with `to`,
-/// `subject` and `text`. Its other fields and what each reply means: docs/brokers/mail.md.
+/// `subject` and `text`. Its other fields and what each reply means: docs/integrations/mail.md.
 
 #include <cstddef>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// NATS JetStream as destination, over libnats: asynchronous, each message acknowledged by its
-/// stream. The headers and what each outcome means: docs/brokers/nats.md.
+/// stream. The headers and what each outcome means: docs/integrations/nats.md.
 
 #include <cstddef>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Redis Streams as destination, over hiredis: pipelined XADD. The fields of an entry and what each
-/// outcome means: docs/brokers/redis.md.
+/// outcome means: docs/integrations/redis.md.
 
 #include <cstddef>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A Telegram bot as destination. An event's payload is the JSON object of parameters of one call
-/// of the Bot API: `{"chat_id": 42, "text": "Order confirmed"}`. See docs/brokers/telegram.md.
+/// of the Bot API: `{"chat_id": 42, "text": "Order confirmed"}`. See docs/integrations/telegram.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -4,7 +4,7 @@
 ///
 /// The event comes on standard input as one line of JSON, the ids in the environment, and the exit
 /// code says how it went: 0 done, 75 retry, any other one fail. Death by a signal is a death of the
-/// worker. Source of the contract: docs/operate/jobs-exec-http.md.
+/// worker. Source of the contract: docs/reference/exec-http.md.
 
 #include <cstddef>
 #include <cstdint>

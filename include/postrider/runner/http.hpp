@@ -2,7 +2,7 @@
 /// \file
 /// Jobs as requests to an HTTP endpoint: one POST per attempt, with the event as JSON and the ids
 /// as headers. The status is the answer: 2xx done, 408, 409, 425, 429 and 5xx retry, all others
-/// fail. Source of the contract: docs/operate/jobs-exec-http.md.
+/// fail. Source of the contract: docs/reference/exec-http.md.
 
 #include <cstddef>
 #include <map>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// For processes without an orchestrator, in which each service reacts to the events of others.
-/// See docs/learn/choreography.md.
+/// See docs/sagas/choreography.md.
 
 #include <cstdint>
 #include <functional>

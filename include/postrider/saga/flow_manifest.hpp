@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// What each service of a choreography consumes and emits, and what is wrong with the whole. The
-/// JSON form, which services in other languages write themselves, is in docs/learn/choreography.md.
+/// JSON form, which services in other languages write themselves, is in docs/sagas/choreography.md.
 ///
 /// Thread safety: values and functions without state.
 

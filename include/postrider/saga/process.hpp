@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Event-driven processes: state machines for long processes with many outside events and no
-/// automatic undo. `Sagas` runs them as it runs sagas. See docs/learn/processes.md.
+/// automatic undo. `Sagas` runs them as it runs sagas. See docs/sagas/processes.md.
 ///
 /// `Data` is described by POSTRIDER_STRUCT, `State` by POSTRIDER_ENUM, events and timers by
 /// POSTRIDER_EVENT. The compiler checks that each state that is not final has exactly one rule for

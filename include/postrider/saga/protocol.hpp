@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The messages of sagas. They are ordinary events, so any route and any language can carry them;
-/// docs/learn/sagas.md lists the headers of each.
+/// docs/sagas/declared.md lists the headers of each.
 ///
 /// Thread safety: values and functions without state.
 

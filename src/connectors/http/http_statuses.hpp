@@ -11,7 +11,7 @@
 
 namespace postrider::http {
 
-/// Begins as docs/brokers/http.md has it; a route may change it.
+/// Begins as docs/integrations/http.md has it; a route may change it.
 class StatusTable {
  public:
   /// Each change is a status or a hundred of them, and an outcome: "404=rejected",

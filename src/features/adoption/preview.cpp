@@ -44,7 +44,7 @@ std::string counter_advice(const AdoptedTable& table) {
       postgres ? "bigserial" : fmt::format("BIGINT NOT NULL AUTO_INCREMENT{}", index));
 }
 
-/// docs/brokers/formats.md and the pages of the destinations list these headers.
+/// docs/integrations/formats.md and the pages of the destinations list these headers.
 bool is_name_of_a_format(std::string_view header) {
   const auto name = lower_case(header);
   for (const auto* prefix : {"ce_", "ce-", "cloudevents_", "nats-", "webhook-"}) {

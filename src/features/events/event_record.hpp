@@ -6,7 +6,7 @@
 
 namespace postrider::cli {
 
-/// Reads one record of the JSON Lines format (docs/brokers/file.md) as an event to be written.
+/// Reads one record of the JSON Lines format (docs/integrations/file.md) as an event to be written.
 ///
 /// A payload that is a string gives the payload's bytes; any other JSON value is taken exactly as
 /// it is written. A field that is null counts as absent. Unknown and repeated fields are refused.

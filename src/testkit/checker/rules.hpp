@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Everything that the checker can find, and which guarantee of docs/guarantees.md it breaks.
+/// Everything that the checker can find, and which guarantee of docs/start/guarantees.md it breaks.
 
 #include <functional>
 #include <string>

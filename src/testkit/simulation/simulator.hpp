@@ -143,7 +143,7 @@ inline constexpr auto situation_names =
                                      "passed_over_event_found"});
 
 struct Violation {
-  std::string_view guarantee;  ///< "G5", as in docs/guarantees.md, or "determinism"
+  std::string_view guarantee;  ///< "G5", as in docs/start/guarantees.md, or "determinism"
   std::string message;
 };
 

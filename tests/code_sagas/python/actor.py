@@ -48,7 +48,7 @@ def connector():
         from django.conf import settings
         pymysql.install_as_MySQLdb()
         engine = {"postgres": "postgresql", "mysql": "mysql", "sqlite": "sqlite3"}[DIALECT]
-        options = {"timeout": 60, "transaction_mode": "IMMEDIATE"}  # As docs/how-to/django.md asks.
+        options = {"timeout": 60, "transaction_mode": "IMMEDIATE"}  # As docs/integrations/django.md asks.
         database = {"NAME": URL.path, "OPTIONS": options} if DIALECT == "sqlite" else {
             "NAME": URL.path[1:], "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
         settings.configure(DATABASES={"default": database | {"ENGINE": f"django.db.backends.{engine}"}})

@@ -1,5 +1,5 @@
 // A shop that takes an order, with the relay inside. Built against an installed Postrider by
-// tests/package; the regions between the brackets are in docs/learn/use-as-a-library.md.
+// tests/package; the regions between the brackets are in docs/integrations/cpp.md.
 //
 //   shop FOLDER    FOLDER is empty; ends with 0 when exactly the committed order was announced
 
