@@ -90,11 +90,12 @@ if(NOT POSTRIDER_HAS_HTTP)
 endif()
 
 if(POSTRIDER_HAS_EXAMPLES)
-  list(APPEND postrider_folders examples)
+  list(APPEND postrider_folders examples/cpp)
 endif()
 if(POSTRIDER_HAS_TESTS)
   enable_testing()
   include(TestParts)
+  include(PythonTests)
   list(APPEND postrider_folders tests bench)
 endif()
 

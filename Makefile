@@ -152,7 +152,7 @@ soak: ## Run relays and workers under random faults, then check the guarantees; 
 	scripts/install-deps run build test
 	$(configure_tests)
 	$(build_targets) postrider chaos-proxy postgres-supervisor
-	cd tests/chaos && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
+	cd tests/faults && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
 	  POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest chaos_test
 
 reference: ## Generate docs/reference and the tables of metrics from the source

@@ -4,6 +4,7 @@ if(NOT POSTRIDER_HAS_TESTS OR NOT TARGET postrider_store_postgres
    OR NOT TARGET postrider_store_sqlite)
   return()
 endif()
+postrider_test_folder()
 
 # The benchmarks are built by `make bench` and `make test-full`.
 function(postrider_bench name)
@@ -94,20 +95,19 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
   postrider_bench(bench-instructions SOURCES instructions_main.cpp carrier.hpp DEPENDS core engine)
   set_target_properties(bench-instructions PROPERTIES EXCLUDE_FROM_ALL OFF)
-  postrider_label_needs(process bench-instructions)
   string(REGEX MATCH "^[0-9]+" compiler_major "${CMAKE_CXX_COMPILER_VERSION}")
   add_test(NAME instructions_of_the_core_follow_their_trend
            COMMAND "${PROJECT_SOURCE_DIR}/scripts/count-instructions" $<TARGET_FILE:bench-instructions>
                    "${CMAKE_CXX_COMPILER_ID}-${compiler_major}-${CMAKE_SYSTEM_PROCESSOR}")
   set_tests_properties(instructions_of_the_core_follow_their_trend
-                       PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
+                       PROPERTIES TIMEOUT 120 SKIP_RETURN_CODE 77)
 endif()
 
 add_test(NAME bench_report COMMAND /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
-set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(bench_report PROPERTIES TIMEOUT 120)
 
 # A few hundred events through every program: no speed is asserted.
 add_test(NAME bench_smoke COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
-set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77)
+set_tests_properties(bench_smoke PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 postrider_part(library bench_smoke)
 postrider_part_needs(library bench)

@@ -8,7 +8,7 @@
 
 #include "bench/quantile.hpp"
 #include "bench/rounds.hpp"
-#include "servers/child_process.hpp"
+#include "support/servers/child_process.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "bench/quantile.hpp"
-#include "servers/postgres_server.hpp"
+#include "support/servers/postgres_server.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -18,7 +18,7 @@
 #include "base/allocator.hpp"
 #include "bench/arguments.hpp"
 #include "bench/timed_drain.hpp"
-#include "servers/mariadb_server.hpp"
+#include "support/servers/mariadb_server.hpp"
 
 namespace postrider::bench {
 namespace {

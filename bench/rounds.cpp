@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "bench/machine.hpp"
-#include "servers/child_process.hpp"
+#include "support/servers/child_process.hpp"
 
 namespace postrider::bench {
 namespace {

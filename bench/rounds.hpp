@@ -11,7 +11,7 @@
 
 #include <postrider/event_source.hpp>
 
-#include "servers/postgres_server.hpp"
+#include "support/servers/postgres_server.hpp"
 
 namespace postrider::bench {
 

@@ -180,54 +180,11 @@ function(postrider_test_flags target)
                       "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
 endfunction()
 
-# postrider_label_needs(<label>[,<label>...] <target>...)
-#
-# Makes the targets part of tests_<label>, which is all that `make test T=<label>` builds. Targets
-# that this build does not have are left out. postrider_test does this for its own program.
-#
-#   postrider_label_needs(browser,security postrider)
-function(postrider_label_needs labels)
-  string(REPLACE "," ";" labels "${labels}")
-  foreach(label IN LISTS labels)
-    set_property(GLOBAL APPEND PROPERTY POSTRIDER_LABEL_${label} ${ARGN})
-  endforeach()
-endfunction()
-
-# postrider_add_label_targets()
-#
-# Adds the target tests_<label> for each label, and tests_part_<part> for what a part needs besides
-# `all`. It is called last, when all targets are known.
-function(postrider_add_label_targets)
-  list(TRANSFORM POSTRIDER_PARTS PREPEND part_ OUTPUT_VARIABLE parts)
-  foreach(label IN ITEMS unit conformance scenarios simulation mutants process chaos jobs consumers
-                         sagas cli examples package browser security fuzz compile clients ${parts})
-    add_custom_target(tests_${label})
-    get_property(targets GLOBAL PROPERTY POSTRIDER_LABEL_${label})
-    foreach(target IN LISTS targets)
-      if(TARGET ${target})
-        add_dependencies(tests_${label} ${target})
-      endif()
-    endforeach()
-  endforeach()
-endfunction()
-
-# Sets <out> to whether the sources hold a test of a numbered fault: see tests/label_faults.cmake.
-function(postrider_has_fault_tests out)
-  foreach(source IN LISTS ARGN)
-    file(STRINGS "${source}" found REGEX "[ _](F|WT_|TT_)[0-9]+_" LIMIT_COUNT 1)
-    if(found)
-      set(${out} ON PARENT_SCOPE)
-      return()
-    endif()
-  endforeach()
-  set(${out} OFF PARENT_SCOPE)
-endfunction()
-
 # postrider_test_library(<name> SOURCES <file>... [DEPENDS <target>...])
 #
 # What several test programs share, compiled once. It may use GoogleTest, and holds no tests.
 #
-#   # tests/cli/CMakeLists.txt
+#   # tests/support/CMakeLists.txt
 #   postrider_test_library(test_program SOURCES program.hpp program.cpp)
 function(postrider_test_library name)
   postrider_parse(postrider_test_library "" "SOURCES;DEPENDS")
@@ -252,27 +209,24 @@ function(postrider_suite name)
   postrider_parse(postrider_suite "" "SOURCES;DEPENDS")
   set(target postrider_${name})
   add_library(${target} OBJECT ${arg_SOURCES})
-  postrider_has_fault_tests(has_faults ${arg_SOURCES})
-  set_property(TARGET ${target} PROPERTY POSTRIDER_HAS_FAULT_TESTS ${has_faults})
   add_library(postrider::${name} ALIAS ${target})
   postrider_test_flags(${target})
   postrider_resolve_targets(targets ${arg_DEPENDS})
   target_link_libraries(${target} PUBLIC ${targets} GTest::gmock)
 endfunction()
 
-# postrider_test(<name> LABEL <label> [PART <part> [FOR <pattern>...]] SOURCES <file>...
+# postrider_test(<name> [PART <part> [FOR <pattern>...]] SOURCES <file>...
 #                [DEPENDS <target>...] [PROPERTIES <property> <value>...])
 #
-# A GoogleTest program whose tests are known to CTest one by one, under a label that
-# scripts/run-tests takes. A test may run for 300 s; PROPERTIES are CTest's and can say otherwise.
+# A GoogleTest program whose tests are known to CTest one by one, under the labels of its
+# folder. A test may run for 300 s; PROPERTIES are CTest's and can say otherwise.
 # Includes start at tests/: "conformance/store_suite.hpp". Two macros say where things are:
 # POSTRIDER_TEST_SOURCE_DIR (the root of the tree: scenarios, golden files) and
 # POSTRIDER_TEST_BIN_DIR (where the built postrider is).
 #
-#   # tests/CMakeLists.txt
+#   # tests/stores/CMakeLists.txt
 #   postrider_test(sqlite_store_test
-#     LABEL conformance
-#     SOURCES backends/sqlite_store_test.cpp
+#     SOURCES sqlite_store_test.cpp
 #     DEPENDS store_sqlite store_conformance
 #     PROPERTIES RUN_SERIAL ON)
 #
@@ -282,10 +236,7 @@ endfunction()
 # With ONE_PROCESS ON the program is a single test of CTest: for tests that share what is slow to
 # make, and for properties whose values are lists, which the discovery cannot pass on.
 function(postrider_test name)
-  postrider_parse(postrider_test "LABEL;ONE_PROCESS;PART" "SOURCES;DEPENDS;PROPERTIES;FOR")
-  if(NOT arg_LABEL)
-    message(FATAL_ERROR "postrider_test(${name}): LABEL is missing, so no `make test T=` runs it")
-  endif()
+  postrider_parse(postrider_test "ONE_PROCESS;PART" "SOURCES;DEPENDS;PROPERTIES;FOR")
   add_executable(${name} ${arg_SOURCES})
   postrider_test_flags(${name})
   postrider_resolve_targets(targets ${arg_DEPENDS})
@@ -302,8 +253,6 @@ function(postrider_test name)
   endif()
   if(own_part)
     postrider_part_needs(${own_part} ${name})
-  else()
-    postrider_label_needs(${arg_LABEL} ${name})
   endif()
 
   if(arg_ONE_PROCESS)
@@ -314,19 +263,11 @@ function(postrider_test name)
       add_test(NAME ${name} COMMAND ${name})
       postrider_part("${own_part}" ${name})
     endif()
-    set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 600)
+    set_tests_properties(${name} PROPERTIES TIMEOUT 600)
     return()
   endif()
-  postrider_has_fault_tests(has_faults ${arg_SOURCES})
-  foreach(target IN LISTS targets)
-    if(NOT has_faults AND TARGET ${target})
-      get_target_property(has_faults ${target} POSTRIDER_HAS_FAULT_TESTS)
-    endif()
-  endforeach()
-  if(has_faults AND NOT own_part)
-    postrider_label_needs(chaos ${name})
-  endif()
-  set(properties LABELS ${arg_LABEL} TIMEOUT 300 ${arg_PROPERTIES})
+  list(TRANSFORM POSTRIDER_LABELS PREPEND "LABELS;" OUTPUT_VARIABLE labels)
+  set(properties ${labels} TIMEOUT 300 ${arg_PROPERTIES})
   if(arg_FOR)
     postrider_discover_tests(${name} "" "*" "${in_part}" ${properties})
     postrider_discover_tests(${name} ${arg_PART} "${in_part}" "" ${properties})
@@ -337,7 +278,7 @@ function(postrider_test name)
   set(script "${CMAKE_CURRENT_BINARY_DIR}/${name}_not_built.cmake")
   list(TRANSFORM own_part REPLACE ".+" "LABELS part:\\0")
   file(CONFIGURE OUTPUT "${script}" CONTENT
-       "set_tests_properties(${name}_NOT_BUILT PROPERTIES LABELS ${arg_LABEL} ${own_part})\n")
+       "set_tests_properties(${name}_NOT_BUILT PROPERTIES ${labels} ${own_part})\n")
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${script}")
 endfunction()
 

@@ -68,3 +68,67 @@ function(postrider_split_part cell out_name out_part)
   set(${out_name} "${CMAKE_MATCH_1}" PARENT_SCOPE)
   set(${out_part} "${CMAKE_MATCH_2}" PARENT_SCOPE)
 endfunction()
+
+# postrider_test_folder()
+#
+# Begins a folder of tests. Their labels are the words of its path: those in tests/features/jobs
+# have `features` and `jobs`. The target tests_<label> builds what the folder adds to `all`.
+macro(postrider_test_folder)
+  file(RELATIVE_PATH POSTRIDER_LABELS "${PROJECT_SOURCE_DIR}/tests" "${CMAKE_CURRENT_SOURCE_DIR}")
+  string(REGEX MATCHALL "[a-z_]+" POSTRIDER_LABELS "${POSTRIDER_LABELS}")
+  cmake_language(DEFER CALL postrider_label_folder)
+endmacro()
+
+function(postrider_label_folder)
+  get_directory_property(tests TESTS)
+  set_property(TEST ${tests} APPEND PROPERTY LABELS ${POSTRIDER_LABELS})
+  set_property(GLOBAL APPEND PROPERTY POSTRIDER_ALL_LABELS ${POSTRIDER_LABELS})
+  get_directory_property(targets BUILDSYSTEM_TARGETS)
+  foreach(target IN LISTS targets)
+    get_target_property(excluded ${target} EXCLUDE_FROM_ALL)
+    if(NOT excluded)
+      postrider_label_needs("${POSTRIDER_LABELS}" ${target})
+    endif()
+  endforeach()
+  if(NOT "unit" IN_LIST POSTRIDER_LABELS)
+    postrider_label_needs("${POSTRIDER_LABELS}" test_tools)
+  endif()
+endfunction()
+
+# postrider_label_needs(<labels> <target>...)
+#
+# Adds targets of another folder to tests_<label>. Those that this build lacks are left out.
+function(postrider_label_needs labels)
+  foreach(label IN LISTS labels)
+    set_property(GLOBAL APPEND PROPERTY POSTRIDER_LABEL_${label} ${ARGN})
+  endforeach()
+endfunction()
+
+# postrider_target_of(<name> <target>...)
+#
+# Adds a target that builds those of the others that exist.
+function(postrider_target_of name)
+  add_custom_target(${name})
+  foreach(target IN LISTS ARGN)
+    if(TARGET ${target})
+      add_dependencies(${name} ${target})
+    endif()
+  endforeach()
+endfunction()
+
+# postrider_add_label_targets()
+#
+# Adds tests_<label> for each label, and tests_part_<part> for what a part needs besides `all`. It
+# is called last, when all targets are known.
+function(postrider_add_label_targets)
+  # The programs that CTest's fixtures and the Python tests start.
+  postrider_target_of(test_tools
+    postrider postrider-manual chaos-proxy mariadb-supervisor postgres-supervisor rabbitmq-supervisor)
+  list(TRANSFORM POSTRIDER_PARTS PREPEND part_ OUTPUT_VARIABLE parts)
+  get_property(labels GLOBAL PROPERTY POSTRIDER_ALL_LABELS)
+  list(REMOVE_DUPLICATES labels)
+  foreach(label IN LISTS labels parts)
+    get_property(targets GLOBAL PROPERTY POSTRIDER_LABEL_${label})
+    postrider_target_of(tests_${label} ${targets})
+  endforeach()
+endfunction()

@@ -1,5 +1,5 @@
 # Prometheus alert rules. Use one scrape job per database: every relay reports the same backlog,
-# so the rules aggregate by `job`. tests/operate/metrics_test.py makes each of them fire.
+# so the rules aggregate by `job`. tests/features/monitoring/metrics_test.py makes each of them fire.
 groups:
   - name: postrider
     rules:

@@ -14,29 +14,34 @@ add_test(NAME find_unregistered_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/find-unregistered" --self-test)
 set_tests_properties(lint_tree_self_test lint_docs_self_test lint_messages_self_test
                      fault_table_self_test find_unregistered_self_test
-                     PROPERTIES LABELS unit TIMEOUT 60)
+                     PROPERTIES LABELS support TIMEOUT 60)
 
 # For scripts/find-leftovers: what fixtures have below the build folder while tests run.
 set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
 
-# Helpers and suites stand before the tests that ask whether they are there.
-foreach(folder IN ITEMS run servers conformance unit core engine backends cost telegram brokers consumers
-                        kafka runners outbox compile_fail scenarios simulation models process scale
-                        protocol aws
-                        cli mail operate released security adoption chaos fuzz examples sagas package
-                        clients code_sagas)
-  add_subdirectory(${folder})
-  set_property(DIRECTORY ${folder} APPEND
-               PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/label_faults.cmake")
-endforeach()
+# The tests of released clients expect the servers' addresses in <build>/tests/servers.
+add_subdirectory(support/run)
+add_subdirectory(support/servers servers)
 
-# The programs that CTest's fixtures and the Python tests start.
-postrider_label_needs(
-  conformance,scenarios,simulation,process,chaos,jobs,consumers,sagas,cli,examples,package,browser,security,fuzz
-  chaos-proxy mariadb-supervisor postgres-supervisor rabbitmq-supervisor)
-postrider_label_needs(chaos amqp_consumer_test kafka_test relay_destination_test)
-postrider_label_needs(consumers kafka_test)
-postrider_label_needs(unit planted-leftovers)
+# Helpers and suites stand before the tests that ask whether they are there.
+set(folders support conformance unit unit/core unit/engine stores)
+if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
+  list(APPEND folders
+    stores/cost
+    features/adoption features/cli features/dashboard features/inbox
+    features/jobs features/jobs/engine features/jobs/runners
+    features/monitoring features/outbox features/relay features/relay/scale features/replay
+    features/retention features/sagas features/sagas/code features/schema features/security
+    features/connections
+    connectors/amqp connectors/aws connectors/brokers connectors/http connectors/kafka
+    connectors/local connectors/mail connectors/telegram
+    faults faults/fuzz faults/models faults/scenarios faults/simulation
+    packaging packaging/compile_fail packaging/docs packaging/examples packaging/library
+    clients clients/protocol released)
+endif()
+foreach(folder IN LISTS folders)
+  add_subdirectory(${folder})
+endforeach()
 
 get_property(fixture_folders GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS)
 list(JOIN fixture_folders "\n" fixture_folders)

@@ -4,7 +4,7 @@
 
 #include "bench/rewind.hpp"
 #include "bench/timed_drain.hpp"
-#include "servers/postgres_server.hpp"
+#include "support/servers/postgres_server.hpp"
 
 namespace postrider::bench {
 

@@ -7,7 +7,7 @@
 #include <postrider/publisher/http.hpp>
 
 #include "bench/publishers/race.hpp"
-#include "servers/http_endpoint.hpp"
+#include "support/servers/http_endpoint.hpp"
 
 namespace postrider::bench {
 namespace {

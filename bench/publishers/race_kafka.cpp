@@ -3,7 +3,7 @@
 #include <postrider/publisher/kafka.hpp>
 
 #include "bench/publishers/race.hpp"
-#include "kafka/broker.hpp"
+#include "connectors/kafka/broker.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -17,7 +17,7 @@
 #include <postrider/publisher/mail.hpp>
 
 #include "bench/publishers/race.hpp"
-#include "servers/loopback.hpp"
+#include "support/servers/loopback.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -5,7 +5,7 @@
 #include <postrider/publisher/nats.hpp>
 
 #include "bench/publishers/race.hpp"
-#include "servers/nats_server.hpp"
+#include "support/servers/nats_server.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "bench/bare.hpp"
 #include "bench/publishers/race.hpp"
-#include "servers/rabbitmq_server.hpp"
-#include "servers/rabbitmq_session.hpp"
+#include "support/servers/rabbitmq_server.hpp"
+#include "support/servers/rabbitmq_session.hpp"
 
 namespace postrider::bench {
 

@@ -6,7 +6,7 @@
 #include <postrider/publisher/redis.hpp>
 
 #include "bench/publishers/race.hpp"
-#include "servers/redis_server.hpp"
+#include "support/servers/redis_server.hpp"
 
 namespace postrider::bench {
 namespace {

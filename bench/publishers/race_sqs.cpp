@@ -9,9 +9,9 @@
 
 #include <postrider/publisher/aws.hpp>
 
-#include "aws/aws_options.hpp"
 #include "bench/publishers/race.hpp"
-#include "servers/http_endpoint.hpp"
+#include "connectors/aws/aws_options.hpp"
+#include "support/servers/http_endpoint.hpp"
 
 namespace postrider::bench {
 namespace {

@@ -1,4 +1,4 @@
-/** The saga of examples/shop_saga in TypeScript. docs/sagas/write.md explains it. */
+/** The saga of examples/python/shop_saga in TypeScript. docs/sagas/write.md explains it. */
 
 import Database from "better-sqlite3";
 import { emit, Refused, signal, startSaga, Worker } from "postrider";

@@ -1,11 +1,12 @@
 # The clients of clients/, with real drivers. scripts/fetch-clients installs those.
+postrider_test_folder()
+
 if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR POSTRIDER_SANITIZE)
   return()
 endif()
 
 set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
 set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${work}")
-postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
 
 # client_test(<name> <fixtures> <variables> [PART <part> | AGAIN_IN <part>] <argument of Python>...)
 function(client_test name fixtures variables)
@@ -20,18 +21,18 @@ function(client_test name fixtures variables)
        "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider" "PYTHONPATH=${PROJECT_SOURCE_DIR}/clients/python"
        PYTHONDONTWRITEBYTECODE=1)
   set_tests_properties(clients.${name} PROPERTIES
-    LABELS clients TIMEOUT 600 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "${fixtures}"
+    TIMEOUT 600 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "${fixtures}"
     ENVIRONMENT "${variables}")
 endfunction()
 
 foreach(language go typescript java)
   add_test(NAME clients.${language}.compile COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/prepare" ${language} "${work}")
   set_tests_properties(clients.${language}.compile PROPERTIES
-    FIXTURES_SETUP ${language}_client LABELS clients TIMEOUT 600)
+    FIXTURES_SETUP ${language}_client TIMEOUT 600)
 endforeach()
 add_test(NAME clients.remove COMMAND "${CMAKE_COMMAND}" -E rm -rf "${work}")
 set_tests_properties(clients.remove PROPERTIES
-  FIXTURES_CLEANUP "go_client;typescript_client;java_client" LABELS clients TIMEOUT 60)
+  FIXTURES_CLEANUP "go_client;typescript_client;java_client" TIMEOUT 60)
 
 set(stores sqlite)
 if(TARGET postrider_store_postgres)
@@ -71,10 +72,10 @@ foreach(language python typescript go)
   if(postgres IN_LIST stores AND TARGET postrider_consumer_redis)
     # `make test` uses only the first driver, and no PgBouncer.
     client_test(${language}.receiving "${language}_client;postgres"
-                "CLIENT_LANGUAGE=${language};CLIENT_STORE=postgres" AGAIN_IN databases -m unittest -v receiving_test)
+                "CLIENT_LANGUAGE=${language};CLIENT_STORE=postgres" AGAIN_IN stores -m unittest -v receiving_test)
   endif()
   client_test(${language}.protocol ${language}_client ""
-              "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
+              "${PROJECT_SOURCE_DIR}/tests/clients/protocol/conformance.py" ${${language}_handler})
 endforeach()
 client_tests(python.jobs python ON ${on_both} RUN jobs_test)
 client_tests(typescript.jobs typescript ON ${on_postgres} RUN jobs_test)
@@ -89,7 +90,6 @@ client_tests(java.starter java ON postgres mysql mariadb:spring RUN java_test.St
 client_tests(java.migrations java ON postgres:spring mysql:spring mariadb:spring RUN java_test.Migrations)
 client_tests(java.outside java ON postgres:spring RUN java_test.Outside)
 if(TARGET postrider_publisher_kafka AND TARGET rabbitmq-supervisor)
-  postrider_label_needs(clients rabbitmq-supervisor)
   client_tests(java.listeners java ON postgres:spring RUN java_test.Listeners)
   client_tests(java.example java ON postgres:spring RUN java_example_test)
   if(postgres IN_LIST stores)
@@ -113,7 +113,7 @@ client_tests(typescript.frameworks typescript ON postgres:clients RUN typescript
 client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unittest -v go_test.HowTo)
 client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" PART clients
             -m unittest -v go_test.Observability)
-set(frameworks discover --start-directory "${PROJECT_SOURCE_DIR}/tests/frameworks")
+set(frameworks discover --start-directory "${PROJECT_SOURCE_DIR}/tests/clients/frameworks")
 client_tests(frameworks python ON ${on_postgres_and_sqlite} RUN ${frameworks} --pattern "[ad]*_test.py")
 client_test(shipped_schema "${stores}" "" -m unittest ${frameworks} -v --pattern schema_test.py)
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
@@ -150,5 +150,4 @@ released_programs(862e8713 Java spring)
 
 if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)
   client_test(packages dist "" -m unittest -v examples_test.Packages)
-  set_tests_properties(clients.packages PROPERTIES LABELS package)
 endif()

@@ -28,7 +28,7 @@ import pymysql
 import standardwebhooks
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "operate"))
+sys.path.append(str(HERE.parent / "support/python"))
 from harness import BUILD, PATIENCE, SOURCE, eventually, keep_log  # noqa: E402
 
 LANGUAGE, KIND = os.environ["CLIENT_LANGUAGE"], os.environ["CLIENT_STORE"]

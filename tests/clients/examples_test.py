@@ -9,7 +9,7 @@ import sys
 import tempfile
 import unittest
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "operate"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support/python"))
 from harness import BUILD, DIST, PATIENCE, SOURCE, keep_log  # noqa: E402
 from pages import shown  # noqa: E402
 

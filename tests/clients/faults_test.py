@@ -18,7 +18,7 @@ import time
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "protocol"))
+sys.path.append(str(HERE / "protocol"))
 from support import BUILD, PROGRAM, ProgramTest, is_running, post_webhook  # noqa: E402
 
 LANGUAGE, STORE = os.environ["CLIENT_LANGUAGE"], os.environ.get("CLIENT_STORE", "sqlite")

@@ -1,4 +1,4 @@
-"""Kills the services of examples/spring, their relay and their worker at random while 1,000 orders are placed."""
+"""Kills the services of examples/java, their relay and their worker at random while 1,000 orders are placed."""
 
 import concurrent.futures
 import http.client
@@ -21,7 +21,7 @@ VICTIMS = ["orders", "billing"] * 3 + ["relay"] * 4 + ["worker"] * 2  # A third 
 class Shop(unittest.TestCase):
     def setUp(self):
         self.folder = temporary_folder(self)
-        subprocess.run([SOURCE / "scripts/build-java", self.folder, "clients/java", "examples/spring"], check=True)
+        subprocess.run([SOURCE / "scripts/build-java", self.folder, "clients/java", "examples/java"], check=True)
         self.orders, self.billing = (Database(name, migrated=False) for name in ("orders", "billing"))
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.port = free.getsockname()[1]
@@ -32,14 +32,14 @@ class Shop(unittest.TestCase):
             "orders": self.service("orders", self.orders, "--server.address=127.0.0.1", f"--server.port={self.port}"),
             # With a fixed member id, a restart does not wait for the group to miss the killed consumer.
             "billing": self.service("billing", self.billing, "--spring.kafka.consumer.properties.group.instance.id=a"),
-            "relay": [program, "relay", "--loop", store, "--config", SOURCE / "examples/spring/postrider.toml"],
+            "relay": [program, "relay", "--loop", store, "--config", SOURCE / "examples/java/postrider.toml"],
             "worker": [program, "worker", store, "--queue=default", "--http", f"http://127.0.0.1:{self.port}/jobs",
                        "--http-header", "Authorization: Bearer ${JOB_TOKEN}"]}
         self.processes = {}
         self.addCleanup(lambda: [self.kill(name) for name in self.processes])
 
     def service(self, name, database, *options):
-        return [*JAVA, "-jar", self.folder / f"examples/spring/{name}/target/{name}-1.jar", *options,
+        return [*JAVA, "-jar", self.folder / f"examples/java/{name}/target/{name}-1.jar", *options,
                 f"--spring.datasource.url=jdbc:{database.url.replace('postgres@', '')}",
                 "--spring.datasource.username=postgres"]
 

@@ -61,7 +61,7 @@ class Client(NodeTest):
     @unittest.skipUnless(DIALECT == "postgres", "the example uses PostgreSQL")
     def test_the_drizzle_example_passes_its_own_tests_and_runs(self):
         folder = self.scratch()
-        shutil.copytree(SOURCE / "examples/drizzle", folder, dirs_exist_ok=True)
+        shutil.copytree(SOURCE / "examples/typescript/drizzle", folder, dirs_exist_ok=True)
         self.node(*COMPILE, "--noCheck", folder=folder)  # scripts/lint-new checks the types.
         options = {"folder": folder, "DATABASE_URL": contract_test.db.url}
         self.passes("dist/shop.test.js", POSTRIDER="/missing/postrider", **options)

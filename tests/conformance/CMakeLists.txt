@@ -1,4 +1,6 @@
-# The suites that define a backend. A backend's own test only constructs it: see tests/backends.
+# The suites that define a backend. A backend's own test only constructs it: see tests/stores.
+postrider_test_folder()
+
 postrider_suite(store_conformance
   SOURCES
     common_builders.hpp

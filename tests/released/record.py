@@ -5,7 +5,7 @@ tree and a build of that release, with its servers running:
 
     cmake --build --preset release --target record-inbox
     ctest --test-dir build/release -R '^(postgres|mariadb|mysql)_up$'
-    PYTHONPATH=tests/operate python3 tests/released/record.py
+    PYTHONPATH=tests/support/python python3 tests/released/record.py
 """
 
 import json

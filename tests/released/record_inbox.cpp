@@ -16,7 +16,7 @@
 #include <postrider/saga/participant.hpp>
 #include <postrider/store/inbox.hpp>
 
-#include "consumers/scripted_broker.hpp"
+#include "features/inbox/scripted_broker.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -14,7 +14,7 @@ import (
 )
 
 // Each file has the statements of `postrider migrate --print` for one database, step by step.
-// tests/frameworks/schema_test.py writes and checks them.
+// tests/clients/frameworks/schema_test.py writes and checks them.
 //
 //go:embed schema/*.json
 var schemas embed.FS

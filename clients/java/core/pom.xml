@@ -21,7 +21,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The statements of the program's migrations, which tests/frameworks/schema_test.py keeps current. -->
+      <!-- The statements of the program's migrations, which tests/clients/frameworks/schema_test.py keeps current. -->
       <resource>
         <directory>../../python/postrider/_schema</directory>
         <targetPath>io/postrider/schema</targetPath>

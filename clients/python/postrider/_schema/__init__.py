@@ -1,7 +1,7 @@
 """Creates Postrider's tables on the application's own connection, without the program.
 
 Each JSON file of this folder holds the statements of `postrider migrate --print` for one database, step by step.
-tests/frameworks/schema_test.py writes and checks them. It makes those of MySQL and MariaDB repeatable.
+tests/clients/frameworks/schema_test.py writes and checks them. It makes those of MySQL and MariaDB repeatable.
 """
 
 import json

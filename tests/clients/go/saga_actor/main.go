@@ -1,4 +1,4 @@
-// Command saga_actor is the Go client behind the cases of tests/code_sagas, whose README describes it.
+// Command saga_actor is the Go client behind the cases of tests/features/sagas/code, whose README describes it.
 package main
 
 import (

@@ -1,0 +1,28 @@
+# Long sweeps go through the program: it is optimised throughout, and it is what users run.
+postrider_test_folder()
+
+if(NOT TARGET postrider)
+  return()
+endif()
+
+postrider_test(simulator_test
+  SOURCES choices_test.cpp sweep_test.cpp
+  DEPENDS simulation)
+
+postrider_test(simulation_test
+  PART simulation FOR FromSeed/*
+  SOURCES simulation_test.cpp
+  DEPENDS simulation test_program postrider_dep_json)
+add_dependencies(simulation_test postrider)
+
+postrider_test(mutants_test
+  SOURCES mutants_test.cpp
+  DEPENDS simulation test_program)
+add_dependencies(mutants_test postrider)
+
+if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb AND TARGET postrider_store_sqlite)
+  postrider_test(sql_honesty_test
+    SOURCES sql_honesty_test.cpp sql_script.hpp sql_script.cpp
+    DEPENDS simulation test_mariadb_database test_postgres_database postrider_dep_sqlite3
+    PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+endif()

@@ -1,0 +1,98 @@
+// The guarantees under random schedules, by `postrider simulate`.
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <nlohmann/json.hpp>
+
+#include "support/program.hpp"
+#include "testkit/simulation/simulator.hpp"
+
+namespace postrider::testing {
+namespace {
+
+using ::testing::HasSubstr;
+
+constexpr int seeds = 20'000;
+constexpr int seeds_per_test = 2000;
+constexpr int seeds_per_run = 250;  // A process has only a minute, also on a busy machine.
+
+nlohmann::json sweep(int first, int count) {
+  const auto result = Workshop().run({"simulate", "--first-seed", std::to_string(first), "--seeds",
+                                      std::to_string(count), "--format", "json"});
+  EXPECT_EQ(result.code, 0) << result.err << result.out;
+  return nlohmann::json::parse(result.out);
+}
+
+using Simulation = ::testing::TestWithParam<int>;
+
+TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
+  std::map<std::string_view, int> reached;
+  for (int first = GetParam(); first < GetParam() + seeds_per_test; first += seeds_per_run) {
+    const auto report = sweep(first, seeds_per_run);
+    for (const auto situation : simulation::situation_names)
+      reached[situation] += report.at("situations").at(std::string(situation)).get<int>();
+  }
+  for (const auto situation : simulation::situation_names)
+    EXPECT_GT(reached[situation], 0) << situation;
+}
+
+INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
+
+// More seeds than any mutant needs to be caught.
+TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
+  sweep(1, 500);
+}
+
+TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
+  EXPECT_EQ(sweep(1, 50).at("digest"), sweep(1, 50).at("digest"));
+  EXPECT_NE(sweep(1, 50).at("digest"), sweep(2, 50).at("digest"));
+}
+
+TEST(Simulate, One_sound_seed_is_printed_whole) {
+  const auto result = Workshop().run({"simulate", "--seed", "42"});
+  EXPECT_EQ(result.code, 0);
+  for (const std::string world : {"relay", "worker", "inbox", "saga", "sql", "bystander", "turns"})
+    EXPECT_THAT(result.out, HasSubstr("World: " + world));
+  EXPECT_THAT(result.out, HasSubstr("faults end"));
+  EXPECT_THAT(result.out, ::testing::EndsWith("Seed 42 breaks no guarantee.\n"));
+}
+
+simulation::Explanation replay(const nlohmann::json& report, std::string_view mutant = {}) {
+  const auto& run = report.at("runs").at(0);
+  return simulation::replay(run.at("world").get<std::string>(),
+                            run.at("tape").get<simulation::Tape>(), mutant);
+}
+
+TEST(Simulate, The_report_of_a_failure_holds_a_tape_that_plays_it_again) {
+  const auto report = nlohmann::json::parse(
+      Workshop().run({"simulate", "--mutant", "bare_cursor", "--format", "json"}).out);
+  EXPECT_EQ(replay(report, "bare_cursor").violation.value().message,
+            report.at("violation").at("message").get<std::string>());
+  EXPECT_FALSE(replay(report).violation);
+}
+
+TEST(Simulate, The_seeds_and_tapes_of_mended_defects_break_no_guarantee) {
+  const std::filesystem::path corpus = POSTRIDER_TEST_SOURCE_DIR "/tests/faults/simulation/corpus";
+  ASSERT_FALSE(std::filesystem::is_empty(corpus));
+  for (const auto& file : std::filesystem::directory_iterator(corpus)) {
+    const auto report = nlohmann::json::parse(std::ifstream(file.path()));
+    EXPECT_FALSE(replay(report).violation) << file;
+    EXPECT_FALSE(simulation::sweep(report.at("seed").get<std::uint64_t>(), 1).violation) << file;
+  }
+}
+
+TEST(Simulate, Wrong_options_are_refused) {
+  Workshop shop;
+  EXPECT_EQ(shop.run({"simulate", "--seeds", "0"}).code, 64);
+  EXPECT_EQ(shop.run({"simulate", "--seed", "-1"}).code, 64);
+  EXPECT_EQ(shop.run({"simulate", "--seed", "1", "--seeds", "2"}).code, 64);
+  EXPECT_THAT(shop.run({"simulate", "--mutant", "nofence"}).err, HasSubstr("no_fence"));
+}
+
+}  // namespace
+}  // namespace postrider::testing

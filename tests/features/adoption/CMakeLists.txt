@@ -1,0 +1,52 @@
+# Postrider in an application that exists already: its outbox table and its ORM.
+postrider_test_folder()
+
+set(databases Sqlite)
+if(POSTRIDER_HAS_POSTGRES)
+  list(APPEND databases Postgres)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  list(APPEND databases Mariadb Mysql)
+endif()
+
+# adoption_tests(<suite> <database>[:<part>]...)
+function(adoption_tests suite)
+  foreach(cell IN LISTS ARGN)
+    postrider_split_part(${cell} database part)
+    if(database IN_LIST databases)
+      postrider_database_test(${suite}_test.On${database} PART ${part})
+    endif()
+  endforeach()
+endfunction()
+
+adoption_tests(adoption Postgres Mysql Sqlite:stores Mariadb:mariadb)
+adoption_tests(preview Postgres Mysql:stores Sqlite:stores Mariadb:mariadb)
+adoption_tests(watch Postgres Mysql:stores Sqlite:stores Mariadb:mariadb)
+adoption_tests(identity Postgres Mysql:stores Sqlite:stores Mariadb:mariadb)
+adoption_tests(many_tables Postgres Mysql:stores Mariadb:mariadb)
+adoption_tests(orm Postgres Mysql Sqlite:stores Mariadb:mariadb)
+adoption_tests(frameworks Sqlite Postgres:stores Mysql:stores Mariadb:mariadb)
+adoption_tests(python_recipes Postgres Sqlite:stores Mysql:stores Mariadb:mariadb)
+adoption_tests(other_recipes Sqlite:packaging Postgres:packaging Mysql:packaging Mariadb:packaging)
+adoption_tests(adoption_kill Sqlite:soak Postgres:soak Mysql:soak Mariadb:soak)
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_test(
+    preview_test.OnMysql.test_a_dry_run_shows_the_next_event_and_the_audit_log_has_the_real_one)
+  postrider_database_test(watch_test.OnMysql.test_waiting_and_invalid_rows_fail_the_check)
+endif()
+
+if(POSTRIDER_HAS_POSTGRES AND POSTRIDER_HAS_MARIADB)
+  set(java "${CMAKE_CURRENT_BINARY_DIR}/java")
+  set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${java}")
+  add_test(NAME modulith.build
+           COMMAND "${PROJECT_SOURCE_DIR}/scripts/build-java" "${java}" tests/features/adoption/modulith)
+  add_test(NAME modulith.remove COMMAND "${CMAKE_COMMAND}" -E rm -rf "${java}")
+  set_tests_properties(modulith.build PROPERTIES FIXTURES_SETUP modulith TIMEOUT 600)
+  set_tests_properties(modulith.remove PROPERTIES FIXTURES_CLEANUP modulith TIMEOUT 60)
+  postrider_part(spring modulith.build modulith.remove)
+  adoption_tests(modulith Postgres:spring Mysql:spring Mariadb:spring)
+  set_property(TEST modulith_test.OnPostgres modulith_test.OnMysql modulith_test.OnMariadb
+               APPEND PROPERTY FIXTURES_REQUIRED modulith)
+endif()
+
+postrider_python_test(adoption_failure_test.AdoptedRows)

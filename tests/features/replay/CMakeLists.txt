@@ -1,0 +1,16 @@
+# Replays, on every store and under faults.
+postrider_test_folder()
+
+if(POSTRIDER_HAS_MARIADB)
+  postrider_python_test(replay_test.OnMysql)
+  postrider_python_test(replay_test.OnMariadb PART mariadb)
+endif()
+postrider_python_test(replay_test.OnSqlite PART stores)
+postrider_python_test(replay_test.OnPostgres)
+postrider_python_test(replay_test.Policies)
+postrider_python_test(replay_test.OnPostgresWithCursorMark PART stores)
+postrider_python_test(replay_test.MillionEvents PART millions)
+if(POSTRIDER_HAS_NATS)
+  postrider_python_test(replay_test.OnJetStream)
+endif()
+postrider_python_test(failure_test.Replay)

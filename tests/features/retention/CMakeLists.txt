@@ -1,0 +1,13 @@
+# What is purged and erased.
+postrider_test_folder()
+
+postrider_database_tests(retention_test OnSqlite)
+if(POSTRIDER_HAS_POSTGRES)
+  postrider_database_tests(retention_test OnPostgres)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_tests(retention_test OnMariadb PART mariadb)
+  postrider_database_test(retention_test.OnMysql)
+endif()
+
+postrider_python_tests(purge_test Purge)

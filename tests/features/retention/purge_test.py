@@ -1,0 +1,64 @@
+"""Cleanup in a large table, beside a slow writer, killed in the middle of a statement."""
+
+import os
+
+from own_servers import PROGRAM, Postgres, ProgramTest, database_server, eventually, running
+
+ROWS = int(os.environ.get("POSTRIDER_PURGE_ROWS", 100_000))
+OLD, SLICE = 20_000, 1000
+REOPENED, LOCKED = 10, 10_500
+EVENT = "INSERT INTO outbox_events (type, payload) VALUES ('order.placed', '{}')"
+
+
+def delivery(seq, status, finished_at):
+    return f"""INSERT INTO outbox_deliveries (id, event_seq, event_id, route, slot, status,
+                 retry_delays, timeout_ms, on_failed, available_at, finished_at)
+               SELECT id, seq, id, 'a', slot, '{status}', '[]', 0, 'halt', created_at, {finished_at}
+               FROM outbox_events WHERE seq = {seq}"""
+
+
+class Purge(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.database = self.enterContext(Postgres(self.enterContext(database_server("postgres"))))
+        self.set_timeout("5m")
+        self.cli("migrate")
+        self.sql = self.enterContext(self.database.session())
+        self.sql.run(f"""
+            SET LOCAL session_replication_role = replica;
+            INSERT INTO outbox_events (seq, xid, id, type, slot, created_at, routed_at)
+            SELECT n, '3', lpad(n::text, 32, '0')::uuid, 'order.placed', 0, at, at
+            FROM generate_series(1, {ROWS}) AS n,
+              LATERAL (SELECT now() - (n <= {OLD})::int * interval '1 year' AS at) AS times;
+            SELECT setval('outbox_events_seq', {ROWS});
+            {delivery(LOCKED, 'completed', 'created_at')}""")
+
+    def set_timeout(self, timeout):
+        self.configure(f'store = "{self.database.url()}"\n[relay]\nstore_timeout = "{timeout}"')
+
+    def old_events(self):
+        return self.sql.count(f"outbox_events WHERE seq <= {OLD}")
+
+    def test_F154_cleanup_works_in_slices_spares_a_slow_writer_and_survives_a_kill(self):
+        with self.database.session() as writer, self.database.session() as obstacle:
+            writer.run(f"BEGIN; {EVENT}; {delivery(REOPENED, 'pending', 'NULL')}")
+            obstacle.run("BEGIN; SELECT 1 FROM outbox_deliveries FOR UPDATE")
+            with running(PROGRAM, "purge", "--events", cwd=self.folder):
+                eventually(lambda: self.sql.count("pg_locks WHERE NOT granted"))
+                self.sql.run(EVENT)  # A purge that is stuck holds no writer up.
+            self.assertEqual(self.old_events(), OLD - LOCKED // SLICE * SLICE + 1)
+
+            self.sql.run("SELECT pg_terminate_backend(pid, 60000) FROM pg_locks WHERE NOT granted")
+            self.set_timeout("3s")
+            self.cli("purge", "--events", code=os.EX_TEMPFAIL)  # Its wait for a lock has a bound.
+            obstacle.run("ROLLBACK")
+            writer.run("COMMIT")
+
+        self.set_timeout("5m")
+        eventually(lambda: self.cli("purge", "--events") and self.old_events() == 1)
+        self.assertEqual(self.sql.run("SELECT event_seq FROM outbox_deliveries"), [(REOPENED,)])
+        self.assertEqual(self.sql.count("outbox_events"), ROWS - OLD + 3)
+        audit = self.sql.run("SELECT detail FROM postrider_audit WHERE action = 'purge'")
+        slices = [int(detail.split()[0]) for detail, in audit]
+        self.assertEqual((max(slices), sum(slices)), (SLICE, OLD - 1))
+        self.cli("verify")

@@ -1,9 +1,0 @@
-#include "scenarios/aws_destination.hpp"
-
-namespace postrider::scenarios {
-
-DestinationKind destination_kind() {
-  return AwsDestination::kind("sqs");
-}
-
-}  // namespace postrider::scenarios

@@ -1,0 +1,47 @@
+# How much the loops read, counted on each database: see cost_suite.hpp.
+postrider_test_folder()
+
+postrider_suite(cost_suite
+  SOURCES
+    cost_suite.hpp cost_suite.cpp
+    counted_database.hpp
+    adoption_costs.cpp
+    inbox_costs.cpp
+    job_costs.cpp
+    relay_costs.cpp
+    schedule_costs.cpp
+    ../../conformance/store_builders.cpp
+  DEPENDS base core features store_adoption store_sql values)
+
+if(TARGET postrider_store_sqlite)
+  postrider_test(sqlite_cost_test
+    PART backlogs FOR Large/* *_without_statistics/*
+    SOURCES counted_sqlite.cpp ../sqlite_database.cpp
+    DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
+    ONE_PROCESS ON)
+  set_tests_properties(sqlite_cost_test PROPERTIES TIMEOUT 1200)
+endif()
+
+if(TARGET postrider_store_postgres)
+  postrider_test(postgres_cost_test
+    PART backlogs FOR Large/* *_without_statistics/*
+    SOURCES counted_postgres.cpp
+    DEPENDS cost_suite test_postgres_database
+    ONE_PROCESS ON)
+  postrider_use_servers(postgres_cost_test postgres)
+  set_tests_properties(postgres_cost_test PROPERTIES TIMEOUT 1200)
+endif()
+
+if(TARGET postrider_store_mariadb)
+  postrider_test(mariadb_cost_test
+    PART mariadb
+    SOURCES counted_mariadb.cpp
+    DEPENDS cost_suite test_mariadb_database
+    ONE_PROCESS ON)
+  postrider_use_servers(mariadb_cost_test mariadb)
+  # InnoDB always has statistics, and those of a new table are stale.
+  set_property(TEST mariadb_cost_test APPEND PROPERTY
+               ENVIRONMENT "GTEST_FILTER=-*_without_statistics/*")
+  postrider_test_on_mysql(mariadb_cost_test "*-Large/*:*_without_statistics/*")
+  set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
+endif()

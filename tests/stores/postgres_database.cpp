@@ -1,0 +1,92 @@
+#include "stores/postgres_database.hpp"
+
+#include <signal.h>  // NOLINT(modernize-deprecated-headers): kill is POSIX
+
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <stdexcept>
+#include <thread>
+#include <utility>
+
+#include "support/servers/pgbouncer.hpp"
+
+namespace postrider::testing {
+namespace {
+
+constexpr const char* own_tables =
+    "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables "
+    "WHERE schemaname NOT IN ('pg_catalog', 'information_schema')";
+
+}  // namespace
+
+PostgresDatabase::PostgresDatabase(PostgresOptions options, Postgres* server)
+    : server_(server != nullptr ? server : &shared_postgres()),
+      name_(server_->create_database()),
+      options_(std::move(options)) {
+  const int pooler = server == nullptr ? transaction_pooler_port() : 0;
+  options_.conninfo = pooler == 0 ? conninfo() : server_->tcp_conninfo(name_, "postgres", pooler);
+  migrate();
+}
+
+PostgresDatabase::~PostgresDatabase() {
+  if (server_->running()) server_->drop_database(name_);
+}
+
+void PostgresDatabase::migrate() const {
+  const auto done =
+      make_postgres_migrator(options_)->up(std::nullopt, Deadline::after(std::chrono::seconds(30)));
+  if (!done) throw std::runtime_error(describe(done.error()));
+}
+
+void PostgresDatabase::end_sessions() const {
+  PostgresSession session(server_->conninfo("postgres"));
+  const auto pids =
+      session.rows("SELECT pid FROM pg_stat_activity WHERE datname = '" + name_ + "'");
+  for (const auto& pid : pids)
+    session.run("SELECT pg_terminate_backend(" + pid + ")");
+  // Only a process that is gone has closed its socket.
+  for (const auto& pid : pids) {
+    while (::kill(std::stoi(pid), 0) == 0 || errno != ESRCH) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    }
+  }
+}
+
+std::vector<std::string> PostgresDatabase::rows_as_inserts() const {
+  const auto session = open_session();
+  std::vector<std::string> inserts;
+  for (const auto& table : session->rows(own_tables)) {
+    const auto rows = session->run("SELECT quote_literal(json_agg(t)) FROM " + table + " t");
+    if (rows.empty()) continue;
+    inserts.push_back("INSERT INTO " + table +
+                      " SELECT * FROM json_populate_recordset(NULL::" + table + ", " + rows + ")");
+  }
+  return inserts;
+}
+
+void PostgresDatabase::replace_rows(const std::vector<std::string>& inserts) const {
+  const auto session = open_session();
+  session->run("SET session_replication_role = replica");  // no triggers and no foreign keys
+  for (const auto& table : session->rows(own_tables))
+    session->run("DELETE FROM " + table);
+  session->run("SELECT count(setval(seqrelid, seqstart, false)) FROM pg_sequence");
+  for (const auto& insert : inserts)
+    session->run(insert);
+}
+
+bool lacks_postgres() {
+  return lacks(why_no_postgres());
+}
+
+bool lacks(const std::string& why) {
+  if (why.empty()) return false;
+  if (std::getenv("CI") != nullptr) {
+    ADD_FAILURE() << why;
+  } else {
+    [&] { GTEST_SKIP() << why; }();
+  }
+  return true;
+}
+
+}  // namespace postrider::testing
