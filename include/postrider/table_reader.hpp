@@ -8,7 +8,10 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <postrider/clock.hpp>
 #include <postrider/result.hpp>
@@ -38,6 +41,18 @@ class TableReader {
 
   /// Nothing for a text that is not a mark of this store. The empty mark is before every row.
   [[nodiscard]] virtual std::optional<ReadProgress> progress_of(const std::string& mark) const = 0;
+
+  /// Like `select` for each call, but in one round trip if the store can. One error fails them all.
+  virtual Result<std::vector<SqlAnswer>> select_all(std::span<const SqlCall> calls,
+                                                    Deadline deadline) {
+    std::vector<SqlAnswer> answers;
+    for (const auto& call : calls) {
+      auto answer = select(call, deadline);
+      if (!answer) return answer.error();
+      answers.push_back(std::move(answer).value());
+    }
+    return answers;
+  }
 };
 
 }  // namespace postrider

@@ -60,6 +60,12 @@ class SqlSession {
   virtual Result<SqlAnswer> run(const SqlCall& call) = 0;
   /// Writes checked events without aggregates to the outbox. Requires: a `run` has succeeded.
   virtual Result<void> add(std::span<const NewEvent> events) = 0;
+  /// Like `run`, but the statement may be sent with the next one or with the commit, which then
+  /// reports its error.
+  virtual Result<void> run_queued(const SqlCall& call) {
+    const auto answer = run(call);
+    return answer ? Result<void>() : answer.error();
+  }
 };
 
 /// The transaction that the application has open on its own connection. A driver's handle converts

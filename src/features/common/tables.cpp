@@ -33,6 +33,11 @@ Result<std::int64_t> Tables::execute(std::string_view name, SqlParameters parame
   return answer.affected;
 }
 
+Result<void> Tables::execute_queued(std::string_view name, SqlParameters parameters) {
+  return session_->run_queued(
+      feature_statements().call(name, dialect(), std::move(parameters), {}));
+}
+
 Result<Timestamp> Tables::now() {
   // SQLite runs in this process, so a reader need not ask it.
   if (session_ == nullptr && dialect() == SqlDialect::sqlite) return system_clock().wall();

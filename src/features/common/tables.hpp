@@ -64,6 +64,8 @@ class Tables {
   }
   /// Returns the number of changed rows.
   Result<std::int64_t> execute(std::string_view name, SqlParameters parameters = {});
+  /// See `SqlSession::run_queued`. Requires: this is a transaction.
+  Result<void> execute_queued(std::string_view name, SqlParameters parameters = {});
 
   /// Returns the time by the database's clock.
   Result<Timestamp> now();
@@ -75,6 +77,9 @@ class Tables {
   Result<void> overwrite_freed_pages();
 
   [[nodiscard]] SqlDialect dialect() const;
+  /// Requires for these two: this only reads.
+  [[nodiscard]] TableReader& reader() const { return *reader_; }
+  [[nodiscard]] milliseconds timeout() const { return timeout_; }
   /// Requires: this is a transaction.
   [[nodiscard]] SqlSession& session() const { return *session_; }
 

@@ -51,6 +51,25 @@ Result<bool> Session::changed_by(Query& change) {
   return changes() > 0;
 }
 
+Result<void> Session::run_each(std::string_view name, std::size_t count,
+                               const std::function<void(AnyQuery&, std::size_t)>& bind,
+                               const std::function<Result<void>(Query&, std::size_t)>& read) {
+  std::vector<AnyQuery> queued;
+  for (std::size_t i = 0; i < count; ++i) {
+    auto query = named(name);
+    bind(query, i);
+    if (query.queue(Then::more)) {
+      queued.push_back(std::move(query));
+    } else if (auto done = read(query, i); !done) {
+      return done;
+    }
+  }
+  for (std::size_t i = 0; i < queued.size(); ++i) {
+    if (auto done = read(queued[i], i); !done) return done;
+  }
+  return {};
+}
+
 Result<bool> Session::inserted_by(Query& insert) {
   auto inserted = changed_by(insert);
   if (!inserted && inserted.error().code == ErrorCode::already_exists) return false;

@@ -58,6 +58,11 @@ class Session {
   }
   /// Runs a statement and returns whether it changed a row.
   Result<bool> changed_by(Query& change);
+  /// Runs the statement `name` `count` times, in one round trip where `Query::queue` allows it.
+  /// `bind` and `read` get the number of the run. `read` must not use another query.
+  Result<void> run_each(std::string_view name, std::size_t count,
+                        const std::function<void(AnyQuery&, std::size_t)>& bind,
+                        const std::function<Result<void>(Query&, std::size_t)>& read);
   /// Runs an INSERT with the word `{if_absent}` and returns whether the row is new.
   Result<bool> inserted_by(Query& insert);
   /// Returns the time given, or one reading of the database's clock.

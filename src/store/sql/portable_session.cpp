@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/outbox/writing.hpp"
 
@@ -25,8 +26,37 @@ class PortableSession : public SqlSession {
                                                 : static_cast<SqlDialect>(session_.dialect());
   }
 
-  Result<SqlAnswer> run(const SqlCall& call) override {
-    const auto query = session_.prepare(call.name, call.text);
+  Result<SqlAnswer> run(const SqlCall& call) override { return read_answer(call, *query_of(call)); }
+  Result<void> run_queued(const SqlCall& call) override { return query_of(call)->run_queued(); }
+
+  /// Runs the last statements of the transaction.
+  Result<std::vector<SqlAnswer>> finish_with(std::span<const SqlCall> calls) {
+    std::vector<std::unique_ptr<Query>> queued;
+    std::vector<SqlAnswer> answers;
+    for (const auto& call : calls) {
+      auto query = query_of(call);
+      if (query->queue(&call == &calls.back() ? Then::commit : Then::more)) {
+        queued.push_back(std::move(query));
+      } else {
+        auto answer = POSTRIDER_TRY(read_answer(call, *query));
+        answers.push_back(std::move(answer));
+      }
+    }
+    for (const auto& query : queued) {
+      auto answer = POSTRIDER_TRY(read_answer(calls[answers.size()], *query));
+      answers.push_back(std::move(answer));
+    }
+    return answers;
+  }
+
+  Result<void> add(std::span<const NewEvent> events) final {
+    const auto written = insert_all(session_, events, ids_);
+    return written ? Result<void>() : written.error();
+  }
+
+ private:
+  std::unique_ptr<Query> query_of(const SqlCall& call) {
+    auto query = session_.prepare(call.name, call.text);
     query->infer_types();
     for (const auto& [name, value] : call.parameters) {
       if (const auto* number = std::get_if<std::int64_t>(&value)) query->bind(name, *number);
@@ -34,7 +64,11 @@ class PortableSession : public SqlSession {
       if (const auto* time = std::get_if<Timestamp>(&value)) query->bind(name, *time);
       if (const auto* raw = std::get_if<SqlBytes>(&value)) query->bind_bytes(name, raw->bytes);
     }
-    auto rows = query->all([&](const Query& row) {
+    return query;
+  }
+
+  Result<SqlAnswer> read_answer(const SqlCall& call, Query& query) {
+    auto rows = query.all([&](const Query& row) {
       SqlRow values;
       for (const auto type : call.columns)
         values.push_back(value_in(row, static_cast<int>(values.size()), type));
@@ -44,12 +78,6 @@ class PortableSession : public SqlSession {
     return SqlAnswer{std::move(rows).value(), session_.changes()};
   }
 
-  Result<void> add(std::span<const NewEvent> events) final {
-    const auto written = insert_all(session_, events, ids_);
-    return written ? Result<void>() : written.error();
-  }
-
- private:
   Session& session_;
   OutboxIds ids_;
 };
@@ -69,6 +97,10 @@ class BorrowedSession final : public PortableSession {
       if (auto checked = connection_->check_transaction(); !checked) return checked.error();
     }
     return PortableSession::run(call);
+  }
+  Result<void> run_queued(const SqlCall& call) override {
+    POSTRIDER_TRY(run(call));
+    return {};
   }
 
  private:
@@ -95,7 +127,12 @@ class SqlTableReader final : public TableReader {
 
   [[nodiscard]] SqlDialect dialect() const override { return session_.dialect(); }
   Result<SqlAnswer> select(const SqlCall& call, Deadline deadline) override {
-    return connection_->read(deadline, [&] { return session_.run(call); });
+    auto answers = POSTRIDER_TRY(select_all({&call, 1}, deadline));
+    return std::move(answers.front());
+  }
+  Result<std::vector<SqlAnswer>> select_all(std::span<const SqlCall> calls,
+                                            Deadline deadline) override {
+    return connection_->read(deadline, [&] { return session_.finish_with(calls); });
   }
   [[nodiscard]] std::optional<ReadProgress> progress_of(const std::string& mark) const override {
     return decode_(mark);

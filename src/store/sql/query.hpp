@@ -24,6 +24,12 @@
 
 namespace postrider::store {
 
+/// What follows a statement that is queued.
+enum class Then : std::uint8_t {
+  more,
+  commit,  ///< It is the transaction's last one, and a later error rolls nothing back.
+};
+
 /// Requires: a name that is bound, such as ":id", is in the statement; a column that is read
 /// exists.
 class Query {
@@ -53,6 +59,15 @@ class Query {
   Query& bind_if(const char* name, const std::optional<T>& value) {
     return value ? bind(name, *value) : *this;
   }
+
+  /// Lets the bound statement share a round trip with the transaction's next one, or with its
+  /// COMMIT. Its rows are read as usual, and its error fails the whole transaction.
+  ///
+  /// Returns false on SQLite, on a borrowed connection and outside a transaction. There it does
+  /// nothing, and the statement runs when it is read, so read queries in the order of queueing.
+  virtual bool queue(Then /*then*/) { return false; }
+  /// Runs a statement whose answer is not needed, if possible without a round trip of its own.
+  Result<void> run_queued() { return queue(Then::more) ? Result<void>() : run(); }
 
   /// Goes to the next row. Returns false at the end and after an error.
   virtual bool next() = 0;
@@ -129,6 +144,7 @@ class AnyQuery final : public Query {
     return to_->bind_ids(name, ids);
   }
 
+  bool queue(Then then) override { return to_->queue(then); }
   bool next() override { return to_->next(); }
   Result<void> result() const override { return to_->result(); }
   bool is_null(int column) const override { return to_->is_null(column); }

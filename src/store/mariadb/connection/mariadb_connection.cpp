@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <iterator>
 #include <mutex>
 
@@ -40,6 +41,26 @@ constexpr const char* mariadb_settings =
 constexpr const char* mysql_settings =
     "transaction_isolation = 'READ-COMMITTED', range_optimizer_max_mem_size = 0,"
     " information_schema_stats_expiry = 0";
+
+constexpr const char* restore_wait_timeout = "SET SESSION wait_timeout = DEFAULT";
+
+/// The line break ends a comment at the end of a statement.
+std::string join_statements(std::span<const TextStatement> statements) {
+  std::string all;
+  for (const auto& statement : statements) {
+    if (!all.empty()) all += "\n;";
+    all.append(statement.sql, 0, statement.sql.find_last_not_of("; \n") + 1);
+  }
+  return all;
+}
+
+Error packet_too_large(std::string_view doing, std::size_t bytes, std::int64_t limit) {
+  return {ErrorCode::limit_exceeded, Disposition::reject,
+          fmt::format("{}: the statement has {} bytes and the server accepts fewer than {}. "
+                      "Make the payload smaller, or raise max_allowed_packet.",
+                      doing, bytes, limit),
+          "mariadb", "1153"};
+}
 
 MYSQL* new_handle() {
   // The first call initializes the library, which is not safe from two threads.
@@ -113,7 +134,8 @@ Result<void> MariadbConnection::ready(Deadline deadline) {
       return connected;
     }
   }
-  return limit_statements();
+  wanted_limits_ = statement_limits();
+  return {};
 }
 
 MariadbQuery MariadbConnection::query(std::string_view statement) {
@@ -121,7 +143,7 @@ MariadbQuery MariadbConnection::query(std::string_view statement) {
 }
 
 Result<void> MariadbConnection::run_text(const std::string& sql, std::string_view doing) {
-  if (auto done = execute(sql, doing, Phase::ordinary); !done) return done.error();
+  if (auto done = execute(sql, doing); !done) return done.error();
   return {};
 }
 
@@ -129,7 +151,7 @@ Result<void> MariadbConnection::run_text(const std::string& sql, std::string_vie
 Result<void> MariadbConnection::run_writing(Deadline deadline, const Work& work) {
   for (int repeats = 0;; ++repeats) {
     if (auto opened = ready(deadline); !opened) return opened;
-    auto done = transaction("START TRANSACTION", Phase::commit, work);
+    auto done = run_transaction(/*read_only=*/false, work);
     const bool in_conflict = !done && done.error().code == ErrorCode::conflict &&
                              done.error().disposition == Disposition::retry;
     if (!in_conflict || repeats == most_repeats || deadline.passed()) return done;
@@ -138,59 +160,111 @@ Result<void> MariadbConnection::run_writing(Deadline deadline, const Work& work)
 
 Result<void> MariadbConnection::run_reading(Deadline deadline, const Work& work) {
   if (auto opened = ready(deadline); !opened) return opened;
-  if (auto set = run_text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "begin"); !set)
-    return set;
-  return transaction("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY", Phase::ordinary,
-                     work);
-}
-
-Result<void> MariadbConnection::transaction(const char* begin, Phase end, const Work& work) {
-  if (auto begun = open_transaction(begin); !begun) return begun;
-  auto done = work();
-  if (done) return commit(end);
-  roll_back();
-  return done;
+  return run_transaction(/*read_only=*/true, work);
 }
 
 Result<ResultRows> MariadbConnection::execute(const std::string& sql, std::string_view doing) {
-  return execute(sql, doing, Phase::ordinary);
+  return note_changes(run_now({sql, std::string(doing)}));
 }
 
-Result<ResultRows> MariadbConnection::execute(const std::string& sql, std::string_view doing,
-                                              Phase phase) {
-  if (handle_ == nullptr) return mariadb_error(2006, "", doing, Phase::ordinary);
-  if (most_packet_bytes_ > 0 && std::ssize(sql) >= most_packet_bytes_) {
-    return Error{ErrorCode::limit_exceeded, Disposition::reject,
-                 fmt::format("{}: the statement has {} bytes and the server accepts fewer than {}. "
-                             "Make the payload smaller, or raise max_allowed_packet.",
-                             doing, sql.size(), most_packet_bytes_),
-                 "mariadb", "1153"};
-  }
-  auto* const handle = handle_.get();
-  int failure = 0;
-  for (int wanted = mysql_real_query_start(&failure, handle, sql.data(), sql.size());
-       wanted != 0;) {
-    const auto came = await(wanted);
-    if (!came) {
-      abandon();
-      return deadline_passed(doing, phase);
-    }
-    wanted = mysql_real_query_cont(&failure, handle, *came);
-  }
-  if (failure != 0) return failed(doing, phase);
+Result<ResultRows> MariadbConnection::note_changes(Result<StatementAnswer> answer) {
+  if (!answer) return answer.error();
+  if (answer->rows == nullptr) changes_ = answer->changes;
+  return std::move(answer->rows);
+}
 
-  MYSQL_RES* rows = nullptr;
-  for (int wanted = mysql_store_result_start(&rows, handle); wanted != 0;) {
+MariadbConnection::Reply MariadbConnection::send_trip(Trip trip) {
+  std::vector<TextStatement> all;
+  if (wanted_limits_ != limits_) all.push_back({wanted_limits_, ""});
+  if (trip.begins && lowers_wait_timeout())
+    all.push_back({fmt::format("SET SESSION wait_timeout = {}", silence_limit_s_), ""});
+  if (trip.begins && trip.read_only) {
+    all.push_back({"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", ""});
+    all.push_back({"START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY", ""});
+  } else if (trip.begins) {
+    all.push_back({"START TRANSACTION", ""});
+  }
+  // The server may hold back their answers while it runs the caller's first statement.
+  for (auto& statement : all)
+    statement.doing = trip.statements.empty() ? "begin" : trip.statements.front().doing;
+  const auto first = all.size();
+  std::ranges::move(trip.statements, std::back_inserter(all));
+  const auto end = all.size();
+  if (trip.commits) all.push_back({"COMMIT", "commit"});
+  if (trip.commits && lowers_wait_timeout()) all.push_back({restore_wait_timeout, "commit"});
+
+  auto reply = exchange(all, trip.commits && !trip.read_only ? std::optional(end) : std::nullopt);
+  const auto answered = reply.rows.size();
+  if (answered > 0) limits_ = wanted_limits_;
+  if (!reply.result && trip.commits && answered > end) {
+    abandon();  // It has committed, but would keep the short wait_timeout.
+    reply.result = {};
+  }
+  reply.only_last_failed = answered >= first && answered + 1 == end;
+  reply.rows.erase(reply.rows.begin(),
+                   reply.rows.begin() + static_cast<std::ptrdiff_t>(std::min(first, answered)));
+  return reply;
+}
+
+void MariadbConnection::send_rollback() {
+  if (handle_ == nullptr) return;
+  if (deadline_.remaining() < rollback_patience) deadline_ = Deadline::after(rollback_patience);
+  std::vector<TextStatement> all{{"ROLLBACK", "rollback"}};
+  if (lowers_wait_timeout()) all.push_back({restore_wait_timeout, "rollback"});
+  if (!exchange(all, std::nullopt).result) abandon();
+}
+
+MariadbConnection::Reply MariadbConnection::exchange(std::span<const TextStatement> statements,
+                                                     std::optional<std::size_t> commit) {
+  if (handle_ == nullptr)
+    return {{}, mariadb_error(2006, "", statements[0].doing, Phase::ordinary)};
+  const auto sql = join_statements(statements);
+  if (most_packet_bytes_ > 0 && std::ssize(sql) >= most_packet_bytes_)
+    return {{}, packet_too_large(statements[0].doing, sql.size(), most_packet_bytes_)};
+  auto* const handle = handle_.get();
+  const auto when_lost = commit ? Phase::commit : Phase::ordinary;
+  Reply reply;
+  for (const auto& statement : statements) {
+    int failure = 0;
+    bool in_time =
+        reply.rows.empty()
+            ? complete(mysql_real_query_start(&failure, handle, sql.data(), sql.size()),
+                       [&](int came) { return mysql_real_query_cont(&failure, handle, came); })
+            : complete(mysql_next_result_start(&failure, handle),
+                       [&](int came) { return mysql_next_result_cont(&failure, handle, came); });
+    MYSQL_RES* rows = nullptr;
+    if (in_time && failure == 0) {
+      in_time = complete(mysql_store_result_start(&rows, handle),
+                         [&](int came) { return mysql_store_result_cont(&rows, handle, came); });
+    }
+    if (!in_time) return {std::move(reply.rows), deadline_passed(statement.doing, when_lost)};
+    if (failure != 0 || (rows == nullptr && mysql_errno(handle) != 0)) {
+      // After an error of its own, the server does not go on to the COMMIT.
+      const bool may_commit = commit == reply.rows.size() || ends_connection(mysql_errno(handle));
+      return {std::move(reply.rows),
+              failed(statement.doing, may_commit ? when_lost : Phase::ordinary)};
+    }
+    reply.rows.push_back(
+        {ResultRows(rows), static_cast<std::int64_t>(mysql_affected_rows(handle))});
+  }
+  if (mysql_more_results(handle) == 0) return reply;
+  abandon();
+  return {{},
+          refused(ErrorCode::invalid_argument,
+                  statements[0].doing +
+                      ": the SQL has more than one statement. Remove its semicolon.")};
+}
+
+bool MariadbConnection::complete(int wanted, const std::function<int(int)>& resume) {
+  while (wanted != 0) {
     const auto came = await(wanted);
     if (!came) {
       abandon();
-      return deadline_passed(doing, phase);
+      return false;
     }
-    wanted = mysql_store_result_cont(&rows, handle, *came);
+    wanted = resume(*came);
   }
-  if (rows == nullptr && mysql_errno(handle) != 0) return failed(doing, phase);
-  if (rows == nullptr) changes_ = static_cast<std::int64_t>(mysql_affected_rows(handle));
-  return ResultRows(rows);
+  return true;
 }
 
 Result<void> MariadbConnection::connect() {
@@ -207,9 +281,10 @@ Result<void> MariadbConnection::connect() {
   const char* const host = by_socket ? nullptr : address->host.c_str();
   const char* const socket = by_socket ? address->socket.c_str() : nullptr;
   MYSQL* connected = nullptr;
-  for (int wanted = mysql_real_connect_start(
-           &connected, handle, host, address->user.c_str(), address->password.c_str(),
-           address->database.c_str(), by_socket ? 0 : address->port, socket, CLIENT_FOUND_ROWS);
+  for (int wanted = mysql_real_connect_start(&connected, handle, host, address->user.c_str(),
+                                             address->password.c_str(), address->database.c_str(),
+                                             by_socket ? 0 : address->port, socket,
+                                             CLIENT_FOUND_ROWS | CLIENT_MULTI_STATEMENTS);
        wanted != 0;) {
     const auto came = await(wanted);
     if (!came) return deadline_passed("connect");
@@ -223,7 +298,8 @@ Result<void> MariadbConnection::connect() {
         ErrorCode::unavailable,
         "connect: the server does not offer TLS. Enable it there, or add tls=off to the URL.");
   }
-  statement_limit_ms_ = 0;
+  limits_.clear();
+  wanted_limits_.clear();
   ++session_;
   if (auto checked = check_server(); !checked) return checked;
   auto settings =
@@ -231,17 +307,20 @@ Result<void> MariadbConnection::connect() {
   if (!mysql_ && !orders_events_) settings += ", @postrider_ordering = 'off'";
   if (!mysql_ && silence_limit_s_ > 0)
     settings += fmt::format(", idle_transaction_timeout = {}", silence_limit_s_);
-  if (auto set = run_text(settings, "session settings"); !set) return set;
-  return ask_packet_limit();
+  return set_up_session(std::move(settings));
 }
 
-/// Past the limit the server cuts the connection, which would look like a network that fails again
-/// and again.
-Result<void> MariadbConnection::ask_packet_limit() {
+/// Past its packet limit the server cuts the connection, which would look like a network that fails
+/// again and again.
+Result<void> MariadbConnection::set_up_session(std::string settings) {
   most_packet_bytes_ = 0;
-  MariadbQuery limit(*this, "SELECT @@max_allowed_packet", "session settings");
-  if (limit.next()) most_packet_bytes_ = limit.integer(0);
-  return limit.result();
+  const std::vector<TextStatement> all{{std::move(settings), "session settings"},
+                                       {"SELECT @@max_allowed_packet", "session settings"}};
+  const auto reply = exchange(all, std::nullopt);
+  if (!reply.result) return reply.result;
+  MYSQL_ROW row = mysql_fetch_row(reply.rows.back().rows.get());
+  if (row != nullptr && row[0] != nullptr) most_packet_bytes_ = std::strtoll(row[0], nullptr, 10);
+  return {};
 }
 
 Result<void> MariadbConnection::check_server() {
@@ -254,12 +333,11 @@ Result<void> MariadbConnection::check_server() {
 }
 
 /// So that a statement whose caller has gone does not keep its locks.
-Result<void> MariadbConnection::limit_statements() {
+std::string MariadbConnection::statement_limits() const {
   const auto needed = deadline_.remaining().count();
   std::int64_t limit = least_statement_limit_ms;
   while (limit < needed)
     limit *= 2;
-  if (limit == statement_limit_ms_ && has_brief_waits_ == wants_brief_waits_) return {};
   // MySQL limits only SELECT by its time, and other statements by how long they wait for locks.
   const auto seconds = std::min<std::int64_t>((limit + 999) / 1000, 1'000'000);
   auto set =
@@ -274,42 +352,7 @@ Result<void> MariadbConnection::limit_statements() {
   } else {
     set += "DEFAULT";
   }
-  if (auto done = run_text(set, "session settings"); !done) return done;
-  has_brief_waits_ = wants_brief_waits_;
-  statement_limit_ms_ = limit;
-  return {};
-}
-
-/// MySQL has no idle_transaction_timeout, so wait_timeout is lowered for each transaction.
-Result<void> MariadbConnection::open_transaction(const char* begin) {
-  if (mysql_ && silence_limit_s_ > 0) {
-    auto set = run_text(fmt::format("SET SESSION wait_timeout = {}", silence_limit_s_), "begin");
-    if (!set) return set;
-  }
-  return run_text(begin, "begin");
-}
-
-void MariadbConnection::lift_silence_limit() noexcept {
-  if (!mysql_ || silence_limit_s_ == 0) return;
-  if (!execute("SET SESSION wait_timeout = DEFAULT", "commit", Phase::ordinary)) abandon();
-}
-
-Result<void> MariadbConnection::commit(Phase phase) {
-  auto done = execute("COMMIT", "commit", phase);
-  if (done) {
-    lift_silence_limit();
-    return {};
-  }
-  // Some answers leave the transaction open.
-  roll_back();
-  return done.error();
-}
-
-void MariadbConnection::roll_back() noexcept {
-  if (handle_ == nullptr) return;
-  if (deadline_.remaining() < rollback_patience) deadline_ = Deadline::after(rollback_patience);
-  if (!execute("ROLLBACK", "rollback", Phase::ordinary)) abandon();
-  lift_silence_limit();
+  return set;
 }
 
 /// Between two calls the server has nothing to say but that it leaves; under TLS there may be

@@ -6,6 +6,8 @@
 /// A call that is cut by its deadline closes the connection, and the server ends the statement by
 /// itself a little later, so that no lock outlives it for long.
 ///
+/// The statements of a round trip are sent as one text; see statement_queue.hpp.
+///
 /// Session: utf8mb4, READ COMMITTED (no locks on gaps), strict mode, UTC.
 ///
 /// Ownership: the object owns the connection and closes it.
@@ -29,7 +31,7 @@ struct st_mysql;
 
 namespace postrider::store::mariadb {
 
-class MariadbConnection final : public Connection, private Executor {
+class MariadbConnection final : public Connection, private Executor, private TextQueue {
  public:
   explicit MariadbConnection(MariadbOptions options);
   ~MariadbConnection() override;
@@ -91,20 +93,29 @@ class MariadbConnection final : public Connection, private Executor {
   [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
   Result<void> run_writing(Deadline deadline, const Work& work) override;
   Result<void> run_reading(Deadline deadline, const Work& work) override;
-  Result<void> transaction(const char* begin, Phase end, const Work& work);
+  Reply send_trip(Trip trip) override;
+  void send_rollback() override;
 
   Result<ResultRows> execute(const std::string& sql, std::string_view doing) override;
   [[nodiscard]] Quoting quoting() const override { return Quoting::backslashes; }
+  Answer execute_later(const TextStatement& statement, Then then) override {
+    return run_later(statement, then);
+  }
+  Result<ResultRows> rows_of(const Answer& answer) override {
+    return note_changes(await_answer(answer));
+  }
 
-  Result<ResultRows> execute(const std::string& sql, std::string_view doing, Phase phase);
+  Result<ResultRows> note_changes(Result<StatementAnswer> answer);
+  /// `commit` is the position of a COMMIT whose lost answer would leave changes in doubt.
+  Reply exchange(std::span<const TextStatement> statements, std::optional<std::size_t> commit);
+  /// Continues a call of the client library. Returns false, and closes, at the deadline.
+  bool complete(int wanted, const std::function<int(int)>& resume);
   Result<void> connect();
   Result<void> check_server();
-  Result<void> ask_packet_limit();
-  Result<void> limit_statements();
-  Result<void> open_transaction(const char* begin);
-  void lift_silence_limit() noexcept;
-  Result<void> commit(Phase phase);
-  void roll_back() noexcept;
+  Result<void> set_up_session(std::string settings);
+  [[nodiscard]] std::string statement_limits() const;
+  /// MySQL has no idle_transaction_timeout, so wait_timeout is lowered for each transaction.
+  [[nodiscard]] bool lowers_wait_timeout() const { return mysql_ && silence_limit_s_ > 0; }
   [[nodiscard]] bool closed_by_server() const;
   /// Waits for what the client library waits for; what of it has come, or nothing at the deadline.
   [[nodiscard]] std::optional<int> await(int wanted) const;
@@ -116,11 +127,11 @@ class MariadbConnection final : public Connection, private Executor {
   bool mysql_ = false;
   bool orders_events_ = true;
   bool wants_brief_waits_ = false;
-  bool has_brief_waits_ = false;  ///< in the server's session
-  int silence_limit_s_ = 0;       ///< 0: none
+  int silence_limit_s_ = 0;  ///< 0: none
   std::int64_t changes_ = 0;
   std::int64_t session_ = 0;
-  std::int64_t statement_limit_ms_ = 0;
+  std::string wanted_limits_;           ///< a SET statement, which goes ahead of the next statement
+  std::string limits_;                  ///< the one that the server's session has run
   std::int64_t most_packet_bytes_ = 0;  ///< what the server takes; 0 until it has been asked
 };
 

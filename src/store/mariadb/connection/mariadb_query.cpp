@@ -128,7 +128,7 @@ Result<void> Executor::insert_tuples(const Session& session, bool direct,
                    direct ? own::events_lock_aggregates_direct : own::events_lock_aggregates);
     for (const auto& name : aggregates)
       locks.bind_bytes(":name", name).end_tuple();
-    if (auto locked = locks.run(); !locked) return locked;
+    if (auto locked = locks.run_queued(); !locked) return locked;
   }
   for (std::size_t next = 0; next < events.size();) {
     auto rows = make_query(session, "events_insert", own::events_insert);
@@ -254,11 +254,16 @@ std::string MariadbQuery::render() const {
       .append(text_.substr(tuple_end()));
 }
 
+bool MariadbQuery::queue(Then then) {
+  queued_ = executor_->execute_later({render(), std::string(name_)}, then);
+  return queued_ != nullptr;
+}
+
 bool MariadbQuery::next() {
   if (error_) return false;
   if (!sent_) {
     sent_ = true;
-    auto answered = executor_->execute(render(), name_);
+    auto answered = queued_ ? executor_->rows_of(queued_) : executor_->execute(render(), name_);
     if (!answered) {
       error_ = answered.error();
       return false;

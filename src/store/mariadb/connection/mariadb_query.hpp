@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "store/sql/connection.hpp"
+#include "store/sql/statement_queue.hpp"
 
 struct st_mysql;
 struct st_mysql_res;
@@ -58,6 +59,17 @@ struct FreeResult {
 };
 using ResultRows = std::unique_ptr<st_mysql_res, FreeResult>;
 
+struct TextStatement {
+  std::string sql;
+  std::string doing;  ///< for messages
+  [[nodiscard]] std::size_t size() const { return sql.size(); }
+};
+struct StatementAnswer {
+  ResultRows rows;  ///< null if the statement returns none
+  std::int64_t changes = 0;
+};
+using TextQueue = StatementQueue<TextStatement, StatementAnswer>;
+
 class MariadbQuery;
 
 /// Who sends a statement.
@@ -66,6 +78,11 @@ class Executor {
   /// Null when the statement gives no rows.
   virtual Result<ResultRows> execute(const std::string& sql, std::string_view doing) = 0;
   [[nodiscard]] virtual Quoting quoting() const = 0;
+  /// These two implement `Query::queue`. The first returns null if it has not queued the statement.
+  virtual TextQueue::Answer execute_later(const TextStatement& /*statement*/, Then /*then*/) {
+    return nullptr;
+  }
+  virtual Result<ResultRows> rows_of(const TextQueue::Answer& /*answer*/) { return ResultRows(); }
 
  protected:
   ~Executor() = default;
@@ -106,6 +123,7 @@ class MariadbQuery : public Query {
   /// bound.
   MariadbQuery& end_part();
 
+  bool queue(Then then) override;
   bool next() override;
   [[nodiscard]] Result<void> result() const override;
 
@@ -130,6 +148,7 @@ class MariadbQuery : public Query {
   std::string tuples_;  ///< ended, with commas between them
   std::string parts_;   ///< ended, with UNION ALL between them
   bool sent_ = false;
+  TextQueue::Answer queued_;
   ResultRows rows_;
   char** row_ = nullptr;
   unsigned long* lengths_ = nullptr;

@@ -235,30 +235,35 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
 Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
                                                     Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened.error();
-  std::vector<Call> all;
-  all.reserve(calls.size() + 3);
-  all.push_back({begin_statement});
-  all.push_back({limits_statement, limits(deadline, brief_lock_waits_)});
-  all.insert(all.end(), calls.begin(), calls.end());
-  all.push_back({commit_statement});
-  auto rows = exchange(all, Syncs::at_end, deadline);
-  if (!rows) {
-    rollback(deadline);
-    return rows;
-  }
-  rows->erase(rows->begin(), rows->begin() + 2);
-  rows->pop_back();
-  return rows;
+  return run_part({calls.begin(), calls.end()}, {.begins = true, .commits = true}, deadline);
 }
 
 Result<void> PostgresConnection::begin(Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened;
-  const std::vector<Call> calls = {{begin_statement},
-                                   {limits_statement, limits(deadline, brief_lock_waits_)}};
-  auto begun = exchange(calls, Syncs::at_end, deadline);
-  if (begun) return {};
-  rollback(deadline);
-  return begun.error();
+  const auto begun = run_part({}, {.begins = true}, deadline);
+  return begun ? Result<void>() : begun.error();
+}
+
+Result<std::vector<Rows>> PostgresConnection::run_part(std::vector<Call> calls,
+                                                       TransactionPart part, Deadline deadline) {
+  if (part.begins ? !connection_ : !in_transaction())
+    return lost("a transaction", Stage::before_commit);
+  const auto asked = std::ssize(calls);
+  if (part.begins && part.read_only) {
+    calls.insert(calls.begin(), Call{snapshot_statement});
+  } else if (part.begins) {
+    calls.insert(calls.begin(),
+                 {{begin_statement}, {limits_statement, limits(deadline, brief_lock_waits_)}});
+  }
+  if (part.commits) calls.push_back({part.read_only ? "session_end_snapshot" : commit_statement});
+  auto rows = exchange(calls, Syncs::at_end, deadline);
+  if (!rows) {
+    rollback(deadline);
+    return rows;
+  }
+  if (part.commits) rows->pop_back();
+  rows->erase(rows->begin(), rows->end() - asked);
+  return rows;
 }
 
 Result<std::vector<Rows>> PostgresConnection::run(std::span<const Call> calls, Deadline deadline) {

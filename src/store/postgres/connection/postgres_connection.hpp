@@ -108,6 +108,16 @@ class PostgresConnection {
   Result<void> commit(Deadline deadline);
   void rollback(Deadline deadline);
 
+  struct TransactionPart {
+    bool read_only = false;  ///< on one snapshot
+    bool begins = false;
+    bool commits = false;
+  };
+  /// Like `run`, with the start or the end of the transaction in the same round trip.
+  /// Requires: `open` has succeeded.
+  Result<std::vector<Rows>> run_part(std::vector<Call> calls, TransactionPart part,
+                                     Deadline deadline);
+
   /// Waits until the server tells something on a channel that this session listens to, and returns
   /// what was said; with nothing said, `wake` can be read or the deadline has passed.
   /// Errors: `unavailable` when the connection is gone, and what was said with it.

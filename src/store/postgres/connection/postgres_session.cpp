@@ -18,6 +18,12 @@
 namespace postrider::store::postgres {
 namespace {
 
+/// Gives a statement its own name in a message, in place of the one under which it is prepared.
+void name_statement(Error& error, const OwnedCall& call) {
+  if (const auto at = error.message.find(call.statement); at != std::string::npos)
+    error.message.replace(at, call.statement.size(), call.name);
+}
+
 /// Each `:name` becomes a numbered parameter with the type of its value, or NULL if it is not
 /// bound.
 class PostgresQuery final : public Query {
@@ -55,6 +61,10 @@ class PostgresQuery final : public Query {
 
   void infer_types() override { typed_ = false; }
 
+  bool queue(Then then) override {
+    queued_ = sender_.send_later(make_call(parameters_), then);
+    return queued_ != nullptr;
+  }
   bool next() override {
     if (row_ < 0) execute();
     return ++row_ < rows_.size();
@@ -95,18 +105,26 @@ class PostgresQuery final : public Query {
   }
 
   /// The text depends on what is bound, so it is prepared under a name that tells its forms apart.
+  [[nodiscard]] OwnedCall make_call(Parameters parameters) const {
+    auto text = render();
+    auto form = fmt::format("{}_{:x}", name_, std::hash<std::string>()(text));
+    return {std::move(form), std::move(parameters), std::move(text), std::string(name_)};
+  }
+
+  Result<Rows> send_now() {
+    const auto call = make_call({});
+    auto answer = sender_.send({call.statement, std::move(parameters_), call.text});
+    if (!answer) name_statement(answer.error(), call);
+    return answer;
+  }
+
   void execute() {
-    const auto text = render();
-    const auto form = fmt::format("{}_{:x}", name_, std::hash<std::string>()(text));
-    auto answer = sender_.send({form, std::move(parameters_), text});
+    auto answer = queued_ ? sender_.rows_of(queued_) : send_now();
     if (answer) {
       rows_ = std::move(answer).value();
-      return;
+    } else {
+      result_ = std::move(answer).error();
     }
-    auto& message = answer.error().message;
-    if (const auto at = message.find(form); at != std::string::npos)
-      message.replace(at, form.size(), name_);
-    result_ = std::move(answer).error();
   }
 
   CallSender& sender_;
@@ -115,6 +133,7 @@ class PostgresQuery final : public Query {
   Parameters parameters_;
   std::map<std::string_view, std::string> numbered_;
   bool typed_ = true;
+  CallQueue::Answer queued_;
   Rows rows_;
   int row_ = -1;
   Result<void> result_;
@@ -149,34 +168,39 @@ Result<void> PostgresSession::ready(Deadline deadline) {
   return native_.open(deadline);
 }
 
-/// Inside a transaction, `run` fails once that has ended, where `read` would connect again.
 Result<Rows> PostgresSession::send(const Call& call) {
-  const auto rows =
-      in_transaction_ ? native_.run({&call, 1}, deadline_) : native_.read({&call, 1}, deadline_);
-  if (!rows) return rows.error();
-  changes_ = rows->front().affected();
-  return rows->front();
+  const std::string name(call.statement);
+  return note_changes(run_now({name, call.parameters, std::string(call.text), name}));
+}
+
+Result<Rows> PostgresSession::note_changes(Result<Rows> rows) {
+  if (rows) changes_ = rows->affected();
+  return rows;
+}
+
+/// Inside a transaction, `run_part` fails once that has ended, where `read` would connect again.
+PostgresSession::Reply PostgresSession::send_trip(Trip trip) {
+  std::vector<Call> calls;
+  for (auto& call : trip.statements)
+    calls.push_back({call.statement, std::move(call.parameters), call.text});
+  auto rows = trip.in_transaction
+                  ? native_.run_part(std::move(calls), {trip.read_only, trip.begins, trip.commits},
+                                     deadline_)
+                  : native_.read(calls, deadline_);
+  if (rows) return {std::move(rows).value()};
+  for (const auto& call : trip.statements)
+    name_statement(rows.error(), call);
+  return {{}, std::move(rows).error()};
 }
 
 Result<void> PostgresSession::run_writing(Deadline deadline, const Work& work) {
-  deadline_ = deadline;
-  if (auto begun = native_.begin(deadline); !begun) return begun;
-  in_transaction_ = true;
-  auto done = work();
-  in_transaction_ = false;
-  if (done) return native_.commit(deadline);
-  native_.rollback(deadline);
-  return done;
+  if (auto opened = ready(deadline); !opened) return opened;
+  return run_transaction(/*read_only=*/false, work);
 }
 
 Result<void> PostgresSession::run_reading(Deadline deadline, const Work& work) {
-  deadline_ = deadline;
-  const auto begun = send({"session_begin_snapshot"});
-  in_transaction_ = true;
-  auto done = begun ? work() : Result<void>(begun.error());
-  in_transaction_ = false;
-  native_.rollback(deadline);
-  return done;
+  if (auto opened = ready(deadline); !opened) return opened;
+  return run_transaction(/*read_only=*/true, work);
 }
 
 Result<void> BorrowedPostgres::check_transaction() {

@@ -1,13 +1,14 @@
 #pragma once
 /// \file
 /// PostgreSQL behind the interface of src/store/sql, for everything that does not run for each
-/// event. A statement is a round trip of its own here, and its values are sent as parameters.
+/// event. Values are sent as parameters, and statement_queue.hpp decides on the round trips.
 
 #include <memory>
 #include <optional>
 
 #include "store/postgres/connection/postgres_connection.hpp"
 #include "store/sql/connection.hpp"
+#include "store/sql/statement_queue.hpp"
 
 namespace postrider::store::postgres {
 
@@ -15,10 +16,23 @@ namespace postrider::store::postgres {
 [[nodiscard]] const DialectTexts& all_statements();
 [[nodiscard]] std::span<const Migration> known_migrations();
 
+/// A `Call` that owns its texts.
+struct OwnedCall {
+  std::string statement;
+  Parameters parameters;
+  std::string text;
+  std::string name;  ///< for messages
+  [[nodiscard]] std::size_t size() const { return text.size() + parameters.size_in_bytes(); }
+};
+using CallQueue = StatementQueue<OwnedCall, Rows>;
+
 /// Who sends a statement.
 class CallSender {
  public:
   virtual Result<Rows> send(const Call& call) = 0;
+  /// These two implement `Query::queue`. The first returns null if it has not queued the call.
+  virtual CallQueue::Answer send_later(const OwnedCall& /*call*/, Then /*then*/) { return nullptr; }
+  virtual Result<Rows> rows_of(const CallQueue::Answer& /*answer*/) { return Rows(); }
 
  protected:
   ~CallSender() = default;
@@ -28,7 +42,7 @@ class CallSender {
   Result<void> send_events(std::span<const NewEvent> events, std::span<const EventId> ids);
 };
 
-class PostgresSession final : public Connection, private CallSender {
+class PostgresSession final : public Connection, private CallSender, private CallQueue {
  public:
   PostgresSession(PostgresOptions options, Use use)
       : owned_(std::in_place, std::move(options), use), native_(*owned_) {}
@@ -61,6 +75,7 @@ class PostgresSession final : public Connection, private CallSender {
   Result<Rows> send(const Call& call) override;
   /// Requires: it is called inside `write`.
   Result<void> run_script(std::string_view sql, std::string_view doing) {
+    if (auto sent = flush_queue(); !sent) return sent;
     return native_.run_script(sql, doing, deadline_);
   }
 
@@ -68,11 +83,15 @@ class PostgresSession final : public Connection, private CallSender {
   [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
   Result<void> run_writing(Deadline deadline, const Work& work) override;
   Result<void> run_reading(Deadline deadline, const Work& work) override;
+  Answer send_later(const OwnedCall& call, Then then) override { return run_later(call, then); }
+  Result<Rows> rows_of(const Answer& answer) override { return note_changes(await_answer(answer)); }
+  Reply send_trip(Trip trip) override;
+  void send_rollback() override { native_.rollback(deadline_); }
+  Result<Rows> note_changes(Result<Rows> rows);
 
   std::optional<PostgresConnection> owned_;
   PostgresConnection& native_;
   Deadline deadline_ = Deadline::after({});
-  bool in_transaction_ = false;
   std::int64_t changes_ = 0;
 };
 

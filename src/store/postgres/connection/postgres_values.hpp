@@ -54,6 +54,7 @@ class Parameters {
   Parameters& optional_times(std::span<const std::optional<Timestamp>> elements);
 
   [[nodiscard]] int count() const noexcept { return static_cast<int>(slots_.size()); }
+  [[nodiscard]] std::size_t size_in_bytes() const noexcept { return buffer_.size(); }
   /// What PQsendQueryPrepared takes. Valid until the next change.
   struct Raw {
     std::vector<const char*> values;
