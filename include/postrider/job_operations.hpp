@@ -75,6 +75,7 @@ struct QueueState {
 struct JobStatus {
   std::vector<JobCounts> jobs;     ///< by queue, then job
   std::vector<QueueState> queues;  ///< by name; those of which something is said
+  bool estimated = false;          ///< see `Operations::bounded_status`
 };
 
 /// A job's row. Never its payload or the bytes of its checkpoint.
@@ -209,6 +210,11 @@ class JobOperations {
 
   /// Cost: reads all rows of jobs once.
   virtual Result<JobStatus> status(std::optional<Timestamp> now, Deadline deadline) = 0;
+
+  /// See `Operations::bounded_status`.
+  virtual Result<JobStatus> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
+    return status(std::nullopt, deadline);
+  }
   virtual Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) = 0;
   /// Nothing when there is no such job.
   virtual Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline) = 0;

@@ -59,6 +59,7 @@ struct Status {
   std::vector<PartitionState> partitions;
   std::vector<std::string> paused_routes;
   std::vector<Throttle> throttles = {};  ///< those that are not over, by route
+  bool estimated = false;                ///< see `Operations::bounded_status`
 };
 
 /// Where a dead letter stands in their order.
@@ -117,6 +118,13 @@ class Operations {
   virtual ~Operations() = default;
 
   virtual Result<Status> status(std::optional<Timestamp> now, Deadline deadline) = 0;
+
+  /// Like `status`, at a cost that does not grow with finished work. It counts all open and failed
+  /// rows and the newest `exact_rows` rows, and may estimate the others from a sample. With 0, it may
+  /// leave finished rows out.
+  virtual Result<Status> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
+    return status(std::nullopt, deadline);
+  }
   virtual Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
                                    Deadline deadline) = 0;
   /// Nothing when there is no such event.
