@@ -26,6 +26,7 @@ postrider_library(base
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     try.hpp
+    urgent_scope.hpp
     url.hpp url.cpp
     utf8.hpp utf8.cpp
     uuid_text.hpp

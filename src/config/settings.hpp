@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <postrider/broker/kafka.hpp>
+#include <postrider/connection_pool.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/event_source.hpp>
 #include <postrider/observer.hpp>
@@ -149,6 +150,7 @@ struct SecuritySettings {
 struct Settings {
   std::string store;  ///< URL; may hold a secret
   SchemaNames names;
+  PoolOptions pool;
   RelayOptions relay;
   ReadOptions read = {EventSource::automatic};
   std::optional<std::size_t> max_passes;

@@ -36,6 +36,7 @@ namespace {
 struct StoreOptions {
   SchemaNames names;
   std::function<Result<std::string>(Deadline)> url_source;
+  std::shared_ptr<ConnectionPool> pool;
 };
 
 Result<Backend> sqlite_backend(const std::string& url, const StoreOptions& given) {
@@ -78,6 +79,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
   options.conninfo = url;
   options.names = given.names;
   options.conninfo_source = given.url_source;
+  options.pool = given.pool;
   Backend backend{redacted(url),
                   [options] { return make_postgres_store(options); },
                   [options] { return make_postgres_target_store(options); },
@@ -97,6 +99,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                   [options] { return make_postgres_source_setup(options); },
                   [options] { return make_postgres_roster(options); }};
   backend.migration_scripts = std::bind_front(postgres_migration_scripts, options);
+  backend.pool = given.pool;
   backend.behind_transaction_pooler = std::bind_front(is_behind_transaction_pooler, options);
   return backend;
 #else
@@ -116,6 +119,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url,
   options.url = url;
   options.names = given.names;
   options.url_source = given.url_source;
+  options.pool = given.pool;
   Backend backend{redacted(url),
                   [options] { return make_mariadb_store(options); },
                   [options] { return make_mariadb_target_store(options); },
@@ -132,6 +136,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url,
                   [options] { return make_mariadb_schedule_store(options); }};
   backend.roster = [options] { return make_mariadb_roster(options); };
   backend.migration_scripts = std::bind_front(mariadb_migration_scripts, options);
+  backend.pool = given.pool;
   return backend;
 #else
   return Backend{};
@@ -217,10 +222,11 @@ auto make(std::string_view kind, const Table& table, const std::string& url, con
 }  // namespace
 
 Result<Backend> open_backend(const std::string& url, const SchemaNames& names,
-                             const std::function<std::string()>& current_url) {
+                             const std::function<std::string()>& current_url,
+                             std::shared_ptr<ConnectionPool> pool) {
   const auto login = store_login(url, current_url);
   if (!login) return login.error();
-  return make("store", stores, login->url, StoreOptions{names, login->url_source});
+  return make("store", stores, login->url, StoreOptions{names, login->url_source, std::move(pool)});
 }
 
 Result<Destination> find_destination(const std::string& url, const DestinationOptions& options) {

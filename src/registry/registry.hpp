@@ -16,6 +16,7 @@
 
 #include <postrider/adoption.hpp>
 #include <postrider/broker/kafka.hpp>
+#include <postrider/connection_pool.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
 #include <postrider/event_source.hpp>
@@ -41,7 +42,7 @@
 
 namespace postrider::registry {
 
-/// One database, from all its sides. Each call makes a new object with a connection of its own.
+/// One database, from all its sides. Each call makes a new object, which borrows from `pool`.
 struct Backend {
   std::string shown_url;  ///< without secrets: for messages
   std::function<std::unique_ptr<Store>()> store;
@@ -67,6 +68,8 @@ struct Backend {
   std::function<Result<MigrationScripts>(bool with_view, Deadline)> migration_scripts = {};
   /// Empty where a pooler makes no difference.
   std::function<Result<bool>(Deadline)> behind_transaction_pooler = {};
+  /// Null where each object has a connection of its own, as on SQLite.
+  std::shared_ptr<ConnectionPool> pool = {};
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,
@@ -77,7 +80,8 @@ struct Backend {
 /// Errors: `config_invalid` for a URL that cannot be used, `unsupported` when this build lacks the
 ///   backend. No message holds a password.
 [[nodiscard]] Result<Backend> open_backend(const std::string& url, const SchemaNames& names,
-                                           const std::function<std::string()>& current_url = {});
+                                           const std::function<std::string()>& current_url = {},
+                                           std::shared_ptr<ConnectionPool> pool = {});
 
 /// What a route says about its destination in addition to the URL.
 struct DestinationOptions {

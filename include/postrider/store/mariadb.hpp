@@ -1,13 +1,14 @@
 #pragma once
 /// \file
-/// MariaDB (10.11 or later) or MySQL (8.4 or later) as store, over libmariadb. Each object has one
-/// connection, which opens when it is needed, asks which server it is, and never blocks beyond a
+/// MariaDB (10.11 or later) or MySQL (8.4 or later) as store, over libmariadb. A
+/// connection opens when it is needed, asks which server it is, and never blocks beyond a
 /// deadline.
 
 #include <functional>
 #include <memory>
 #include <string>
 
+#include <postrider/connection_pool.hpp>
 #include <postrider/diagnosis.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/job_store.hpp>
@@ -26,7 +27,7 @@ struct MariadbOptions {
   /// character has a meaning. Names: `socket`, the path of a Unix socket in place of host and port;
   /// `tls`, which is `verify` (the default for hosts that are not this machine), `verify_ca`,
   /// `required`, `preferred` or `off`; `tls_ca`, a file of certificates that are trusted in place
-  /// of the system's.
+  /// of the system's. Of several hosts with commas between them, a writable one is chosen.
   std::string url;
   /// The prefix alone: what others call a schema is a database here, and stands in the URL.
   SchemaNames names;
@@ -35,6 +36,8 @@ struct MariadbOptions {
   /// If set, it is asked before each connection for a URL that replaces `url`, so that a password
   /// can change. Its error fails that connection. Several threads may call it at once.
   std::function<Result<std::string>(Deadline)> url_source = {};
+  /// Without a pool, each object has a connection of its own.
+  std::shared_ptr<ConnectionPool> pool = {};
 };
 
 /// Nothing is connected before the first call.

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// PostgreSQL (13 or later) as store, over libpq: one connection per object, prepared statements,
+/// PostgreSQL (13 or later) as store, over libpq: prepared statements, and the
 /// statements of one transaction in one pipeline.
 ///
 /// Store and migrator need the primary and a database in UTF-8. Behind a pooler, they leave neither
@@ -12,6 +12,7 @@
 
 #include <postrider/adoption.hpp>
 #include <postrider/clock.hpp>
+#include <postrider/connection_pool.hpp>
 #include <postrider/diagnosis.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/job_store.hpp>
@@ -34,6 +35,8 @@ struct PostgresOptions {
   /// If set, it is asked before each connection for a string that replaces `conninfo`, so that a
   /// password can change. Its error fails that connection. Several threads may call it at once.
   std::function<Result<std::string>(Deadline)> conninfo_source = {};
+  /// Without a pool, each object has a connection of its own.
+  std::shared_ptr<ConnectionPool> pool = {};
 };
 
 /// Nothing is connected before the first call.
