@@ -10,16 +10,19 @@
 ///     });
 ///
 /// A handler asks for what it needs by the types of its parameters, in any order:
-///   - `const Event&`, or a type described by POSTRIDER_EVENT, which is decoded before the call;
+///   - `const Event&`, or the payload as `JsonText` or as a type described by POSTRIDER_EVENT or
+///     POSTRIDER_STRUCT, which is decoded before the call;
 ///   - `DeliveryId`, `EventId`, `DispatchId`, `LastAttempt`, `std::stop_token`, `Attempt&`;
 ///   - a service, by reference: any other class, given to `inject`.
 /// Anything else does not compile, unless it has a default argument and stands behind all others.
 ///
-/// It returns nothing (done), a `JobOutcome`, or a `Result<void>`: an error of disposition `retry`
-/// or `in_doubt` is a retry, any other one is final.
+/// It returns nothing (done), the job's result as a described struct or `JsonText`, a `JobOutcome`,
+/// or a `Result<void>`: an error of disposition `retry` or `in_doubt` is a retry, any other one is
+/// final.
 ///
-/// What it throws: `RetryableError` is a retry; everything else is final, reason handler_error, and
-/// only the name of its type is kept, as its text may hold anybody's data.
+/// What it throws: `RetryableError` is a retry, and an `Exception` counts like its error. Everything
+/// else is final, with the code handler_error. The exception's type and its `what()` are stored with
+/// the failure for operators. Only the type is logged.
 
 #include <chrono>
 #include <concepts>
@@ -49,6 +52,9 @@
 #include <postrider/typed_event.hpp>
 
 namespace postrider {
+
+template <JobPayload Payload>
+class JobType;
 
 /// Thrown by a handler whose work may succeed later.
 class RetryableError : public std::exception {
@@ -137,9 +143,9 @@ struct IsScalar<std::optional<T>> : std::true_type {};
 /// Everything that comes with the task.
 template <class T>
 inline constexpr bool is_of_task =
-    std::same_as<T, Event> || IntegrationEvent<T> || std::same_as<T, DeliveryId> ||
-    std::same_as<T, EventId> || std::same_as<T, DispatchId> || std::same_as<T, LastAttempt> ||
-    std::same_as<T, std::stop_token>;
+    std::same_as<T, Event> || IntegrationEvent<T> || std::same_as<T, JsonText> ||
+    std::same_as<T, DeliveryId> || std::same_as<T, EventId> || std::same_as<T, DispatchId> ||
+    std::same_as<T, LastAttempt> || std::same_as<T, std::stop_token>;
 
 template <class P>
 inline constexpr bool is_read_only =
@@ -155,9 +161,13 @@ inline constexpr bool is_service =
     !is_of_task<std::remove_cvref_t<P>> && !std::same_as<std::remove_cvref_t<P>, Attempt> &&
     !IsScalar<std::remove_cvref_t<P>>::value;
 
+/// A struct that is no event can be a service too. It is the payload unless it was injected.
 template <class P>
-inline constexpr bool is_known =
-    (is_of_task<std::remove_cvref_t<P>> && is_read_only<P>) || is_attempt<P> || is_service<P>;
+inline constexpr bool is_payload = (JobPayload<std::remove_cvref_t<P>> && is_read_only<P>);
+
+template <class P>
+inline constexpr bool is_known = (is_of_task<std::remove_cvref_t<P>> && is_read_only<P>) ||
+                                 is_payload<P> || is_attempt<P> || is_service<P>;
 
 /// Its own template, so that the compiler names the parameter.
 template <class P>
@@ -273,20 +283,41 @@ class Argument {
   const HandlerCall& call_;
 };
 
+/// Whether the job was enqueued by its name. Its event's type then says nothing about the payload.
+[[nodiscard]] bool was_enqueued(const Task& task);
+
 template <class P>
-requires IntegrationEvent<std::remove_cvref_t<P>>
+requires is_payload<P>
 class Argument<P> {
  public:
   using Typed = std::remove_cvref_t<P>;
   explicit Argument(const HandlerCall& call)
-      : event_(decode_event<Typed>(call.task.event->type, call.task.event->payload, call.codec)) {}
-  [[nodiscard]] const Error* fault() const { return event_.ok() ? nullptr : &event_.error(); }
-  [[nodiscard]] const Typed& value() const { return *event_; }
+      : service_(is_service<P> && call.services.has<const Typed>()
+                     ? &call.services.get<const Typed>()
+                     : nullptr),
+        payload_(service_ == nullptr ? decode(call) : Result<Typed>(Error())) {}
+  [[nodiscard]] const Error* fault() const {
+    return service_ != nullptr || payload_.ok() ? nullptr : &payload_.error();
+  }
+  [[nodiscard]] const Typed& value() const { return service_ == nullptr ? *payload_ : *service_; }
 
  private:
-  Result<Typed> event_;
+  static Result<Typed> decode(const HandlerCall& call) {
+    const Event& event = *call.task.event;
+    if constexpr (IntegrationEvent<Typed>) {
+      if (!was_enqueued(call.task))
+        return decode_event<Typed>(event.type, event.payload, call.codec);
+    }
+    return decode_payload<Typed>(event.payload, call.codec);
+  }
+
+  const Typed* service_;
+  Result<Typed> payload_;
 };
 
+/// Completes the job, also if its result could not be encoded.
+[[nodiscard]] JobOutcome completed_with(const Result<std::string>& json);
+/// Lets a job whose payload does not fit wait for a newer worker.
 [[nodiscard]] JobOutcome undecodable(const Error& error);
 
 template <class Returned, class Call>
@@ -296,6 +327,8 @@ JobOutcome outcome_of_call(const Call& call) {
     return JobOutcome::done();
   } else if constexpr (std::same_as<Returned, JobOutcome>) {
     return call();
+  } else if constexpr (JobPayload<Returned>) {
+    return completed_with(encode_payload(call()));
   } else {
     return job_outcome_of(call());
   }
@@ -328,7 +361,7 @@ struct Need {
 
 template <class P>
 void add_need(std::vector<Need>& needs) {
-  if constexpr (is_service<P>) {
+  if constexpr (is_service<P> && !is_payload<P>) {
     using Service = std::remove_reference_t<P>;
     needs.push_back({typeid(Service),
                      [](const InjectedServices& services) { return services.has<Service>(); }});
@@ -346,6 +379,13 @@ template <class... P>
 constexpr bool check_parameters(Parameters<P...> /*given*/) {
   (static_cast<void>(CheckParameter<P>()), ...);
   return (is_known<P> && ...);
+}
+
+/// False if the handler takes described structs, and the job's payload is none of them.
+template <class Payload, class... P>
+constexpr bool takes_payload(Parameters<P...> /*given*/) {
+  return (std::same_as<std::remove_cvref_t<P>, Payload> || ...) ||
+         !((DescribedStruct<std::remove_cvref_t<P>> && is_read_only<P>) || ...);
 }
 
 }  // namespace handler_parts
@@ -374,9 +414,9 @@ class Handlers {
     if constexpr (parts::HasSignature<Function>) {
       using Returned = typename parts::Signature<Function>::Returned;
       static_assert(std::is_void_v<Returned> || std::same_as<Returned, JobOutcome> ||
-                        std::same_as<Returned, Result<void>>,
+                        std::same_as<Returned, Result<void>> || JobPayload<Returned>,
                     "POSTRIDER: a handler returns nothing, a postrider::JobOutcome or a "
-                    "postrider::Result<void>.");
+                    "postrider::Result<void>, or its result as a described struct or JsonText.");
       if constexpr (parts::check_parameters(parts::Given<Function>())) {
         static_assert(parts::can_be_called<Function>(parts::Given<Function>()),
                       "POSTRIDER: a handler is called by several threads at once, so it must be "
@@ -392,6 +432,16 @@ class Handlers {
         }
       }
     }
+  }
+
+  /// The same for a definition, whose payload type the compiler compares with the handler's.
+  template <class Payload, class Function>
+  void bind(const JobType<Payload>& job, Function function) {
+    if constexpr (handler_parts::HasSignature<Function>) {
+      static_assert(handler_parts::takes_payload<Payload>(handler_parts::Given<Function>()),
+                    "POSTRIDER: the handler takes another payload than its JobType has.");
+    }
+    bind(job.name(), std::move(function));
   }
 
   /// Gives a service to every handler that asks for a `Service&` or `const Service&`; one given as
@@ -427,7 +477,8 @@ class Handlers {
   ///
   /// A task without a handler is snoozed with the code no_handler: a worker of the new version will
   /// have one, and it uses no attempt until `JobOutcome::most_snoozes` is reached. A task whose
-  /// event cannot be read fails: undecodable.
+  /// payload does not fit the handler waits in the same way, with the code invalid_payload, for up
+  /// to `JobOutcome::most_payload_snoozes`. One whose row is damaged fails as undecodable.
   /// Errors: none, and nothing is thrown.
   [[nodiscard]] JobOutcome run(const Task& task, Attempt& attempt) const noexcept;
 

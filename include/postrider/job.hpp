@@ -64,10 +64,10 @@ struct JobHooks {
   static constexpr std::string_view causation_header = "causation-id";
   static constexpr std::string_view depth_header = "postrider-hook-depth";
 
-  std::string completed_event;  ///< it has completed
-  std::string retry_event;      ///< an attempt has failed, and it waits for the next one
-  std::string failed_event;     ///< it has failed for good, for whatever reason
-  std::string death_event;      ///< its worker died; one of the two above is told as well
+  std::string completed_event = {};  ///< it has completed
+  std::string retry_event = {};      ///< an attempt has failed, and it waits for the next one
+  std::string failed_event = {};     ///< it has failed for good, for whatever reason
+  std::string death_event = {};      ///< its worker died; one of the two above is told as well
 
   [[nodiscard]] bool empty() const noexcept {
     return completed_event.empty() && retry_event.empty() && failed_event.empty() &&

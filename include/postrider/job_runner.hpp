@@ -16,6 +16,10 @@
 #include <postrider/job.hpp>
 #include <postrider/result.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 struct JobRunnerTraits {
@@ -83,3 +87,5 @@ class JobRunner {
 };
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

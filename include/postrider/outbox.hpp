@@ -23,8 +23,8 @@
 namespace postrider {
 
 struct OutboxOptions {
-  SchemaNames names;   ///< those of the migration
-  EventLimits limits;  ///< a larger payload costs memory in every relay
+  SchemaNames names = {};   ///< those of the migration
+  EventLimits limits = {};  ///< a larger payload costs memory in every relay
 };
 
 /// The outbox inside one open transaction, as a unit of work is given it.

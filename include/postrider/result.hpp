@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -69,10 +70,28 @@ struct Error {
 /// One line for people: code, message and, when there is one, origin with native code.
 [[nodiscard]] std::string describe(const Error& error);
 
+/// An `Error` that is thrown: by the calls of postrider/client.hpp, and by a failed `Result` whose
+/// value is read. `what()` is the error's message.
+class Exception : public std::runtime_error {
+ public:
+  explicit Exception(Error error) : std::runtime_error(error.message), error_(std::move(error)) {}
+
+  [[nodiscard]] const Error& error() const noexcept { return error_; }
+  [[nodiscard]] ErrorCode code() const noexcept { return error_.code; }
+
+  /// Throws `error`. It is not inlined, so that reading a `Result` stays cheap.
+  [[noreturn, gnu::cold, gnu::noinline]] static void raise(const Error& error) {
+    throw Exception(error);
+  }
+
+ private:
+  Error error_;
+};
+
 /// The value of a call or the `Error` that prevented it.
 ///
-/// Requires: `value()` only after `ok()`, `error()` only after `!ok()`; the opposite is a defect of
-/// the caller, found in every build: it throws what no code of ours expects.
+/// `value()`, `*` and `->` of a failed result throw its error as an `Exception`.
+/// Requires: `error()` only after `!ok()`.
 template <class T>
 class [[nodiscard]] Result {
  public:
@@ -85,9 +104,9 @@ class [[nodiscard]] Result {
   [[nodiscard]] bool ok() const noexcept { return state_.index() == 0; }
   explicit operator bool() const noexcept { return ok(); }
 
-  [[nodiscard]] T& value() & { return std::get<0>(state_); }
-  [[nodiscard]] const T& value() const& { return std::get<0>(state_); }
-  [[nodiscard]] T&& value() && { return std::get<0>(std::move(state_)); }
+  [[nodiscard]] T& value() & { return value_in(state_); }
+  [[nodiscard]] const T& value() const& { return value_in(state_); }
+  [[nodiscard]] T&& value() && { return std::move(value_in(state_)); }
   [[nodiscard]] Error& error() & { return std::get<1>(state_); }
   [[nodiscard]] const Error& error() const& { return std::get<1>(state_); }
   [[nodiscard]] Error&& error() && { return std::get<1>(std::move(state_)); }
@@ -98,6 +117,12 @@ class [[nodiscard]] Result {
   const T* operator->() const { return &value(); }
 
  private:
+  template <class State>
+  static auto& value_in(State& state) {
+    if (state.index() != 0) Exception::raise(std::get<1>(state));
+    return std::get<0>(state);
+  }
+
   std::variant<T, Error> state_;
 };
 
@@ -110,6 +135,10 @@ class [[nodiscard]] Result<void> {
 
   [[nodiscard]] bool ok() const noexcept { return !error_.has_value(); }
   explicit operator bool() const noexcept { return ok(); }
+  /// Throws the error, if there is one, as an `Exception`.
+  void value() const {
+    if (error_) Exception::raise(*error_);
+  }
   [[nodiscard]] Error& error() & { return error_.value(); }
   [[nodiscard]] const Error& error() const& { return error_.value(); }
   [[nodiscard]] Error&& error() && { return std::move(error_).value(); }

@@ -12,6 +12,10 @@
 #include <postrider/ids.hpp>
 #include <postrider/schedule.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 /// A schedule as the database has it.
@@ -66,3 +70,5 @@ struct FireAnswer {
 };
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

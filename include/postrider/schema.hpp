@@ -19,8 +19,8 @@ namespace postrider {
 
 /// Where our tables live. Chosen before the first migration and then fixed.
 struct SchemaNames {
-  std::string schema;  ///< PostgreSQL only; empty: "postrider" is not assumed, the search path is
-  std::string prefix;  ///< put before every table name; at most 20 of a-z, 0-9, '_'
+  std::string schema = {};  ///< PostgreSQL only; if it is empty, the search path decides
+  std::string prefix = {};  ///< put before every table name; at most 20 of a-z, 0-9, '_'
 };
 
 /// One step, as it will run.

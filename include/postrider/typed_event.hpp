@@ -21,13 +21,24 @@
 /// Every member has to be listed, each once, in any order: what is forgotten would vanish silently.
 /// The compiler counts them, by binding the listed names to the members of the type: one that is
 /// missing is the error "N names provided for structured binding, while 'Type' decomposes into M
-/// elements". Static members are no members in this sense; private ones cannot be listed.
+/// elements". Static members are no members in this sense.
 ///
-/// A member may be: std::string; an integer of 8 to 64 bits; float or double; bool; std::optional
-/// of these (null when empty); an enum class (by its number, or by name if described); Timestamp
-/// (text, RFC 3339 in UTC); a described struct; std::vector<T>; std::map<std::string, T>. Anything
-/// else does not compile: `char` is text or a number, a pointer is somebody else's, a variant has
-/// no name.
+/// A class with private members has POSTRIDER_CLASS_EVENT(Type, "name", members…) or
+/// POSTRIDER_CLASS(Type, members…) inside its body. A member's trailing underscore is not part of
+/// its name in the payload. If the class has const members or no default constructor, it is read
+/// through a public constructor that takes the members in the order of the list.
+///
+/// A member may be: std::string; an integer of 8 to 64 bits; float or double; bool; an enum class
+/// (by its number, or by name if described); Uuid; Timestamp or another time point of the system
+/// clock (RFC 3339, to the microsecond); a described struct; and a std::optional (null when empty),
+/// vector, set, unordered_set, or a map or unordered_map with string keys of these. Anything else
+/// does not compile: `char` is text or a number, a pointer is somebody else's, a variant has no
+/// name.
+///
+/// Reading ignores unknown members, and takes null for an empty container. A missing member keeps
+/// its default. An empty string, a nil Uuid and a time of zero are no defaults, so such a member is
+/// required unless it is a std::optional. No default is used if the payload has only unknown
+/// members, or spells the name differently, such as order_id for orderId.
 ///
 /// Never put secrets or personal data into an event: it is copied to every receiver, kept, and
 /// shown to operators. `FieldDenyList` in postrider/codec.hpp refuses fields by name.
@@ -38,10 +49,14 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -52,6 +67,11 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
+
+/// A payload or a result that is JSON already, for example from another JSON library.
+struct JsonText {
+  std::string text = "{}";
+};
 
 /// A listed member.
 template <class Type, class Member>
@@ -92,7 +112,7 @@ template <class T>
 struct FieldType
     : std::bool_constant<std::same_as<T, std::string> || std::same_as<T, bool> ||
                          std::same_as<T, float> || std::same_as<T, double> ||
-                         std::same_as<T, Timestamp> || DescribedStruct<T> || DescribedEnum<T>> {};
+                         std::same_as<T, Uuid> || DescribedStruct<T> || DescribedEnum<T>> {};
 template <std::integral T>
 requires(!std::same_as<T, char> && !std::same_as<T, wchar_t> && !std::same_as<T, char8_t> &&
          !std::same_as<T, char16_t> && !std::same_as<T, char32_t> && sizeof(T) <= 8 &&
@@ -104,10 +124,18 @@ requires(std::is_enum_v<T> && !DescribedEnum<T>)
     struct FieldType<T> : std::bool_constant<!std::is_convertible_v<T, std::underlying_type_t<T>> &&
                                              FieldType<std::underlying_type_t<T>>::value> {
 };
+template <class Duration>
+struct FieldType<std::chrono::sys_time<Duration>> : std::is_integral<typename Duration::rep> {};
 template <class T>
 struct FieldType<std::vector<T>> : FieldType<T> {};
-template <class T>
-struct FieldType<std::map<std::string, T>> : FieldType<T> {};
+template <class T, class... Rest>
+struct FieldType<std::set<T, Rest...>> : FieldType<T> {};
+template <class T, class... Rest>
+struct FieldType<std::unordered_set<T, Rest...>> : FieldType<T> {};
+template <class T, class... Rest>
+struct FieldType<std::map<std::string, T, Rest...>> : FieldType<T> {};
+template <class T, class... Rest>
+struct FieldType<std::unordered_map<std::string, T, Rest...>> : FieldType<T> {};
 template <class T>
 struct FieldType<std::optional<T>> : FieldType<T> {};
 /// Two kinds of nothing would look the same.
@@ -147,6 +175,13 @@ inline constexpr bool is_field_type = FieldType<T>::value;
 [[nodiscard]] Result<const FieldMembers*> members_from(const FieldValue& value);
 /// Null when there is none.
 [[nodiscard]] const FieldValue* find_member(const FieldMembers& members, std::string_view name);
+[[nodiscard]] Result<Uuid> uuid_from(const FieldValue& value);
+/// Sorts the items or members that came from an unordered container, so that equal values have
+/// equal payloads. Idempotency keys and receipts depend on that.
+void sort_content(FieldValue& container);
+/// Whether `members`, which lack `name`, were written for a struct with the members `known`.
+[[nodiscard]] bool was_left_out(std::string_view name, const FieldMembers& members,
+                                std::span<const std::string_view> known);
 
 /// One specialisation for each kind of type: `write` makes a value, `read` takes one apart.
 template <class T>
@@ -155,8 +190,8 @@ struct FieldCodec {
                 "POSTRIDER: an event cannot hold this type; see postrider/typed_event.hpp");
 
   static Result<FieldValue> write(const T& value) {
-    if constexpr (std::same_as<T, Timestamp>) {
-      return to_field(value);
+    if constexpr (std::same_as<T, Uuid>) {
+      return FieldValue{value.to_string()};
     } else if constexpr (std::same_as<T, bool> || std::same_as<T, std::string>) {
       return FieldValue{value};
     } else if constexpr (std::floating_point<T>) {
@@ -169,8 +204,8 @@ struct FieldCodec {
   }
 
   static Result<T> read(const FieldValue& value) {
-    if constexpr (std::same_as<T, Timestamp>) {
-      return timestamp_from(value);
+    if constexpr (std::same_as<T, Uuid>) {
+      return uuid_from(value);
     } else if constexpr (std::same_as<T, bool>) {
       return boolean_from(value);
     } else if constexpr (std::same_as<T, std::string>) {
@@ -207,53 +242,96 @@ struct FieldCodec<std::optional<T>> {
   }
 };
 
-template <class T>
-struct FieldCodec<std::vector<T>> {
-  static Result<FieldValue> write(const std::vector<T>& list) {
+template <class Duration>
+struct FieldCodec<std::chrono::sys_time<Duration>> {
+  using Time = std::chrono::sys_time<Duration>;
+
+  static Result<FieldValue> write(Time time) {
+    return to_field(std::chrono::floor<Timestamp::duration>(time));
+  }
+  static Result<Time> read(const FieldValue& value) {
+    const auto time = timestamp_from(value);
+    if (!time) return time.error();
+    using Seconds = std::chrono::duration<double>;
+    if (std::chrono::abs(Seconds(time->time_since_epoch())) >= Seconds(Duration::max()))
+      return field_error("is out of the range of its type. Use postrider::Timestamp.");
+    return std::chrono::floor<Duration>(*time);
+  }
+};
+
+template <class List>
+struct ListCodec {
+  using Item = typename List::value_type;
+
+  static Result<FieldValue> write(const List& list) {
     FieldItems items;
-    for (std::size_t i = 0; i < list.size(); ++i) {
-      auto item = FieldCodec<T>::write(list[i]);
-      if (!item) return in_item(i, std::move(item).error());
+    for (const auto& each : list) {
+      auto item = FieldCodec<Item>::write(each);
+      if (!item) return in_item(items.size(), std::move(item).error());
       items.push_back(std::move(item).value());
     }
-    return FieldValue{std::move(items)};
+    FieldValue written{std::move(items)};
+    if constexpr (requires { typename List::hasher; }) sort_content(written);
+    return written;
   }
-  static Result<std::vector<T>> read(const FieldValue& value) {
+  static Result<List> read(const FieldValue& value) {
+    List list;
+    if (std::holds_alternative<std::monostate>(value.content)) return list;
     const auto items = items_from(value);
     if (!items) return items.error();
-    std::vector<T> list;
-    for (const auto& each : *items.value()) {
-      auto item = FieldCodec<T>::read(each);
-      if (!item) return in_item(list.size(), std::move(item).error());
-      list.push_back(std::move(item).value());
+    for (std::size_t i = 0; i < items.value()->size(); ++i) {
+      auto item = FieldCodec<Item>::read((*items.value())[i]);
+      if (!item) return in_item(i, std::move(item).error());
+      if constexpr (requires { typename List::key_type; }) {
+        list.insert(std::move(item).value());
+      } else {
+        list.push_back(std::move(item).value());
+      }
     }
     return list;
   }
 };
 
-template <class T>
-struct FieldCodec<std::map<std::string, T>> {
-  static Result<FieldValue> write(const std::map<std::string, T>& map) {
+template <class Map>
+struct MapCodec {
+  using Mapped = typename Map::mapped_type;
+
+  static Result<FieldValue> write(const Map& map) {
     FieldMembers members;
     for (const auto& [name, each] : map) {
-      auto member = FieldCodec<T>::write(each);
+      auto member = FieldCodec<Mapped>::write(each);
       if (!member) return in_field(name, std::move(member).error());
       members.push_back({name, std::move(member).value()});
     }
-    return FieldValue{std::move(members)};
+    FieldValue written{std::move(members)};
+    if constexpr (requires { typename Map::hasher; }) sort_content(written);
+    return written;
   }
-  static Result<std::map<std::string, T>> read(const FieldValue& value) {
+  static Result<Map> read(const FieldValue& value) {
+    Map map;
+    if (std::holds_alternative<std::monostate>(value.content)) return map;
     const auto members = members_from(value);
     if (!members) return members.error();
-    std::map<std::string, T> map;
     for (const auto& [name, each] : *members.value()) {
-      auto member = FieldCodec<T>::read(each);
+      auto member = FieldCodec<Mapped>::read(each);
       if (!member) return in_field(name, std::move(member).error());
       map.emplace(name, std::move(member).value());
     }
     return map;
   }
 };
+
+template <class T>
+struct FieldCodec<std::vector<T>> : ListCodec<std::vector<T>> {};
+template <class... T>
+struct FieldCodec<std::set<T...>> : ListCodec<std::set<T...>> {};
+template <class... T>
+struct FieldCodec<std::unordered_set<T...>> : ListCodec<std::unordered_set<T...>> {};
+template <class... T>
+struct FieldCodec<std::map<std::string, T...>> : MapCodec<std::map<std::string, T...>> {};
+template <class... T>
+struct FieldCodec<std::unordered_map<std::string, T...>>
+    : MapCodec<std::unordered_map<std::string, T...>> {};
 
 template <class T>
 requires(std::is_enum_v<T> && !DescribedEnum<T>) struct FieldCodec<T> {
@@ -290,6 +368,42 @@ struct FieldCodec<T> {
   }
 };
 
+template <class T>
+inline constexpr bool is_field_container =
+    std::is_base_of_v<ListCodec<T>, FieldCodec<T>> || std::is_base_of_v<MapCodec<T>, FieldCodec<T>>;
+
+/// Whether a member's initial value can stand for a missing one. C++ cannot tell whether a member
+/// has an initializer, so this goes by the value.
+template <class T>
+bool is_usable_default(const T& value) {
+  if constexpr (DescribedStruct<T>) {
+    return std::apply(
+        [&](const auto&... field) { return (is_usable_default(value.*field.member) && ...); },
+        postrider_fields(&value));
+  } else if constexpr (std::same_as<T, std::string> || std::same_as<T, Uuid> ||
+                       requires { typename T::clock; }) {
+    return value != T();
+  } else {
+    return std::is_scalar_v<T> || is_field_container<T> || std::convertible_to<std::nullopt_t, T>;
+  }
+}
+
+/// Whether a described type is read by assigning its members, and not through a constructor.
+template <class T, class... Members>
+constexpr bool is_read_by_assignment(const std::tuple<TypedField<T, Members>...>& /*fields*/) {
+  return std::default_initializable<T> && (std::is_move_assignable_v<Members> && ...);
+}
+
+template <class T, class... Members>
+constexpr bool can_be_rebuilt(const std::tuple<TypedField<T, Members>...>& fields) {
+  return is_read_by_assignment<T>(fields) ||
+         std::is_constructible_v<T, std::remove_const_t<Members>...>;
+}
+
+constexpr std::string_view without_trailing_underscore(std::string_view name) {
+  return name.substr(0, name.size() - (name.ends_with('_') ? 1 : 0));
+}
+
 template <DescribedStruct T>
 struct FieldCodec<T> {
   static Result<FieldValue> write(const T& object) {
@@ -309,34 +423,72 @@ struct FieldCodec<T> {
     return FieldValue{std::move(members)};
   }
 
-  /// Members that the type does not know are passed over, so that a sender may add some. An
-  /// optional one may be missing.
   static Result<T> read(const FieldValue& value) {
     const auto members = members_from(value);
     if (!members) return members.error();
+    if constexpr (is_read_by_assignment<T>(postrider_fields(static_cast<const T*>(nullptr)))) {
+      return assign(*members.value());
+    } else {
+      return std::apply(
+          [&](const auto&... field) { return construct(read_member(*members.value(), field)...); },
+          postrider_fields(static_cast<const T*>(nullptr)));
+    }
+  }
+
+ private:
+  static Result<T> assign(const FieldMembers& members) {
     T object{};
     std::optional<Error> failure;
-    const auto take = [&](const auto& field) {
-      static const FieldValue nothing;
-      const auto* const found = find_member(*members.value(), field.name);
-      auto member = codec_of(field).read(found == nullptr ? nothing : *found);
-      if (!member) {
-        failure = in_field(
-            field.name, found == nullptr ? field_error("is missing. Send it, or make it optional.")
-                                         : std::move(member).error());
-        return false;
+    for_each_field([&](const auto& field) {
+      // A type that is trivial to construct has no initializers at all.
+      if (!std::is_trivially_default_constructible_v<T> && is_left_out(members, field.name) &&
+          is_usable_default(object.*field.member))
+        return true;
+      auto member = read_member(members, field);
+      if (member) {
+        object.*field.member = std::move(member).value();
+      } else {
+        failure = std::move(member).error();
       }
-      object.*field.member = std::move(member).value();
-      return true;
-    };
-    for_each_field(take);
+      return !failure;
+    });
     if (failure) return *std::move(failure);
     return object;
   }
 
- private:
+  template <class... Members>
+  static Result<T> construct(Result<Members>... members) {
+    for (const Error* failure : {(members ? nullptr : &members.error())...}) {
+      if (failure != nullptr) return *failure;
+    }
+    return T(std::move(members).value()...);
+  }
+
+  template <class Member, class Value = std::remove_const_t<Member>>
+  static Result<Value> read_member(const FieldMembers& members,
+                                   const TypedField<T, Member>& field) {
+    if (const auto* const found = find_member(members, field.name)) {
+      auto member = FieldCodec<Value>::read(*found);
+      if (!member) return in_field(field.name, std::move(member).error());
+      return member;
+    }
+    if (!is_field_container<Value> || is_left_out(members, field.name)) {
+      if (auto empty = FieldCodec<Value>::read({})) return empty;
+    }
+    return in_field(field.name, field_error("is missing. Send it, or make it optional."));
+  }
+
+  static bool is_left_out(const FieldMembers& members, std::string_view name) {
+    static constexpr auto known = std::apply(
+        [](const auto&... field) {
+          return std::array<std::string_view, sizeof...(field)>{field.name...};
+        },
+        postrider_fields(static_cast<const T*>(nullptr)));
+    return find_member(members, name) == nullptr && was_left_out(name, members, known);
+  }
+
   template <class Member>
-  static FieldCodec<Member> codec_of(const TypedField<T, Member>&) {
+  static FieldCodec<std::remove_const_t<Member>> codec_of(const TypedField<T, Member>&) {
     return {};
   }
   /// Until `visit` says false.
@@ -353,16 +505,49 @@ template <IntegrationEvent T>
   return postrider_event_name(static_cast<const T*>(nullptr));
 }
 
+/// What a job can have as its payload or its result.
+template <class T>
+concept JobPayload = DescribedStruct<T> || std::same_as<T, JsonText>;
+
+/// Errors: `invalid_argument` with the path of what cannot be written.
+template <class T>
+[[nodiscard]] Result<std::string> encode_payload(const T& value,
+                                                 const Codec& codec = json_codec()) {
+  if constexpr (std::same_as<T, JsonText>) {
+    if (const auto parsed = json_codec().decode(value.text); !parsed) return parsed.error();
+    return value.text;
+  } else {
+    const auto fields = FieldCodec<T>::write(value);
+    if (!fields) return in_event(fields.error());
+    auto payload = codec.encode(*fields);
+    if (!payload) return in_event(std::move(payload).error());
+    return payload;
+  }
+}
+
+/// Errors: `invalid_argument` with the path of what does not fit; those of the codec.
+template <class T>
+[[nodiscard]] Result<T> decode_payload(std::string_view payload,
+                                       const Codec& codec = json_codec()) {
+  if constexpr (std::same_as<T, JsonText>) {
+    return JsonText{std::string(payload)};
+  } else {
+    const auto fields = codec.decode(payload);
+    if (!fields) return fields.error();
+    auto value = FieldCodec<T>::read(*fields);
+    if (!value) return in_event(std::move(value).error());
+    return value;
+  }
+}
+
 /// The event to give to an outbox. Errors: `invalid_argument` with the path of what cannot be
 /// written; nothing has been sent to the database then, and its transaction goes on.
 template <IntegrationEvent T>
 [[nodiscard]] Result<NewEvent> make_event(const T& value,
                                           std::optional<Aggregate> aggregate = std::nullopt,
                                           const Codec& codec = json_codec()) {
-  const auto fields = FieldCodec<T>::write(value);
-  if (!fields) return in_event(fields.error());
-  auto payload = codec.encode(*fields);
-  if (!payload) return in_event(std::move(payload).error());
+  auto payload = encode_payload(value, codec);
+  if (!payload) return std::move(payload).error();
   NewEvent event;
   event.aggregate = std::move(aggregate);
   event.type = event_name<T>();
@@ -380,11 +565,7 @@ template <IntegrationEvent T>
 [[nodiscard]] Result<T> decode_event(std::string_view type, std::string_view payload,
                                      const Codec& codec = json_codec()) {
   if (type != event_name<T>()) return wrong_event_type(event_name<T>(), type);
-  const auto fields = codec.decode(payload);
-  if (!fields) return fields.error();
-  auto value = FieldCodec<T>::read(*fields);
-  if (!value) return in_event(std::move(value).error());
-  return value;
+  return decode_payload<T>(payload, codec);
 }
 
 }  // namespace postrider
@@ -410,7 +591,7 @@ template <IntegrationEvent T>
   static_assert(::postrider::is_field_type<decltype(Type::field)>,                             \
                 "POSTRIDER: " #Type "::" #field                                                \
                 " has a type that an event cannot hold. Use std::string, an integer, double, " \
-                "bool, Timestamp, std::optional, std::vector, std::map<std::string, T>, an "   \
+                "bool, Timestamp, Uuid, an optional, vector, set or map with string keys, an " \
                 "enum class, or a struct described by POSTRIDER_STRUCT.");
 #define POSTRIDER_FIELD(Type, field)                       \
   , ::postrider::TypedField<Type, decltype(Type::field)> { \
@@ -440,6 +621,35 @@ template <IntegrationEvent T>
   POSTRIDER_STRUCT(Type __VA_OPT__(, ) __VA_ARGS__)                                          \
   [[maybe_unused]] constexpr ::std::string_view postrider_event_name(const Type*) {          \
     return name;                                                                             \
+  }
+
+#define POSTRIDER_CLASS_FIELD(Type, field)                         \
+  , ::postrider::TypedField<Type, decltype(Type::field)> {         \
+    ::postrider::without_trailing_underscore(#field), &Type::field \
+  }
+// Inside the class, the members' own names would shadow them.
+#define POSTRIDER_BINDING(prefix, field) , prefix##field
+#define POSTRIDER_BINDINGS(first, ...) \
+  bound_##first POSTRIDER_EACH(POSTRIDER_BINDING, bound_, __VA_ARGS__)
+
+#define POSTRIDER_CLASS(Type, ...)                                                              \
+  [[maybe_unused]] friend constexpr auto postrider_fields(const Type*) {                        \
+    return ::postrider::typed_fields(                                                           \
+        nullptr POSTRIDER_EACH(POSTRIDER_CLASS_FIELD, Type, __VA_ARGS__));                      \
+  }                                                                                             \
+  [[maybe_unused]] friend void postrider_every_member_is_listed(const Type& postrider_object) { \
+    static_assert(                                                                              \
+        ::postrider::can_be_rebuilt<Type>(postrider_fields(static_cast<const Type*>(nullptr))), \
+        "POSTRIDER: " #Type " needs a constructor that takes the listed members.");             \
+    [[maybe_unused]] const auto& [POSTRIDER_BINDINGS(__VA_ARGS__)] = postrider_object;          \
+  }
+
+#define POSTRIDER_CLASS_EVENT(Type, name, ...)                                                 \
+  POSTRIDER_CLASS(Type, __VA_ARGS__)                                                           \
+  [[maybe_unused]] friend constexpr ::std::string_view postrider_event_name(const Type*) {     \
+    static_assert(::postrider::is_event_name(name),                                            \
+                  "POSTRIDER: the name of an event has 1 to 255 printable ASCII characters."); \
+    return name;                                                                               \
   }
 
 #define POSTRIDER_ENUM(Type, ...)                                      \

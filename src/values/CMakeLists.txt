@@ -46,6 +46,7 @@ postrider_library(values
     schedule.cpp
     stderr_observer.cpp
     target_state.cpp
+    trace_scope.cpp
     typed_event.cpp
     webhook.cpp
     task_bytes.hpp

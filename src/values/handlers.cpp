@@ -9,6 +9,9 @@
 #include <string>
 #include <typeinfo>
 
+#include <postrider/job_operations.hpp>
+#include <postrider/trace_scope.hpp>
+
 #include "values/job_check.hpp"
 
 namespace postrider {
@@ -62,6 +65,8 @@ JobOutcome job_outcome_of(const std::exception_ptr& thrown) {
   } catch (const RetryableError& error) {
     return error.delay() ? JobOutcome::retry_in(*error.delay(), error.code())
                          : JobOutcome::retry(error.code());
+  } catch (const Exception& failure) {
+    return job_outcome_of(Result<void>(failure.error()));
   } catch (const std::bad_alloc&) {
     return out_of_memory();
   } catch (const std::exception& error) {
@@ -83,7 +88,21 @@ JobOutcome job_outcome_of(const Result<void>& result) {
 }
 
 JobOutcome handler_parts::undecodable(const Error& error) {
-  return JobOutcome::fail(job_code::undecodable, error.message);
+  auto outcome =
+      JobOutcome::retry_in(Handlers::no_handler_delay, job_code::invalid_payload, error.message);
+  outcome.kind = JobOutcome::Kind::snooze;
+  return outcome;
+}
+
+JobOutcome handler_parts::completed_with(const Result<std::string>& json) {
+  if (json) return JobOutcome::done_with(*json);
+  auto outcome = JobOutcome::done();
+  outcome.code = job_code::result_not_json;
+  return outcome;
+}
+
+bool handler_parts::was_enqueued(const Task& task) {
+  return task.job.route == enqueue_route || task.event->type == task.job.job;
 }
 
 std::vector<std::string> Handlers::validate() const {
@@ -137,6 +156,7 @@ JobOutcome Handlers::run(const Task& task, Attempt& attempt) const noexcept {
   if (bound == bindings_.end()) return no_handler_here();
   if (!task.event || !task.malformed.empty()) return unreadable(task);
   try {
+    const TraceScope trace(task.event->headers);
     return bound->second.call({task, attempt, services_, *codec_});
   } catch (...) {
     return judge(std::current_exception());

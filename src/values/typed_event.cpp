@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <cmath>
 
@@ -56,29 +57,53 @@ std::optional<std::chrono::seconds> take_time_of_day(std::string_view& text) {
   const auto minutes = take_number(text, 2);
   if (!minutes || *minutes > 59 || !take(text, ':')) return std::nullopt;
   const auto seconds = take_number(text, 2);
-  if (!seconds || *seconds > 59) return std::nullopt;
+  // A leap second becomes the first second of the next minute.
+  if (!seconds || *seconds > 60) return std::nullopt;
   return std::chrono::seconds(*hours * 3600 + *minutes * 60 + *seconds);
 }
 
-/// None is no fraction; more than six digits would be lost, so they are no time.
+/// Digits beyond the microsecond are dropped.
 std::optional<std::chrono::microseconds> take_fraction(std::string_view& text) {
   if (!take(text, '.')) return std::chrono::microseconds(0);
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  if (digits == 0 || digits > 6) return std::nullopt;
-  int number = *take_number(text, digits);
-  for (auto i = digits; i < 6; ++i)
-    number *= 10;
+  if (digits == 0) return std::nullopt;
+  int number = 0;
+  for (std::size_t i = 0; i < 6; ++i)
+    number = number * 10 + (i < digits ? text[i] - '0' : 0);
+  text.remove_prefix(digits);
   return std::chrono::microseconds(number);
+}
+
+std::optional<std::chrono::minutes> take_offset(std::string_view& text) {
+  if (take(text, 'Z') || take(text, 'z')) return std::chrono::minutes(0);
+  const bool is_west = take(text, '-');
+  if (!is_west && !take(text, '+')) return std::nullopt;
+  const auto hours = take_number(text, 2);
+  if (!hours || *hours > 23 || !take(text, ':')) return std::nullopt;
+  const auto minutes = take_number(text, 2);
+  if (!minutes || *minutes > 59) return std::nullopt;
+  return std::chrono::minutes((*hours * 60 + *minutes) * (is_west ? -1 : 1));
 }
 
 std::optional<Timestamp> parse_time(std::string_view text) {
   const auto date = take_date(text);
-  if (!date || !take(text, 'T')) return std::nullopt;
+  if (!date || !(take(text, 'T') || take(text, 't') || take(text, ' '))) return std::nullopt;
   const auto time = take_time_of_day(text);
   if (!time) return std::nullopt;
   const auto fraction = take_fraction(text);
-  if (!fraction || text != "Z") return std::nullopt;
-  return Timestamp(*date + *time + *fraction);
+  const auto offset = take_offset(text);
+  if (!fraction || !offset || !text.empty()) return std::nullopt;
+  return Timestamp(*date + *time + *fraction - *offset);
+}
+
+/// Returns the same for orderId, OrderID and order_id.
+std::string letters_of(std::string_view name) {
+  std::string letters;
+  for (const char c : name) {
+    if (c != '_' && c != '-')
+      letters += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return letters;
 }
 
 }  // namespace
@@ -115,7 +140,7 @@ Result<Timestamp> timestamp_from(const FieldValue& value) {
   if (text) {
     if (const auto time = parse_time(*text)) return *time;
   }
-  return type_error("a time in UTC such as 2026-01-31T12:00:00.5Z");
+  return type_error("a time with a zone, such as 2026-01-31T12:00:00.5Z");
 }
 
 Result<std::int64_t> signed_from(const FieldValue& value, std::int64_t least, std::int64_t most) {
@@ -185,6 +210,42 @@ const FieldValue* find_member(const FieldMembers& members, std::string_view name
   const auto found = std::find_if(members.begin(), members.end(),
                                   [&](const auto& member) { return member.name == name; });
   return found == members.end() ? nullptr : &found->value;
+}
+
+Result<Uuid> uuid_from(const FieldValue& value) {
+  if (const auto* text = std::get_if<std::string>(&value.content)) {
+    if (auto uuid = Uuid::parse(*text)) return uuid;
+  }
+  return type_error("a UUID");
+}
+
+void sort_content(FieldValue& container) {
+  if (auto* members = std::get_if<FieldMembers>(&container.content)) {
+    std::ranges::sort(*members, {}, &FieldMember::name);
+    return;
+  }
+  std::multimap<std::string, FieldValue> by_json;
+  auto& items = std::get<FieldItems>(container.content);
+  for (auto& item : items) {
+    const auto json = json_codec().encode(item);
+    by_json.emplace(json ? *json : "", std::move(item));
+  }
+  items.clear();
+  for (auto& [json, item] : by_json)
+    items.push_back(std::move(item));
+}
+
+bool was_left_out(std::string_view name, const FieldMembers& members,
+                  std::span<const std::string_view> known) {
+  bool fits = members.empty();
+  for (const auto& member : members) {
+    if (std::ranges::find(known, member.name) != known.end()) {
+      fits = true;
+    } else if (letters_of(member.name) == letters_of(name)) {
+      return false;
+    }
+  }
+  return fits;
 }
 
 Error wrong_event_type(std::string_view wanted, std::string_view given) {

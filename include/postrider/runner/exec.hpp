@@ -17,6 +17,10 @@
 
 #include <postrider/job_runner.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 /// What becomes of what a command writes to its standard output and standard error.
@@ -77,3 +81,5 @@ struct ExecOptions {
 [[nodiscard]] std::unique_ptr<JobRunner> make_exec_runner(ExecOptions options);
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

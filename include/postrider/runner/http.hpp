@@ -12,6 +12,10 @@
 
 #include <postrider/job_runner.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 struct HttpRunnerOptions {
@@ -41,3 +45,5 @@ struct HttpRunnerOptions {
 [[nodiscard]] std::unique_ptr<JobRunner> make_http_runner(HttpRunnerOptions options);
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

@@ -19,6 +19,10 @@
 #include <postrider/job_runner.hpp>
 #include <postrider/result.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 inline constexpr std::size_t most_runner_processes = 1000;
@@ -41,3 +45,5 @@ struct ProcessOptions {
     Handlers handlers, std::size_t slots, AttemptDesk& desk, const ProcessOptions& options = {});
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

@@ -17,6 +17,10 @@
 #include <postrider/job_runner.hpp>
 #include <postrider/notice.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider {
 
 struct StdioOptions {
@@ -59,3 +63,5 @@ struct StdioOptions {
                                                                    AttemptDesk& desk);
 
 }  // namespace postrider
+
+#pragma pop_macro("slots")

@@ -97,8 +97,8 @@ class Flow {
                                                    const Event& event) -> Result<void> {
       const auto cause = decode_event<Cause>(event.type, event.payload);
       if (!cause) return cause.error();
-      const Emitter<Effects...> emit(outbox, event, limit);
-      return std::invoke(handler, connection, *cause, emit);
+      const Emitter<Effects...> emitter(outbox, event, limit);
+      return std::invoke(handler, connection, *cause, emitter);
     };
     handlers_.emplace(type<Cause>(), run);
     manifest_.reactions.push_back({type<Cause>(), {type<Effects>()...}});

@@ -20,6 +20,10 @@
 #include <postrider/schedule_store.hpp>
 #include <postrider/testing/manual_clock.hpp>
 
+// Qt defines this name as a macro.
+#pragma push_macro("slots")
+#undef slots
+
 namespace postrider::testing {
 
 /// A change by a person, as the audit has it.
@@ -87,3 +91,5 @@ class ScheduleStoreConformance : public ::testing::TestWithParam<ScheduleStoreCa
     const ::testing::TestParamInfo<ScheduleStoreCase>& info);
 
 }  // namespace postrider::testing
+
+#pragma pop_macro("slots")

@@ -1,0 +1,29 @@
+#pragma once
+/// \file
+/// `TraceScope` passes a W3C trace context on to events and jobs.
+
+#include <postrider/event.hpp>
+
+namespace postrider {
+
+/// While it lives, the events and jobs that this thread writes through postrider/client.hpp get the
+/// `traceparent` and `tracestate` of `headers`, unless they have their own. A worker opens one
+/// around each handler.
+///
+/// Requires: it is destroyed on its own thread, so it must not live across a `co_await`.
+class TraceScope {
+ public:
+  explicit TraceScope(const Headers& headers);
+  ~TraceScope();
+  TraceScope(const TraceScope&) = delete;
+  TraceScope& operator=(const TraceScope&) = delete;
+
+  /// Adds the context of the thread's innermost scope, if there is one.
+  static void inject(Headers& headers);
+
+ private:
+  Headers context_;
+  const TraceScope* outer_;
+};
+
+}  // namespace postrider
