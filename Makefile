@@ -1,14 +1,15 @@
 # The front door. CMake does the building (CMakePresets.json); this file only names the usual tasks.
 
-# The preset that `make`, `make demo` and `make test` use; the result is in build/$(PRESET).
+# The result is in build/$(PRESET). Unless a preset is given, the daily loop does not optimise.
+daily := $(or $(PRESET),dev)
 PRESET ?= release
-# For `make test`: one label or several, separated by commas. Empty: all tests.
+# For `make test` and `make test-all`: folders of tests, such as jobs,sagas.
 T ?=
 # For `make test-full`: one of tests/parts.txt. Empty: those that have not passed on this commit.
 PART ?=
 # For `make dist`: arm64 also cross-builds into build/dist-arm64. Empty: only this machine's packages.
 ARCH :=
-# For `make check`: a test program, and a GoogleTest filter.
+# For `make check`: a test program or the name of a test, and a pattern for the cases in it.
 P ?=
 F ?= *
 # For `make bench`: options such as --pairs 3 or --only writer.
@@ -17,14 +18,12 @@ B ?=
 MINUTES ?= 60
 
 # Instrumented programs are slow, so they run what finds most.
-sanitized_labels := unit,conformance,scenarios
+sanitized_labels := unit,stores,scenarios
 # What `make test-full` runs once more, on current servers.
-server_labels := conformance,scenarios,consumers,sagas
+server_labels := stores,connectors,scenarios,inbox,sagas
 
 comma := ,
 labels := $(subst $(comma), ,$(T))
-# $(call if_testing,LABEL...,COMMAND) is the command if one of these labels is going to run.
-if_testing = $(if $(if $(labels),$(filter $(1),$(labels)),all),$(2))
 
 # The architecture to cross-build for: empty if ARCH is this machine's, by Debian's or the kernel's name.
 debian_name = $(patsubst x86_64,amd64,$(patsubst aarch64,arm64,$(1)))
@@ -38,7 +37,7 @@ configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON
 build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
-.PHONY: build demo dist dist-native deb reference docs check test test-full soak bench
+.PHONY: build demo dist dist-native deb reference schema docs check test test-all test-full soak bench
 .PHONY: test-deps test-build current-servers bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
@@ -77,26 +76,35 @@ deb: ## Build Debian packages that use this system's libraries: build/release/pa
 	$(MAKE) build
 	cpack --config build/$(PRESET)/CPackConfig.cmake
 
-check: ## Build and run one test program, unoptimised: P=core_unit_test F='*lease*'
-	scripts/check '$(P)' '$(F)'
+check: ## Build and run one test of any language: P=core_unit_test F='*lease*', or P=replay_test.OnSqlite
+	scripts/check '$(daily)' '$(P)' '$(F)'
 
-test-deps: ## Install the packages, servers and drivers that the tests need
+test: ## Test every feature on SQLite and PostgreSQL; needs only apt. T=jobs,sagas for whole folders
+ifdef T
+	$(MAKE) test-all PRESET=$(daily)
+else
+	scripts/install-deps run build quick
+	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
+	cmake --build --preset $(daily) --target tests_quick
+	scripts/run-tests --build-dir build/$(daily) --quick
+endif
+
+test-deps: ## Install the packages, servers and drivers that `make test-all` needs
 	scripts/run-tests --check-labels $(T)
-	scripts/install-deps run build test $(call if_testing,package browser,dist) \
-	  $(call if_testing,compile,lint)
-	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
-	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
-	$(call if_testing,clients package,scripts/fetch-clients)
-	$(call if_testing,clients package browser,scripts/build-java --fetch clients/java tests/clients/java)
-	$(call if_testing,clients,scripts/fetch-orms || [ $$? = 69 ]) # 69: no micromamba, so a skip
-	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
-	$(call if_testing,consumers chaos process,scripts/fetch-venv producers)
-	$(call if_testing,sagas,scripts/fetch-mermaid)
-	$(call if_testing,cli,scripts/fetch-recipes)
-	$(call if_testing,package,scripts/fetch-kubernetes)
-	$(call if_testing,package browser,scripts/fetch-librdkafka)
+	scripts/install-deps run build test dist lint
+	scripts/fetch-kafka
+	scripts/fetch-mysql
+	scripts/fetch-clients
+	scripts/build-java --fetch clients/java tests/clients/java
+	scripts/fetch-orms || [ $$? = 69 ] # 69: no micromamba, so a skip
+	scripts/fetch-moto
+	scripts/fetch-venv producers
+	scripts/fetch-mermaid
+	scripts/fetch-recipes
+	scripts/fetch-kubernetes
+	scripts/fetch-librdkafka
 
-test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
+test-all: test-deps ## Run the tests of CI, which add MySQL, the brokers, all clients and the packages
 	$(configure_tests)
 	$(build_targets) $(if $(labels),$(addprefix tests_,$(labels)),all)
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
@@ -104,7 +112,7 @@ test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli 
 test-full: ## Run the slower tests, in parts of at most 25 minutes; PART=soak for one of tests/parts.txt
 	MAKE='$(MAKE)' scripts/run-parts $(PART)
 
-# What every part needs: the build of `make test`, and the downloads that only parts use.
+# What every part needs: the build of `make test-all`, and the downloads that only parts use.
 test-build: test-deps
 	scripts/fetch-postfix
 	scripts/fetch-kafka 4
@@ -122,9 +130,9 @@ endef
 part-%:
 	$(call run_part,$*)
 
-part-package:
+part-packaging:
 	scripts/install-deps recipes
-	$(call run_part,package)
+	$(call run_part,packaging)
 
 part-arm64:
 	scripts/install-deps images
@@ -145,21 +153,31 @@ part-current-servers: current-servers
 	$(run_on_current_servers) $(server_labels)
 
 part-current-brokers: current-servers
-	$(build_targets) tests_part_brokers
-	$(run_on_current_servers) --part brokers $(server_labels)
+	$(build_targets) tests_part_connectors
+	$(run_on_current_servers) --part connectors $(server_labels)
 
 soak: ## Run relays and workers under random faults, then check the guarantees; MINUTES=60
 	scripts/install-deps run build test
 	$(configure_tests)
 	$(build_targets) postrider chaos-proxy postgres-supervisor
 	cd tests/faults && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
-	  POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest chaos_test
+	  PYTHONPATH=../support/python POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest chaos_test
+
+# Runs tests in the mode in which they write what they otherwise compare.
+regenerate = CI=true POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(daily) --output-on-failure -R
 
 reference: ## Generate docs/reference and the tables of metrics from the source
-	$(configure_tests)
-	$(build_targets) postrider postrider-manual
-	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
-	  -R 'the_reference_is_current|lists_exactly_the_exported'
+	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
+	cmake --build --preset $(daily) --target test_tools
+	$(regenerate) 'the_reference_is_current|lists_exactly_the_exported'
+
+schema: ## Generate all that follows from the migrations: current.sql, the clients' files, golden files
+	scripts/install-deps run build test
+	scripts/fetch-mysql
+	scripts/fetch-clients
+	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
+	cmake --build --preset $(daily) --target test_tools sqlite_store_test postgres_process_test mariadb_process_test
+	$(regenerate) 'current_schema_test|shipped_schema|Schema.*(golden|The_migrations_make)|^mysql/mariadb_process_test$$'
 
 docs: ## Build the documentation site, with search and the clients' reference: build/docs/site
 	scripts/install-deps run build test lint

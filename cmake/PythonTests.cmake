@@ -6,14 +6,15 @@ function(postrider_add_unittest test name modules)
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "${test}: unexpected arguments: ${arg_UNPARSED_ARGUMENTS}")
   endif()
-  set(command /usr/bin/python3 -B -m unittest -v ${name})
+  set(command "${PROJECT_SOURCE_DIR}/tests/support/run-unittest" /usr/bin/python3 -B -m unittest -v ${name})
   add_test(NAME ${test} COMMAND ${command} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
   postrider_part("${arg_PART}" ${test})
   if(arg_AGAIN_IN)
     postrider_repeat_in_part(${arg_AGAIN_IN} ${test} ${command})
   endif()
   set_tests_properties(${test} PROPERTIES
-    TIMEOUT 600 SKIP_REGULAR_EXPRESSION "OK \\(skipped=" FIXTURES_REQUIRED "${arg_FIXTURES}"
+    TIMEOUT 600 SKIP_REGULAR_EXPRESSION "OK \\(skipped=" SKIP_RETURN_CODE 77
+    FIXTURES_REQUIRED "${arg_FIXTURES}"
     ENVIRONMENT "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR};PYTHONPATH=${PROJECT_SOURCE_DIR}/${modules}")
   if(NOT TARGET postrider OR NOT POSTRIDER_HAS_SQLITE OR NOT POSTRIDER_HAS_HTTP
      OR (name MATCHES "Postgres" AND NOT POSTRIDER_HAS_POSTGRES))

@@ -231,7 +231,7 @@ endfunction()
 #     PROPERTIES RUN_SERIAL ON)
 #
 # With PART, that part of `make test-full` builds and runs the program. With FOR, it runs only the
-# tests that match one of these patterns of --gtest_filter, and `make test` runs the others.
+# tests that match one of these patterns of --gtest_filter, and `make test-all` runs the others.
 #
 # With ONE_PROCESS ON the program is a single test of CTest: for tests that share what is slow to
 # make, and for properties whose values are lists, which the discovery cannot pass on.

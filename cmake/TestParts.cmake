@@ -1,4 +1,4 @@
-# Where a test runs. It runs in `make test`, unless its declaration names one of tests/parts.txt.
+# Where a test runs. It runs in `make test-all`, unless its declaration names one of tests/parts.txt.
 # Then it has the label part:<name>, and only `make test-full` builds and runs it.
 
 set(parts_file "${PROJECT_SOURCE_DIR}/tests/parts.txt")
@@ -20,7 +20,7 @@ endfunction()
 
 # postrider_part(<part> <test>...)
 #
-# Puts tests of add_test into a part. An empty part leaves them in `make test`. The functions that
+# Puts tests of add_test into a part. An empty part leaves them in `make test-all`. The functions that
 # declare tests call this for their argument PART.
 function(postrider_part part)
   if(part)
@@ -33,7 +33,7 @@ endfunction()
 
 # postrider_part_needs(<part> <target>...)
 #
-# Targets that only this part needs, so that `make test` does not build them.
+# Targets that only this part needs, so that `make test-all` does not build them.
 function(postrider_part_needs part)
   postrider_check_part(${part})
   set_target_properties(${ARGN} PROPERTIES EXCLUDE_FROM_ALL ON)
@@ -118,12 +118,16 @@ endfunction()
 
 # postrider_add_label_targets()
 #
-# Adds tests_<label> for each label, and tests_part_<part> for what a part needs besides `all`. It
-# is called last, when all targets are known.
+# Adds tests_<label> for each label, tests_quick for tests/quick.txt, and tests_part_<part> for what
+# a part needs besides `all`. It is called last, when all targets are known.
 function(postrider_add_label_targets)
   # The programs that CTest's fixtures and the Python tests start.
   postrider_target_of(test_tools
     postrider postrider-manual chaos-proxy mariadb-supervisor postgres-supervisor rabbitmq-supervisor)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tests/quick.txt)
+  file(STRINGS tests/quick.txt quick REGEX "^[a-z]")
+  string(REPLACE " " ";" quick "${quick}")
+  postrider_target_of(tests_quick test_tools ${quick})
   list(TRANSFORM POSTRIDER_PARTS PREPEND part_ OUTPUT_VARIABLE parts)
   get_property(labels GLOBAL PROPERTY POSTRIDER_ALL_LABELS)
   list(REMOVE_DUPLICATES labels)

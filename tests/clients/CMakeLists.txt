@@ -66,11 +66,11 @@ set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
 set(on_postgres_and_sqlite postgres sqlite mysql:clients mariadb:mariadb)
 foreach(language python typescript go)
   client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test starts_test)
-  # On MySQL, `make test` uses only the first driver.
+  # On MySQL, `make test-all` uses only the first driver.
   client_tests(${language}.all_drivers ${language} ON mysql:clients
                RUN contract_test transactions_test starts_test jobs_test)
   if(postgres IN_LIST stores AND TARGET postrider_consumer_redis)
-    # `make test` uses only the first driver, and no PgBouncer.
+    # `make test-all` uses only the first driver, and no PgBouncer.
     client_test(${language}.receiving "${language}_client;postgres"
                 "CLIENT_LANGUAGE=${language};CLIENT_STORE=postgres" AGAIN_IN stores -m unittest -v receiving_test)
   endif()
@@ -129,7 +129,7 @@ endforeach()
 client_tests(faults python ON postgres:clients mysql:clients mariadb:mariadb RUN faults_test.Server)
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 
-# The programs of each release, with today's clients. `make test` has the tables of values that need no compiler.
+# The programs of each release, with today's clients. `make test-all` has the tables of values that need no compiler.
 function(released_programs commit test part)
   string(TOLOWER ${test} name)
   string(REGEX MATCH "^[a-z]+" language ${name})

@@ -3,7 +3,7 @@
 postrider_test_folder()
 
 postrider_python_tests(interface_test Interface)
-# `make test` migrates the last release's databases, and one of each earlier release.
+# `make test-all` migrates the last release's databases, and one of each earlier release.
 set(quick_databases Sqlite.7 Sqlite.18 Sqlite.23_works_before_it_is_migrated Postgres.13 Postgres.23
                     Mysql.23)
 foreach(class Sqlite Postgres Mysql Mariadb)

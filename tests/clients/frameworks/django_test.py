@@ -142,7 +142,8 @@ class Project(unittest.TestCase):
         self.assertEqual(work.returncode, 0, log.read_text())
 
     def test_the_tests_of_the_example_and_of_the_contract_pass_without_the_program(self):
-        shutil.copy(SOURCE / "tests/clients/frameworks/django_project/contract.py", self.project / "accounts/test_contract.py")
+        shutil.copy(SOURCE / "tests/clients/frameworks/django_project/contract.py",
+                    self.project / "accounts/test_contract.py")
         self.configure("""
             DATABASES["other"] = {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}
             POSTRIDER["OPENTELEMETRY"] = True

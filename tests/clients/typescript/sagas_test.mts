@@ -1,4 +1,4 @@
-/** What only TypeScript can get wrong in a saga, and the helpers for tests. tests/features/sagas/code has the shared cases. */
+/** What only TypeScript can get wrong in a saga, and the helpers for tests. tests/features/sagas has the rest. */
 
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";

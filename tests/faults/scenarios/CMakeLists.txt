@@ -44,7 +44,7 @@ endforeach()
 
 # A column of the matrix: world_<name>.cpp becomes scenario_<name>_test, which plays all scenarios
 # on the stores that scenario_test.cpp chooses. FIXTURE names a server that CTest starts.
-# The part `scenarios` plays it on every store. With PART scenarios, `make test` does not play it.
+# The part `scenarios` plays it on every store. With PART scenarios, `make test-all` does not play it.
 function(postrider_scenario_destination source publisher)
   cmake_parse_arguments(PARSE_ARGV 2 column "" "FIXTURE;PART" "DEPENDS")
   if(NOT TARGET postrider_${publisher})

@@ -7,7 +7,7 @@ import subprocess
 import application
 from harness import BUILD, PATIENCE, need
 
-TARGET = BUILD / "tests/features/adoption/java/tests/features/adoption/modulith/target"  # from the fixture modulith.build
+TARGET = BUILD / "tests/features/adoption/java/tests/features/adoption/modulith/target"  # from modulith.build
 EVENTS = "org.springframework.modulith.events"
 WITHOUT_JDBC = f"{EVENTS}.jdbc.JdbcEventPublicationAutoConfiguration"
 WITHOUT_JPA = f"{EVENTS}.jpa.JpaEventPublicationAutoConfiguration,{EVENTS}.jpa.archiving.ArchivingAutoConfiguration"

@@ -45,5 +45,5 @@ if(TARGET postrider_store_sqlite AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
   add_dependencies(cli_streams_test postrider)
 endif()
 
-postrider_python_test(aws_test)
+postrider_python_test(cli_aws_test)
 postrider_python_tests(typed_input_test TypedInput)

@@ -97,8 +97,8 @@ class ReceiveLoop(Loop):
 
     def offer(self, items):
         lines = "".join(json.dumps([str(item.number), item.key, item.payload]) + "\n" for item in items)
-        subprocess.run([self.python, "-B", "-W", "ignore", SOURCE / "tests/features/inbox/offer_messages.py", self.broker,
-                        self.queue], input=lines, text=True, check=True)
+        subprocess.run([self.python, "-B", "-W", "ignore", SOURCE / "tests/features/inbox/offer_messages.py",
+                        self.broker, self.queue], input=lines, text=True, check=True)
 
     def handled(self):
         return list(self.endpoint.accepted)

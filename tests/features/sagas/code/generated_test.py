@@ -1,7 +1,7 @@
 """Generates sagas from seeds, fails each of their steps in turn, and checks a ledger of their effects.
 
 Two releases of the code share the queue. The second has a higher version, and steps under `patched`. To repeat one
-seed, set SAGA_SEED. `make test` fails only a few steps of one seed.
+seed, set SAGA_SEED. `make test-all` fails only a few steps of one seed.
 """
 
 import collections

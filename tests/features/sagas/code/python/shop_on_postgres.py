@@ -1,4 +1,4 @@
-"""Runs a program of examples/python/shop_saga with PostgreSQL in place of shop.db. The arguments are its file and its own."""
+"""Runs a program of examples/python/shop_saga on PostgreSQL. The arguments are its file and its own."""
 
 import os
 import runpy

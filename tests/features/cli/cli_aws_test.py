@@ -23,7 +23,8 @@ class Aws(Deployment):
         if found.returncode != 0:
             raise (AssertionError if os.environ.get("CI") else unittest.SkipTest)("run scripts/fetch-moto")
         server = cls.enterClassContext(subprocess.Popen(
-            [found.stdout.strip(), "-B", SOURCE / "tests/connectors/aws/aws_server.py", "0"], stdout=subprocess.PIPE, text=True))
+            [found.stdout.strip(), "-B", SOURCE / "tests/connectors/aws/aws_server.py", "0"],
+            stdout=subprocess.PIPE, text=True))
         cls.addClassCleanup(server.kill)
         cls.moto = Client(f"http://127.0.0.1:{server.stdout.readline().split()[-1]}")
 
