@@ -56,6 +56,7 @@ file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-bystander"
 exec /usr/bin/python3 -B '${CMAKE_CURRENT_SOURCE_DIR}/bystander.py' \"$@\"
 "
      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+target_compile_definitions(bench PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 target_compile_options(bench PRIVATE -O0)  # It only starts the others.
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Tests scripts/bench-report on invented results and a copy of bench/RESULTS.md."""
+"""Tests scripts/bench-report on invented results and a copy of bench/README.md."""
 
 import json
 import shutil
@@ -15,27 +15,32 @@ class ReportTest(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.folder)
-        self.page = Path(shutil.copy(ROOT / "bench/RESULTS.md", self.folder))
+        self.page = Path(shutil.copy(ROOT / "bench/README.md", self.folder))
 
     def publish(self, figures: dict[str, list[list[float]]], failed: tuple[str, ...] = ()) -> str:
         results = self.folder / "results.json"
         results.write_text(json.dumps({
             "cpu": "Test CPU", "cores": 2, "events_small": 300, "events_large": 600, "pairs": 3,
-            "failed": failed,
+            "version": "9.8.7", "failed": failed,
             "figures": {name: {"unit": "u", "pairs": pairs} for name, pairs in figures.items()}}))
-        subprocess.run([ROOT / "scripts/bench-report", results, "--publish", self.page],
-                       check=True, stdout=subprocess.DEVNULL)
+        self.printed = subprocess.check_output(
+            [ROOT / "scripts/bench-report", results, "--publish", self.page], text=True)
         return self.page.read_text(encoding="utf-8")
 
     def test_a_goal_judges_the_median_ratio_or_the_value(self) -> None:
-        page = self.publish({"publisher_mail": [[100, 70], [200, 150], [1000, 900]],
-                             "takeover_killed": [[0, 900], [0, 2500], [0, 1000]],
-                             "unknown": [[10, 5]]})
+        self.publish({"publisher_mail": [[100, 70], [200, 150], [1000, 900]],
+                      "takeover_killed": [[0, 900], [0, 2500], [0, 1000]],
+                      "unknown": [[10, 5]]})
         self.assertIn("| `publisher_mail` | u | 150 | 200 | 0.75 | 0.70 to 0.90 | 0.8 or more "
-                      "| **no** |", page)
+                      "| **no** |", self.printed)
         self.assertIn("| `takeover_killed` | u | 1,000 |  |  | 900 to 2,500 | 2,000 or less | yes |",
-                      page)
-        self.assertIn("| `unknown` | u | 5 | 10 | 0.50 | one round |  |  |", page)
+                      self.printed)
+        self.assertIn("| `unknown` | u | 5 | 10 | 0.50 | one round |  |  |", self.printed)
+
+    def test_the_page_names_the_version_and_no_goal(self) -> None:
+        page = self.publish({"publisher_mail": [[100, 70]]})
+        self.assertIn("version 9.8.7", page)
+        self.assertIn("| `publisher_mail` | u | 70 | 100 | 0.70 | one round |\n", page)
 
     def test_a_run_replaces_all_earlier_figures_and_keeps_the_prose(self) -> None:
         prose = self.page.read_text(encoding="utf-8").partition("<!-- end -->")[2]

@@ -123,7 +123,8 @@ std::vector<std::string> Run::block_names() {
 }
 
 bool Run::measure(const std::function<void(const nlohmann::ordered_json&)>& keep) {
-  results_ = {{"cpu", cpu_model()},
+  results_ = {{"version", POSTRIDER_VERSION},
+              {"cpu", cpu_model()},
               {"cores", sysconf(_SC_NPROCESSORS_ONLN)},
               {"events_small", sizes_.small},
               {"events_large", sizes_.large},

@@ -7,11 +7,12 @@ from typing import Any, NamedTuple
 
 import heaps
 from block import Block, Goal
-from machine import HERE, ROOT
+from machine import ROOT
 
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
 PROFILES = ("production", "local")
+UNITS = {"per_s": "per second", "ms": "ms", "us": "µs each", "mib": "MiB", "slowdown": "times slower"}  # by suffix
 
 
 class Headline(NamedTuple):
@@ -118,6 +119,27 @@ def tables(found: Medians, blocks: dict[str, Block]) -> str:
     return "\n".join(parts)
 
 
+def summary(found: Medians, blocks: dict[str, Block], version: str) -> str:
+    """For the benchmark page: every contestant's value of each compared figure, without the goals."""
+    rows = []
+    for block, contestants in found.items():
+        goals = blocks[block].goals
+        for figure in dict.fromkeys(goal.figure for goal in goals):
+            workload = next(goal.workload for goal in goals if goal.figure == figure)
+            unit = next((unit for suffix, unit in UNITS.items() if figure.endswith(suffix)), figure)
+            values = [f"{name}: {number(each[figure])}" for name, each in contestants.items() if figure in each]
+            ours = [value.removeprefix("Postrider").lstrip(",: ") for value in values if value.startswith("Postrider")]
+            others = [value for value in values if not value.startswith("Postrider")]
+            rows.append([f"{workload} ({unit})", "<br>".join(ours), "<br>".join(others)])
+    measured = [(block, name, each) for block in found for name, each in found[block].items()]
+    rounds = " or ".join(map(number, sorted({each["runs"] for _, _, each in measured})))
+    faults = [f"In `{block}`, {name} had {number(each[count])} {count}."
+              for block, name, each in measured for count in WORST_COUNTS if each.get(count)]
+    return "\n".join([f"These figures come from one run of version {version}. Rounds per figure: {rounds}.",
+                      *(faults or ["No round counted a missing, repeated or reordered item."]), "",
+                      table(["workload", "Postrider", "others"], rows)])
+
+
 def chart(found: Medians) -> str:
     shapes, y = [], 0
     for block, figure, title in CHARTED:
@@ -148,7 +170,7 @@ def publish(runs: list[Run], blocks: dict[str, Block]) -> list[str]:
         if any(found[name].keys() != set(blocks[name].contestants) for name in found):
             left_out.append(f"publishing the profile {profile}, which lacks a full run of some contestant")
             continue
-        fill_in(HERE / "README.md", profile, tables(found, blocks))
+        fill_in(ROOT / "bench/README.md", profile, summary(found, blocks, runs[0]["version"]))
         if profile == "production":
             fill_in(ROOT / "README.md", "results", headlines(found))
             (ROOT / "docs/images/peers.svg").write_text(chart(found))
