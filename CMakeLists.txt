@@ -35,8 +35,10 @@ set(postrider_folders
     src/values
     src/schedule
     src/core
-    src/engine
+    src/service
     src/store/common
+    src/tables
+    src/engine
     src/saga
     src/store/sql
     src/store/adoption
@@ -57,17 +59,15 @@ file(GLOB found RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS src/connector
 list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
 list(APPEND postrider_folders ${found})
 list(REMOVE_DUPLICATES postrider_folders)
+if(POSTRIDER_HAS_APP)
+  list(APPEND postrider_folders src/config/spec src/registry src/config src/observe src/runtime)
+endif()
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
-       src/service
        src/testkit/checker
        src/testkit/simulation
-       src/config/spec
-       src/registry
-       src/config
        src/admin
        src/receive
-       src/observe
        src/cli
        src/daemon
        src/features

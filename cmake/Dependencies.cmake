@@ -30,8 +30,8 @@ endfunction()
 # Makes postrider_dep_<name> stand for <target>. A HEADER_ONLY library is compiled into our archives,
 # and whoever links them does not need it.
 #
-#   find_package(spdlog QUIET)
-#   postrider_dependency(spdlog spdlog::spdlog)
+#   find_package(CLI11 QUIET)
+#   postrider_dependency(cli11 CLI11::CLI11 HEADER_ONLY)
 function(postrider_dependency name target)
   if(TARGET ${target})
     add_library(postrider_dep_${name} INTERFACE IMPORTED GLOBAL)
@@ -126,19 +126,23 @@ if(TARGET postrider_dep_boost AND Boost_VERSION VERSION_LESS 1.81)
   target_compile_definitions(postrider_dep_boost INTERFACE BOOST_BEAST_USE_STD_STRING_VIEW)
 endif()
 
-# Only the program needs these; an application that uses the library does not.
+# Only the component `app` and the program need these.
+set(POSTRIDER_HAS_APP ON)
+foreach(name IN ITEMS spdlog toml prometheus)
+  postrider_find_linked_library(${name})
+  if(NOT TARGET postrider_dep_${name})
+    postrider_linked_library(${name} row)
+    set(POSTRIDER_HAS_APP OFF)
+    set(postrider_why_no_APP "${row_module} was not found; the Debian package is ${row_debian}")
+    if(POSTRIDER_BUILD_PROGRAM)
+      list(APPEND postrider_missing ${name})
+    endif()
+  endif()
+endforeach()
+
 if(POSTRIDER_BUILD_PROGRAM)
   find_package(CLI11 QUIET)
   postrider_dependency(cli11 CLI11::CLI11 HEADER_ONLY)
-  find_package(spdlog QUIET)
-  postrider_dependency(spdlog spdlog::spdlog)
-  # From pkg-config, because its flags say whether the library is header-only or shared (Debian's is
-  # shared); two translation units that disagree on this do not link, or worse, do.
-  pkg_check_modules(POSTRIDER_TOML QUIET IMPORTED_TARGET GLOBAL tomlplusplus)
-  postrider_dependency(toml PkgConfig::POSTRIDER_TOML)
-  # Only the core: the CMake package would also ask for the library's own HTTP server.
-  pkg_check_modules(POSTRIDER_PROMETHEUS QUIET IMPORTED_TARGET GLOBAL prometheus-cpp-core)
-  postrider_dependency(prometheus PkgConfig::POSTRIDER_PROMETHEUS)
 endif()
 
 if(postrider_missing)
@@ -188,7 +192,7 @@ endif()
 function(postrider_print_summary)
   message(STATUS "Postrider ${PROJECT_VERSION}, ${CMAKE_BUILD_TYPE}, "
                  "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
-  foreach(name IN ITEMS POSTGRES MARIADB SQLITE KAFKA NATS REDIS RABBITMQ HTTP EXAMPLES TESTS)
+  foreach(name IN ITEMS POSTGRES MARIADB SQLITE KAFKA NATS REDIS RABBITMQ HTTP APP EXAMPLES TESTS)
     if(POSTRIDER_HAS_${name})
       message(STATUS "  ${name}: ON")
     else()

@@ -9,6 +9,11 @@ set(postrider_linked_libraries
     "openssl   find_package  OpenSSL      OpenSSL::SSL     openssl      libssl-dev"
     "threads   find_package  Threads      Threads::Threads -pthread     libc6-dev"
     "date      find_package  date         date::date-tz    -ldate-tz    libhowardhinnant-date-dev"
+    "spdlog    find_package  spdlog       spdlog::spdlog   spdlog       libspdlog-dev"
+    # The flags of pkg-config say whether toml++ is header-only or shared, and all files must agree.
+    "toml      pkg-config    tomlplusplus -                tomlplusplus libtomlplusplus-dev"
+    # Only the core, because the CMake package would also ask for the library's own HTTP server.
+    "prometheus pkg-config prometheus-cpp-core -    prometheus-cpp-core prometheus-cpp-dev"
     "libpq     pkg-config    libpq        -                libpq        libpq-dev"
     "libmariadb pkg-config libmariadb -               libmariadb   libmariadb-dev"
     "sqlite3   pkg-config    sqlite3      -                sqlite3      libsqlite3-dev"

@@ -8,7 +8,7 @@ postrider_component(outbox
             values base)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
-  LIBRARIES saga engine core schedule)
+  LIBRARIES saga engine tables service core schedule)
 
 postrider_component(sqlite
   DESCRIPTION "Postrider on SQLite: store, outbox, inbox"

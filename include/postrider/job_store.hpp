@@ -12,6 +12,8 @@
 /// Ownership: as of `Store`. Thread safety: one thread at a time per object, except `wake`.
 
 #include <cstddef>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +24,8 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
+
+class SagaStore;
 
 struct JobStoreTraits {
   std::string_view name;
@@ -108,6 +112,10 @@ class JobStore {
   virtual Result<void> await_work(const std::vector<std::string>& queues, Deadline deadline) = 0;
   /// Ends a running `await_work`, or the next one. Thread safety: any thread.
   virtual void wake() noexcept = 0;
+
+  /// Returns a factory of SQL transactions on the same database, with which a worker fires
+  /// schedules. They count as calls of this store. The default is empty, for a store without SQL.
+  [[nodiscard]] virtual std::function<std::unique_ptr<SagaStore>()> transactions() { return {}; }
 };
 
 }  // namespace postrider

@@ -1,7 +1,8 @@
 #pragma once
 /// \file
 /// The worker: takes jobs of its queues from a database, or by tasks that a broker hands out, runs
-/// them, and records how they ended.
+/// them, and records how they ended. It also recovers the jobs of crashed workers, and fires the
+/// schedules of jobs. `App` adds retention, the relay and monitoring.
 ///
 /// The decisions are those of src/core, driven here by one coordinating thread. Beside it stand
 /// threads for what blocks: taking and recording, heartbeats, waiting for work, the runner, each of
@@ -28,7 +29,7 @@
 
 namespace postrider {
 
-/// Makes a connection to the database; called four to six times, all before the first thread is
+/// Makes a connection to the database; called four to eight times, all before the first thread is
 /// started.
 using JobStoreFactory = std::function<std::unique_ptr<JobStore>()>;
 

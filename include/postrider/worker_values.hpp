@@ -39,6 +39,8 @@ struct WorkerOptions {
   std::size_t base_concurrency = 0;
   /// Whether the message and the stack trace of a failed attempt are stored for operators.
   bool keep_errors = true;
+  /// Whether the worker also recovers the jobs of crashed workers and fires the schedules of jobs.
+  bool housekeeping = true;
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used. A worker with

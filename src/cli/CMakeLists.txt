@@ -24,6 +24,6 @@ postrider_library(cli
     session.hpp session.cpp
     table.hpp table.cpp
     version.cpp
-  DEPENDS admin config observe registry
+  DEPENDS admin config observe registry runtime
   PRIVATE_DEPENDS base values postrider_dep_cli11 postrider_dep_fmt postrider_dep_json)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")

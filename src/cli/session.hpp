@@ -5,8 +5,7 @@
 
 #include "cli/console.hpp"
 #include "cli/options.hpp"
-#include "config/load.hpp"
-#include "registry/registry.hpp"
+#include "runtime/session/session.hpp"
 
 namespace postrider::cli {
 
@@ -18,9 +17,9 @@ namespace postrider::cli {
 enum class Needs { store, store_in_daemon, store_and_routes, store_and_worker, store_and_receiver };
 
 /// Settings and database of one command.
-class Session {
+class Session : public runtime::Session {
  public:
-  explicit Session(const DatabaseOptions& options) : options_(&options) {}
+  explicit Session(const DatabaseOptions& options);
 
   /// Loads the settings and says everything that is wrong with them.
   [[nodiscard]] std::optional<ExitCode> load(Needs needs, Console& console,
@@ -30,31 +29,17 @@ class Session {
   [[nodiscard]] std::optional<ExitCode> open(Needs needs, Console& console,
                                              std::vector<config::Override> overrides = {});
 
-  [[nodiscard]] const config::Settings& settings() const { return loaded_.settings; }
-  /// The settings with where each comes from.
-  [[nodiscard]] const config::Loaded& loaded() const { return loaded_; }
   [[nodiscard]] const DatabaseOptions& options() const { return *options_; }
-  /// Of the configuration file; nothing when there is none.
-  [[nodiscard]] const std::optional<std::string>& path() const { return path_; }
-  [[nodiscard]] const registry::Backend& backend() const { return *backend_; }
-  /// Patience of one call of the store.
-  [[nodiscard]] Deadline deadline() const {
-    return Deadline::after(settings().relay.store_timeout);
-  }
 
  private:
   void print_warnings(Console& console) const;
 
   const DatabaseOptions* options_;
-  std::optional<std::string> path_;
-  config::Loaded loaded_;
-  std::optional<registry::Backend> backend_;
 };
 
 /// The name for the audit: what was given, else that of the user.
 [[nodiscard]] std::string operator_name(const std::string& given);
 
-/// Reads a variable of the environment.
-[[nodiscard]] std::optional<std::string> environment(std::string_view name);
+using runtime::environment;
 
 }  // namespace postrider::cli

@@ -9,10 +9,7 @@ postrider_library(daemon
     handler_options.hpp handler_options.cpp
     hardening.hpp hardening.cpp
     monitor.hpp monitor.cpp
-    pooler_warning.hpp pooler_warning.cpp
     secret_files.hpp secret_files.cpp
-    service_reporter.hpp service_reporter.cpp
     stop_signals.hpp stop_signals.cpp
-    telemetry.hpp telemetry.cpp
   DEPENDS cli service
   PRIVATE_DEPENDS base values postrider_dep_fmt postrider_dep_json Threads::Threads)

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "daemon/secret_files.hpp"
+#include "runtime/monitoring/logging.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -23,10 +24,6 @@ std::vector<Finding> exposure_of(const Session& session) {
          "An attacker who compromises it controls the whole host.", "Run it as a dedicated user."});
   }
   return findings;
-}
-
-std::string one_line_of(const Finding& finding) {
-  return fmt::format("{}: {} {}", finding.subject, finding.what, finding.fix);
 }
 
 }  // namespace
@@ -50,21 +47,14 @@ Result<void> harden_process(const Session& session) {
   }
   const auto findings = exposure_of(session);
   if (!settings.strict || findings.empty()) return {};
-  return Error{ErrorCode::config_invalid, Disposition::stop, one_line_of(findings.front()),
+  return Error{ErrorCode::config_invalid, Disposition::stop, runtime::one_line_of(findings.front()),
                "config", ""};
 }
 
-void log_configuration_warnings(const Session& session, observe::Log& log) {
-  for (const auto& finding : session.loaded().findings) {
-    log.write(finding.severity == FindingSeverity::note ? Severity::info : Severity::warning,
-              finding.code, {{"detail", one_line_of(finding)}});
-  }
-}
-
 void log_exposure(const Session& session, observe::Log& log) {
-  log_configuration_warnings(session, log);
+  runtime::log_configuration_warnings(session, log);
   for (const auto& finding : exposure_of(session))
-    log.write(Severity::warning, finding.code, {{"detail", one_line_of(finding)}});
+    log.write(Severity::warning, finding.code, {{"detail", runtime::one_line_of(finding)}});
 }
 
 std::vector<std::string> secret_variables(const config::Loaded& loaded) {

@@ -23,9 +23,6 @@ void conceal_passwords(std::span<char*> arguments);
 /// Warns of running as root, and of secret files that everybody may read.
 void log_exposure(const Session& session, observe::Log& log);
 
-/// Logs what loading the configuration has warned about. `log_exposure` includes this.
-void log_configuration_warnings(const Session& session, observe::Log& log);
-
 /// The environment variables that a job must not inherit.
 [[nodiscard]] std::vector<std::string> secret_variables(const config::Loaded& loaded);
 

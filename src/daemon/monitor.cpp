@@ -136,13 +136,4 @@ Result<void> check_metrics_address(const std::string& listen, const config::Sett
                   listen));
 }
 
-observe::LogOptions log_options(const config::Settings& settings, Severity level,
-                                const Console& console) {
-  const bool text =
-      settings.log_format == config::LogFormat::text ||
-      (settings.log_format == config::LogFormat::automatic && console.errors_are_terminal());
-  return {text ? observe::LineFormat::text : observe::LineFormat::json, level, "",
-          settings.log_burst};
-}
-
 }  // namespace postrider::cli

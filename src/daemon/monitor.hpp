@@ -84,7 +84,4 @@ class Monitor {
 [[nodiscard]] Result<void> check_metrics_address(const std::string& listen,
                                                  const config::Settings& settings);
 
-[[nodiscard]] observe::LogOptions log_options(const config::Settings& settings, Severity level,
-                                              const Console& console);
-
 }  // namespace postrider::cli

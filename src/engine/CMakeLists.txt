@@ -6,6 +6,7 @@ postrider_library(engine
     attempt_desk.hpp attempt_desk.cpp
     call_lane.hpp
     inbox_processor.hpp inbox_processor.cpp
+    job_scheduler.hpp job_scheduler.cpp
     keeper_engine.hpp keeper_engine.cpp
     patience.hpp
     publisher_lane.hpp publisher_lane.cpp
@@ -20,6 +21,6 @@ postrider_library(engine
     worker.cpp
     worker_engine.hpp worker_engine.cpp
     worker_identity.hpp worker_identity.cpp
-  DEPENDS base core values
+  DEPENDS base core service tables values
   PRIVATE_DEPENDS Threads::Threads)
 target_compile_definitions(postrider_engine PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")

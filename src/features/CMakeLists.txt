@@ -1,5 +1,5 @@
-# One folder for each feature, with its commands, logic, views, SQL and background work. They form
-# one library, and all their statements are in "features_sql.hpp".
+# One folder for each feature, with its commands, logic, views and SQL. They form one library, and
+# src/tables runs their statements. Their background work is in src/runtime.
 
 # These features are compiled in the unity file of another one, because each file spends seconds on
 # instantiating the JSON library. Names in their unnamed namespaces must therefore differ.
@@ -7,8 +7,6 @@ set(unit_of_common sagas)
 set(unit_of_config schema)
 set(unit_of_dead access)
 set(unit_of_excerpts retention)
-set(unit_of_housekeeping retention)
-set(unit_of_route_health routes)
 set(unit_of_verify access)
 set(unit_of_worker jobs)
 
@@ -56,4 +54,4 @@ postrider_library(features
 set_target_properties(postrider_features PROPERTIES UNITY_BUILD_MODE GROUP)
 
 get_property(statements GLOBAL PROPERTY POSTRIDER_FEATURE_SQL)
-postrider_embed_sql(features FILES ${statements})
+postrider_embed_sql(tables FILES ${statements})

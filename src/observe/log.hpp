@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -42,6 +43,8 @@ struct LogOptions {
   std::string path;                 ///< of a file to append to; empty: standard error
   /// Warnings and errors of one kind and route in 10 s; the rest is only counted. 0: no limit.
   std::size_t burst = 0;
+  /// If it is set, it gets the lines, one at a time, and `path` is not used.
+  std::function<void(Severity, std::string_view)> writer = {};
 };
 
 /// Where records go.

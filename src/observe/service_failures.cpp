@@ -28,9 +28,4 @@ std::vector<ServiceFailures::Failure> ServiceFailures::current() const {
   return failures;
 }
 
-ServiceFailures& service_failures() {
-  static ServiceFailures failures(system_clock());
-  return failures;
-}
-
 }  // namespace postrider::observe

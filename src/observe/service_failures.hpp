@@ -47,7 +47,4 @@ class ServiceFailures {
   std::map<std::string, Entry> entries_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
-/// Returns the list of this process.
-[[nodiscard]] ServiceFailures& service_failures();
-
 }  // namespace postrider::observe

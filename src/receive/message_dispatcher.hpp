@@ -18,7 +18,7 @@
 #include <postrider/worker.hpp>
 
 #include "base/mutex.hpp"
-#include "receive/detached_inbox.hpp"
+#include "runtime/receiver/detached_inbox.hpp"
 
 namespace postrider::receive {
 

@@ -8,7 +8,7 @@
 
 #include <postrider/diagnosis.hpp>
 
-#include "features/common/tables.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::maintenance {
 

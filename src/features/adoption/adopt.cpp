@@ -12,8 +12,8 @@
 #include "cli/table.hpp"
 #include "features/adoption/adoption_view.hpp"
 #include "features/adoption/preview.hpp"
-#include "features/adoption/reading_session.hpp"
 #include "features/common/time_window.hpp"
+#include "runtime/adoption/reading_session.hpp"
 #include "store/common/schema_change.hpp"
 
 namespace postrider::cli {

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "features/adoption/commands.hpp"
-#include "features/adoption/reading_session.hpp"
 #include "features/adoption/watch.hpp"
 #include "features/common/backlog_source.hpp"
+#include "runtime/adoption/reading_session.hpp"
 
 namespace postrider::cli {
 

@@ -14,7 +14,7 @@
 #include "features/adoption/framework_check.hpp"
 #include "features/adoption/history_check.hpp"
 #include "features/adoption/identity_check.hpp"
-#include "features/adoption/row_event.hpp"
+#include "runtime/adoption/row_event.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "features/adoption/row_event.hpp"
+#include "runtime/adoption/row_event.hpp"
 #include "store/adoption/plan.hpp"
 
 namespace postrider::adoption {

@@ -9,9 +9,9 @@
 #include <postrider/job_operations.hpp>
 
 #include "config/settings.hpp"
-#include "features/common/tables.hpp"
 #include "observe/backlog.hpp"
 #include "registry/registry.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

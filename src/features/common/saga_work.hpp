@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "features/common/tables.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

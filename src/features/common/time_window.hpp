@@ -12,8 +12,8 @@
 
 #include <postrider/delivery.hpp>
 
-#include "features/common/event_filter.hpp"
-#include "features/common/tables.hpp"
+#include "tables/event_filter.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

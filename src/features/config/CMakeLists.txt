@@ -1,6 +1,5 @@
 # `init` and `config`.
 postrider_feature(config
-  USES routes sagas
   SOURCES
     commands.hpp commands.cpp
     config.cpp

@@ -6,10 +6,9 @@
 #include <fmt/format.h>
 
 #include "daemon/secret_files.hpp"
-#include "daemon/telemetry.hpp"
-#include "features/routes/destinations.hpp"
-#include "features/sagas/saga.hpp"
 #include "registry/registry.hpp"
+#include "runtime/monitoring/telemetry.hpp"
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -17,7 +16,8 @@ namespace {
 void diagnose_route(const config::RouteSettings& settings, std::vector<Finding>& findings) {
   const auto& route = settings.route;
   const bool from_database = route.job && route.destination.empty();
-  const auto found = find_route_destination(route.destination, options_of(settings));
+  const auto found =
+      runtime::find_route_destination(route.destination, runtime::options_of(settings));
   if (!from_database && !found) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "route " + route.name,
                         found.error().message, "The relay will not start.",
@@ -98,7 +98,7 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
   diagnose_queues(settings, findings);
   for (const auto& each : settings.schedules)
     diagnose_schedule(each.schedule, settings, findings);
-  if (const auto usable = check_telemetry(settings); !usable) {
+  if (const auto usable = runtime::check_telemetry(settings); !usable) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "configuration",
                         usable.error().message, "The relay will not start.",
                         "Correct the configuration."});
@@ -126,26 +126,6 @@ std::vector<Finding> diagnose_patterns(const config::Settings& settings,
                           "A misspelt pattern silently delivers nothing.",
                           "Compare it with `postrider events`."});
     }
-  }
-  return findings;
-}
-
-std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
-                                             const Status& status) {
-  std::vector<Finding> findings;
-  if (settings.routes.empty()) return findings;  // a database that is looked at without its file
-  for (const auto& counts : status.routes) {
-    const auto waiting = counts.due + counts.delayed;
-    const bool configured = std::ranges::any_of(
-        settings.routes, [&](const auto& each) { return each.route.name == counts.route; });
-    if (configured || waiting == 0 || counts.route == enqueue_route) continue;
-    findings.push_back(
-        {"route_removed", FindingSeverity::warning, "route " + counts.route,
-         fmt::format("the route is not configured, but deliveries are waiting for it: {}.",
-                     waiting),
-         "Workers still run its jobs, but other deliveries are neither sent nor purged.",
-         "Configure a route with this name until they are delivered. To drop them, point it at a "
-         "file."});
   }
   return findings;
 }

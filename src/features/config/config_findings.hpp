@@ -23,8 +23,4 @@ namespace postrider::cli {
 [[nodiscard]] std::vector<Finding> diagnose_patterns(const config::Settings& settings,
                                                      const std::vector<EventSummary>& latest);
 
-/// Routes that have left the configuration while deliveries of theirs wait.
-[[nodiscard]] std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
-                                                           const Status& status);
-
 }  // namespace postrider::cli

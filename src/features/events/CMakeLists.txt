@@ -1,12 +1,10 @@
 # `emit`, `events` and `deliveries`: where an event is, and why it waits.
 postrider_feature(events
-  USES route_health
   SOURCES
     commands.hpp commands.cpp
     deliveries.cpp
     delivery_view.hpp delivery_view.cpp
     emit.cpp
-    event_record.hpp event_record.cpp
     event_search.hpp event_search.cpp
     event_tail.hpp event_tail.cpp
     event_view.hpp event_view.cpp

@@ -10,7 +10,7 @@
 #include "features/events/delivery_view.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
-#include "features/route_health/health_report.hpp"
+#include "runtime/routes/health_report.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "cli/table.hpp"
 #include "config/typed_text.hpp"
 #include "features/events/commands.hpp"
-#include "features/events/event_record.hpp"
+#include "runtime/replay/event_record.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -100,7 +100,7 @@ class LineEmitter {
   }
 
   std::optional<ExitCode> take(const std::string& line) {
-    auto event = parse_event_record(line);
+    auto event = runtime::parse_event_record(line);
     if (!event) return at_fault(event.error());
     if (event->payload.size() > EventLimits{}.payload_bytes) {
       return at_fault(too_large("the payload"));

@@ -14,8 +14,8 @@
 #include <postrider/listing.hpp>
 #include <postrider/schema.hpp>
 
-#include "features/common/event_filter.hpp"
-#include "features/common/tables.hpp"
+#include "tables/event_filter.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::inspect {
 

@@ -12,7 +12,7 @@
 
 #include "cli/console.hpp"
 #include "features/events/timeline.hpp"
-#include "features/route_health/health_report.hpp"
+#include "runtime/routes/health_report.hpp"
 
 namespace postrider::cli {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "cli/session.hpp"
-#include "features/common/tables.hpp"
 #include "features/events/reasons.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

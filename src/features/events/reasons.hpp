@@ -9,8 +9,8 @@
 
 #include <postrider/job_operations.hpp>
 
-#include "features/route_health/health_report.hpp"
-#include "features/route_health/route_history.hpp"
+#include "runtime/routes/health_report.hpp"
+#include "runtime/routes/route_history.hpp"
 
 namespace postrider::inspect {
 

@@ -11,7 +11,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/excerpts/commands.hpp"
-#include "features/excerpts/excerpts.hpp"
+#include "runtime/excerpts/excerpts.hpp"
 
 namespace postrider::cli {
 namespace {

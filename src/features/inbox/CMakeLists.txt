@@ -1,11 +1,9 @@
 # `receive` and `inbox`.
 postrider_feature(inbox
-  USES housekeeping relay sagas status
+  USES relay
   SOURCES
     commands.hpp commands.cpp
     inbox.cpp
     inbox_backlog.hpp inbox_backlog.cpp
     receive.cpp
-    receiver_reports.hpp receiver_reports.cpp
-    receiver_watch.hpp receiver_watch.cpp
   SQL sql/inbox.sql)

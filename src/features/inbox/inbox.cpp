@@ -12,7 +12,7 @@
 #include "features/common/time_window.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/inbox/inbox_backlog.hpp"
-#include "features/inbox/receiver_reports.hpp"
+#include "runtime/receiver/receiver_reports.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -23,7 +23,7 @@ constexpr std::size_t search_page = 1'000;
 constexpr std::size_t max_selected = 1'000'000;  // This bounds the memory of one command.
 constexpr std::size_t shown_matches = 20;
 
-Fields report_fields(const ReceiverReport& report) {
+Fields report_fields(const runtime::ReceiverReport& report) {
   Fields fields;
   fields.add("consumer", report.consumer);
   fields.add("queue", report.queue);
@@ -240,7 +240,7 @@ ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console) {
   auto tables = tables_of(session);
   const auto stored = count_stored_messages(tables);
   if (!stored) return console.fail("inbox status", stored.error());
-  const auto reports = read_receiver_reports(tables);
+  const auto reports = runtime::read_receiver_reports(tables);
   if (!reports) return console.fail("inbox status", reports.error());
   if (options.flags.json) {
     console.print(printed({{"consumers", rows_json(*stored, stored_count_fields)},

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "features/inbox/receiver_reports.hpp"
+#include "runtime/receiver/receiver_reports.hpp"
 #include "values/inbox_source.hpp"
 
 namespace postrider::cli {
@@ -43,7 +43,7 @@ Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backl
 }
 
 /// A queue is held up for as long as none of its receivers has worked.
-void add_receivers(const std::vector<ReceiverReport>& reports, Backlog& backlog) {
+void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog& backlog) {
   // A Kafka receiver knows the lag of its own partitions, and the others that of the whole queue.
   const bool is_partitioned = reports.front().queue.starts_with("kafka:");
   std::int64_t lag = 0;
@@ -51,17 +51,20 @@ void add_receivers(const std::vector<ReceiverReport>& reports, Backlog& backlog)
     lag = is_partitioned ? lag + report.lag.value_or(0) : std::max(lag, report.lag.value_or(0));
   backlog.waiting += lag;
 
-  const auto is_up = [](const ReceiverReport& each) { return each.state == receiver_state::up; };
-  const auto latest = std::ranges::min_element(reports, {}, [&](const ReceiverReport& each) {
-    return is_up(each) ? milliseconds::max() : each.state_age;
-  });
+  const auto is_up = [](const runtime::ReceiverReport& each) {
+    return each.state == runtime::receiver_state::up;
+  };
+  const auto latest =
+      std::ranges::min_element(reports, {}, [&](const runtime::ReceiverReport& each) {
+        return is_up(each) ? milliseconds::max() : each.state_age;
+      });
   if (is_up(*latest)) return;
   add_sentence(backlog.last_failure,
                fmt::format("Receiver {}: {}", latest->process, latest->detail));
   backlog.advice = "`postrider inbox status` shows the receivers.";
   if (std::ranges::any_of(reports, is_up)) return;
   backlog.oldest_age = std::max(backlog.oldest_age, std::optional(latest->state_age));
-  backlog.blocked = latest->state_age >= receiver_grace;
+  backlog.blocked = latest->state_age >= runtime::receiver_grace;
 }
 
 }  // namespace
@@ -79,7 +82,7 @@ Result<std::vector<StoredCounts>> count_stored_messages(Tables& tables) {
 
 Result<Backlogs> read_inbox_backlogs(BacklogSource& source) {
   const auto stored = POSTRIDER_TRY(count_stored_messages(source.tables));
-  const auto reports = POSTRIDER_TRY(read_receiver_reports(source.tables));
+  const auto reports = POSTRIDER_TRY(runtime::read_receiver_reports(source.tables));
 
   const auto name_of = [](const auto& each) {
     return each.queue.empty() ? each.consumer : each.consumer + '/' + each.queue;
@@ -87,7 +90,7 @@ Result<Backlogs> read_inbox_backlogs(BacklogSource& source) {
   std::map<std::string, Backlog> by_name;
   for (const auto& counts : stored)
     POSTRIDER_TRY(add_stored(counts, source, by_name[name_of(counts)]));
-  std::map<std::string, std::vector<ReceiverReport>> receivers;
+  std::map<std::string, std::vector<runtime::ReceiverReport>> receivers;
   for (const auto& report : reports)
     receivers[name_of(report)].push_back(report);
   for (const auto& [name, of_queue] : receivers)

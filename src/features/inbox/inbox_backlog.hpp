@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "features/common/backlog_source.hpp"
-#include "features/common/tables.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

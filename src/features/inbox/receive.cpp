@@ -13,25 +13,27 @@
 #include <postrider/saga/received.hpp>
 
 #include "base/try.hpp"
+#include "cli/session.hpp"
 #include "config/secret_files.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
-#include "daemon/service_reporter.hpp"
-#include "daemon/telemetry.hpp"
-#include "features/common/tables.hpp"
-#include "features/housekeeping/housekeeping.hpp"
 #include "features/inbox/commands.hpp"
-#include "features/inbox/receiver_watch.hpp"
 #include "features/relay/hosted_relay.hpp"
-#include "features/sagas/saga.hpp"
-#include "features/status/stored_failures.hpp"
 #include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
 #include "registry/rotation.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/logging.hpp"
+#include "runtime/monitoring/service_reporter.hpp"
+#include "runtime/monitoring/telemetry.hpp"
+#include "runtime/receiver/receiver_watch.hpp"
+#include "runtime/routes/destinations.hpp"
 #include "store/common/step_record.hpp"
 #include "store/common/usable_schema.hpp"
+#include "tables/tables.hpp"
 #include "values/message_decoding.hpp"
 
 namespace postrider::cli {
@@ -165,9 +167,10 @@ class ReceiveRun {
         settings_(session.settings()),
         signals_(signals),
         relay_(relay),
-        log_(log_options(settings_, settings_.log_level, console), system_clock()),
+        log_(runtime::log_options(settings_, settings_.log_level, console.errors_are_terminal()),
+             system_clock()),
         monitor_(settings_.metrics),
-        telemetry_(settings_, log_),
+        telemetry_(settings_, log_, session_.failures()),
         observer_(telemetry_, monitor_.metrics(), monitor_.health()),
         dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
                      settings_.worker.kill_grace, settings_.worker.grace,
@@ -224,7 +227,7 @@ class ReceiveRun {
   }
 
   Result<void> load_sagas() {
-    auto loaded = POSTRIDER_TRY(load_orchestrator(options_.flags.sagas));
+    auto loaded = POSTRIDER_TRY(runtime::load_orchestrator(options_.flags.sagas));
     make_handler_ = [this, sagas = loaded] { return saga_feeder(sagas, session_); };
     handler_name_ = std::string("sagas");
     return {};
@@ -250,12 +253,14 @@ class ReceiveRun {
   Result<void> start_services() {
     if (relay_.is_wanted()) return relay_.start();
     auto all = housekeeping::services(session_, core::ProcessKind::receiver, log_, observer_);
-    all.push_back(failure_recorder(session_, name_for("receiver " + settings_.receive.consumer)));
+    all.push_back(
+        runtime::failure_recorder(session_, name_for("receiver " + settings_.receive.consumer)));
     return services_.start(std::move(all));
   }
 
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
-    ReceiverWatch watch(options.consumer, options.queue, monitor_);
+    runtime::ReceiverWatch watch(options.consumer, options.queue, monitor_.metrics(),
+                                 monitor_.health());
     const auto make_handler = [&] { return watch.timed(make_handler_()); };
     Receiver receiver(options, std::move(source.consumer),
                       receive::detached_inbox(session_.backend().inbox_operations, make_handler,
@@ -306,13 +311,14 @@ class ReceiveRun {
   HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
-  Telemetry telemetry_;
+  runtime::Telemetry telemetry_;
   observe::MeteredObserver observer_;
   receive::MessageDispatcher dispatcher_;
   AttemptServer attempts_;  // ends before the dispatcher that it calls
   std::function<receive::DeliveryHandler()> make_handler_;
   std::string handler_name_;
-  service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
+  service::Runner services_{system_clock(), runtime::service_reporter(log_, session_.failures(),
+                                                                      housekeeping::lacks_role)};
 };
 
 }  // namespace
@@ -328,7 +334,7 @@ ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& consol
     return *failed;
   for (const auto& usable :
        {check_receive_settings(session.settings().receive), check_sharing(session),
-        harden_process(session), check_telemetry(session.settings())}) {
+        harden_process(session), runtime::check_telemetry(session.settings())}) {
     if (!usable) return console.fail("configuration", usable.error());
   }
   HostedRelay relay;

@@ -13,6 +13,5 @@ postrider_feature(jobs
     job_result.cpp
     job_search.hpp job_search.cpp
     job_view.hpp job_view.cpp
-    job_writing.hpp job_writing.cpp
     queue.cpp
-  SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql sql/jobs.sql)
+  SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql)

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "features/jobs/job_writing.hpp"
 #include "store/common/headers_codec.hpp"
+#include "tables/job_writing.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -96,7 +96,7 @@ Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& 
     return {};
   }
   const auto is_taken =
-      POSTRIDER_TRY(is_unique_key_taken(tables, old.job, old.unique_key.value_or("")));
+      POSTRIDER_TRY(tables::is_unique_key_taken(tables, old.job, old.unique_key.value_or("")));
   if (is_taken) {
     ++changes.key_taken;
     return {};
@@ -106,7 +106,7 @@ Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& 
   if (!old.aggregate.type.empty()) event.aggregate = old.aggregate;
   if (!old.headers.empty()) event.headers = POSTRIDER_TRY(store::decode_headers(old.headers));
   const auto now = POSTRIDER_TRY(tables.now());
-  POSTRIDER_TRY(write_routed_event(tables, std::move(event), new_id, now));
+  POSTRIDER_TRY(tables::write_routed_event(tables, std::move(event), new_id, now));
   POSTRIDER_TRY(
       tables.execute("job_insert_copy", {{":id", new_id.to_string()}, {":original", original}}));
   POSTRIDER_TRY(copy_fairness_key(tables, original, new_id));

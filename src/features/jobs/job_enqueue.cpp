@@ -9,9 +9,9 @@
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "features/common/tables.hpp"
 #include "features/jobs/commands.hpp"
-#include "features/jobs/job_writing.hpp"
+#include "tables/job_writing.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -140,7 +140,7 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
     for (const auto& payload : *payloads) {
       request.event.payload = payload;
       const auto id = generator.next();
-      POSTRIDER_TRY(write_job(tables, request, id, now));
+      POSTRIDER_TRY(tables::write_job(tables, request, id, now));
       ids.push_back(id.to_string());
     }
     if (ids.empty()) return ids;

@@ -11,8 +11,8 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/tables.hpp"
 #include "features/jobs/commands.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -16,8 +16,8 @@
 
 #include <postrider/job_operations.hpp>
 
-#include "features/common/tables.hpp"
 #include "features/jobs/commands.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

@@ -1,7 +1,6 @@
 # `relay`.
 postrider_feature(relay
-  USES adoption config events excerpts housekeeping replay retention route_health routes sagas
-       status
+  USES events status
   SOURCES
     commands.hpp commands.cpp
     hosted_relay.hpp hosted_relay.cpp

@@ -12,27 +12,28 @@
 #include "cli/session.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
-#include "daemon/pooler_warning.hpp"
-#include "daemon/service_reporter.hpp"
 #include "daemon/stop_signals.hpp"
-#include "daemon/telemetry.hpp"
-#include "features/adoption/adopted_rows.hpp"
 #include "features/events/inspection.hpp"
-#include "features/excerpts/excerpt_recorder.hpp"
-#include "features/housekeeping/housekeeping.hpp"
 #include "features/relay/commands.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/relay/relay_loop.hpp"
 #include "features/relay/relay_summary.hpp"
-#include "features/replay/replay_service.hpp"
-#include "features/retention/purger.hpp"
-#include "features/route_health/route_recorder.hpp"
-#include "features/routes/destinations.hpp"
-#include "features/sagas/saga.hpp"
-#include "features/status/backlog_watch.hpp"
-#include "features/status/stored_failures.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
+#include "runtime/adoption/adopted_rows.hpp"
+#include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/monitoring/backlog_watch.hpp"
+#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/logging.hpp"
+#include "runtime/monitoring/pooler_warning.hpp"
+#include "runtime/monitoring/service_reporter.hpp"
+#include "runtime/monitoring/telemetry.hpp"
+#include "runtime/replay/replay_service.hpp"
+#include "runtime/retention/purger.hpp"
+#include "runtime/routes/destinations.hpp"
+#include "runtime/routes/removed_routes.hpp"
+#include "runtime/routes/route_recorder.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -97,10 +98,10 @@ std::optional<ExitCode> open_destinations(const Session& session, bool needs_rou
                      "with name and to, or with name, job and queue.");
     return ExitCode::config;
   }
-  if (const auto usable = check_telemetry(session.settings()); !usable)
+  if (const auto usable = runtime::check_telemetry(session.settings()); !usable)
     return console.fail("configuration", usable.error());
   if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
-    if (const auto usable = check_excerpt_table(session); !usable)
+    if (const auto usable = runtime::check_excerpt_table(session); !usable)
       return console.fail("routes.keep_excerpts", usable.error());
   }
   bool failed = false;
@@ -112,9 +113,9 @@ std::optional<ExitCode> open_destinations(const Session& session, bool needs_rou
       destinations.recorded.push_back({route, shown_destination(route)});
       continue;
     }
-    auto options = options_of(route_settings);
+    auto options = runtime::options_of(route_settings);
     options.target_store = session.backend().target_store;
-    auto found = find_route_destination(route.destination, options, session.backend());
+    auto found = runtime::find_route_destination(route.destination, options, session.backend());
     if (!found) {
       console.complain("route " + route.name, found.error().message);
       failed = true;
@@ -129,7 +130,7 @@ std::optional<ExitCode> open_destinations(const Session& session, bool needs_rou
     destinations.standard_output |= found->standard_output;
     if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
     destinations.recorded.push_back(
-        {route, shown_address(session.loaded(), route_settings, *found)});
+        {route, runtime::shown_address(session.loaded(), route_settings, *found)});
     destinations.bindings.push_back({route, found->publisher()});
   }
   if (failed) return ExitCode::config;
@@ -160,23 +161,25 @@ class RelayRun {
         session_(session),
         console_(console),
         signals_(signals),
-        log_(log_options(session.settings(), log_level(options_, session.settings()), console),
+        log_(runtime::log_options(session.settings(), log_level(options_, session.settings()),
+                                  console.errors_are_terminal()),
              system_clock()),
-        telemetry_(session.settings(), log_),
+        telemetry_(session.settings(), log_, session_.failures()),
         observer_(telemetry_),
         random_(system_random()) {}
 
   /// One pass, or a drain.
   ExitCode run_once(RelayStore store, Destinations destinations) {
-    log_configuration_warnings(session_, log_);
-    service::Runner runner(system_clock(), service_reporter(log_));
+    runtime::log_configuration_warnings(session_, log_);
+    service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
     constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
-    service::Services services{removed_routes_service(session_, log_, count_timeout)};
+    service::Services services{runtime::removed_routes_service(session_, log_, count_timeout)};
     auto relay = make_relay(std::move(store), std::move(destinations), observer_, services);
     if (const auto started = start(runner, services); !started)
       return console_.fail("relay", started.error());
     signals_.on_stop([&relay] { relay.request_stop(); });
-    const auto moved = move_adopted_rows(session_, signals_, log_);
+    const auto moved = runtime::move_adopted_rows(
+        session_, std::bind_front(&StopSignals::wait_for, &signals_), log_);
     const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
     return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
   }
@@ -198,7 +201,7 @@ class RelayRun {
     store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
     // The services stop after the relay, whose last results they record, and before a reload starts
     // those of the next configuration.
-    service::Runner runner(system_clock(), service_reporter(log_));
+    service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
     auto services = housekeeping::services(session_, core::ProcessKind::relay, log_, observer);
     std::ranges::move(loop_services(monitor), std::back_inserter(services));
     auto relay = make_relay(std::move(store), std::move(destinations), observer, services);
@@ -216,11 +219,12 @@ class RelayRun {
   ExitCode run_without_routes(Daemon& daemon) {
     auto& monitor = daemon.monitor();
     observe::MeteredObserver observer(telemetry_, monitor.metrics(), monitor.health());
-    service::Runner runner(system_clock(), service_reporter(log_));
+    service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
     auto services = housekeeping::services(session_, core::ProcessKind::relay_without_routes, log_,
                                            observer, &monitor.health());
-    services.push_back(backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_));
-    services.push_back(failure_recorder(session_, session_.settings().relay.name));
+    services.push_back(
+        runtime::backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_));
+    services.push_back(runtime::failure_recorder(session_, session_.settings().relay.name));
     log_start(daemon);
     log_.write(Severity::warning, "no_route",
                {{"detail",
@@ -254,12 +258,12 @@ class RelayRun {
   /// The background work of a loop, apart from what observes the relay itself.
   service::Services loop_services(Monitor& monitor) {
     return {
-        backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
-        adopted_rows_service(session_, log_),
-        failure_recorder(session_, session_.settings().relay.name),
-        replay_service(session_, log_),
-        pooler_warning_service(session_, log_),
-        removed_routes_service(session_, log_, session_.settings().relay.store_timeout),
+        runtime::backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
+        runtime::adopted_rows_service(session_, log_),
+        runtime::failure_recorder(session_, session_.settings().relay.name),
+        runtime::replay_service(session_, log_),
+        runtime::pooler_warning_service(session_, log_),
+        runtime::removed_routes_service(session_, log_, session_.settings().relay.store_timeout),
     };
   }
 
@@ -295,20 +299,22 @@ class RelayRun {
     RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
     return Relay(std::move(store.store), std::move(destinations.bindings), relay_options(),
                  system_clock(), *random_, *recorder_,
-                 options_.loop ? reporting_failures(
-                                     with_saga_retention(purger_of(session_), backend.saga_store))
-                               : nullptr,
+                 options_.loop
+                     ? runtime::reporting_failures(
+                           with_saga_retention(runtime::purger_of(session_), backend.saga_store),
+                           session_.failures())
+                     : nullptr,
                  keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
   }
 
   /// Requires: there is one binding for each configured route, in their order.
-  std::shared_ptr<ExcerptRecorder> keep_excerpts(std::vector<RouteBinding>& bindings) {
-    std::shared_ptr<ExcerptRecorder> recorder;
+  std::shared_ptr<runtime::ExcerptRecorder> keep_excerpts(std::vector<RouteBinding>& bindings) {
+    std::shared_ptr<runtime::ExcerptRecorder> recorder;
     for (std::size_t i = 0; i < bindings.size(); ++i) {
       if (!session_.settings().routes.at(i).keep_excerpts) continue;
-      if (!recorder) recorder = std::make_shared<ExcerptRecorder>(session_, log_);
+      if (!recorder) recorder = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
       auto& [route, publisher] = bindings[i];
-      publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
+      publisher = runtime::keeping_excerpts(std::move(publisher), route.name, recorder);
     }
     return recorder;
   }
@@ -429,7 +435,7 @@ class RelayRun {
   Console& console_;
   StopSignals& signals_;
   observe::Log log_;
-  Telemetry telemetry_;
+  runtime::Telemetry telemetry_;
   PauseObserver observer_;
   std::unique_ptr<Random> random_;
   std::shared_ptr<inspect::RouteRecorder> recorder_;

@@ -3,24 +3,9 @@
 #include <algorithm>
 
 #include "base/try.hpp"
-#include "features/config/config_findings.hpp"
 #include "features/status/status_view.hpp"
 
 namespace postrider::cli {
-
-std::shared_ptr<service::Service> removed_routes_service(const Session& session, observe::Log& log,
-                                                         milliseconds timeout) {
-  const auto step = [&session, &log, timeout](const service::Context&) {
-    const auto status =
-        session.backend().operations()->status(std::nullopt, Deadline::after(timeout));
-    if (!status) return service::Next::done();  // The relay itself reports a database that fails.
-    for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
-      log.write(Severity::warning, finding.code,
-                {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
-    return service::Next::done();
-  };
-  return service::make_service("removed_routes", step);
-}
 
 Result<bool> is_work_left(const Session& session, const DrainReport& drain,
                           const PausedRoutes& paused) {

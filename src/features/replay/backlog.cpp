@@ -5,7 +5,7 @@
 
 #include "features/common/backlog_source.hpp"
 #include "features/replay/commands.hpp"
-#include "features/replay/replay.hpp"
+#include "runtime/replay/replay.hpp"
 
 namespace postrider::cli {
 

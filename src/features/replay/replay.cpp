@@ -8,10 +8,11 @@
 #include "cli/table.hpp"
 #include "features/common/time_window.hpp"
 #include "features/replay/commands.hpp"
-#include "features/replay/replay_service.hpp"
-#include "features/replay/replay_table.hpp"
 #include "features/replay/replay_view.hpp"
-#include "features/routes/destinations.hpp"
+#include "features/routes/find_route.hpp"
+#include "runtime/replay/replay_service.hpp"
+#include "runtime/replay/replay_table.hpp"
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -22,7 +23,7 @@ Error replay_refused(std::string message) {
 
 Result<const Route*> find_replay_route(const config::Settings& settings, const std::string& name) {
   const auto* const found = POSTRIDER_TRY(find_route(settings, name));
-  const auto obstacle = replay_obstacle(found->route);
+  const auto obstacle = runtime::replay_obstacle(found->route);
   if (obstacle.empty()) return &found->route;
   return replay_refused(fmt::format("the route {} {}.", name, obstacle));
 }
@@ -129,7 +130,8 @@ class ReplayCommand {
     request.rate = options_.rate;
     request.created_by = who().name;
     request.reason = options_.reason;
-    replay::EventReader reader(*tables_, *route, selection, archive_source_of(session_.settings()),
+    replay::EventReader reader(*tables_, *route, selection,
+                               runtime::archive_source_of(session_.settings()),
                                replay::EventReader::Purpose::count);
     constexpr auto end = std::numeric_limits<std::int64_t>::max();
     constexpr std::size_t batch_events = 2000;

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cli/console.hpp"
-#include "features/replay/event_reader.hpp"
-#include "features/replay/replay.hpp"
+#include "runtime/replay/event_reader.hpp"
+#include "runtime/replay/replay.hpp"
 
 namespace postrider::cli {
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "features/excerpts/excerpts.hpp"
+#include "runtime/excerpts/excerpts.hpp"
 
 namespace postrider::maintenance {
 namespace {

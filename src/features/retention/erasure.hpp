@@ -11,7 +11,7 @@
 
 #include <postrider/operations.hpp>
 
-#include "features/common/tables.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::maintenance {
 

@@ -7,10 +7,8 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
-#include "features/excerpts/excerpts.hpp"
-#include "features/retention/archive.hpp"
 #include "features/retention/commands.hpp"
-#include "features/retention/purger.hpp"
+#include "runtime/retention/purger.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -36,7 +34,10 @@ std::string_view noun_of(Kept kept) {
 class PurgeRun {
  public:
   PurgeRun(const PurgeOptions& options, const Session& session, Console& console)
-      : options_(options), session_(session), console_(console), purger_(purger_of(session)) {
+      : options_(options),
+        session_(session),
+        console_(console),
+        purger_(runtime::purger_of(session)) {
     if (!options.dry_run) who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 
@@ -120,19 +121,6 @@ class PurgeRun {
 };
 
 }  // namespace
-
-std::unique_ptr<Purger> purger_of(const Session& session) {
-  const auto& backend = session.backend();
-  const std::filesystem::path path = session.settings().archive_file;
-  if (path.empty())
-    return maintenance::with_excerpt_retention(backend.purger(), backend.saga_store);
-  // Every normal path is a valid URL of a file.
-  const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
-  return maintenance::with_excerpt_retention(
-      maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
-                                         archive.value().publisher()),
-      backend.saga_store);
-}
 
 ExitCode run_purge(const Call<PurgeOptions>& options, Console& console) {
   std::optional<milliseconds> age;

@@ -6,8 +6,9 @@
 #include <fmt/format.h>
 
 #include "cli/fair_turns.hpp"
-#include "features/common/tables.hpp"
+#include "cli/session.hpp"
 #include "saga/code_journal.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -1,9 +1,9 @@
 # `route` and `target`.
 postrider_feature(routes
-  USES events retention route_health sagas
+  USES events
   SOURCES
     commands.hpp commands.cpp
-    destinations.hpp destinations.cpp
+    find_route.hpp find_route.cpp
     route.cpp
     route_probe.hpp route_probe.cpp
     route_testing.cpp

@@ -1,8 +1,8 @@
 #include "features/routes/commands.hpp"
 
 #include "cli/command.hpp"
-#include "features/route_health/health_report.hpp"
 #include "observe/sampler.hpp"
+#include "runtime/routes/health_report.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -10,7 +10,8 @@
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/routes/commands.hpp"
-#include "features/routes/destinations.hpp"
+#include "features/routes/find_route.hpp"
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {

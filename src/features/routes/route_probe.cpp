@@ -8,8 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/check_warning.hpp"
-#include "features/routes/destinations.hpp"
-#include "features/sagas/saga.hpp"
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -29,13 +28,13 @@ RouteProbe with_publisher(const Session& session, const config::RouteSettings& s
     probe.detail = "Its jobs wait in the database, so it has no destination.";
     return probe;
   }
-  auto options = options_of(settings);
+  auto options = runtime::options_of(settings);
   options.target_store = session.backend().target_store;
-  const auto found = find_route_destination(route.destination, options, session.backend());
+  const auto found = runtime::find_route_destination(route.destination, options, session.backend());
   const auto begun = system_clock().steady();
   const auto result = [&]() -> Result<std::string> {
     if (!found) return found.error();
-    probe.destination = shown_address(session.loaded(), settings, *found);
+    probe.destination = runtime::shown_address(session.loaded(), settings, *found);
     const auto publisher = found->publisher();
     auto attempted = attempt(*publisher);
     probe.duration = std::chrono::ceil<milliseconds>(system_clock().steady() - begun);

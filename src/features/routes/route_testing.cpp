@@ -12,10 +12,11 @@
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
-#include "features/retention/archive.hpp"
 #include "features/routes/commands.hpp"
-#include "features/routes/destinations.hpp"
+#include "features/routes/find_route.hpp"
 #include "features/routes/route_probe.hpp"
+#include "runtime/retention/archive.hpp"
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {

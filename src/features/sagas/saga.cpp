@@ -3,7 +3,6 @@
 #include <map>
 
 #include <postrider/saga.hpp>
-#include <postrider/saga/local_publisher.hpp>
 
 #include "cli/api_call.hpp"
 #include "cli/given.hpp"
@@ -226,38 +225,6 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return report(window.error());
   return report(committed(*store, session.deadline(), SagaCommand(options, console, *window)));
-}
-
-Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {
-  auto definitions = config::load_sagas(file);
-  if (!definitions) return definitions.error();
-  const auto sagas = std::make_shared<Sagas>();
-  for (auto& definition : *definitions) {
-    if (const auto added = sagas->add(std::move(definition)); !added) return added.error();
-  }
-  return std::shared_ptr<const Sagas>(sagas);
-}
-
-Result<registry::Destination> find_route_destination(const std::string& url,
-                                                     const registry::DestinationOptions& options,
-                                                     const registry::Backend& backend) {
-  const auto file = config::sagas_file(url);
-  if (!file) return registry::find_destination(url, options);
-  const auto loaded = load_orchestrator(*file);
-  if (!loaded) return loaded.error();
-  registry::Destination destination;
-  destination.shown_url = url;
-  destination.publisher = [sagas = *loaded, connect = backend.saga_store] {
-    const std::shared_ptr<SagaStore> store = connect();
-    return make_local_publisher([sagas, store](const Event& event, Deadline deadline) {
-      return store->transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
-        if (const auto handled = sagas->handle(transaction, event); !handled)
-          return handled.error();
-        return {};
-      });
-    });
-  };
-  return destination;
 }
 
 ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console) {

@@ -9,9 +9,10 @@
 #include <nlohmann/json.hpp>
 
 #include "base/mutex.hpp"
-#include "features/common/tables.hpp"
+#include "cli/session.hpp"
 #include "observe/forwarding_runner.hpp"
 #include "saga/code_journal.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

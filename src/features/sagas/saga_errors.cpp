@@ -5,10 +5,11 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/session.hpp"
 #include "features/common/error_view.hpp"
-#include "features/common/tables.hpp"
 #include "features/sagas/code_steps.hpp"
 #include "features/sagas/commands.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -11,11 +11,12 @@
 
 #include "cli/fair_turns.hpp"
 #include "cli/json_text.hpp"
+#include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/tables.hpp"
 #include "features/common/time_window.hpp"
 #include "features/sagas/saga.hpp"
 #include "saga/code_journal.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

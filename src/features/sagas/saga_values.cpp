@@ -9,10 +9,11 @@
 
 #include "cli/api_call.hpp"
 #include "cli/json_text.hpp"
+#include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/tables.hpp"
 #include "features/sagas/code_steps.hpp"
 #include "features/sagas/commands.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "features/common/backlog_source.hpp"
 #include "features/schedules/commands.hpp"
-#include "features/schedules/job_schedule_table.hpp"
+#include "tables/job_schedule_table.hpp"
 
 namespace postrider::cli {
 
@@ -13,7 +13,8 @@ namespace postrider::cli {
 // A schedule of the database that is not configured here may have been removed on purpose.
 Result<Backlogs> read_schedule_backlogs(BacklogSource& source) {
   Backlogs backlogs;
-  const auto troubled = POSTRIDER_TRY(list_troubled_job_schedules(source.tables, source.now));
+  const auto troubled =
+      POSTRIDER_TRY(tables::list_troubled_job_schedules(source.tables, source.now));
   for (const auto& each : troubled) {
     const bool is_late = each.problem.empty();
     backlogs.push_back({.feature = "job_schedules",

@@ -8,22 +8,24 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/tables.hpp"
 #include "features/schedules/commands.hpp"
-#include "features/schedules/job_schedule_table.hpp"
+#include "tables/job_schedule_table.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
 
-Result<JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
+Result<tables::JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
   JobOptions job = options;  // NOLINT(cppcoreguidelines-slicing): only the job is wanted
   if (job.name.empty()) job.name = options.schedule;
   if (job.on_worker_death.empty()) job.on_worker_death = "retry";
   if (job.event.payload.empty()) job.event.payload = "{}";
   const auto request = POSTRIDER_TRY(enqueue_request_of(job));
-  JobSchedule schedule{options.schedule,     options.cron,        options.time_zone,    job.name,
-                       request.policy.queue, options_of(request), request.event.payload};
-  POSTRIDER_TRY(job_of(schedule, Timestamp()));
+  tables::JobSchedule schedule{options.schedule,     options.cron,
+                               options.time_zone,    job.name,
+                               request.policy.queue, tables::options_of(request),
+                               request.event.payload};
+  POSTRIDER_TRY(tables::job_of(schedule, Timestamp()));
   return schedule;
 }
 
@@ -48,8 +50,8 @@ ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& cho
                               Console& console) {
   const auto read = [&](Tables& tables) -> Result<EnqueueRequest> {
     const auto now = POSTRIDER_TRY(tables.now());
-    const auto schedule = POSTRIDER_TRY(read_job_schedule(tables, chosen.name));
-    if (schedule) return job_of(*schedule, now);
+    const auto schedule = POSTRIDER_TRY(tables::read_job_schedule(tables, chosen.name));
+    if (schedule) return tables::job_of(*schedule, now);
     return Error{ErrorCode::not_found, Disposition::reject, "the schedule has just been deleted.",
                  "schedule", ""};
   };
@@ -81,7 +83,8 @@ ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& cons
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto store = [&](Tables& tables) -> Result<void> {
     const auto now = POSTRIDER_TRY(tables.now());
-    POSTRIDER_TRY(store_job_schedule(tables, *schedule, std::nullopt, Replacing::any, now));
+    POSTRIDER_TRY(
+        tables::store_job_schedule(tables, *schedule, std::nullopt, tables::Replacing::any, now));
     return tables.audit(
         {operator_name(chosen.operator_name), chosen.reason}, "schedule_set", schedule->name,
         fmt::format("{} {} {}", schedule->job, schedule->cron, schedule->time_zone));

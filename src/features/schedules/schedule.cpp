@@ -7,9 +7,9 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
-#include "features/common/tables.hpp"
 #include "features/schedules/commands.hpp"
-#include "features/schedules/job_schedule_table.hpp"
+#include "tables/job_schedule_table.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -34,7 +34,7 @@ ExitCode unknown(const std::string& command, const std::string& name,
 Result<bool> is_job_schedule(const Session& session, const std::string& name) {
   if (find_configured(session.settings(), name) != nullptr) return false;
   auto tables = tables_of(session);
-  const auto found = POSTRIDER_TRY(find_job_schedule(tables, name));
+  const auto found = POSTRIDER_TRY(tables::find_job_schedule(tables, name));
   return found.has_value();
 }
 

@@ -10,8 +10,8 @@
 #include "features/jobs/job_list.hpp"
 #include "features/jobs/job_view.hpp"
 #include "features/schedules/commands.hpp"
-#include "features/schedules/job_schedule_table.hpp"
 #include "features/schedules/schedule_view.hpp"
+#include "tables/job_schedule_table.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -62,7 +62,7 @@ Result<SchedulePage> read_schedule_page(const Call<ScheduleOptions>& call, const
   rows.erase(rows.begin(), rows.begin() + skipped);
   auto tables = tables_of(session);
   const auto stored = POSTRIDER_TRY(
-      list_job_schedules(tables, chosen.name, chosen.paging.after - skipped, limit + 1));
+      tables::list_job_schedules(tables, chosen.name, chosen.paging.after - skipped, limit + 1));
   for (const auto& each : stored)
     rows.push_back(shown_job_schedule(each, states.now));
   const bool has_more = !Paging().cut(rows, limit).empty();
@@ -78,7 +78,7 @@ Result<std::vector<ShownSchedule>> read_schedule(const std::string& name, const 
   std::erase_if(rows, [&](const ShownSchedule& each) { return each.state.name != name; });
   if (!rows.empty() && rows.front().standing != ScheduleStanding::unconfigured) return rows;
   auto tables = tables_of(session);
-  const auto stored = POSTRIDER_TRY(find_job_schedule(tables, name));
+  const auto stored = POSTRIDER_TRY(tables::find_job_schedule(tables, name));
   if (stored) rows = {shown_job_schedule(*stored, states.now)};
   POSTRIDER_TRY(add_last_jobs(rows, session));
   return rows;

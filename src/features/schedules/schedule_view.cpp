@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "features/common/fields.hpp"
-#include "features/schedules/job_schedule_table.hpp"
+#include "tables/job_schedule_table.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -134,7 +134,7 @@ std::vector<ShownSchedule> shown_schedules(const std::vector<config::ScheduleSet
   return sorted;
 }
 
-ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now) {
+ShownSchedule shown_job_schedule(const tables::JobScheduleState& stored, Timestamp now) {
   Schedule times;
   times.name = stored.schedule.name;
   times.cron = stored.schedule.cron;

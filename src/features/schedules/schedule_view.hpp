@@ -43,8 +43,9 @@ struct ShownSchedule {
   std::string last_job_code = {};
 };
 
-struct JobScheduleState;
-[[nodiscard]] ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now);
+struct tables::JobScheduleState;
+[[nodiscard]] ShownSchedule shown_job_schedule(const tables::JobScheduleState& stored,
+                                               Timestamp now);
 
 /// By name.
 [[nodiscard]] std::vector<ShownSchedule> shown_schedules(

@@ -14,10 +14,10 @@
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
-#include "features/common/tables.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
 #include "store/common/usable_schema.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

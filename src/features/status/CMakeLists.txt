@@ -1,9 +1,8 @@
 # `status`, `check`, `doctor`, `top`, `dashboard` and `serve`, with the alerts and the data of the
 # dashboard's overview and charts.
 postrider_feature(status
-  USES access adoption config events housekeeping jobs routes schedules
+  USES access adoption config events jobs routes schedules
   SOURCES
-    backlog_watch.hpp backlog_watch.cpp
     backlogs.hpp backlogs.cpp
     check.cpp
     commands.hpp commands.cpp
@@ -16,4 +15,4 @@ postrider_feature(status
     status_view.hpp status_view.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/lock_waits.sql sql/queue_history.sql sql/service_failures.sql)
+  SQL sql/lock_waits.sql sql/queue_history.sql)

@@ -8,13 +8,13 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
-#include "features/common/tables.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/schedules/schedule_view.hpp"
-#include "features/status/backlog_watch.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
+#include "runtime/monitoring/backlog_watch.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -42,7 +42,8 @@ void add_backlog_limits(const config::AlertSettings& limits, const Status& statu
   for (const auto& [name, limit] : {std::pair("backlog_warning", limits.backlog_warning),
                                     std::pair("backlog_critical", limits.backlog_critical)}) {
     if (!limit) continue;
-    findings.push_back(count_finding(name, backlog_of(status), static_cast<std::int64_t>(*limit)));
+    findings.push_back(
+        count_finding(name, runtime::backlog_of(status), static_cast<std::int64_t>(*limit)));
   }
 }
 

@@ -12,6 +12,7 @@
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/status/commands.hpp"
+#include "runtime/monitoring/logging.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -44,7 +45,8 @@ ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console) {
                                    {"metrics.listen", "off", "dashboard"}});
   if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
   const auto site = daemon.site();
-  observe::Log log(log_options(site->settings(), site->settings().log_level, console),
+  observe::Log log(runtime::log_options(site->settings(), site->settings().log_level,
+                                        console.errors_are_terminal()),
                    system_clock());
   log_exposure(site->session(), log);
   console.print(fmt::format(

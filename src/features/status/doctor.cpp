@@ -8,16 +8,17 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
-#include "features/adoption/reading_session.hpp"
 #include "features/adoption/watch.hpp"
-#include "features/common/tables.hpp"
 #include "features/config/config_findings.hpp"
 #include "features/events/incident_view.hpp"
-#include "features/housekeeping/findings.hpp"
 #include "features/routes/route_probe.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
+#include "runtime/adoption/reading_session.hpp"
+#include "runtime/housekeeping/findings.hpp"
+#include "runtime/routes/removed_routes.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -56,7 +57,7 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto letters = operations->dead_letters(first, session.deadline());
   if (status && letters) {
     append(findings, diagnose_work(*status, *letters));
-    append(findings, diagnose_removed_routes(session.settings(), *status));
+    append(findings, runtime::diagnose_removed_routes(session.settings(), *status));
   } else {
     findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));
   }

@@ -11,9 +11,10 @@
 
 #include "cli/given.hpp"
 #include "cli/json_text.hpp"
+#include "cli/session.hpp"
 #include "features/common/fields.hpp"
-#include "features/common/tables.hpp"
 #include "features/status/commands.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {

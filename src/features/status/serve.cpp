@@ -2,6 +2,7 @@
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/status/commands.hpp"
+#include "runtime/monitoring/logging.hpp"
 
 namespace postrider::cli {
 
@@ -19,7 +20,9 @@ ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
     console.complain("serve", "admin.listen and metrics.listen are both off. Use --listen.");
     return ExitCode::config;
   }
-  observe::Log log(log_options(settings, settings.log_level, console), system_clock());
+  observe::Log log(
+      runtime::log_options(settings, settings.log_level, console.errors_are_terminal()),
+      system_clock());
   log.write(Severity::info, "serve_started",
             {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
   log_exposure(daemon.site()->session(), log);

@@ -5,11 +5,11 @@
 
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "features/common/tables.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 

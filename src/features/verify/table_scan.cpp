@@ -3,7 +3,7 @@
 #include <limits>
 #include <utility>
 
-#include "features/common/tables.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::verify {
 namespace {

@@ -12,22 +12,23 @@
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
-#include "daemon/pooler_warning.hpp"
-#include "daemon/service_reporter.hpp"
 #include "daemon/stop_signals.hpp"
-#include "daemon/telemetry.hpp"
-#include "features/excerpts/excerpt_recorder.hpp"
-#include "features/housekeeping/housekeeping.hpp"
+#include "engine/job_scheduler.hpp"
 #include "features/relay/hosted_relay.hpp"
 #include "features/sagas/saga_deadlines.hpp"
-#include "features/schedules/job_scheduler.hpp"
-#include "features/status/stored_failures.hpp"
 #include "features/worker/commands.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 #include "registry/registry.hpp"
 #include "registry/rotation.hpp"
 #include "registry/runners.hpp"
+#include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/logging.hpp"
+#include "runtime/monitoring/pooler_warning.hpp"
+#include "runtime/monitoring/service_reporter.hpp"
+#include "runtime/monitoring/telemetry.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -97,10 +98,11 @@ class WorkerRun {
         console_(console),
         signals_(signals),
         relay_(relay),
-        log_(log_options(session.settings(), session.settings().log_level, console),
+        log_(runtime::log_options(session.settings(), session.settings().log_level,
+                                  console.errors_are_terminal()),
              system_clock()),
         monitor_(session.settings().metrics),
-        telemetry_(session.settings(), log_),
+        telemetry_(session.settings(), log_, session_.failures()),
         observer_(telemetry_, monitor_.metrics(), monitor_.health()),
         random_(system_random()) {}
 
@@ -145,11 +147,11 @@ class WorkerRun {
     auto runner = registry::find_runner(*choice);
     if (!runner) return console_.fail("worker", runner.error());
     if (keeps_excerpts) {
-      if (const auto usable = check_excerpt_table(session_); !usable) {
+      if (const auto usable = runtime::check_excerpt_table(session_); !usable) {
         return console_.fail("worker.keep_excerpts", usable.error());
       }
-      excerpts_ = std::make_shared<ExcerptRecorder>(session_, log_);
-      *runner = keeping_excerpts(*runner, excerpts_);
+      excerpts_ = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
+      *runner = runtime::keeping_excerpts(*runner, excerpts_);
     }
     if (choice->stdio) saga_deadlines_ = divert_saga_deadlines(*runner, session_);
     runner_ = registry::runner_name(*choice);
@@ -210,8 +212,8 @@ class WorkerRun {
     if (auto started = services_.start(scheduler_); !started) return started;
     if (relay_.is_wanted()) return relay_.start();
     auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
-    all.push_back(pooler_warning_service(session_, log_));
-    all.push_back(failure_recorder(session_, session_.settings().worker.name));
+    all.push_back(runtime::pooler_warning_service(session_, log_));
+    all.push_back(runtime::failure_recorder(session_, session_.settings().worker.name));
     return services_.start(std::move(all));
   }
 
@@ -267,16 +269,18 @@ class WorkerRun {
   HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
-  Telemetry telemetry_;
+  runtime::Telemetry telemetry_;
   observe::MeteredObserver observer_;
   std::unique_ptr<Random> random_;
   std::string runner_;
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
   std::shared_ptr<service::Service> saga_deadlines_;
-  std::shared_ptr<ExcerptRecorder> excerpts_;
-  std::shared_ptr<JobScheduler> scheduler_ = std::make_shared<JobScheduler>(session_, observer_);
-  service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
+  std::shared_ptr<runtime::ExcerptRecorder> excerpts_;
+  std::shared_ptr<engine::JobScheduler> scheduler_ = std::make_shared<engine::JobScheduler>(
+      session_.backend().saga_store, session_.settings().worker.heartbeat, observer_);
+  service::Runner services_{system_clock(), runtime::service_reporter(log_, session_.failures(),
+                                                                      housekeeping::lacks_role)};
 };
 
 }  // namespace
@@ -291,7 +295,8 @@ ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console)
           session.open(Needs::store_and_worker, console, worker_overrides(options.flags))) {
     return *failed;
   }
-  for (const auto& usable : {harden_process(session), check_telemetry(session.settings())}) {
+  for (const auto& usable :
+       {harden_process(session), runtime::check_telemetry(session.settings())}) {
     if (!usable) return console.fail("configuration", usable.error());
   }
   HostedRelay relay;

@@ -23,7 +23,7 @@
 #include "connectors/http/http_addresses.hpp"
 #include "connectors/http/http_statuses.hpp"
 #include "faults/fuzz/targets.hpp"
-#include "features/events/event_record.hpp"
+#include "runtime/replay/event_record.hpp"
 #include "schedule/cron.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/headers_codec.hpp"
@@ -88,7 +88,7 @@ void codec(std::string_view input) {
 }
 
 void event_record(std::string_view input) {
-  if (const auto event = cli::parse_event_record(input)) std::ignore = check(*event);
+  if (const auto event = runtime::parse_event_record(input)) std::ignore = check(*event);
 }
 
 void cli_filters(std::string_view input) {
@@ -120,7 +120,7 @@ void access_rules(std::string_view input) {
 }
 
 void encodings(std::string_view input) {
-  expect_round_trip(input, decode_base64, encode_base64);
+  expect_round_trip(input, runtime::decode_base64, encode_base64);
   expect_round_trip(input, parse_timestamp, timestamp_text);
   const auto clean = clean_text(input, input.size() / 2);
   POSTRIDER_ASSERT(clean.size() <= input.size() / 2);

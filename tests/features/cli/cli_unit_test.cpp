@@ -8,11 +8,11 @@
 #include "cli/exit_code.hpp"
 #include "cli/table.hpp"
 #include "config/time_text.hpp"
-#include "features/events/event_record.hpp"
 #include "features/jobs/job_view.hpp"
 #include "features/relay/relay_summary.hpp"
 #include "features/status/status_view.hpp"
 #include "golden/golden.hpp"
+#include "runtime/replay/event_record.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -26,7 +26,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 TEST(EventRecord, reads_every_member) {
-  const auto event = parse_event_record(
+  const auto event = runtime::parse_event_record(
       R"({"id":"01890a5d-ac96-774b-bcce-b302099a8057","seq":"7","aggregate_type":"order",)"
       R"("aggregate_id":"1","type":"order.placed","content_type":"text/plain",)"
       R"("headers":{"a":"1","b":""},"created_at":"2026-01-01T00:00:00.000000Z",)"
@@ -42,7 +42,7 @@ TEST(EventRecord, reads_every_member) {
 
 TEST(EventRecord, reads_a_version_as_number_or_text_and_a_time) {
   for (const auto* version : {"7", "\"7\""}) {
-    const auto event = parse_event_record(
+    const auto event = runtime::parse_event_record(
         std::string(R"({"type":"t","payload":"","aggregate_type":"o","aggregate_id":"1",)") +
         R"("available_at":"2026-12-01T08:00:00+01:00","aggregate_version":)" + version + "}");
     ASSERT_TRUE(event.ok()) << event.error().message;
@@ -76,7 +76,7 @@ TEST(TimeText, reads_rfc_3339_and_its_variants_but_needs_a_zone) {
 }
 
 TEST(EventRecord, needs_type_and_payload_only) {
-  const auto event = parse_event_record(
+  const auto event = runtime::parse_event_record(
       R"({"type":"t","payload_base64":"/w==","aggregate_type":null,"aggregate_id":null})");
   ASSERT_TRUE(event.ok()) << event.error().message;
   EXPECT_FALSE(event->id.has_value());
@@ -90,7 +90,7 @@ TEST(EventRecord, takes_a_json_payload_exactly_as_it_is_written) {
        {R"({"z": 1.10, "a":[12345678901234567890123, null], "type":{"z":"}\u00e4"}})", "[]", "{}",
         "[[1], true]", "1.50", "-7", "false"}) {
     const auto event =
-        parse_event_record(R"({"headers":{}, "payload": )" + payload + R"( ,"type":"t"})");
+        runtime::parse_event_record(R"({"headers":{}, "payload": )" + payload + R"( ,"type":"t"})");
     ASSERT_TRUE(event.ok()) << event.error().message;
     EXPECT_EQ(event->payload, payload);
     EXPECT_EQ(event->type, "t");
@@ -99,7 +99,7 @@ TEST(EventRecord, takes_a_json_payload_exactly_as_it_is_written) {
 }
 
 TEST(EventRecord, reads_numbers_as_strings_and_null_as_absent) {
-  const auto event = parse_event_record(
+  const auto event = runtime::parse_event_record(
       R"({"type":"t","aggregate_type":"o","aggregate_id":123456789012345678901,"seq":7,"id":null,)"
       R"("available_at":null,"payload":null,"headers":{"try":2,"test":true,"none":null}})");
   ASSERT_TRUE(event.ok()) << event.error().message;
@@ -152,7 +152,7 @@ TEST(EventRecord, refuses_everything_else_and_shows_no_value) {
       {std::string(500'000, '['), "the record is a list"},
   };
   for (const auto& [line, reason] : rows) {
-    const auto event = parse_event_record(line);
+    const auto event = runtime::parse_event_record(line);
     ASSERT_FALSE(event.ok()) << line.substr(0, 100);
     EXPECT_THAT(event.error().message, HasSubstr(reason)) << line.substr(0, 100);
     EXPECT_THAT(event.error().message, Not(HasSubstr("canary")));
@@ -160,13 +160,13 @@ TEST(EventRecord, refuses_everything_else_and_shows_no_value) {
 }
 
 TEST(Base64, takes_the_canonical_form_only) {
-  EXPECT_EQ(decode_base64(""), "");
-  EXPECT_EQ(decode_base64("YQ=="), "a");
-  EXPECT_EQ(decode_base64("YWI="), "ab");
-  EXPECT_EQ(decode_base64("YWJj"), "abc");
-  EXPECT_EQ(decode_base64("+/+/"), "\xfb\xff\xbf");
+  EXPECT_EQ(runtime::decode_base64(""), "");
+  EXPECT_EQ(runtime::decode_base64("YQ=="), "a");
+  EXPECT_EQ(runtime::decode_base64("YWI="), "ab");
+  EXPECT_EQ(runtime::decode_base64("YWJj"), "abc");
+  EXPECT_EQ(runtime::decode_base64("+/+/"), "\xfb\xff\xbf");
   for (const auto* text : {"Y", "YQ", "YQ=", "YR==", "YQ==YQ==", "Y===", "====", "Y Q=", "YQ-_"}) {
-    EXPECT_EQ(decode_base64(text), std::nullopt) << text;
+    EXPECT_EQ(runtime::decode_base64(text), std::nullopt) << text;
   }
 }
 

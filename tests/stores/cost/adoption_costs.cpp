@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "conformance/common_builders.hpp"
-#include "features/adoption/row_mover.hpp"
+#include "runtime/adoption/row_mover.hpp"
 #include "store/sql/factories.hpp"
 #include "stores/cost/cost_suite.hpp"
 

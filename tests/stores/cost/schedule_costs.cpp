@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "conformance/common_builders.hpp"
-#include "features/schedules/job_schedule_table.hpp"
 #include "stores/cost/cost_suite.hpp"
+#include "tables/job_schedule_table.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -25,7 +25,8 @@ Result<void> poll_job_schedules(Tables& tables) {
   const auto due = POSTRIDER_TRY(tables.select<std::string, Timestamp, std::optional<Timestamp>>(
       "job_schedules_upcoming", {{":before", now}}));
   for (const auto& row : due) {
-    const auto run = POSTRIDER_TRY(cli::fire_job_schedule(tables, std::get<0>(row), fresh_uuid()));
+    const auto run =
+        POSTRIDER_TRY(tables::fire_job_schedule(tables, std::get<0>(row), fresh_uuid()));
     EXPECT_FALSE(run.slot);
   }
   return {};

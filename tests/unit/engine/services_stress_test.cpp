@@ -17,19 +17,21 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "daemon/pooler_warning.hpp"
-#include "daemon/telemetry.hpp"
-#include "features/adoption/adopted_rows.hpp"
-#include "features/excerpts/excerpt_recorder.hpp"
-#include "features/housekeeping/housekeeping.hpp"
 #include "features/relay/hosted_relay.hpp"
 #include "features/relay/relay_backlog.hpp"
-#include "features/replay/replay_service.hpp"
-#include "features/route_health/route_recorder.hpp"
-#include "features/status/backlog_watch.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/service_failures.hpp"
 #include "observe/systemd.hpp"
+#include "runtime/adoption/adopted_rows.hpp"
+#include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/monitoring/backlog_watch.hpp"
+#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/pooler_warning.hpp"
+#include "runtime/monitoring/telemetry.hpp"
+#include "runtime/replay/replay_service.hpp"
+#include "runtime/routes/removed_routes.hpp"
+#include "runtime/routes/route_recorder.hpp"
 #include "support/program.hpp"
 #include "support/servers/loopback.hpp"
 
@@ -81,11 +83,11 @@ class ServicesStress : public ::testing::Test {
     command({"relay", "--drain"});
     std::ofstream(folder.file("events.jsonl"), std::ios::trunc).close();
     command({"replay", "--route", "all", "--since", "1h", "--yes"});
-    observe::service_failures().report(
+    session.failures().report(
         "stress", {ErrorCode::internal, Disposition::retry, "It fails on purpose.", "test", ""});
   }
 
-  void TearDown() override { observe::service_failures().clear("stress"); }
+  void TearDown() override { session.failures().clear("stress"); }
 
   void command(std::vector<std::string> words) {
     words.insert(words.end(), {"--config", folder.file("postrider.toml")});
@@ -175,7 +177,7 @@ TEST_F(ServicesStress, EveryServiceSurvivesWakeUpsReloadsAndStopsAtAnyMoment) {
   const auto& backend = session.backend();
   observe::Log log({.level = Severity::error, .path = folder.file("log")}, clock);
   observe::Health health(1h, clock);
-  cli::Telemetry telemetry(session.settings(), log);
+  runtime::Telemetry telemetry(session.settings(), log, session.failures());
   const auto failed = [](const std::string& name, const Error& error) {
     ADD_FAILURE() << name << ": " << error.message;
   };
@@ -190,17 +192,17 @@ TEST_F(ServicesStress, EveryServiceSurvivesWakeUpsReloadsAndStopsAtAnyMoment) {
     const auto exporter = std::make_shared<observe::Exporter>(
         registry::find_destination("file:" + folder.file("exported"), {}).value().publisher(),
         observe::ExporterOptions{"stress", "[", "]", 1000, 5ms}, log);
-    const auto excerpts = std::make_shared<cli::ExcerptRecorder>(session, log);
+    const auto excerpts = std::make_shared<runtime::ExcerptRecorder>(session, log);
     const auto routes = std::make_shared<inspect::RouteRecorder>(
         inspect::RouteRecorderOptions{"stress", {}, backend.saga_store, {}}, telemetry, clock);
     auto all = housekeeping::services(session, core::ProcessKind::worker, log, telemetry);
     all.insert(
         all.end(),
         {sampler, exporter, excerpts, routes, std::make_shared<observe::SystemdNotifier>(health),
-         cli::backlog_watch_service(session.settings(), *sampler, telemetry),
-         cli::adopted_rows_service(session, log), cli::failure_recorder(session, "stress"),
-         cli::replay_service(session, log), cli::removed_routes_service(session, log, 2min),
-         cli::pooler_warning_service(session, log)});
+         runtime::backlog_watch_service(session.settings(), *sampler, telemetry),
+         runtime::adopted_rows_service(session, log), runtime::failure_recorder(session, "stress"),
+         runtime::replay_service(session, log), runtime::removed_routes_service(session, log, 2min),
+         runtime::pooler_warning_service(session, log)});
     std::erase(all, nullptr);
     std::ranges::shuffle(all, random);
 

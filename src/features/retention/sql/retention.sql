@@ -1,4 +1,4 @@
--- Erasure and the archive. An event is finished when it is routed and none of its deliveries is
+-- Erasure. An event is finished when it is routed and none of its deliveries is
 -- open or a dead letter.
 
 -- name: erasure_slice_end
@@ -76,40 +76,3 @@ WHERE e.seq > :after
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_job_errors
 WHERE delivery_id = {id};
-
--- name: archive_slice
--- The next events, each with the number of deliveries that keep it. Primary key; per event the
--- index on (event_seq, route, generation).
-SELECT
-  e.seq, e.created_at, {routed_at},
-  (
-    SELECT count(*)
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.event_seq = e.seq
-      AND (
-        d.status IN ('held', 'pending', 'dispatched')
-        OR (d.status = 'failed' AND d.current)
-        OR d.finished_at > :before))
-FROM {schema}{prefix}outbox_events AS e
-WHERE e.seq > :after
-ORDER BY e.seq
-LIMIT :limit;
-
--- name: archive_read
--- Primary key.
-SELECT CAST(id AS CHAR(36)), aggregate_type, aggregate_id, type, payload, payload_bytes,
-  content_type, headers, aggregate_version, created_at, available_at
-FROM {schema}{prefix}outbox_events
-WHERE seq = :seq;
-
--- name: archive_delete_deliveries
--- Should one be open after all, it stays, and its foreign key keeps the event. Index on
--- (event_seq, route, generation).
-DELETE FROM {schema}{prefix}outbox_deliveries
-WHERE event_seq = :seq
-  AND finished_at IS NOT NULL;
-
--- name: archive_delete_event
--- Primary key.
-DELETE FROM {schema}{prefix}outbox_events
-WHERE seq = :seq;

@@ -1,9 +1,0 @@
-# Job recovery, schedules and retention in a process that is not the active relay.
-postrider_feature(housekeeping
-  USES retention
-  SOURCES
-    duties.hpp duties.cpp
-    findings.hpp findings.cpp
-    housekeeping.hpp housekeeping.cpp
-    registrations.hpp registrations.cpp
-  SQL sql/housekeeping.sql)

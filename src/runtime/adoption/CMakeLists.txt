@@ -1,0 +1,11 @@
+# Moves the rows of adopted tables into the outbox.
+postrider_subject(adoption
+  USES monitoring session
+  SOURCES
+    adopted_rows.hpp adopted_rows.cpp
+    event_ids.hpp event_ids.cpp
+    mover_connections.hpp mover_connections.cpp
+    reading_session.hpp
+    row_event.hpp row_event.cpp
+    row_mover.hpp row_mover.cpp
+    unsent_rows.hpp unsent_rows.cpp)

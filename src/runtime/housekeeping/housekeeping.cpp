@@ -1,0 +1,236 @@
+#include "runtime/housekeeping/housekeeping.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "core/housekeeping/purge_plan.hpp"
+#include "runtime/housekeeping/duties.hpp"
+#include "runtime/housekeeping/findings.hpp"
+#include "runtime/housekeeping/registrations.hpp"
+#include "tables/tables.hpp"
+
+namespace postrider::housekeeping {
+namespace {
+
+/// Processes that are started together get this long to register, before one of them deletes a row
+/// or changes a schedule.
+constexpr milliseconds settling_time{2000};
+/// It also bounds how long a stop waits for this service.
+constexpr milliseconds planning_timeout{2000};
+constexpr milliseconds leaving_timeout{500};
+constexpr milliseconds planning_retry_interval{1000};
+constexpr milliseconds minimum_registration_time{5000};
+
+/// Three heartbeats are less than `dead_after`, so a worker with a longer timeout is known to all
+/// others before they could take it for dead.
+milliseconds planning_interval(const config::Settings& settings) {
+  return std::clamp(3 * settings.worker.heartbeat, milliseconds(250), milliseconds(15'000));
+}
+
+/// Renews the registration, makes the plan, and publishes which work this process does. It holds
+/// no connection between its steps.
+class Planner final : public service::Service {
+ public:
+  Planner(DutyContext host, core::ProcessKind kind, service::Services duty_services,
+          observe::Health* health)
+      : Service("housekeeping"),
+        host_(std::move(host)),
+        own_(registration_of(host_.session.loaded(), kind)),
+        id_(id_of(own_)),
+        interval_(planning_interval(host_.session.settings())),
+        duty_services_(std::move(duty_services)),
+        health_(health) {
+    if (health_ != nullptr) health_->expect_calls(interval_ + 2 * planning_timeout);
+  }
+
+  Result<service::Next> step(const service::Context& context) override {
+    const auto now = context.now();
+    if (!settles_at_) settles_at_ = now + settling_time;
+    const auto database = host_.session.backend().saga_store();
+    auto round = plan_round(*database, now, true);
+    if (!round && is_table_unavailable(round.error())) {
+      warn_of_missing_grant(round.error());
+      round = plan_round(*database, now, false);
+    }
+    if (health_ != nullptr) health_->call_finished(round.ok());
+    is_registered_ = round && round->is_registered;
+    if (!round) return after_failure(round.error(), context);
+    published_ = round->published;
+    const bool is_settled = now >= *settles_at_;
+    round->plan.purges &= is_settled;
+    if (is_settled) explain(*round);
+    give_orders({std::move(round->plan), is_settled});
+    const auto next = context.now() + interval_;
+    return service::Next::at(is_settled || duty_services_.empty() ? next
+                                                                  : std::min(next, *settles_at_));
+  }
+
+  // Other processes of this configuration renew the row at their next step.
+  void finish(const service::Context& /*context*/) override {
+    if (!is_registered_) return;
+    static_cast<void>(transact(*host_.session.backend().saga_store(),
+                               Deadline::after(leaving_timeout),
+                               [&](Tables& tables) -> Result<void> {
+                                 POSTRIDER_TRY(write(tables, "housekeeping_leave", {}));
+                                 return release_retention(tables);
+                               }));
+  }
+
+  [[nodiscard]] service::Backoff backoff(const Error& /*error*/) const override {
+    return {std::min(planning_retry_interval, interval_), interval_};
+  }
+
+ private:
+  /// The work that this process has told others that it does.
+  struct Published {
+    bool recovers = false;
+    bool fires = false;
+    bool purges = false;
+  };
+  struct Round {
+    core::HousekeepingPlan plan;
+    bool relay_has_lease = false;
+    bool is_registered = false;
+    Published published;
+  };
+
+  Result<Round> plan_round(Database& database, Instant now, bool with_table) {
+    const auto work = [&](Tables& tables) -> Result<Round> {
+      auto leases = POSTRIDER_TRY(read_leases(tables));
+      auto& state = leases.state;
+      const auto until = state.now + std::max(3 * interval_, minimum_registration_time);
+      Round round;
+      round.relay_has_lease = state.relay_has_lease;
+      round.is_registered = with_table && leases.has_table;
+      if (round.is_registered)
+        state.registrations = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
+      if (duty_services_.empty()) return round;
+      round.plan = core::plan_housekeeping(own_, state);
+      if (!round.is_registered) return round;
+      POSTRIDER_TRY(publish(tables, round, state.now, until, now));
+      return round;
+    };
+    return transact(database, Deadline::after(planning_timeout), work);
+  }
+
+  Result<void> publish(Tables& tables, Round& round, Timestamp at, Timestamp until,
+                       Instant now) const {
+    const auto& duties = *host_.duties;
+    auto& published = round.published;
+    published.recovers = round.plan.recovers_jobs && !duties.failed_at(Duty::recovery);
+    published.fires = !own_.schedules.empty() && !duties.failed_at(Duty::schedules);
+    // A process takes its word back only once, because another one of its row may do the work.
+    if (published.recovers || published_.recovers)
+      POSTRIDER_TRY(write(tables, "housekeeping_set_recovery",
+                          {{":until", published.recovers ? until : at}}));
+    if (published.fires || published_.fires)
+      POSTRIDER_TRY(
+          write(tables, "housekeeping_set_schedules", {{":until", published.fires ? until : at}}));
+
+    const auto failed_at = duties.failed_at(Duty::retention);
+    round.plan.purges &= !failed_at || now >= *failed_at + core::PurgePlan::sweep_interval;
+    if (!round.plan.purges) return published_.purges ? release_retention(tables) : Result<void>();
+    const auto leased =
+        POSTRIDER_TRY(write(tables, "housekeeping_lease_retention",
+                            {{":purger", process_id_}, {":now", at}, {":until", until}}));
+    published.purges = round.plan.purges = leased > 0;
+    return {};
+  }
+
+  Result<void> release_retention(Tables& tables) const {
+    POSTRIDER_TRY(write(tables, "housekeeping_release_retention", {{":purger", process_id_}}));
+    return {};
+  }
+
+  /// Runs a statement on this process's row, and returns the number of changed rows.
+  Result<std::int64_t> write(Tables& tables, std::string_view statement,
+                             SqlParameters parameters) const {
+    parameters.push_back({":id", id_});
+    return tables.execute(statement, std::move(parameters));
+  }
+
+  /// Without news of the others, recovering jobs is safe and deleting rows is not.
+  Result<service::Next> after_failure(const Error& error, const service::Context& context) {
+    auto orders = host_.duties->orders();
+    orders.plan.recovers_jobs = true;
+    orders.plan.dead_after = std::max(orders.plan.dead_after, own_.dead_after);
+    orders.plan.purges = false;
+    give_orders(std::move(orders));
+    // A daemon with calls of its own has already reported an outage.
+    if (health_ != nullptr || error.code == ErrorCode::permission_denied) return error;
+    return service::Next::at(context.now() + backoff(error).after(2));
+  }
+
+  void give_orders(Duties::Orders orders) {
+    host_.duties->set_orders(std::move(orders));
+    for (const auto& each : duty_services_)
+      each->wake();
+  }
+
+  void warn_of_missing_grant(const Error& error) {
+    if (error.code != ErrorCode::permission_denied || std::exchange(warned_of_grant_, true)) return;
+    host_.log.write(Severity::warning, "housekeeping_not_registered",
+                    {{"detail",
+                      "this role lacks the privileges on outbox_housekeeping, so other processes "
+                      "do not learn its settings. Run `postrider migrate --grants`."}});
+  }
+
+  void explain(const Round& round) {
+    if (duty_services_.empty()) return;
+    const auto obstacle = round.plan.obstacle;
+    if (std::exchange(obstacle_, obstacle) != obstacle && obstacle != core::RetentionObstacle::none)
+      host_.log.write(Severity::warning, "retention_withheld", {{"detail", sentence_of(obstacle)}});
+    if (own_.schedules.empty() || round.relay_has_lease || std::exchange(warned_of_relay_, true))
+      return;
+    host_.log.write(Severity::warning, "schedules_without_relay",
+                    {{"detail",
+                      "schedules write events, and no relay is running that routes them to jobs or "
+                      "destinations. Add --relay to a worker that has routes, or run `postrider "
+                      "relay --loop`."}});
+  }
+
+  static std::string sentence_of(core::RetentionObstacle obstacle) {
+    const auto [what, fix] = describe(obstacle);
+    return what + " " + fix;
+  }
+
+  const DutyContext host_;
+  const core::Registration own_;
+  const std::string id_;
+  const std::string process_id_ = std::to_string(system_random()->next());
+  const milliseconds interval_;
+  const service::Services duty_services_;
+  observe::Health* const health_;
+  std::optional<Instant> settles_at_;
+  Published published_;
+  core::RetentionObstacle obstacle_ = core::RetentionObstacle::none;
+  bool is_registered_ = false;
+  bool warned_of_grant_ = false;
+  bool warned_of_relay_ = false;
+};
+
+}  // namespace
+
+service::Services services(const runtime::Session& session, core::ProcessKind kind,
+                           observe::Log& log, Observer& observer, observe::Health* health) {
+  const DutyContext context{session, log, observer, std::make_shared<Duties>()};
+  const bool is_switched_on =
+      session.settings().worker_housekeeping || kind == core::ProcessKind::relay_without_routes;
+  service::Services all;
+  if (kind != core::ProcessKind::relay && is_switched_on) {
+    all = {job_recovery_service(context), schedule_service(context), retention_service(context)};
+    std::erase(all, nullptr);
+  }
+  all.push_back(std::make_shared<Planner>(context, kind, all, health));
+  context.duties->set_planner(all.back());
+  return all;
+}
+
+bool lacks_role(const std::string& service, const Error& error) {
+  return error.code == ErrorCode::permission_denied &&
+         (service == "housekeeping" || service == "job_recovery" || service == "schedules" ||
+          service == "retention");
+}
+
+}  // namespace postrider::housekeeping

@@ -1,0 +1,44 @@
+#pragma once
+/// \file
+/// The table `outbox_housekeeping`, in which each configuration registers its settings and the work
+/// that its processes do.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/load.hpp"
+#include "core/housekeeping/housekeeping_plan.hpp"
+#include "tables/tables.hpp"
+
+namespace postrider::housekeeping {
+
+struct StoredRegistration {
+  std::string id;
+  core::Registration settings;
+  /// Until when one of its processes is taken to do each kind of work.
+  std::optional<Timestamp> recovers_until;
+  std::optional<Timestamp> fires_until;
+  std::optional<Timestamp> purges_until;
+};
+
+/// Returns what a process of this kind registers.
+[[nodiscard]] core::Registration registration_of(const config::Loaded& loaded,
+                                                 core::ProcessKind kind);
+/// Returns a hash of the settings, which is the key of their row.
+[[nodiscard]] std::string id_of(const core::Registration& registration);
+
+struct Leases {
+  core::HousekeepingState state;  ///< It has no registrations.
+  bool has_table = false;
+};
+
+[[nodiscard]] Result<Leases> read_leases(Tables& tables);
+[[nodiscard]] Result<std::vector<StoredRegistration>> read_registrations(Tables& tables);
+
+/// Stores `own` as live until `until`, deletes the registrations that it supersedes, and returns
+/// those that are left, including its own.
+[[nodiscard]] Result<std::vector<core::Registration>> renew_registration(
+    Tables& tables, const core::Registration& own, Timestamp now, Timestamp until);
+
+}  // namespace postrider::housekeeping

@@ -1,0 +1,91 @@
+#include "runtime/receiver/receiver_reports.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+namespace postrider::runtime {
+namespace {
+
+constexpr milliseconds report_lifetime = std::chrono::hours(24);
+
+struct ReportRow {
+  ReceiverReport report;
+  Timestamp since;
+  Timestamp reported_at;
+};
+
+auto report_columns(ReportRow& row) {
+  auto& report = row.report;
+  return std::tie(report.id, report.consumer, report.queue, report.process, report.state,
+                  report.detail, row.since, report.lag, report.processed, report.duplicates,
+                  report.failed, report.mean_duration_ms, row.reported_at);
+}
+
+ReceiverReport report_of(const ReportRow& row, Timestamp now) {
+  const auto age = [&](Timestamp time) {
+    return std::max(std::chrono::floor<milliseconds>(now - time), milliseconds(0));
+  };
+  auto report = row.report;
+  report.state_age = age(row.since);
+  if (const auto silence = age(row.reported_at); silence >= receiver_grace) {
+    report.state = receiver_state::silent;
+    report.detail = "The receiver has stopped reporting. It has crashed, or lost its database.";
+    report.state_age = silence;
+    report.lag.reset();
+  }
+  return report;
+}
+
+bool has_expired(const ReceiverReport& report) {
+  return report.state == receiver_state::silent && report.state_age >= report_lifetime;
+}
+
+}  // namespace
+
+Result<void> write_receiver_report(Tables& tables, const ReceiverReport& report) {
+  const auto now = POSTRIDER_TRY(tables.now());
+  POSTRIDER_TRY(tables.execute("receiver_report_put",
+                               {{":id", report.id},
+                                {":consumer", report.consumer},
+                                {":queue", report.queue},
+                                {":process", report.process},
+                                {":state", report.state},
+                                {":detail", report.detail},
+                                {":since", Timestamp(now - report.state_age)},
+                                {":lag", value_or_null(report.lag)},
+                                {":processed", report.processed},
+                                {":duplicates", report.duplicates},
+                                {":failed", report.failed},
+                                {":mean_duration_ms", value_or_null(report.mean_duration_ms)},
+                                {":now", now}}));
+  const auto found = POSTRIDER_TRY(tables.select("receiver_reports", {}, report_columns));
+  for (const auto& row : found) {
+    const auto other = report_of(row, now);
+    const bool replaced = other.state == receiver_state::silent &&
+                          other.consumer == report.consumer && other.queue == report.queue;
+    if (!replaced && !has_expired(other)) continue;
+    POSTRIDER_TRY(delete_receiver_report(tables, other.id));
+  }
+  return {};
+}
+
+Result<void> delete_receiver_report(Tables& tables, const std::string& id) {
+  POSTRIDER_TRY(tables.execute("receiver_report_delete", {{":id", id}}));
+  return {};
+}
+
+Result<std::vector<ReceiverReport>> read_receiver_reports(Tables& tables) {
+  std::vector<ReceiverReport> reports;
+  const auto rows = tables.select("receiver_reports", {}, report_columns);
+  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
+  if (!rows || rows->empty()) return reports;
+  const auto now = POSTRIDER_TRY(tables.now());
+  for (const auto& row : *rows) {
+    if (auto report = report_of(row, now); !has_expired(report))
+      reports.push_back(std::move(report));
+  }
+  return reports;
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,168 @@
+#include "runtime/replay/event_reader.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "store/common/event_row.hpp"
+#include "tables/event_filter.hpp"
+
+namespace postrider::replay {
+
+struct ReplayedRow {
+  store::EventRow event;
+  std::string payload_bytes;
+  std::optional<Timestamp> routed_at;
+  std::optional<std::int64_t> empty;  ///< It is set if there is neither a payload nor a header.
+  std::string status;  ///< It is that of a delivery to the route that did not complete.
+};
+
+namespace {
+
+constexpr std::size_t max_batch_bytes = 8U << 20U;
+constexpr std::int64_t scanned_rows_per_event = 10;
+constexpr std::int64_t min_scanned_rows = 1000;
+
+auto replayed_columns(ReplayedRow& row) {
+  auto& event = row.event;
+  return std::tie(event.seq, event.id, event.aggregate_type, event.aggregate_id,
+                  event.aggregate_version, event.type, event.payload, row.payload_bytes,
+                  event.content_type, event.headers, event.created_at, event.available_at,
+                  row.routed_at, row.empty, row.status);
+}
+
+}  // namespace
+
+EventReader::EventReader(Tables& tables, const Route& route, Selection selection,
+                         const ArchiveSource& archive, Purpose purpose)
+    : tables_(tables), route_(route), selection_(std::move(selection)), purpose_(purpose) {
+  if (!selection_.type.empty()) type_filter_.events = {selection_.type};
+  if (selection_.with_archive) archive_.emplace(archive);
+}
+
+Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size_t max_events) {
+  if (archive_) {
+    const auto ready = POSTRIDER_TRY(archive_->update_index(after));
+    if (!ready) return Batch{{}, after};
+    last = std::min(last, archive_->batch_end(after, max_events, max_batch_bytes));
+  }
+  const auto extent = POSTRIDER_TRY(table_batch_end(after, last, max_events));
+  const std::string payloads = purpose_ == Purpose::send ? "yes" : "no";
+  auto parameters =
+      range(after, extent.last_row, {{":route", route_.name}, {":payloads", payloads}});
+  auto found =
+      POSTRIDER_TRY(tables_.select("replay_events_read", std::move(parameters), replayed_columns));
+
+  Batch batch{{}, extent.end};
+  if (archive_) {
+    // A purge writes the archive before it deletes. Whatever it has just taken out of the table is
+    // therefore in the file by now.
+    const auto ready = POSTRIDER_TRY(archive_->update_index(after));
+    if (!ready) return Batch{{}, after};
+    batch.end = std::min(batch.end, archive_->batch_end(after, max_events, max_batch_bytes));
+  }
+  for (auto& row : found) {
+    if (row.event.seq <= batch.end) add_row(row, batch);
+  }
+  if (archive_) POSTRIDER_TRY(add_archived(after, batch));
+  return batch;
+}
+
+LeftOut EventReader::left_out() const {
+  auto counts = left_out_;
+  if (archive_) counts.unreadable_lines += archive_->unindexed_lines();
+  return counts;
+}
+
+SqlParameters EventReader::range(std::int64_t after, std::int64_t last,
+                                 const SqlParameters& more) const {
+  // The database compares exact types. `is_selected` applies patterns.
+  const auto type = selection_.type.ends_with('*') ? std::string() : selection_.type;
+  auto all =
+      inspect::event_filter(type, selection_.aggregate, {selection_.since, selection_.until}, more);
+  all.insert(all.end(), {{":after", after}, {":last", last}});
+  return all;
+}
+
+Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std::int64_t last,
+                                                         std::size_t max_events) {
+  const auto limit = static_cast<std::int64_t>(max_events);
+  const auto max_scanned = std::max(limit * scanned_rows_per_event, min_scanned_rows);
+  const auto scanned = POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t>(
+      "replay_events_scan", {{":after", after}, {":last", last}, {":limit", max_scanned}}));
+  const auto [last_scanned, scanned_rows] = scanned.at(0);
+  const auto scanned_end = last_scanned.value_or(after);
+  // The reader stops at the end of the table, or it would chase busy writers for ever.
+  const bool at_end = scanned_rows < max_scanned;
+
+  const auto sizes = POSTRIDER_TRY(tables_.select<std::int64_t, std::size_t>(
+      "replay_events_measure", range(after, scanned_end, {{":limit", limit}})));
+  std::size_t events = 0;
+  std::size_t bytes = 0;
+  for (const auto& [seq, size] : sizes) {
+    bytes += size;
+    if (++events >= max_events || bytes >= max_batch_bytes) return Extent{seq, seq};
+  }
+  return Extent{scanned_end, at_end ? last : scanned_end};
+}
+
+void EventReader::add_row(ReplayedRow& row, Batch& batch) {
+  const bool discarded = row.status == "discarded";
+  if (row.event.payload.empty()) row.event.payload = std::move(row.payload_bytes);
+  auto read = store::read_event(std::move(row.event));
+  if (!is_selected(*read.event)) return;
+  // A copy of an undelivered event could arrive before its predecessor has ever arrived.
+  if (!row.routed_at || (!row.status.empty() && !discarded)) {
+    ++left_out_.undelivered;
+  } else if (discarded && !selection_.with_discarded) {
+    ++left_out_.discarded;
+  } else if (row.empty && !selection_.with_empty) {
+    ++left_out_.empty;
+  } else if (!read.malformed.empty()) {
+    ++left_out_.unreadable;
+  } else {
+    batch.events.push_back(std::move(read.event));
+  }
+}
+
+Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
+  auto archived = POSTRIDER_TRY(archive_->read(after, batch.end));
+  for (auto& event : archived) {
+    if (event == nullptr) {
+      ++left_out_.unreadable_lines;
+    } else if (!is_selected(*event)) {
+      continue;
+    } else if (event->payload.empty() && event->headers.empty() && !selection_.with_empty) {
+      ++left_out_.empty;
+    } else {
+      batch.events.push_back(std::move(event));
+    }
+  }
+  // After a crash of the purge, an event is in the file twice, or in both the file and the table.
+  const auto identity = [](const std::shared_ptr<const Event>& event) {
+    return std::pair(event->seq, event->id);
+  };
+  std::ranges::stable_sort(batch.events, {}, identity);
+  const auto same = [&](const auto& one, const auto& other) {
+    return identity(one) == identity(other);
+  };
+  batch.events.erase(std::unique(batch.events.begin(), batch.events.end(), same),
+                     batch.events.end());
+  return {};
+}
+
+bool EventReader::is_selected(const Event& event) const {
+  return event.created_at >= selection_.since && event.created_at <= selection_.until &&
+         (selection_.aggregate.id.empty() || event.aggregate == selection_.aggregate) &&
+         matches(type_filter_, event.type) && matches(route_, event);
+}
+
+Result<bool> BacklogProbe::relays_are_behind(Tables& tables) {
+  const auto found = POSTRIDER_TRY(
+      tables.select<std::int64_t, bool>("replay_events_probe", {{":seq", newest_seq_}}));
+  const auto [newest, is_waiting] = found.at(0);
+  newest_seq_ = newest;
+  return is_waiting;
+}
+
+}  // namespace postrider::replay

@@ -1,0 +1,84 @@
+#pragma once
+/// \file
+/// Reads the events of a replay in batches, in the order of `seq`, from the table and the archive.
+///
+/// Thread safety: one thread at a time.
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include <postrider/route.hpp>
+
+#include "runtime/replay/archive_file.hpp"
+#include "runtime/replay/replay.hpp"
+#include "tables/tables.hpp"
+
+namespace postrider::replay {
+
+/// Counts the events that match the filter but are not sent.
+struct LeftOut {
+  std::int64_t undelivered =
+      0;  ///< The relay still owes them to the route, or they are dead letters.
+  std::int64_t discarded = 0;
+  std::int64_t empty = 0;
+  std::int64_t unreadable = 0;
+  std::int64_t unreadable_lines = 0;  ///< They are in the archive, and may hold any events.
+};
+
+struct Batch {
+  std::vector<std::shared_ptr<const Event>> events;
+  std::int64_t end = 0;  ///< The next batch starts after this seq. A batch may be empty.
+};
+
+struct ReplayedRow;
+
+class EventReader {
+ public:
+  enum class Purpose { count, send };
+
+  /// Ownership: borrows `tables` and `route`. A reader that only counts may omit payloads.
+  EventReader(Tables& tables, const Route& route, Selection selection, const ArchiveSource& archive,
+              Purpose purpose);
+
+  /// Reads the next events in (after, last]. One call examines a bounded number of rows and returns
+  /// about `max_events` events and 8 MiB at most, plus one event.
+  [[nodiscard]] Result<Batch> next(std::int64_t after, std::int64_t last, std::size_t max_events);
+
+  [[nodiscard]] LeftOut left_out() const;
+
+ private:
+  struct Extent {
+    std::int64_t last_row = 0;  // Rows that were inserted after the scan are not read.
+    std::int64_t end = 0;
+  };
+
+  [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
+                                    const SqlParameters& more) const;
+  Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
+  void add_row(ReplayedRow& row, Batch& batch);
+  Result<void> add_archived(std::int64_t after, Batch& batch);
+  [[nodiscard]] bool is_selected(const Event& event) const;
+
+  Tables& tables_;
+  const Route& route_;
+  Selection selection_;
+  Route type_filter_;
+  std::optional<ArchiveFile> archive_;
+  Purpose purpose_;
+  LeftOut left_out_;
+};
+
+/// Tells whether the relays keep up with new events: an event that was the newest at the previous
+/// call should have been routed by now.
+class BacklogProbe {
+ public:
+  [[nodiscard]] Result<bool> relays_are_behind(Tables& tables);
+
+ private:
+  std::int64_t newest_seq_ = 0;
+};
+
+}  // namespace postrider::replay

@@ -1,0 +1,29 @@
+#pragma once
+/// \file
+/// The part of `relay --loop` that finds replays and sends them, beside the relay itself.
+
+#include <memory>
+#include <string_view>
+
+#include "runtime/replay/archive_file.hpp"
+#include "runtime/session/session.hpp"
+#include "service/service.hpp"
+
+namespace postrider::observe {
+class Log;
+}
+
+namespace postrider::runtime {
+
+/// Returns why `route` cannot have a replay, or an empty string.
+[[nodiscard]] std::string_view replay_obstacle(const Route& route);
+[[nodiscard]] replay::ArchiveSource archive_source_of(const config::Settings& settings);
+
+/// Returns a service that polls for replays and sends up to four at a time, or null if no route can
+/// have a replay. Stopping it stores their progress and releases their leases.
+///
+/// Ownership: borrows `log`. Requires: `session` has the secrets of the routes.
+[[nodiscard]] std::shared_ptr<service::Service> replay_service(const Session& session,
+                                                               observe::Log& log);
+
+}  // namespace postrider::runtime

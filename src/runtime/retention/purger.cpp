@@ -1,0 +1,63 @@
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include <filesystem>
+#include "core/housekeeping/purge_plan.hpp"
+#include "observe/service_failures.hpp"
+#include "runtime/excerpts/excerpts.hpp"
+#include "runtime/retention/archive.hpp"
+#include "runtime/retention/purger.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+constexpr const char* retention_service = "retention";
+
+class ReportingPurger final : public Purger {
+ public:
+  ReportingPurger(std::unique_ptr<Purger> inner, observe::ServiceFailures& failures)
+      : inner_(std::move(inner)), failures_(failures) {}
+  ~ReportingPurger() override { failures_.clear(retention_service); }
+
+  Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
+                           Deadline deadline) override {
+    auto slice = inner_->purge(request, who, deadline);
+    if (!slice) {
+      failing_.insert(request.kept);
+      // The report expires, because another relay may take over the purging.
+      failures_.report(retention_service, slice.error(), 3 * core::PurgePlan::sweep_interval);
+    } else if (failing_.erase(request.kept) > 0 && failing_.empty()) {
+      failures_.clear(retention_service);
+    }
+    return slice;
+  }
+
+ private:
+  const std::unique_ptr<Purger> inner_;
+  observe::ServiceFailures& failures_;
+  std::set<Kept> failing_;
+};
+
+}  // namespace
+
+std::unique_ptr<Purger> purger_of(const Session& session) {
+  const auto& backend = session.backend();
+  const std::filesystem::path path = session.settings().archive_file;
+  if (path.empty())
+    return maintenance::with_excerpt_retention(backend.purger(), backend.saga_store);
+  // Every normal path is a valid URL of a file.
+  const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
+  return maintenance::with_excerpt_retention(
+      maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
+                                         archive.value().publisher()),
+      backend.saga_store);
+}
+
+std::unique_ptr<Purger> reporting_failures(std::unique_ptr<Purger> purger,
+                                           observe::ServiceFailures& failures) {
+  return std::make_unique<ReportingPurger>(std::move(purger), failures);
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,9 @@
+# The destinations of routes, and what relays record about them.
+postrider_subject(routes
+  USES session
+  SOURCES
+    destinations.hpp destinations.cpp
+    health_report.hpp health_report.cpp
+    removed_routes.hpp removed_routes.cpp
+    route_history.hpp route_history.cpp
+    route_recorder.hpp route_recorder.cpp)

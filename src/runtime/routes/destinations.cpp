@@ -1,0 +1,68 @@
+#include "runtime/routes/destinations.hpp"
+
+#include <string>
+#include <utility>
+
+#include <postrider/saga/local_publisher.hpp>
+#include "base/try.hpp"
+#include "config/declared_sagas.hpp"
+#include "config/secret_files.hpp"
+
+namespace postrider::runtime {
+
+Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {
+  auto definitions = config::load_sagas(file);
+  if (!definitions) return definitions.error();
+  const auto sagas = std::make_shared<Sagas>();
+  for (auto& definition : *definitions) {
+    if (const auto added = sagas->add(std::move(definition)); !added) return added.error();
+  }
+  return std::shared_ptr<const Sagas>(sagas);
+}
+
+Result<registry::Destination> find_route_destination(const std::string& url,
+                                                     const registry::DestinationOptions& options,
+                                                     const registry::Backend& backend) {
+  const auto file = config::sagas_file(url);
+  if (!file) return registry::find_destination(url, options);
+  const auto loaded = load_orchestrator(*file);
+  if (!loaded) return loaded.error();
+  registry::Destination destination;
+  destination.shown_url = url;
+  destination.publisher = [sagas = *loaded, connect = backend.saga_store] {
+    const std::shared_ptr<SagaStore> store = connect();
+    return make_local_publisher([sagas, store](const Event& event, Deadline deadline) {
+      return store->transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
+        if (const auto handled = sagas->handle(transaction, event); !handled)
+          return handled.error();
+        return {};
+      });
+    });
+  };
+  return destination;
+}
+
+registry::DestinationOptions options_of(const config::RouteSettings& settings) {
+  registry::DestinationOptions options;
+  options.window = settings.route.window;
+  options.values = settings.destination_values;
+  options.masked_url = settings.masked_destination;
+  if (settings.route.job) options.job_queue = settings.route.job->queue;
+  options.secret_files = config::files_of(settings);
+  options.reread = [settings]() -> Result<std::pair<std::string, config::KeyValues>> {
+    const auto now = POSTRIDER_TRY(config::reread(settings));
+    return std::pair(now.route.destination, now.destination_values);
+  };
+  return options;
+}
+
+std::string shown_address(const config::Loaded& loaded, const config::RouteSettings& settings,
+                          const registry::Destination& found) {
+  const auto number = static_cast<int>(&settings - loaded.settings.routes.data());
+  const auto* const written = config::find_value(loaded, *config::find_key("routes", "to"), number);
+  if (written == nullptr || written->text.find("${") == std::string::npos) return found.shown_url;
+  const std::string_view quoted = written->text;
+  return registry::displayed(quoted.substr(1, quoted.size() - 2));
+}
+
+}  // namespace postrider::runtime

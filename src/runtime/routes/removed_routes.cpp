@@ -1,0 +1,42 @@
+#include "runtime/routes/removed_routes.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+namespace postrider::runtime {
+
+std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
+                                             const Status& status) {
+  std::vector<Finding> findings;
+  if (settings.routes.empty()) return findings;  // a database that is looked at without its file
+  for (const auto& counts : status.routes) {
+    const auto waiting = counts.due + counts.delayed;
+    const bool configured = std::ranges::any_of(
+        settings.routes, [&](const auto& each) { return each.route.name == counts.route; });
+    if (configured || waiting == 0 || counts.route == enqueue_route) continue;
+    findings.push_back(
+        {"route_removed", FindingSeverity::warning, "route " + counts.route,
+         fmt::format("the route is not configured, but deliveries are waiting for it: {}.",
+                     waiting),
+         "Workers still run its jobs, but other deliveries are neither sent nor purged.",
+         "Configure a route with this name until they are delivered. To drop them, point it at a "
+         "file."});
+  }
+  return findings;
+}
+
+std::shared_ptr<service::Service> removed_routes_service(const Session& session, observe::Log& log,
+                                                         milliseconds timeout) {
+  const auto step = [&session, &log, timeout](const service::Context&) {
+    const auto status =
+        session.backend().operations()->status(std::nullopt, Deadline::after(timeout));
+    if (!status) return service::Next::done();  // The relay itself reports a database that fails.
+    for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
+      log.write(Severity::warning, finding.code,
+                {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
+    return service::Next::done();
+  };
+  return service::make_service("removed_routes", step);
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,15 @@
+# Runs named statements with typed rows on any store, and has the tables of jobs' schedules. The
+# runtime and the features add their own statements to this library's list.
+postrider_library(tables
+  OPTIMIZE -Og
+  SOURCES
+    event_filter.hpp event_filter.cpp
+    job_schedule.hpp job_schedule.cpp
+    job_schedule_table.hpp job_schedule_table.cpp
+    job_writing.hpp job_writing.cpp
+    sql_words.hpp
+    tables.hpp tables.cpp
+  DEPENDS base
+  PRIVATE_DEPENDS core schedule store_common values postrider_dep_fmt postrider_dep_json)
+
+postrider_embed_sql(tables FILES common.sql job_schedules.sql jobs.sql)

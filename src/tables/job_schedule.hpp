@@ -1,0 +1,42 @@
+#pragma once
+/// \file
+/// A schedule that an application defines in code. It enqueues a job directly, so it needs neither
+/// a route nor a relay. The contract is docs/reference/job-contracts.md.
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/job_operations.hpp>
+
+namespace postrider::tables {
+
+struct JobSchedule {
+  /// The limit of the payload, and of the options.
+  static constexpr std::size_t max_text_bytes = 64U << 10U;
+
+  std::string name;
+  std::string cron;
+  std::string time_zone = "UTC";
+  std::string job;
+  std::string queue = "default";
+  std::string options = "{}";  ///< A JSON object.
+  std::string payload = "{}";
+};
+
+/// Returns the job that `schedule` enqueues for a slot. It checks the whole schedule.
+///
+/// Errors: `invalid_argument` and `limit_exceeded`. No message quotes the payload or a header.
+[[nodiscard]] Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot);
+
+/// Returns the `JobSchedule::options` that make jobs like `request`.
+[[nodiscard]] std::string options_of(const EnqueueRequest& request);
+
+/// Reads and checks the `schedules` of a handler's `hello`, and sorts them by name. An empty string
+/// means that there are none.
+///
+/// Errors: `config_invalid`.
+[[nodiscard]] Result<std::vector<JobSchedule>> parse_declared_schedules(std::string_view json);
+
+}  // namespace postrider::tables

@@ -1,0 +1,82 @@
+#include "tables/tables.hpp"
+
+#include "store/common/dialect_texts.hpp"
+#include "tables/sql_words.hpp"
+#include "tables_sql.hpp"
+
+namespace postrider {
+namespace {
+
+const store::DialectTexts& all_statements() {
+  static const store::DialectTexts texts(sql::tables::statements, sql_words::all);
+  return texts;
+}
+
+}  // namespace
+
+Result<SqlAnswer> Tables::run(std::string_view name, SqlParameters parameters,
+                              std::vector<SqlType> columns) {
+  const auto call =
+      all_statements().call(name, dialect(), std::move(parameters), std::move(columns));
+  auto answer =
+      session_ != nullptr ? session_->run(call) : reader_->select(call, Deadline::after(timeout_));
+  if (answer) return answer;
+  // A store quotes a statement that is not one of its own; the name is enough.
+  auto& message = answer.error().message;
+  if (const auto at = message.find(call.text); at != std::string::npos)
+    message.replace(at, call.text.size(), name);
+  return answer;
+}
+
+Result<std::int64_t> Tables::execute(std::string_view name, SqlParameters parameters) {
+  const auto answer = POSTRIDER_TRY(run(name, std::move(parameters), {}));
+  return answer.affected;
+}
+
+Result<void> Tables::execute_queued(std::string_view name, SqlParameters parameters) {
+  return session_->run_queued(all_statements().call(name, dialect(), std::move(parameters), {}));
+}
+
+Result<Timestamp> Tables::now() {
+  // SQLite runs in this process, so a reader need not ask it.
+  if (session_ == nullptr && dialect() == SqlDialect::sqlite) return system_clock().wall();
+  const auto times = POSTRIDER_TRY(values<Timestamp>("clock"));
+  return times.at(0);
+}
+
+Result<bool> Tables::has_migration(std::string name) {
+  const auto count =
+      POSTRIDER_TRY(first<std::int64_t>("migration_applied", {{":name", std::move(name)}}));
+  return count == 1;
+}
+
+Result<void> Tables::audit(const Operator& who, std::string action, std::string object,
+                           std::string detail) {
+  const auto time = POSTRIDER_TRY(now());
+  POSTRIDER_TRY(execute("audit_append", {{":now", time},
+                                         {":who", who.name},
+                                         {":action", std::move(action)},
+                                         {":object", std::move(object)},
+                                         {":reason", who.reason},
+                                         {":detail", std::move(detail)}}));
+  return {};
+}
+
+Result<void> Tables::overwrite_freed_pages() {
+  if (dialect() == SqlDialect::sqlite) POSTRIDER_TRY(execute("overwrite_freed_pages"));
+  return {};
+}
+
+SqlDialect Tables::dialect() const {
+  return session_ != nullptr ? session_->dialect() : reader_->dialect();
+}
+
+std::string_view statement_text(SqlDialect dialect, std::string_view name) {
+  return all_statements().at(name, dialect);
+}
+
+bool is_table_unavailable(const Error& error) {
+  return error.code == ErrorCode::schema_mismatch || error.code == ErrorCode::permission_denied;
+}
+
+}  // namespace postrider

@@ -1,0 +1,161 @@
+#pragma once
+/// \file
+/// How code above the stores runs SQL: by the name of a statement, and with typed rows. Where
+/// NAME_postgres, NAME_mariadb or NAME_sqlite exists, it is what NAME means on that database.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include <postrider/operations.hpp>
+#include <postrider/table_reader.hpp>
+
+#include <postrider/saga/store.hpp>
+#include "base/try.hpp"
+
+namespace postrider {
+
+/// A connection that runs transactions. The public interface is named after its first user.
+using Database = SagaStore;
+using SqlParameters = std::vector<SqlParameter>;
+
+/// Postrider's tables, either in an open transaction or only for reading.
+///
+/// A column is read as a string, a `Timestamp`, a type that is made from an integer, or an optional
+/// of these. NULL becomes the type's default value. Thread safety: one thread at a time.
+class Tables {
+ public:
+  /// Only reads. Each query has its own snapshot and timeout, and takes no lock.
+  Tables(std::shared_ptr<TableReader> reader, milliseconds timeout)
+      : owned_(std::move(reader)), reader_(owned_.get()), timeout_(timeout) {}
+  /// Ownership: these two borrow their argument.
+  Tables(TableReader& reader, milliseconds timeout) : reader_(&reader), timeout_(timeout) {}
+  explicit Tables(SqlSession& session) : session_(&session) {}
+
+  template <class... Columns>
+  Result<std::vector<std::tuple<Columns...>>> select(std::string_view name,
+                                                     SqlParameters parameters = {}) {
+    return rows<std::tuple<Columns...>, Columns...>(name, std::move(parameters), std::identity());
+  }
+  /// `columns` ties the members of a row in the order of the statement's columns.
+  template <class Row, class... Columns>
+  Result<std::vector<Row>> select(std::string_view name, SqlParameters parameters,
+                                  std::tuple<Columns&...> (*columns)(Row&)) {
+    return rows<Row, Columns...>(name, std::move(parameters), columns);
+  }
+  /// Returns the first column of every row.
+  template <class T>
+  Result<std::vector<T>> values(std::string_view name, SqlParameters parameters = {}) {
+    return rows<T, T>(name, std::move(parameters), [](T& value) { return std::tie(value); });
+  }
+  /// Returns the first column of the first row, or nothing if that is missing or NULL.
+  template <class T>
+  Result<std::optional<T>> first(std::string_view name, SqlParameters parameters = {}) {
+    auto all = values<std::optional<T>>(name, std::move(parameters));
+    if (!all) return all.error();
+    return all->empty() ? std::optional<T>() : std::move(all->front());
+  }
+  /// Returns the number of changed rows.
+  Result<std::int64_t> execute(std::string_view name, SqlParameters parameters = {});
+  /// See `SqlSession::run_queued`. Requires: this is a transaction.
+  Result<void> execute_queued(std::string_view name, SqlParameters parameters = {});
+
+  /// Returns the time by the database's clock.
+  Result<Timestamp> now();
+  /// Whether the migration of this name has run. Asking first leaves no error in the server's log.
+  Result<bool> has_migration(std::string name);
+  Result<void> audit(const Operator& who, std::string action, std::string object,
+                     std::string detail);
+  /// Call it before erasing, so that no copy stays in SQLite's free pages.
+  Result<void> overwrite_freed_pages();
+
+  [[nodiscard]] SqlDialect dialect() const;
+  /// Requires for these two: this only reads.
+  [[nodiscard]] TableReader& reader() const { return *reader_; }
+  [[nodiscard]] milliseconds timeout() const { return timeout_; }
+  /// Requires: this is a transaction.
+  [[nodiscard]] SqlSession& session() const { return *session_; }
+
+ private:
+  template <class T>
+  static constexpr SqlType type_of() {
+    if constexpr (requires(T column) { column.has_value(); }) {
+      return type_of<typename T::value_type>();
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      return SqlType::text;
+    } else {
+      return std::is_same_v<T, Timestamp> ? SqlType::time : SqlType::integer;
+    }
+  }
+
+  // NOLINTBEGIN(bugprone-branch-clone): discarded branches look alike.
+  template <class T>
+  static void read(SqlValue& value, T& column) {
+    if (std::holds_alternative<std::monostate>(value)) {
+      column = T();
+    } else if constexpr (requires { column.has_value(); }) {
+      read(value, column.emplace());
+    } else if constexpr (type_of<T>() == SqlType::integer) {
+      column = static_cast<T>(std::get<std::int64_t>(value));
+    } else {
+      column = std::get<T>(std::move(value));
+    }
+  }
+  // NOLINTEND(bugprone-branch-clone)
+
+  template <class Row, class... Columns, class Tie>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): it is moved, in a dependent call.
+  Result<std::vector<Row>> rows(std::string_view name, SqlParameters parameters, Tie tie) {
+    auto answer = run(name, std::move(parameters), {type_of<Columns>()...});
+    if (!answer) return answer.error();
+    std::vector<Row> found;
+    for (auto& row : answer->rows) {
+      auto value = row.begin();
+      std::apply([&](Columns&... column) { (read(*value++, column), ...); },
+                 tie(found.emplace_back()));
+    }
+    return found;
+  }
+
+  Result<SqlAnswer> run(std::string_view name, SqlParameters parameters,
+                        std::vector<SqlType> columns);
+
+  std::shared_ptr<TableReader> owned_;
+  TableReader* reader_ = nullptr;
+  milliseconds timeout_{0};
+  SqlSession* session_ = nullptr;
+};
+
+/// Runs `work(tables)` in one transaction and returns its `Result`. An error rolls it back.
+template <class Work, class Done = std::invoke_result_t<Work&, Tables&>>
+Done transact(Database& database, Deadline deadline, Work work) {
+  std::optional<Done> done;
+  auto committed = database.transact(deadline, [&](const SagaTransaction& open) -> Result<void> {
+    Tables tables(open.session());
+    if (done.emplace(work(tables))) return {};
+    return done->error();
+  });
+  if (!committed) return committed.error();
+  return std::move(*done);
+}
+
+template <class T>
+[[nodiscard]] SqlValue value_or_null(const std::optional<T>& value) {
+  return value ? SqlValue(*value) : SqlValue();
+}
+
+/// Returns a statement with its `{schema}` and `{prefix}` still in it.
+[[nodiscard]] std::string_view statement_text(SqlDialect dialect, std::string_view name);
+
+/// Whether a query failed because the database has not been migrated, or because the role has not
+/// been granted a newer table. Commands then work without that table.
+[[nodiscard]] bool is_table_unavailable(const Error& error);
+
+}  // namespace postrider
