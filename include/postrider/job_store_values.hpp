@@ -51,6 +51,13 @@ struct HeartbeatRequest {
   WorkerInfo worker;  ///< registered by its first heartbeat
   std::vector<DispatchId> running;
   std::optional<Timestamp> now;
+  std::vector<DispatchId> describe = {};  ///< see `HeartbeatAnswer::described`
+};
+
+/// A job that is stored as running.
+struct StoredAttempt {
+  Job job;
+  DispatchId dispatch_id;
 };
 
 struct HeartbeatAnswer {
@@ -59,6 +66,10 @@ struct HeartbeatAnswer {
   bool known = true;
   std::vector<DispatchId> cancelled;  ///< of `running`: a person asked to stop them
   std::vector<DispatchId> lost;       ///< of `running`: another dispatch has taken their place
+  /// The worker's stored attempts that `running` lacks. A store that can lose neither a commit nor
+  /// its response may leave this empty.
+  std::vector<DispatchId> unlisted = {};
+  std::vector<StoredAttempt> described = {};  ///< those of `describe` that the worker still has
 };
 
 /// How much may be taken from one queue.
@@ -271,6 +282,9 @@ struct LostBatch {
   std::optional<Timestamp> server_started_at = {};
   /// Pending jobs whose expiry time has passed, up to `LostRequest::limit` of them.
   std::vector<Job> expired = {};
+  /// No job is running or expires within ten seconds, so the caller may poll less often. A store
+  /// need not report this.
+  bool idle = false;
 };
 
 }  // namespace postrider

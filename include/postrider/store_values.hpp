@@ -105,6 +105,9 @@ struct ClaimRequest {
   /// The caller has routed or held every event of `partitions` that lies before *all* of these
   /// marks. A store may check that from time to time; see `ClaimedBatch::correction`.
   std::vector<ReadMark> settled = {};
+  /// The caller has long been idle. A store may then first ask whether anything is new, which is
+  /// cheaper than a claim but costs another round trip if something is.
+  bool expects_nothing = false;
 };
 
 struct ClaimedEvent {

@@ -23,6 +23,10 @@ class Waker {
 
   /// Neither is called after this returns. Idempotent.
   virtual void stop() = 0;
+
+  /// Tells whether commits lead to wake-ups at present, so that an idle relay may poll slowly.
+  /// A wake-up must follow each change. Thread safety: any thread.
+  [[nodiscard]] virtual bool is_listening() const noexcept { return false; }
 };
 
 }  // namespace postrider

@@ -196,7 +196,7 @@ RelayEngine::End RelayEngine::drive(core::input::Begin begin) {
     } else if (!end_) {
       guard_leases();
       const bool woken = woken_.exchange(false);
-      if (woken) inputs_.emplace(core::input::Woken{});
+      if (woken) inputs_.emplace(core::input::Woken{scaling_.waker->is_listening()});
       await_reports(woken ? milliseconds::zero() : patience());
     }
   }

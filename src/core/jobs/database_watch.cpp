@@ -7,7 +7,8 @@ namespace postrider::core {
 
 DatabaseWatch::DatabaseWatch(milliseconds dead_after, milliseconds period)
     : dead_after_(dead_after),
-      period_(std::min(period, std::max(dead_after / 4, milliseconds(1)))) {}
+      period_(std::min(period, std::max(dead_after / 4, milliseconds(1)))),
+      resting_period_(std::clamp(dead_after / 6, period_, resting_periods * period_)) {}
 
 void DatabaseWatch::begin(bool continuous, Instant now) {
   continuous_ = continuous;
@@ -19,6 +20,7 @@ void DatabaseWatch::begin(bool continuous, Instant now) {
 // A gap between two answers is an outage that raised no error: a stalled server, a locked file, a
 // suspended host, or a jump of the database's clock.
 void DatabaseWatch::on_answer(const LostBatch& batch, Instant now) {
+  idle_answers_ = batch.idle ? std::min(idle_answers_ + 1, resting_periods) : 0;
   if (!batch.at) return;
   const auto at = *batch.at;
   const bool gap = continuous_ && answered_at_ && at - *answered_at_ > dead_after_ / 2;
@@ -45,7 +47,7 @@ void DatabaseWatch::on_failure() {
 LostCutoffs DatabaseWatch::cutoffs(Instant now) const {
   if (!answered_at_) return {};
   const auto elapsed = std::chrono::floor<milliseconds>(now - received_at_);
-  const Timestamp at = *answered_at_ + std::min(elapsed, period_);
+  const Timestamp at = *answered_at_ + std::min(elapsed, period());
   if (at - reachable_since_ < dead_after_) return {{}, at, dispatches_watched_since_};
   return {at - dead_after_, at, {}};
 }

@@ -27,12 +27,21 @@ class DatabaseWatch {
   [[nodiscard]] LostCutoffs cutoffs(Instant now) const;
   /// False until the database has told its time. Until then the cutoffs exclude everything.
   [[nodiscard]] bool knows_time() const noexcept { return answered_at_.has_value(); }
-  /// The polling interval, which is short enough to notice every outage that matters.
-  [[nodiscard]] milliseconds period() const noexcept { return period_; }
+  /// The polling interval, which is short enough to notice every outage that matters. It is longer
+  /// while no job runs, and while the reaper stands by.
+  [[nodiscard]] milliseconds period() const noexcept {
+    return stands_by_ || idle_answers_ == resting_periods ? resting_period_ : period_;
+  }
+  void stand_by(bool stands_by) noexcept { stands_by_ = stands_by; }
 
  private:
+  static constexpr int resting_periods = 5;
+
   const milliseconds dead_after_;
   const milliseconds period_;
+  const milliseconds resting_period_;
+  int idle_answers_ = 0;  // in a row
+  bool stands_by_ = false;
   bool continuous_ = false;
   bool interrupted_ = false;         // the next answer starts a new stretch
   std::optional<Instant> begun_at_;  // of a continuous run, until its first answer or failure

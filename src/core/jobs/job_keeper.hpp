@@ -57,6 +57,9 @@ class JobKeeper {
   /// When a `Tick` is worth giving although nothing else happened; none when nothing is planned.
   [[nodiscard]] std::optional<Instant> wake_at() const;
 
+  /// Another process recovers jobs. This one then polls seldom, in case that one crashes.
+  void stand_by(bool stands_by) noexcept { watch_.stand_by(stands_by); }
+
   /// Tasks that were sent and are not answered.
   [[nodiscard]] std::size_t in_flight() const noexcept { return attempts_.size(); }
 

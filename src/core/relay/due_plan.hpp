@@ -24,6 +24,9 @@ class DuePlan {
   static constexpr milliseconds max_delay{100};
   /// The pause after a poll whose rows were all known, as the next one would bring the same.
   static constexpr milliseconds repeat_delay{25};
+  /// A relay without open rows leaves out this many polls. New rows come from its own settles, or
+  /// from an operator's command, of which the next lease renewal tells.
+  static constexpr int resting_polls = 4;
 
   [[nodiscard]] Instant due_at() const noexcept { return due_at_; }
   /// However long a poll takes, other calls have their turn after it.
@@ -35,9 +38,13 @@ class DuePlan {
     return (claim && owes_claim_) || (settle && owes_settle_);
   }
   void on_claim() noexcept { owes_claim_ = false; }
-  void on_settle() noexcept { owes_settle_ = false; }
+  void on_settle() noexcept {
+    owes_settle_ = false;
+    empty_rounds_ = 0;
+  }
   /// Tells whether a limit cut the last poll. Before the first one, a backlog is assumed.
   [[nodiscard]] bool has_more() const noexcept { return has_more_; }
+  [[nodiscard]] bool may_rest() const noexcept { return empty_rounds_ == rounds_before_rest; }
   [[nodiscard]] bool is_in_round() const noexcept { return !round_.empty(); }
   /// The routes of the open poll, if it belongs to a round.
   [[nodiscard]] const Routes& polled() const noexcept { return polled_; }
@@ -46,6 +53,7 @@ class DuePlan {
     round_.clear();
     due_at_ = now;
     has_more_ = true;
+    empty_rounds_ = 0;
     owes_claim_ = owes_settle_ = false;
   }
   void poll_by(Instant at) noexcept { due_at_ = std::min(due_at_, at); }
@@ -70,6 +78,9 @@ class DuePlan {
     answered_at_ = now;
     owes_claim_ = owes_settle_ = true;
     has_more_ = batch.more;
+    const bool is_empty = batch.deliveries.empty() && !batch.more && !batch.next_in;
+    if (!is_empty) empty_rounds_ = 0;
+    if (is_empty && !is_in_round() && !may_rest()) ++empty_rounds_;
     if (batch.next_in) poll_by(now + *batch.next_in);
     if (batch.more) due_at_ = took_rows ? now : now + repeat_delay;
   }
@@ -79,10 +90,13 @@ class DuePlan {
   }
 
  private:
+  static constexpr int rounds_before_rest = 3;
+
   std::deque<Routes> round_;
   Routes polled_;
   Instant due_at_{};
   Instant answered_at_{};
+  int empty_rounds_ = 0;
   bool has_more_ = true;
   bool owes_claim_ = false;
   bool owes_settle_ = false;

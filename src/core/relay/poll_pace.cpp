@@ -9,7 +9,8 @@ namespace postrider::core {
 
 PollPace::PollPace(const RelayOptions& options)
     : least_(options.adaptive_polling ? std::min(adaptive_least, options.sleep) : options.sleep),
-      most_(options.adaptive_polling ? std::min(adaptive_most, options.sleep) : options.sleep) {}
+      most_(options.adaptive_polling ? std::min(adaptive_most, options.sleep) : options.sleep),
+      resting_(std::clamp(resting_pause, most_, options.sleep)) {}
 
 Instant PollPace::on_woken(Instant now, bool claiming) {
   was_ever_woken_ = true;
@@ -23,12 +24,14 @@ milliseconds PollPace::pause_after(std::size_t found, Instant now) {
   measure_rate(found, now);
   claimed_at_ = now;
   const bool woken = std::exchange(woken_, false);
+  if (found > 0 || woken || !active_at_) active_at_ = now;
   if (found > 0) {
     found_at_ = now;
     trusts_wakeups_ = woken;
   }
   if (std::exchange(claim_again_, false)) return gathering_;
   if (gathering_ > milliseconds::zero()) return std::max(gathering_, least_);
+  if (may_rest(now)) return resting_;
   if (trusts_wakeups_ || !found_at_) return most_;
   const auto idle_time = std::chrono::ceil<milliseconds>(now - *found_at_);
   return std::clamp(idle_time / idle_time_per_pause, least_, most_);

@@ -4,6 +4,7 @@
 ///
 /// Light traffic is read at once. Heavy traffic is gathered for up to `longest_gathering`, because
 /// a batch costs the database and the broker hardly more than a single event does.
+/// An idle relay polls slowly for as long as wake-ups work.
 
 #include <cstddef>
 #include <optional>
@@ -21,6 +22,11 @@ class PollPace {
   /// From this many events a second on, traffic is heavy.
   static constexpr std::size_t heavy_rate = 400;
   static constexpr milliseconds longest_gathering{30};
+  /// A relay is idle after this long without an event or a wake-up.
+  static constexpr milliseconds idle_after{3000};
+  static constexpr milliseconds resting_pause{1000};
+  /// After an event without a wake-up, the relay does not rest for this long.
+  static constexpr milliseconds distrust_time{10'000};
 
   explicit PollPace(const RelayOptions& options);
 
@@ -30,6 +36,15 @@ class PollPace {
 
   [[nodiscard]] milliseconds pause_after(std::size_t found, Instant now);
 
+  void set_listening(bool is_listening) noexcept { is_listening_ = is_listening; }
+  [[nodiscard]] bool is_idle(Instant now) const noexcept {
+    return !woken_ && active_at_ && now - *active_at_ >= idle_after;
+  }
+  /// Tells whether the relay is idle and can rely on a wake-up for the next event.
+  [[nodiscard]] bool may_rest(Instant now) const noexcept {
+    return is_listening_ && is_idle(now) && (trusts_wakeups_ || now - *active_at_ >= distrust_time);
+  }
+
   /// Tells whether new events are found within milliseconds, and not once per `sleep`.
   [[nodiscard]] bool is_prompt() const noexcept { return least_ < most_ || was_ever_woken_; }
 
@@ -38,11 +53,14 @@ class PollPace {
 
   milliseconds least_;
   milliseconds most_;
+  milliseconds resting_;
   milliseconds gathering_{0};
   Instant claimed_at_{};
   std::optional<Instant> found_at_;
+  std::optional<Instant> active_at_;
   std::optional<Instant> counting_since_;
   std::size_t counted_ = 0;
+  bool is_listening_ = false;
   bool was_ever_woken_ = false;
   bool woken_ = false;  // since the last claim ended
   bool claim_again_ = false;

@@ -59,7 +59,8 @@ void RelayCore::on(input::Begin& begin) {
 
 void RelayCore::on(input::Tick&) {}
 
-void RelayCore::on(input::Woken&) {
+void RelayCore::on(input::Woken& woken) {
+  pace_.set_listening(woken.is_listening);
   claim_at_ = std::min(claim_at_, pace_.on_woken(now_, call_ == StoreCall::claim));
 }
 
@@ -184,6 +185,7 @@ void RelayCore::take_arrived() {
   report_.more = report_.more || batch.more;
   more_events_ = batch.more;
   const auto pause = pace_.pause_after(batch.events.size(), now_);
+  if (!batch.events.empty()) due_.poll_by(now_ + options_.sleep);  // This ends a rest.
   claim_at_ = batch.more ? now_ : now_ + pause;
 }
 
@@ -205,6 +207,7 @@ void RelayCore::on(input::TookDue& took) {
   if (batch.next_in) note_next_due(*batch.next_in);
   if (!batch.more) follow_polled_routes();
   due_.on_answer(batch, rows_in_memory_.size() > rows_before, now_);
+  if (!due_.may_rest()) due_.poll_by(now_ + options_.sleep);
 }
 
 void RelayCore::on(input::TookHeld& took) {

@@ -161,7 +161,7 @@ class RelayCore {
   // --- relay_core.cpp: inputs
   void on(input::Begin& begin);
   void on(input::Tick&);
-  void on(input::Woken&);
+  void on(input::Woken& woken);
   void on(input::Stop&);
   void on(input::Leased& leased);
   void on(input::Claimed& claimed);

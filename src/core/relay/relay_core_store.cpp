@@ -105,6 +105,11 @@ void RelayCore::begin_due_round() {
   DuePlan::Routes together;
   DuePlan::Routes apart;
   auto next_at = now_ + options_.sleep;
+  const auto is_calm = [](const RouteState& state) {
+    return state.rows == 0 && !state.circuit.paused();
+  };
+  if (due_.may_rest() && pace_.may_rest(now_) && std::ranges::all_of(routes_, is_calm))
+    next_at += DuePlan::resting_polls * options_.sleep;
   for (std::size_t route = 0; route < routes_.size(); ++route) {
     auto& state = routes_[route];
     state.passed_over = state.rows > 0;
@@ -192,6 +197,7 @@ bool RelayCore::ask_claim() {
   request.partitions = partitions_to_read();
   request.limit = claim_limit();
   request.bytes = bytes_.claim_bytes(continuous_);
+  request.expects_nothing = continuous_ && !more_events_ && pace_.is_idle(now_);
   actions_.emplace_back(action::Claim{std::move(request)});
   return true;
 }

@@ -33,7 +33,9 @@ struct Begin {
 /// Time has passed, nothing else.
 struct Tick {};
 /// There may be new events.
-struct Woken {};
+struct Woken {
+  bool is_listening = false;  ///< see `Waker::is_listening`
+};
 /// Read nothing more; finish once what is in flight is settled.
 struct Stop {};
 /// Answer to `action::Lease`; `asked_at` is when it was sent, as the lease runs from there.

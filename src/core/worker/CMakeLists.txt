@@ -6,6 +6,7 @@ postrider_subject(worker
     handler_watch.hpp handler_watch.cpp
     release_brake.hpp release_brake.cpp
     start_line.hpp start_line.cpp
+    stray_attempts.hpp
     take_plan.hpp take_plan.cpp
     ticket_desk.hpp ticket_desk.cpp
     worker_core.hpp worker_core.cpp

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "core/jobs/job_notices.hpp"
 
 namespace postrider::core {
 namespace {
@@ -153,6 +154,7 @@ void WorkerCore::on_end_refused(const Error& error) {
     ++report_.unrecorded;
     tickets_.release(recording_.front().update.dispatch_id);
     locked_ends_.forget(recording_.front().update.dispatch_id);
+    strays_.on_refused(recording_.front().update.dispatch_id);
     auto notice = recording_.front().about;
     notice.kind = NoticeKind::store_failed;
     notice.code = to_string(error.code);
@@ -188,6 +190,27 @@ void WorkerCore::on(worker_input::Beaten& beaten) {
     found->second.job.cancel_requested = true;
     ask_to_stop(found, options_.kill_grace);
   }
+  release_strays(beaten.answer);
+}
+
+void WorkerCore::release_strays(const HeartbeatAnswer& answer) {
+  for (const auto& [job, dispatch] : answer.described) {
+    if (!strays_.take(dispatch)) continue;
+    decide(job, notice_about(job, dispatch), Interrupted{});
+    if (auto& update = ends_.back().update; update.status == DeliveryStatus::pending) {
+      update.failure_detail =
+          "stored as running although its worker did not hold it, as after a database failover";
+    }
+  }
+  std::set<DispatchId> unheld;
+  for (const auto& dispatch : answer.unlisted) {
+    if (!attempts_.contains(dispatch) && !locked_ends_.contains(dispatch)) unheld.insert(dispatch);
+  }
+  const auto exclude = [&](const auto& end) { unheld.erase(*end.about.dispatch_id); };
+  std::ranges::for_each(ends_, exclude);
+  std::ranges::for_each(recording_, exclude);
+  std::ranges::for_each(signalled_, exclude);
+  strays_.on_heartbeat(unheld);
 }
 
 // Others have given away what this start was running. It goes on as another one, or not at all.

@@ -56,6 +56,7 @@
 #include "core/worker/handler_watch.hpp"
 #include "core/worker/release_brake.hpp"
 #include "core/worker/start_line.hpp"
+#include "core/worker/stray_attempts.hpp"
 #include "core/worker/take_plan.hpp"
 #include "core/worker/ticket_desk.hpp"
 #include "core/worker/worker_steps.hpp"
@@ -224,6 +225,7 @@ class WorkerCore {
   void on_record_failed(const Error& error);
   void on_end_refused(const Error& error);
   void on_declared_dead();
+  void release_strays(const HeartbeatAnswer& answer);
   void call_succeeded(Calls& calls);
   void call_failed(Calls& calls, const Error& error);
   void give_up(const Error& error);
@@ -366,6 +368,7 @@ class WorkerCore {
   AdaptiveConcurrency concurrency_;
   ReleaseBrake brake_;
   StartLine line_;
+  StrayAttempts strays_;
 
   TakePlan take_plan_;
   Calls takes_;

@@ -23,6 +23,7 @@ constexpr int snoozes_per_warning = 20;
 
 void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket) {
   const auto dispatch = task.dispatch_id;
+  strays_.on_received(dispatch);
   if (attempts_.contains(dispatch)) return;
   const auto deadline = asked_at + task.until_timeout;
   if (start && suspects_.turns_away(task.job))

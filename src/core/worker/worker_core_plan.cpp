@@ -9,6 +9,7 @@
 namespace postrider::core {
 
 void WorkerCore::plan() {
+  strays_.on_calls(!takes_.open && !takes_.backoff.failing(), tickets_are_settled());
   enforce_times();
   decide_signalled();
   watch_isolation();
@@ -251,6 +252,7 @@ void WorkerCore::beat() {
   lock_reported_ = waits_for_lock();
   request.worker.version = WorkerVersion{info_.version, watch_.stuck(), lock_reported_}.text();
   request.running = current_attempts();
+  request.describe = strays_.strays();
   actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
 }
 
