@@ -4,7 +4,7 @@
 /// queues, deadlocks, a sequence, and a log whose end can be lost. Rows are in sql_table.hpp.
 ///
 /// Nothing blocks. A statement that has to wait answers `waits`, keeps its place in the queue, and
-/// is repeated by its caller. tests/faults/simulation/sql_honesty_test.cpp holds the model against the
+/// is repeated by its caller. sql_honesty_test.cpp holds the model against the
 /// real databases.
 
 #include <cstddef>
