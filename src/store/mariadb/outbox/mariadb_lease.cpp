@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/mariadb/connection/mariadb_rows.hpp"
 #include "store/mariadb/outbox/mariadb_read_mark.hpp"
 #include "store_mariadb_sql.hpp"
@@ -16,7 +17,7 @@ namespace {
 
 namespace statements = sql::store_mariadb;
 
-/// A row of partitions_list.
+/// A row of partitions_with_leases.
 struct PartitionRow {
   Partition partition;
   std::optional<std::string> owner;
@@ -56,21 +57,37 @@ class Leasing {
         renewal_(renewal) {}
 
   Result<LeaseGrant> run() {
-    const auto now = connection_.now(request_.now);
-    if (!now) return now.error();
-    now_ = *now;
     for (const auto step : {&Leasing::list, &Leasing::renew, &Leasing::take, &Leasing::list}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
     return grant();
   }
 
+  /// Returns nothing if a partition is to be taken, or has been lost since the list was read.
+  Result<std::optional<LeaseGrant>> only_renew() {
+    const std::optional<LeaseGrant> none;
+    POSTRIDER_TRY(list());
+    const auto own = std::ranges::count(rows_, request_.owner, &PartitionRow::owner);
+    const auto is_free = [this](const PartitionRow& row) { return looks_free(row); };
+    if (std::cmp_less(own, request_.at_most) && std::ranges::any_of(rows_, is_free)) return none;
+    POSTRIDER_TRY(renew());
+    if (std::cmp_not_equal(held_, own)) return none;
+    for (auto& row : rows_) {
+      if (row.owner == request_.owner) row.leased_until = now_ + request_.lease_time;
+    }
+    auto renewed = POSTRIDER_TRY(grant());
+    return std::optional(std::move(renewed));
+  }
+
  private:
   Result<void> list() {
     rows_.clear();
-    auto rows = connection_.query(statements::partitions_list);
-    while (rows.next())
+    auto rows = connection_.query(statements::partitions_with_leases);
+    while (rows.next()) {
       rows_.push_back(read_row(rows));
+      if (now_ == Timestamp()) now_ = request_.now.value_or(rows.time(9).value_or(now_));
+      routes_wait_ = request_.now || rows.integer(10) != 0;
+    }
     return rows.result();
   }
 
@@ -167,6 +184,7 @@ class Leasing {
         grant.foreign.push_back({row.partition, *row.owner, until(*row.leased_until, now_)});
       }
     }
+    if (!routes_wait_) return grant;
     const auto read = read_waiting_routes(connection_, now_, grant.paused_routes, grant.throttles);
     if (!read) return read.error();
     return grant;
@@ -176,7 +194,8 @@ class Leasing {
   const LeaseRequest& request_;
   std::optional<std::int32_t> session_lock_;
   Renewal renewal_;
-  Timestamp now_;
+  Timestamp now_{};  // of the first list
+  bool routes_wait_ = false;
   std::vector<PartitionRow> rows_;
   std::size_t held_ = 0;
   std::vector<std::int64_t> gained_;
@@ -195,7 +214,7 @@ class MariadbLeaseRenewer final : public LeaseRenewer {
     if (!unlocked) return unlocked.error();
     if (auto extended = extend(*unlocked, request, *now); !extended) return extended;
     std::vector<std::int64_t> locked;
-    auto rows = connection_.query(statements::partitions_list);
+    auto rows = connection_.query(statements::partitions_with_leases);
     while (rows.next()) {
       const auto row = read_row(rows);
       if (row.owner == request.owner && !contains(*unlocked, row.partition))
@@ -231,6 +250,13 @@ std::unique_ptr<LeaseRenewer> make_renewer(MariadbOptions options) {
 Result<LeaseGrant> take_leases(MariadbConnection& connection, const LeaseRequest& request,
                                std::optional<std::int32_t> session_lock, Renewal renewal) {
   return Leasing(connection, request, session_lock, renewal).run();
+}
+
+Result<std::optional<LeaseGrant>> renew_leases(MariadbConnection& connection,
+                                               const LeaseRequest& request,
+                                               std::optional<std::int32_t> session_lock,
+                                               Renewal renewal) {
+  return Leasing(connection, request, session_lock, renewal).only_renew();
 }
 
 Result<void> release_leases(MariadbConnection& connection, std::span<const Lease> leases) {

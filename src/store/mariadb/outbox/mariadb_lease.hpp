@@ -28,6 +28,12 @@ enum class Renewal : std::uint8_t {
                                              std::optional<std::int32_t> session_lock,
                                              Renewal renewal);
 
+/// Does the same in two statements that need no transaction. Returns nothing if the relay's
+/// partitions change, which takes `take_leases`.
+[[nodiscard]] Result<std::optional<LeaseGrant>> renew_leases(
+    MariadbConnection& connection, const LeaseRequest& request,
+    std::optional<std::int32_t> session_lock, Renewal renewal);
+
 /// Releases those of the leases whose tokens are current, in one statement. Requires: there is one.
 [[nodiscard]] Result<void> release_leases(MariadbConnection& connection,
                                           std::span<const Lease> leases);

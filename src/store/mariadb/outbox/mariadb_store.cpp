@@ -48,10 +48,7 @@ class MariadbStore final : public Store {
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    auto grant = connection_.write(deadline, [&]() -> Result<LeaseGrant> {
-      if (auto asked = hold_session(); !asked) return asked.error();
-      return take_leases(connection_, request, held_lock(), renewal_for(request));
-    });
+    auto grant = renew_or_take(request, deadline);
     const bool continues = grant && renewed_in_ == session_state();
     idle_renewals_ = continues ? idle_renewals_ + 1 : 0;
     renewed_in_ = grant ? std::optional(session_state()) : std::nullopt;
@@ -131,6 +128,20 @@ class MariadbStore final : public Store {
   [[nodiscard]] Renewal renewal_for(const LeaseRequest& request) const {
     if (renewed_in_ != session_state()) return Renewal::all_rows;
     return idle_renewals_ >= 3 && !request.now ? Renewal::seldom : Renewal::one_row;
+  }
+
+  Result<LeaseGrant> renew_or_take(const LeaseRequest& request, Deadline deadline) {
+    if (auto opened = connection_.ready(deadline); !opened) return opened.error();
+    if (const auto lock = held_lock()) {
+      auto renewed = renew_leases(connection_, request, lock, renewal_for(request));
+      // A transaction is repeated after a deadlock.
+      if (!renewed && renewed.error().code != ErrorCode::conflict) return renewed.error();
+      if (auto grant = renewed ? *std::move(renewed) : std::nullopt) return *std::move(grant);
+    }
+    return connection_.write(deadline, [&]() -> Result<LeaseGrant> {
+      if (auto asked = hold_session(); !asked) return asked.error();
+      return take_leases(connection_, request, held_lock(), renewal_for(request));
+    });
   }
 
   /// Others see at once when this session is gone. While an earlier one of ours is not gone yet,

@@ -4,13 +4,27 @@
 -- only one row, which keeps the binary log small.
 
 -- name: partitions_list
--- All rows, and whether the session of an owner is gone: the lock that it held is free. Primary key.
+-- The stored marks, for `postrider doctor`. Primary key.
+-- Only here: PostgreSQL has them in partitions_marks.
+SELECT p.`partition`, p.owner, p.token, p.leased_until, p.mark
+FROM {prefix}outbox_partitions AS p
+ORDER BY p.`partition`;
+
+-- name: partitions_with_leases
+-- All rows, and whether the session of an owner is gone: the lock that it held is free. Each row also
+-- has the time, and whether any route is paused or throttled. Primary keys.
 -- Only here: PostgreSQL leases all partitions in one statement.
 SELECT p.`partition`, p.owner, p.token,
   max(p.leased_until) OVER (PARTITION BY p.owner) AS leased_until,
   p.mark, p.generation, p.crashes, p.probe_seq,
   p.session_lock IS NOT NULL AND is_free_lock(concat('postrider_lease_', p.session_lock)) = 1
-    AS gone
+    AS gone,
+  utc_timestamp(6) AS now,
+  EXISTS (SELECT 1 FROM {prefix}outbox_routes)
+    OR EXISTS (
+      SELECT 1
+      FROM {prefix}outbox_throttles AS t
+      WHERE t.throttled_until > utc_timestamp(6)) AS routes_wait
 FROM {prefix}outbox_partitions AS p
 ORDER BY p.`partition`;
 

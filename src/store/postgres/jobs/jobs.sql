@@ -320,6 +320,35 @@ FROM lost AS l
   {{join_event d}}
 ORDER BY l.worker_died DESC, d.delivery_timeout_at, d.id;
 
+-- name: jobs_need_reaper
+-- The columns of jobs_server_clock, and whether a job is running, a job expires within ten seconds,
+-- or a worker has been silent since $1. Indexes: outbox_deliveries_timeout_idx,
+-- outbox_jobs_expiry_idx and outbox_workers_alive_idx.
+-- Only here: the other databases have no notifications, so they are polled anyway.
+SELECT
+  clock_timestamp() AS now,
+  pg_postmaster_start_time() AS started_at,
+  coalesce(
+    (
+      SELECT true
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'dispatched'
+        AND d.delivery_timeout_at <= 'infinity'
+      ORDER BY d.delivery_timeout_at DESC
+      LIMIT 1),
+    (
+      SELECT true
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'pending'
+        AND d.expires_at <= now() + interval '10 s'
+      ORDER BY d.expires_at
+      LIMIT 1),
+    EXISTS (
+      SELECT 1
+      FROM {schema}{prefix}outbox_workers AS w
+      WHERE w.state IN ('running', 'quiet', 'stopping')
+        AND w.last_seen_at <= $1::timestamptz)) AS needed;
+
 -- name: jobs_server_clock
 -- The time, and when the server started unless the time $1 is given. No table.
 -- Only here: the other stores read their clock for every transaction.
@@ -336,21 +365,26 @@ FROM pg_class AS c
 WHERE c.oid = '{schema}{prefix}outbox_deliveries'::regclass;
 
 -- name: workers_beat
--- Registers worker $2, or says that it lives. No row: it has been declared dead, or had signed off.
--- Primary key.
-INSERT INTO {schema}{prefix}outbox_workers AS w (
-  id, name, host, pid, version, queues, state, started_at, last_seen_at)
-SELECT $2::uuid, $3::text, $4::text, $5::bigint, $6::text, to_json($7::text[])::text, $8::text,
-  c.now, c.now
-FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
-ON CONFLICT (id) DO UPDATE
-SET version = excluded.version,
-  queues = excluded.queues,
-  state = excluded.state,
-  last_seen_at = greatest(w.last_seen_at, excluded.last_seen_at)
-WHERE w.state IN ('running', 'quiet', 'stopping')
-  OR (w.state = 'stopped' AND excluded.state = 'stopped')
-RETURNING w.id;
+-- Registers worker $2, or says that it lives. Returns its attempts, or one row without any. `known`
+-- is false if it has been declared dead, or had signed off. Primary key; outbox_jobs_worker_idx.
+WITH beaten AS (
+  INSERT INTO {schema}{prefix}outbox_workers AS w (
+    id, name, host, pid, version, queues, state, started_at, last_seen_at)
+  SELECT $2::uuid, $3::text, $4::text, $5::bigint, $6::text, to_json($7::text[])::text, $8::text,
+    c.now, c.now
+  FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
+  ON CONFLICT (id) DO UPDATE
+  SET version = excluded.version,
+    queues = excluded.queues,
+    state = excluded.state,
+    last_seen_at = greatest(w.last_seen_at, excluded.last_seen_at)
+  WHERE w.state IN ('running', 'quiet', 'stopping')
+    OR (w.state = 'stopped' AND excluded.state = 'stopped')
+  RETURNING w.id)
+SELECT d.dispatch_id, d.cancel_requested_at IS NOT NULL AS cancel_requested, b.known
+FROM (SELECT count(*) > 0 AS known FROM beaten) AS b
+  LEFT JOIN {schema}{prefix}outbox_deliveries AS d
+    ON d.worker = $2::uuid AND d.delivery_timeout_at IS NOT NULL;
 
 -- name: workers_live
 -- A row if worker $1 may run jobs. Primary key.
@@ -361,11 +395,16 @@ WHERE w.id = $1::uuid
   AND w.state IN ('running', 'quiet', 'stopping');
 
 -- name: jobs_running
--- What worker $1 runs, and what of it a person wants to stop. Index: outbox_jobs_worker_idx.
-SELECT d.dispatch_id, d.cancel_requested_at IS NOT NULL AS cancel_requested
+-- Those of the dispatches $2 that worker $1 has, with the columns of jobs_lost. Index:
+-- outbox_jobs_worker_idx.
+SELECT
+  {{job_columns}},
+  d.worker, false AS worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers
 FROM {schema}{prefix}outbox_deliveries AS d
+  {{join_event d}}
 WHERE d.worker = $1::uuid
-  AND d.delivery_timeout_at IS NOT NULL;
+  AND d.delivery_timeout_at IS NOT NULL
+  AND d.dispatch_id = ANY ($2::uuid[]);
 
 -- name: workers_declare_dead
 -- This start of a worker is gone. Primary key.

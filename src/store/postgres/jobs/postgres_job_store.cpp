@@ -81,15 +81,17 @@ HeartbeatAnswer compare_attempts(const std::vector<DispatchId>& running, const R
   HeartbeatAnswer answer;
   std::unordered_set<DispatchId> there;
   std::unordered_set<DispatchId> cancelled;
-  for (int row = 0; row < rows.size(); ++row) {
+  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row) {
     const DispatchId dispatch(rows.uuid(row, 0));
     there.insert(dispatch);
     if (rows.boolean(row, 1)) cancelled.insert(dispatch);
   }
   for (const auto& dispatch : running) {
-    if (!there.contains(dispatch)) answer.lost.push_back(dispatch);
+    if (there.erase(dispatch) == 0) answer.lost.push_back(dispatch);
     if (cancelled.contains(dispatch)) answer.cancelled.push_back(dispatch);
   }
+  answer.unlisted.assign(there.begin(), there.end());
+  answer.known = rows.boolean(0, 2);
   return answer;
 }
 
@@ -150,15 +152,25 @@ class PostgresJobStore final : public JobStore {
 
   Result<HeartbeatAnswer> heartbeat(const HeartbeatRequest& request, Deadline deadline) override {
     std::vector<Call> calls = {beat_call(request)};
-    if (!request.running.empty()) {
+    if (!request.describe.empty()) {
+      std::vector<Uuid> dispatches;
+      dispatches.reserve(request.describe.size());
+      for (const auto& dispatch : request.describe)
+        dispatches.push_back(dispatch.value());
       calls.push_back({"jobs_running"});
-      calls.back().parameters.uuid(request.worker.id.value());
+      calls.back().parameters.uuid(request.worker.id.value()).uuids(dispatches);
     }
-    const auto results = connection_.write(calls, deadline);
-    if (!results) return results.error();
-    HeartbeatAnswer answer;
-    if (!request.running.empty()) answer = compare_attempts(request.running, results->at(1));
-    answer.known = !results->at(0).empty();
+    // An idle worker saves the transaction, which only sets the timeouts and the isolation level.
+    const bool is_idle = std::exchange(has_beaten_, false) && request.running.empty() &&
+                         request.worker.state == WorkerState::running;
+    const auto results = POSTRIDER_TRY(is_idle ? connection_.read(calls, deadline)
+                                               : connection_.write(calls, deadline));
+    has_beaten_ = true;
+    auto answer = compare_attempts(request.running, results.front());
+    for (int row = 0; !request.describe.empty() && row < results.back().size(); ++row) {
+      auto attempt = read_lost(results.back(), row);
+      answer.described.push_back({std::move(attempt.job), attempt.dispatch_id});
+    }
     return answer;
   }
 
@@ -226,7 +238,9 @@ class PostgresJobStore final : public JobStore {
     Call call{"jobs_reroute"};
     call.parameters.text(request.route).text(request.queue).text(to_string(request.transport));
     call.parameters.integer(bounded(request.limit, most_lost));
-    const auto results = connection_.write(std::vector<Call>{std::move(call)}, deadline);
+    // It waits for no row, so it needs the transaction only beside other writers.
+    const auto results =
+        is_idle_ ? connection_.read({&call, 1}, deadline) : connection_.write({&call, 1}, deadline);
     if (!results) return results.error();
     return static_cast<std::size_t>(results->at(0).affected());
   }
@@ -264,6 +278,7 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
+    if (auto idle = POSTRIDER_TRY(lost_if_idle(request, deadline))) return *std::move(idle);
     const auto limit = std::clamp<std::size_t>(request.limit, 1, most_lost);
     std::vector<Call> calls = {{"workers_expire"}, {"jobs_lost"}, {"jobs_server_clock"}};
     calls[0].parameters.time_if(request.now).integer(request.dead_after.count());
@@ -291,6 +306,8 @@ class PostgresJobStore final : public JobStore {
     PostgresSession session(connection_);
     POSTRIDER_TRY(session.ready(deadline));
     POSTRIDER_TRY(jobs::add_expired(session, late_options_, limit, *batch.at, batch));
+    const bool has_expiry = POSTRIDER_TRY(late_options_.exist(session));
+    may_be_idle_ = has_expiry && batch.attempts.empty() && batch.expired.empty();
     return batch;
   }
 
@@ -301,6 +318,26 @@ class PostgresJobStore final : public JobStore {
   void wake() noexcept override { listener_.wake(); }
 
  private:
+  /// Returns an empty batch if one statement shows that nothing can be lost.
+  Result<std::optional<LostBatch>> lost_if_idle(const LostRequest& request, Deadline deadline) {
+    const std::optional<LostBatch> none;
+    is_idle_ = false;
+    if (!std::exchange(may_be_idle_, false) || request.now || !request.cutoffs) return none;
+    Call call{"jobs_need_reaper"};
+    call.parameters.time(request.cutoffs->last_seen);
+    const auto results = connection_.read({&call, 1}, deadline);
+    if (!results) {
+      late_options_.forget();
+      return results.error();
+    }
+    if (results->front().boolean(0, 2)) return none;
+    LostBatch batch;
+    batch.at = results->front().time(0, 0);
+    batch.server_started_at = results->front().time(0, 1);
+    batch.idle = is_idle_ = may_be_idle_ = true;
+    return std::optional(std::move(batch));
+  }
+
   Result<AttemptState> touch_row(const AttemptUpdate& update, Deadline deadline) {
     const bool writes = jobs::writes(update);
     auto state = ask_attempt(touch_call(update, !writes), deadline);
@@ -343,6 +380,9 @@ class PostgresJobStore final : public JobStore {
   JobFetcher fetcher_{connection_};
   jobs::DeferredJobs deferred_;
   jobs::LateOptionColumns late_options_;
+  bool has_beaten_ = false;   // The last heartbeat has succeeded.
+  bool may_be_idle_ = false;  // The last search for lost jobs has found none.
+  bool is_idle_ = false;      // Nor was any job running.
 };
 
 }  // namespace

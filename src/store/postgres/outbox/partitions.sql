@@ -1,5 +1,8 @@
 -- The rows of partitions: lease, token, mark, generation, suspicion. Judged by clock_timestamp(), as
 -- now() stands still while a transaction waits for a lock.
+--
+-- A relay's leases all end at the latest leased_until among its rows. An idle relay therefore renews
+-- only one row, which keeps the WAL small.
 
 -- name: partitions_lease
 -- Renews what the owner holds, takes free partitions and those whose lease ran out until there are
@@ -29,6 +32,11 @@ gone AS MATERIALIZED (
       AND p.session_lock IS DISTINCT FROM $5::integer
       AND $4::integer > 0) AS o
   WHERE pg_try_advisory_xact_lock_shared(1349743990, o.session_lock)),
+living AS MATERIALIZED (
+  SELECT DISTINCT p.owner
+  FROM {schema}{prefix}outbox_partitions AS p
+  WHERE p.leased_until > (SELECT c.now FROM clock AS c)
+    AND p.leased_until <= (SELECT c.now + interval '10 min' FROM clock AS c)),
 free AS MATERIALIZED (
   SELECT p.partition, true AS gained
   FROM {schema}{prefix}outbox_partitions AS p
@@ -36,7 +44,9 @@ free AS MATERIALIZED (
     OR (
       p.owner <> $2::text
       AND (
-        p.leased_until <= (SELECT c.now FROM clock AS c)
+        (
+          p.leased_until <= (SELECT c.now FROM clock AS c)
+          AND p.owner <> ALL (ARRAY(SELECT v.owner FROM living AS v)))
         OR p.leased_until > (SELECT c.now + interval '10 min' FROM clock AS c)
         OR p.session_lock IN (SELECT g.session_lock FROM gone AS g)))
   ORDER BY p.partition
@@ -65,7 +75,7 @@ SELECT
   p.partition,
   coalesce(l.owner, p.owner) AS owner,
   coalesce(l.token, p.token) AS token,
-  coalesce(l.leased_until, p.leased_until) AS leased_until,
+  coalesce(l.leased_until, max(p.leased_until) OVER (PARTITION BY p.owner)) AS leased_until,
   CASE WHEN l.partition IS NULL THEN p.position ELSE l.position END AS position,
   CASE WHEN l.partition IS NULL THEN p.in_flight ELSE l.in_flight END AS in_flight,
   CASE WHEN l.partition IS NULL THEN p.server_identity ELSE l.server_identity END
@@ -78,6 +88,63 @@ FROM {schema}{prefix}outbox_partitions AS p
   CROSS JOIN clock AS c
   LEFT JOIN leased AS l ON l.partition = p.partition
 ORDER BY p.partition;
+
+-- name: partitions_renew_idle
+-- Renews the lowest partition of the owner $1 for $2 ms, and returns the columns of partitions_lease.
+-- It needs no transaction, and waits for no row. It returns nothing if partitions_lease has more to
+-- do: a partition is free, the session lock is not $3, the paused routes are not $4, a route is
+-- throttled, or the trigger of step 026 does not keep older relays off the other rows. Primary keys.
+-- Only here: the other databases need no transaction for their ordinary renewal, or have no server.
+WITH clock AS MATERIALIZED (
+  SELECT clock_timestamp() AS now),
+stored AS MATERIALIZED (
+  SELECT p.partition, p.owner, p.token, p.position, p.in_flight, p.server_identity, p.generation,
+    p.crashes, p.probe_seq, p.session_lock,
+    max(p.leased_until) OVER (PARTITION BY p.owner) AS leased_until
+  FROM {schema}{prefix}outbox_partitions AS p),
+calm AS MATERIALIZED (
+  SELECT c.now, (SELECT min(s.partition) FROM stored AS s WHERE s.owner = $1::text) AS lowest
+  FROM clock AS c
+  WHERE NOT EXISTS (
+      SELECT 1
+      FROM stored AS s
+      WHERE CASE
+        WHEN s.owner IS NULL OR s.leased_until <= c.now THEN true
+        WHEN s.owner = $1::text
+          THEN s.session_lock IS DISTINCT FROM $3::integer
+            OR s.leased_until > c.now + $2::bigint * interval '1 ms'
+        ELSE s.leased_until > c.now + interval '10 min'
+          OR pg_try_advisory_xact_lock_shared(1349743990, s.session_lock)
+      END)
+    AND ARRAY(SELECT r.route FROM {schema}{prefix}outbox_routes AS r ORDER BY r.route) = $4::text[]
+    AND NOT EXISTS (
+      SELECT 1
+      FROM {schema}{prefix}outbox_throttles AS t
+      WHERE t.throttled_until > c.now)
+    AND EXISTS (
+      SELECT 1
+      FROM pg_trigger AS t
+      WHERE t.tgrelid = to_regclass('{schema}{prefix}outbox_partitions')
+        AND t.tgname = '{prefix}outbox_partitions_keep_lease'
+        AND t.tgenabled IN ('O', 'A'))),
+renewed AS (
+  UPDATE {schema}{prefix}outbox_partitions AS p
+  SET leased_until = (SELECT c.now FROM clock AS c) + $2::bigint * interval '1 ms'
+  WHERE p.partition = (
+    SELECT o.partition
+    FROM {schema}{prefix}outbox_partitions AS o
+    WHERE o.partition = (SELECT c.lowest FROM calm AS c)
+      AND o.owner = $1::text
+    FOR NO KEY UPDATE SKIP LOCKED)
+  RETURNING p.partition)
+SELECT c.now, s.partition, s.owner, s.token, s.leased_until, s.position, s.in_flight,
+  s.server_identity, s.generation, CASE WHEN s.owner = $1::text THEN false END AS gained,
+  s.crashes, s.probe_seq
+FROM calm AS c
+  CROSS JOIN stored AS s
+WHERE c.lowest IS NULL
+  OR EXISTS (SELECT 1 FROM renewed)
+ORDER BY s.partition;
 
 -- name: partitions_extend_unlocked
 -- Extends the owner's leases from a second connection, and detaches them from the session of the

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/postgres/connection/postgres_dead_entries.hpp"
 #include "store/postgres/connection/postgres_rows.hpp"
 #include "values/event_bytes.hpp"
@@ -85,6 +86,11 @@ ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& req
 
 Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
   if (auto taken = take_marks(deadline); !taken) return taken.error();
+  if (request_.expects_nothing && request_.after.size() == 1) {
+    const bool is_unchanged = POSTRIDER_TRY(nothing_is_new(deadline));
+    batch_.mark = request_.after.front();
+    if (is_unchanged) return std::move(batch_);
+  }
   for (int looks = 0; looks < most_looks; ++looks) {
     const auto look = this->look(deadline);
     if (!look) return look.error();
@@ -130,6 +136,17 @@ Result<void> ClaimReader::take_marks(Deadline deadline) {
   }
   if (foreign) position_.identity = foreign;
   return {};
+}
+
+Result<bool> ClaimReader::nothing_is_new(Deadline deadline) {
+  if (position_.identity != connection_.identity()) return false;
+  Call call{"events_look"};
+  call.parameters.integer(position_.seq).integer(INT64_MAX).time_if(request_.now);
+  const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, deadline));
+  auto snapshot = POSTRIDER_TRY(parse_snapshot(results.front().text(0, 0)));
+  const auto next = position_.in_flight.empty() ? 0 : position_.in_flight.back().last + 1;
+  const ReadStep step{std::move(snapshot), next, results.front().integer(0, 2), std::nullopt};
+  return advance(position_, step, connection_.identity()) == position_;
 }
 
 std::size_t ClaimReader::bytes_left() const {

@@ -67,6 +67,9 @@ class ClaimReader {
   enum class Look { filled, exhausted, again };
 
   Result<void> take_marks(Deadline deadline);
+  /// Tells with one statement that no row is above the position, and that none of the transactions
+  /// in flight has ended.
+  Result<bool> nothing_is_new(Deadline deadline);
   Result<Look> look(Deadline deadline);
   [[nodiscard]] Call late_call() const;
   [[nodiscard]] Call fresh_call(std::int64_t ceiling) const;

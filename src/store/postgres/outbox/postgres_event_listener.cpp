@@ -39,6 +39,8 @@ class EventListener final : public Waker {
     if (thread_.joinable()) thread_.join();
   }
 
+  [[nodiscard]] bool is_listening() const noexcept override { return is_listening_; }
+
  private:
   /// Writers are busy from 400 commits a second: then the relay gathers events anyway.
   static constexpr milliseconds window{100};
@@ -53,6 +55,7 @@ class EventListener final : public Waker {
   void run() {
     while (!stopping_) {
       const auto served = automatic_ ? serve_automatically() : serve();
+      if (is_listening_.exchange(false)) wake_();
       if (served) continue;
       connection_.close();
       reporter_->failed(served.error());
@@ -66,6 +69,7 @@ class EventListener final : public Waker {
   Result<void> serve() {
     if (auto listening = listen(); !listening) return listening;
     reporter_->listening();
+    is_listening_ = true;
     wake_();
     if (auto quiet = pass_on_until_busy(); !quiet || stopping_) return quiet;
     const auto closed = connection_.write(std::vector<Call>{{"wakeup_close_gate"}}, deadline());
@@ -93,6 +97,7 @@ class EventListener final : public Waker {
     ask_pause_ = wake_interval_while_busy;
     if (auto asked = ask_for_notifications(); !asked) return asked;
     reporter_->listening();
+    is_listening_ = true;
     wake_();
     if (auto quiet = pass_on_until_busy(); !quiet || stopping_) return quiet;
     const auto released = connection_.read(std::vector<Call>{{"wakeup_open_gate"}}, deadline());
@@ -205,6 +210,7 @@ class EventListener final : public Waker {
   std::optional<WakeupReporter> reporter_;
   Bell bell_;
   std::atomic<bool> stopping_ = false;
+  std::atomic<bool> is_listening_ = false;
   std::thread thread_;
 };
 

@@ -8,6 +8,7 @@
 #include <postrider/store/postgres.hpp>
 #include <postrider/store/postgres_scaling.hpp>
 
+#include "base/try.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/finders/deferred_jobs.hpp"
 #include "store/common/outbox_writing.hpp"
@@ -66,6 +67,9 @@ LeaseGrant read_grant(const Rows& rows, const std::string& owner) {
   }
   return grant;
 }
+
+/// A relay that has settled nothing for this long renews only one of its rows.
+constexpr milliseconds idle_renewal_after{3000};
 
 class PostgresLeaseRenewer final : public LeaseRenewer {
  public:
@@ -146,6 +150,7 @@ class PostgresStore final : public Store {
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
     if (leases.empty()) return {};
+    idle_from_ = Deadline::after(idle_renewal_after);
     std::vector<std::int32_t> partitions;
     std::vector<std::int64_t> tokens;
     for (const auto& lease : leases) {
@@ -154,7 +159,11 @@ class PostgresStore final : public Store {
     }
     Call call{"partitions_release"};
     call.parameters.small_integers(partitions).integers(tokens);
-    const auto released = connection_->write(std::vector<Call>{std::move(call)}, deadline);
+    std::vector<Call> calls;
+    // The one row that was renewed may be among those that are given up.
+    if (whole_renewal_) calls.push_back(*whole_renewal_);
+    calls.push_back(std::move(call));
+    const auto released = connection_->write(calls, deadline);
     if (!released) return released.error();
     return {};
   }
@@ -180,6 +189,7 @@ class PostgresStore final : public Store {
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
+    idle_from_ = Deadline::after(idle_renewal_after);
     auto settled = deferral_.settle(request, [&](const SettleRequest& asked, bool brief) {
       const BriefLockWaits waits(*connection_, brief);
       return apply_settle(*connection_, asked, mark_, deadline);
@@ -223,6 +233,11 @@ class PostgresStore final : public Store {
     const auto lock = connection_->session_lock(deadline);
     if (!lock) return lock.error();
     connection_->hold_to(connection_->identity());
+    const auto lease_end = Deadline::after(request.lease_time);
+    if (auto renewed = POSTRIDER_TRY(renew_idle(request, *lock, deadline))) {
+      lease_end_ = lease_end;
+      return *std::move(renewed);
+    }
     std::vector<Call> calls{lease_call(request, *lock), {"routes_list"}, {"throttles_list"}};
     calls.back().parameters.time_if(request.now);
     const auto results = connection_->write(calls, deadline);
@@ -235,7 +250,35 @@ class PostgresStore final : public Store {
       grant.paused_routes.emplace_back(routes.text(row, 0));
     }
     grant.throttles = read_throttles(results->at(2));
+    paused_routes_ = grant.paused_routes;
+    lease_end_ = lease_end;
+    whole_renewal_.reset();
     return grant;
+  }
+
+  /// Returns nothing if all rows have to be renewed.
+  Result<std::optional<LeaseGrant>> renew_idle(LeaseRequest request,
+                                               std::optional<std::int32_t> session_lock,
+                                               Deadline deadline) {
+    const std::optional<LeaseGrant> none;
+    if (request.now || !idle_from_.passed() || leased_on_ != connection_->identity()) return none;
+    Call call{"partitions_renew_idle"};
+    call.parameters.text(request.owner).integer(request.lease_time.count());
+    session_lock ? call.parameters.small_integer(*session_lock) : call.parameters.null();
+    call.parameters.texts(paused_routes_);
+    request.at_most = 0;
+    whole_renewal_ = lease_call(request, session_lock);
+    const auto results = connection_->read({&call, 1}, deadline);
+    // The other rows were not locked, so they may have been taken if the commit came too late.
+    if (!results || results->front().empty() || lease_end_.passed()) {
+      idle_from_ = Deadline::after(idle_renewal_after);
+      // A conflict comes from the role's default isolation level, which a transaction overrides.
+      if (!results && results.error().code != ErrorCode::conflict) return results.error();
+      return none;
+    }
+    auto grant = read_grant(results->front(), request.owner);
+    grant.paused_routes = paused_routes_;
+    return std::optional(std::move(grant));
   }
 
   [[nodiscard]] Call lease_call(const LeaseRequest& request,
@@ -258,6 +301,10 @@ class PostgresStore final : public Store {
   const std::shared_ptr<PostgresConnection> connection_;
   const Mark mark_;
   std::optional<ServerIdentity> leased_on_;  // by the last lease
+  std::vector<std::string> paused_routes_;   // likewise
+  Deadline lease_end_ = Deadline::after(milliseconds::zero());
+  Deadline idle_from_ = Deadline::after(idle_renewal_after);
+  std::optional<Call> whole_renewal_;  // of all rows, while only one of them is up to date
   JobDeferral deferral_;
   std::int64_t highest_token_ = 0;
   std::unique_ptr<Random> random_;

@@ -198,6 +198,7 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<HeartbeatAnswer> beat(const HeartbeatRequest& request);
+  Result<std::vector<StoredAttempt>> describe(const HeartbeatRequest& request, std::int64_t limit);
   Result<bool> is_known(const WorkerInfo& worker);
   Result<bool> is_alive(WorkerId worker);
   Result<std::optional<std::string>> state_of(WorkerId worker);
@@ -248,12 +249,30 @@ Result<HeartbeatAnswer> SqlJobStore::beat(const HeartbeatRequest& request) {
     const bool runs =
         std::find(request.running.begin(), request.running.end(), id) != request.running.end();
     if (runs && !rows.is_null(1)) answer.cancelled.push_back(id);
+    if (!runs) answer.unlisted.push_back(id);
   }
   if (auto read = rows.result(); !read) return read.error();
   for (const auto& id : request.running) {
     if (!current.contains(id)) answer.lost.push_back(id);
   }
+  if (std::ranges::any_of(request.describe, [&](const auto& id) { return current.contains(id); }))
+    answer.described = POSTRIDER_TRY(describe(request, std::ssize(current)));
   return answer;
+}
+
+Result<std::vector<StoredAttempt>> SqlJobStore::describe(const HeartbeatRequest& request,
+                                                         std::int64_t limit) {
+  auto rows = connection_->named("jobs_of_worker");
+  rows.bind(":worker", request.worker.id.value().to_string()).bind(":limit", limit);
+  auto stored = POSTRIDER_TRY(rows.all(read_dispatched_job));
+  std::vector<StoredAttempt> attempts;
+  TaskReader events(*connection_);
+  for (auto& each : stored) {
+    if (std::ranges::count(request.describe, each.dispatch_id) == 0) continue;
+    POSTRIDER_TRY(events.set_hooks(each));
+    attempts.push_back({std::move(each.job), each.dispatch_id});
+  }
+  return attempts;
 }
 
 /// Whether the row is as the worker says. One that has signed off may say so again.

@@ -43,12 +43,6 @@ SELECT count(*)
 FROM {schema}{prefix}outbox_partitions;
 
 -- name: partitions_status
--- For `status`. Primary key.
-SELECT p.partition, p.owner, p.leased_until, p.crashes, p.probe_seq
-FROM {schema}{prefix}outbox_partitions AS p
-ORDER BY p.partition;
-
--- name: partitions_status_mariadb
 -- An idle relay renews only one of its rows, which counts for all of them. Primary key.
 SELECT p.partition, p.owner, max(p.leased_until) OVER (PARTITION BY p.owner), p.crashes, p.probe_seq
 FROM {schema}{prefix}outbox_partitions AS p
