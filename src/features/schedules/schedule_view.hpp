@@ -16,6 +16,7 @@
 
 #include "cli/console.hpp"
 #include "config/settings.hpp"
+#include "tables/job_schedule_table.hpp"
 
 namespace postrider::cli {
 
@@ -43,7 +44,6 @@ struct ShownSchedule {
   std::string last_job_code = {};
 };
 
-struct tables::JobScheduleState;
 [[nodiscard]] ShownSchedule shown_job_schedule(const tables::JobScheduleState& stored,
                                                Timestamp now);
 
