@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/mutex.hpp"
 #include "cli/table.hpp"
 
 namespace postrider::cli {
@@ -25,6 +26,16 @@ void add_override(std::vector<config::Override>& overrides, const std::string& k
 std::shared_ptr<observe::ServiceFailures> failures_of_process() {
   static const auto failures = std::make_shared<observe::ServiceFailures>(system_clock());
   return failures;
+}
+
+/// They also share one pool, which closes with the last session.
+std::shared_ptr<ConnectionPool> pool_of_process(const PoolOptions& options) {
+  static Mutex mutex;
+  static std::weak_ptr<ConnectionPool> shared;
+  const MutexLock lock(mutex);
+  auto pool = shared.lock();
+  if (!pool) shared = pool = make_connection_pool(options);
+  return pool;
 }
 
 }  // namespace
@@ -79,7 +90,8 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
               "`postrider init`, set DATABASE_URL, or use --config or --store.");
     return ExitCode::config;
   }
-  if (const auto opened = open_backend(); !opened) return console.fail("store", opened.error());
+  if (const auto opened = open_backend(pool_of_process(settings().pool)); !opened)
+    return console.fail("store", opened.error());
   if (const auto usable = check_backend(); !usable)
     return console.fail("configuration", usable.error());
   return std::nullopt;

@@ -24,6 +24,17 @@ std::vector<Key> scaling_keys() {
            "In WAL mode, how long the replication connection may be silent before it counts as "
            "lost."},
           K::duration, second, hour, MEMBER(settings->read.wal_timeout)),
+      key({"pool", "max_connections",
+           "The maximum number of connections of this process to a database server."},
+          K::integer, 3, 1000, MEMBER(settings->pool.max_connections)),
+      key({"pool", "idle_timeout",
+           "After this time, a connection that is hardly used is closed, unless it is the last "
+           "one."},
+          K::duration, 100 * ms, hour, MEMBER(settings->pool.idle_timeout)),
+      key({"pool", "server_check_interval",
+           "How often a daemon opens one short connection to check whether the store's URL leads "
+           "to another server. 0s turns the check off."},
+          K::duration, 0, hour, MEMBER(settings->pool.server_check_interval)),
   };
 }
 

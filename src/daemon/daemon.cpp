@@ -34,7 +34,9 @@ Result<void> check_exposure(const config::AdminSettings& settings) {
 
 auto fixed_at_start(const config::Settings& settings) {
   return std::tie(settings.store, settings.names.schema, settings.names.prefix, settings.metrics,
-                  settings.admin.listen, settings.admin.certificate_file, settings.admin.key_file);
+                  settings.admin.listen, settings.admin.certificate_file, settings.admin.key_file,
+                  settings.pool.max_connections, settings.pool.idle_timeout,
+                  settings.pool.server_check_interval);
 }
 
 }  // namespace
@@ -72,8 +74,8 @@ std::optional<ExitCode> Daemon::reload(Console& console) {
   if (const auto failed = session.open(Needs::store_in_daemon, console, overrides_)) return failed;
   if (fixed_at_start(session.settings()) != fixed_at_start(site()->settings())) {
     console.complain("configuration",
-                     "the store, [metrics], and the address and certificate of [admin] cannot be "
-                     "changed by a reload. Restart the process.");
+                     "the store, [pool], [metrics], and the address and certificate of [admin] "
+                     "cannot be changed by a reload. Restart the process.");
     return ExitCode::config;
   }
   if (const auto done = configure(session); !done)

@@ -10,6 +10,7 @@ postrider_embed_sql(tables
   FILES
     excerpts/excerpts.sql
     housekeeping/housekeeping.sql
+    monitoring/server_change.sql
     monitoring/service_failures.sql
     receiver/receiver_reports.sql
     replay/replay.sql

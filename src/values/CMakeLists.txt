@@ -44,6 +44,7 @@ postrider_library(values
     saga.cpp
     saga_json.hpp saga_json.cpp
     schedule.cpp
+    server_full.hpp
     stderr_observer.cpp
     target_state.cpp
     trace_scope.cpp

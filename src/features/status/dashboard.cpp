@@ -13,6 +13,8 @@
 #include "daemon/stop_signals.hpp"
 #include "features/status/commands.hpp"
 #include "runtime/monitoring/logging.hpp"
+#include "runtime/monitoring/pool_service.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -49,6 +51,9 @@ ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console) {
                                         console.errors_are_terminal()),
                    system_clock());
   log_exposure(site->session(), log);
+  service::Runner services(system_clock(), {});
+  if (const auto started = services.start(runtime::pool_service(site->session(), log)); !started)
+    return console.fail("dashboard", started.error());
   console.print(fmt::format(
       "Open this link. It signs you in as an operator until you press Ctrl-C, so do not share it."
       "\n\n  {}/#token={}\n\n",

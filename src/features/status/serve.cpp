@@ -3,6 +3,8 @@
 #include "daemon/stop_signals.hpp"
 #include "features/status/commands.hpp"
 #include "runtime/monitoring/logging.hpp"
+#include "runtime/monitoring/pool_service.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 
@@ -26,6 +28,10 @@ ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
   log.write(Severity::info, "serve_started",
             {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
   log_exposure(daemon.site()->session(), log);
+  service::Runner services(system_clock(), {});
+  if (const auto started = services.start(runtime::pool_service(daemon.site()->session(), log));
+      !started)
+    return console.fail("serve", started.error());
   signals.on_reload(
       [&] { daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
   while (!signals.wait_for(std::chrono::hours(1))) {

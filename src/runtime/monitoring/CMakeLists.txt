@@ -5,6 +5,7 @@ postrider_subject(monitoring
     backlog_watch.hpp backlog_watch.cpp
     failure_recorder.hpp failure_recorder.cpp
     logging.hpp logging.cpp
+    pool_service.hpp pool_service.cpp
     pooler_warning.hpp pooler_warning.cpp
     service_reporter.hpp service_reporter.cpp
     telemetry.hpp telemetry.cpp)

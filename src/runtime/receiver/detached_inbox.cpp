@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutex.hpp"
+#include "base/urgent_scope.hpp"
 #include "runtime/receiver/kept_results.hpp"
 #include "values/handler_receipts.hpp"
 #include "values/inbox_lookup.hpp"
@@ -192,6 +193,7 @@ class DetachedInbox final : public InboxStore, public ReadAheadStore {
   /// The first transaction after the handler's success also writes the receipt.
   template <class Body>
   std::invoke_result_t<Body, InboxStore&> in_transaction(const Body& body) {
+    const UrgentScope urgent(handled_);
     if (auto written = handled_ ? Result<void>() : write_kept_results(); !written)
       return written.error();
     std::optional<std::invoke_result_t<Body, InboxStore&>> result;
@@ -277,6 +279,7 @@ class DetachedInbox final : public InboxStore, public ReadAheadStore {
 
   /// A failure is harmless: the next renewal or the handler's result follows.
   void renew_lease() {
+    const UrgentScope urgent;
     if (locked_)
       (void)in_transaction([&](InboxStore& tables) { return write_lease(tables, *locked_); });
   }

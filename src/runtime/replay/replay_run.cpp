@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/urgent_scope.hpp"
 #include "core/failure/batch_isolator.hpp"
 #include "runtime/replay/event_reader.hpp"
 #include "runtime/replay/replay_cursor.hpp"
@@ -203,6 +204,7 @@ class ReplayRun final : public service::Service {
     next_renewal_ = began;
     replay_.progress = cursor_.progress();
     if (obstacle_) replay_.progress.detail = obstacle_opening + obstacle_->message;
+    const UrgentScope urgent;
     const auto stored =
         save_progress(*connections_.database, replay_, lease_time, store_deadline());
     if (!stored) {

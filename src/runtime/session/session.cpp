@@ -64,9 +64,10 @@ void Session::use(config::Loaded loaded, std::optional<std::string> path) {
   path_ = std::move(path);
 }
 
-Result<void> Session::open_backend() {
+Result<void> Session::open_backend(std::shared_ptr<ConnectionPool> pool) {
+  if (!pool) pool = make_connection_pool(settings().pool);
   auto backend = registry::open_backend(settings().store, settings().names,
-                                        config::store_url_source(settings()));
+                                        config::store_url_source(settings()), std::move(pool));
   if (!backend) return backend.error();
   backend_ = std::move(backend).value();
   return {};

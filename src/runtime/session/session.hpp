@@ -27,7 +27,8 @@ class Session {
   void use(config::Loaded loaded, std::optional<std::string> path);
 
   /// Connects nothing. Requires: the settings have no problem. Errors: as `registry::open_backend`.
-  [[nodiscard]] Result<void> open_backend();
+  /// Sessions may share `pool`. Without one, this session makes its own.
+  [[nodiscard]] Result<void> open_backend(std::shared_ptr<ConnectionPool> pool = {});
   /// Errors: `config_invalid` for a setting that the open backend does not support.
   [[nodiscard]] Result<void> check_backend() const;
 
@@ -55,7 +56,7 @@ class Session {
 
 using postrider::transact;
 
-/// Runs `work(tables)` in one transaction on a connection of its own.
+/// Runs `work(tables)` in one transaction.
 template <class Work>
 auto transact(const Session& session, Work work) {
   return transact(*session.backend().saga_store(), session.deadline(), std::move(work));

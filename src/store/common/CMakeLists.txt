@@ -18,6 +18,11 @@ postrider_library(store_common
     usable_schema.hpp
     finders/open_rows.hpp
     outbox_writing.cpp
+    pool/borrower.hpp pool/borrower.cpp
+    pool/host_choice.hpp
+    pool/known_server.hpp
+    pool/link.hpp
+    pool/link_pool.hpp pool/link_pool.cpp
     finders/route_lines.hpp finders/route_lines.cpp
     schema_change.hpp schema_change.cpp
     finders/serial_backlog.hpp

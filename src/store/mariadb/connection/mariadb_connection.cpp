@@ -6,12 +6,13 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
 #include <iterator>
-#include <mutex>
 
+#include "base/try.hpp"
+#include "store/common/pool/host_choice.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/mariadb/connection/mariadb_link.hpp"
 #include "store/mariadb/connection/mariadb_plugins.hpp"
 #include "store/mariadb/connection/mariadb_url.hpp"
 
@@ -62,13 +63,6 @@ Error packet_too_large(std::string_view doing, std::size_t bytes, std::int64_t l
           "mariadb", "1153"};
 }
 
-MYSQL* new_handle() {
-  // The first call initializes the library, which is not safe from two threads.
-  static std::once_flag once;
-  std::call_once(once, [] { mysql_server_init(0, nullptr, nullptr); });
-  return mysql_init(nullptr);
-}
-
 /// Before version 3.4, the library checks the chain whenever it has a CA file, and its option adds
 /// the host's name. From then on it checks nothing without the option, so verify_ca has to set it.
 bool needs_verify_option(const Address& address) {
@@ -115,27 +109,42 @@ Result<void> check_partition_option(int partitions) {
 
 }  // namespace
 
-void MariadbConnection::CloseHandle::operator()(st_mysql* handle) const noexcept {
-  mysql_close(handle);
-}
-
 MariadbConnection::MariadbConnection(MariadbOptions options)
-    : options_(std::move(options)), deadline_(Deadline::after(milliseconds::zero())) {}
+    : options_(std::move(options)),
+      open_link_(opener(options_)),
+      borrower_(options_.pool.get(), options_.url, open_link_),
+      deadline_(Deadline::after(milliseconds::zero())) {}
 
 MariadbConnection::~MariadbConnection() = default;
 
 Result<void> MariadbConnection::ready(Deadline deadline) {
   deadline_ = deadline;
   if (deadline.passed()) return deadline_passed("connect");
-  if (handle_ != nullptr && closed_by_server()) abandon();
-  if (handle_ == nullptr) {
-    if (auto connected = connect(); !connected) {
-      abandon();
-      return connected;
-    }
+  if (link_ != nullptr && link_->is_closed_by_server()) abandon();
+  // An object that only borrows needs a connection here once, to learn its dialect.
+  if (link_ == nullptr && (session_ == 0 || borrower_.keeps_session())) {
+    POSTRIDER_TRY(validate(options_.names, SchemaSupport::none));
+    POSTRIDER_TRY(check_partition_option(options_.partitions));
+    POSTRIDER_TRY(acquire());
+    give_back();
   }
   wanted_limits_ = statement_limits();
   return {};
+}
+
+Result<void> MariadbConnection::acquire() {
+  auto* const borrowed = POSTRIDER_TRY(borrower_.borrow(open_link_, deadline_));
+  link_ = static_cast<MariadbLink*>(borrowed);
+  if (session_ == 0 || borrower_.keeps_session() || node_ != link_->server.node) ++session_;
+  node_ = link_->server.node;
+  mysql_ = link_->mysql;
+  return {};
+}
+
+void MariadbConnection::give_back() noexcept {
+  if (link_ == nullptr || borrower_.keeps_session()) return;
+  link_ = nullptr;
+  borrower_.give_back();
 }
 
 MariadbQuery MariadbConnection::query(std::string_view statement) {
@@ -174,8 +183,20 @@ Result<ResultRows> MariadbConnection::note_changes(Result<StatementAnswer> answe
 }
 
 MariadbConnection::Reply MariadbConnection::send_trip(Trip trip) {
+  if (link_ == nullptr) {
+    const bool may_borrow =
+        session_ > 0 && !borrower_.keeps_session() && (trip.begins || !trip.in_transaction);
+    const auto doing = trip.statements.empty() ? "commit" : trip.statements.front().doing;
+    if (!may_borrow) return {{}, mariadb_error(2006, "", doing, Phase::ordinary)};
+    if (deadline_.passed()) return {{}, deadline_passed(doing)};
+    if (auto acquired = acquire(); !acquired) return {{}, acquired};
+  }
   std::vector<TextStatement> all;
-  if (wanted_limits_ != limits_) all.push_back({wanted_limits_, ""});
+  if (link_->borrower != borrower_.id()) {
+    all.push_back({wanted_limits_ + own_settings(), ""});
+  } else if (wanted_limits_ != link_->limits) {
+    all.push_back({wanted_limits_, ""});
+  }
   if (trip.begins && lowers_wait_timeout())
     all.push_back({fmt::format("SET SESSION wait_timeout = {}", silence_limit_s_), ""});
   if (trip.begins && trip.read_only) {
@@ -195,11 +216,15 @@ MariadbConnection::Reply MariadbConnection::send_trip(Trip trip) {
 
   auto reply = exchange(all, trip.commits && !trip.read_only ? std::optional(end) : std::nullopt);
   const auto answered = reply.rows.size();
-  if (answered > 0) limits_ = wanted_limits_;
+  if (answered > 0 && link_ != nullptr) {
+    link_->limits = wanted_limits_;
+    link_->borrower = borrower_.id();
+  }
   if (!reply.result && trip.commits && answered > end) {
     abandon();  // It has committed, but would keep the short wait_timeout.
     reply.result = {};
   }
+  if (!trip.in_transaction || (trip.commits && reply.result)) give_back();
   reply.only_last_failed = answered >= first && answered + 1 == end;
   reply.rows.erase(reply.rows.begin(),
                    reply.rows.begin() + static_cast<std::ptrdiff_t>(std::min(first, answered)));
@@ -207,21 +232,22 @@ MariadbConnection::Reply MariadbConnection::send_trip(Trip trip) {
 }
 
 void MariadbConnection::send_rollback() {
-  if (handle_ == nullptr) return;
+  if (link_ == nullptr) return;
   if (deadline_.remaining() < rollback_patience) deadline_ = Deadline::after(rollback_patience);
   std::vector<TextStatement> all{{"ROLLBACK", "rollback"}};
   if (lowers_wait_timeout()) all.push_back({restore_wait_timeout, "rollback"});
+  // A rollback does not end LOCK TABLES.
+  if (!borrower_.keeps_session()) all.push_back({"UNLOCK TABLES", "rollback"});
   if (!exchange(all, std::nullopt).result) abandon();
+  give_back();
 }
 
 MariadbConnection::Reply MariadbConnection::exchange(std::span<const TextStatement> statements,
                                                      std::optional<std::size_t> commit) {
-  if (handle_ == nullptr)
-    return {{}, mariadb_error(2006, "", statements[0].doing, Phase::ordinary)};
   const auto sql = join_statements(statements);
-  if (most_packet_bytes_ > 0 && std::ssize(sql) >= most_packet_bytes_)
-    return {{}, packet_too_large(statements[0].doing, sql.size(), most_packet_bytes_)};
-  auto* const handle = handle_.get();
+  if (link_->max_packet_bytes > 0 && std::ssize(sql) >= link_->max_packet_bytes)
+    return {{}, packet_too_large(statements[0].doing, sql.size(), link_->max_packet_bytes)};
+  auto* const handle = link_->handle;
   const auto when_lost = commit ? Phase::commit : Phase::ordinary;
   Reply reply;
   for (const auto& statement : statements) {
@@ -267,66 +293,101 @@ bool MariadbConnection::complete(int wanted, const std::function<int(int)>& resu
   return true;
 }
 
-Result<void> MariadbConnection::connect() {
-  if (auto checked = validate(options_.names, SchemaSupport::none); !checked) return checked;
-  if (auto checked = check_partition_option(options_.partitions); !checked) return checked;
-  const auto url = options_.url_source ? options_.url_source(deadline_) : options_.url;
-  if (!url) return url.error();
-  const auto address = parse_url(*url);
-  if (!address) return address.error();
-  handle_.reset(new_handle());
-  auto* const handle = handle_.get();
-  set_options(handle, *address);
-  const bool by_socket = !address->socket.empty();
-  const char* const host = by_socket ? nullptr : address->host.c_str();
-  const char* const socket = by_socket ? address->socket.c_str() : nullptr;
+OpenLink MariadbConnection::opener(const MariadbOptions& options) {
+  return [own = without_pool(options), is_pooled = options.pool != nullptr](
+             std::size_t host, Deadline deadline) -> Result<std::unique_ptr<Link>> {
+    const auto url = own.url_source ? own.url_source(deadline) : own.url;
+    if (!url) return url.error();
+    const auto hosts = POSTRIDER_TRY(parse_hosts(*url));
+    auto made = connect_to_best_host(
+        hosts.size(), host, std::nullopt, deadline,
+        [&](std::size_t index, Deadline share) {
+          return MariadbConnection(own).connect(hosts[index], is_pooled || hosts.size() > 1, share);
+        },
+        [](const std::unique_ptr<Link>& link) { return !link->server.is_replica; });
+    if (made) (*made)->host = host;
+    return made;
+  };
+}
+
+/// It runs on an object of its own, which only sends the opening statements.
+Result<std::unique_ptr<Link>> MariadbConnection::connect(const Address& address, bool identifies,
+                                                         Deadline deadline) {
+  auto link = std::make_unique<MariadbLink>();
+  link_ = link.get();
+  deadline_ = deadline;
+  auto* const handle = link_->handle;
+  set_options(handle, address);
+  const bool by_socket = !address.socket.empty();
+  const char* const host = by_socket ? nullptr : address.host.c_str();
+  const char* const socket = by_socket ? address.socket.c_str() : nullptr;
   MYSQL* connected = nullptr;
-  for (int wanted = mysql_real_connect_start(&connected, handle, host, address->user.c_str(),
-                                             address->password.c_str(), address->database.c_str(),
-                                             by_socket ? 0 : address->port, socket,
+  for (int wanted = mysql_real_connect_start(&connected, handle, host, address.user.c_str(),
+                                             address.password.c_str(), address.database.c_str(),
+                                             by_socket ? 0 : address.port, socket,
                                              CLIENT_FOUND_ROWS | CLIENT_MULTI_STATEMENTS);
        wanted != 0;) {
     const auto came = await(wanted);
-    if (!came) return deadline_passed("connect");
+    if (!came) {
+      abandon();
+      return deadline_passed("connect");
+    }
     wanted = mysql_real_connect_cont(&connected, handle, *came);
   }
   if (connected == nullptr) return failed("connect", Phase::ordinary);
   // Unless it verifies the server, the library falls back to plain text without a word.
-  if (address->tls && address->tls_mode != TlsMode::preferred &&
+  if (address.tls && address.tls_mode != TlsMode::preferred &&
       mysql_get_ssl_cipher(handle) == nullptr) {
     return refused(
         ErrorCode::unavailable,
         "connect: the server does not offer TLS. Enable it there, or add tls=off to the URL.");
   }
-  limits_.clear();
-  wanted_limits_.clear();
-  ++session_;
-  if (auto checked = check_server(); !checked) return checked;
-  auto settings =
-      fmt::format("{}, {}", session_settings, mysql_ ? mysql_settings : mariadb_settings);
-  if (!mysql_ && !orders_events_) settings += ", @postrider_ordering = 'off'";
-  if (!mysql_ && silence_limit_s_ > 0)
-    settings += fmt::format(", idle_transaction_timeout = {}", silence_limit_s_);
-  return set_up_session(std::move(settings));
+  POSTRIDER_TRY(check_server());
+  POSTRIDER_TRY(set_up_session(identifies));
+  return std::unique_ptr<Link>(std::move(link));
+}
+
+/// Continues a SET statement. It also undoes what an earlier borrower has set.
+std::string MariadbConnection::own_settings() const {
+  if (mysql_) return ", sort_buffer_size = DEFAULT";
+  return fmt::format(
+      ", sort_buffer_size = DEFAULT, lock_wait_timeout = DEFAULT, idle_transaction_timeout = {},"
+      " @postrider_ordering = {}",
+      silence_limit_s_ > 0 ? std::to_string(silence_limit_s_) : "DEFAULT",
+      orders_events_ ? "NULL" : "'off'");
 }
 
 /// Past its packet limit the server cuts the connection, which would look like a network that fails
 /// again and again.
-Result<void> MariadbConnection::set_up_session(std::string settings) {
-  most_packet_bytes_ = 0;
-  const std::vector<TextStatement> all{{std::move(settings), "session settings"},
-                                       {"SELECT @@max_allowed_packet", "session settings"}};
+Result<void> MariadbConnection::set_up_session(bool identifies) {
+  const std::string doing = "session settings";
+  std::vector<TextStatement> all{
+      {fmt::format("{}, {}", session_settings, mysql_ ? mysql_settings : mariadb_settings), doing},
+      {"SELECT 'max_allowed_packet', @@max_allowed_packet", doing}};
+  const auto required = all.size();
+  for (const auto* const sql : server_fact_queries) {
+    if (identifies) all.push_back({sql, doing});
+  }
   const auto reply = exchange(all, std::nullopt);
-  if (!reply.result) return reply.result;
-  MYSQL_ROW row = mysql_fetch_row(reply.rows.back().rows.get());
-  if (row != nullptr && row[0] != nullptr) most_packet_bytes_ = std::strtoll(row[0], nullptr, 10);
+  // A proxy or a managed server may refuse SHOW.
+  if (link_ == nullptr || reply.rows.size() < required) return reply.result;
+  std::map<std::string, std::string> values;
+  for (const auto& answer : reply.rows) {
+    if (answer.rows == nullptr || mysql_num_fields(answer.rows.get()) != 2) continue;
+    while (MYSQL_ROW row = mysql_fetch_row(answer.rows.get())) {
+      if (row[0] != nullptr && row[1] != nullptr) values[row[0]] = row[1];
+    }
+  }
+  link_->mysql = mysql_;
+  link_->max_packet_bytes = std::strtoll(values["max_allowed_packet"].c_str(), nullptr, 10);
+  link_->server = server_facts_from(std::move(values));
   return {};
 }
 
 Result<void> MariadbConnection::check_server() {
-  mysql_ = is_mysql(handle_.get());
+  mysql_ = is_mysql(link_->handle);
   const auto minimum = mysql_ ? minimum_mysql_version : minimum_mariadb_version;
-  if (mysql_get_server_version(handle_.get()) >= minimum) return {};
+  if (mysql_get_server_version(link_->handle) >= minimum) return {};
   return refused(ErrorCode::unsupported,
                  mysql_ ? "the server is older than MySQL 8.4. Use 8.4 or later."
                         : "the server is older than MariaDB 10.11. Use 10.11 or later.");
@@ -355,17 +416,8 @@ std::string MariadbConnection::statement_limits() const {
   return set;
 }
 
-/// Between two calls the server has nothing to say but that it leaves; under TLS there may be
-/// records of the protocol itself.
-bool MariadbConnection::closed_by_server() const {
-  char byte = 0;
-  const auto peeked = ::recv(mysql_get_socket(handle_.get()), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-  if (peeked < 0) return errno != EAGAIN && errno != EWOULDBLOCK && errno != EINTR;
-  return peeked == 0 || mysql_get_ssl_cipher(handle_.get()) == nullptr;
-}
-
 std::optional<int> MariadbConnection::await(int wanted) const {
-  pollfd socket{mysql_get_socket(handle_.get()), 0, 0};
+  pollfd socket{mysql_get_socket(link_->handle), 0, 0};
   if ((wanted & MYSQL_WAIT_READ) != 0) socket.events |= POLLIN;
   if ((wanted & MYSQL_WAIT_WRITE) != 0) socket.events |= POLLOUT;
   if ((wanted & MYSQL_WAIT_EXCEPT) != 0) socket.events |= POLLPRI;
@@ -373,7 +425,7 @@ std::optional<int> MariadbConnection::await(int wanted) const {
     auto patience = deadline_.remaining();
     bool library_gives_up = false;
     if ((wanted & MYSQL_WAIT_TIMEOUT) != 0) {
-      const milliseconds limit(mysql_get_timeout_value_ms(handle_.get()));
+      const milliseconds limit(mysql_get_timeout_value_ms(link_->handle));
       library_gives_up = limit < patience;
       patience = std::min(patience, limit);
     }
@@ -391,19 +443,20 @@ std::optional<int> MariadbConnection::await(int wanted) const {
 }
 
 Error MariadbConnection::failed(std::string_view doing, Phase phase) {
-  const auto native = mysql_errno(handle_.get());
-  auto error = mariadb_error(native, mysql_error(handle_.get()), doing, phase);
+  const auto native = mysql_errno(link_->handle);
+  auto error = mariadb_error(native, mysql_error(link_->handle), doing, phase);
   // A session stays read-only after the server's default is lifted or its address has moved on.
   if (ends_connection(native) || error.code == ErrorCode::primary_not_writable) abandon();
   return error;
 }
 
 void MariadbConnection::abandon() noexcept {
-  if (handle_ == nullptr) return;
+  if (link_ == nullptr) return;
   // Closing says good-bye; on a dead network that would block.
-  const auto socket = mysql_get_socket(handle_.get());
+  const auto socket = mysql_get_socket(link_->handle);
   if (socket >= 0) ::shutdown(socket, SHUT_RDWR);
-  handle_.reset();
+  link_ = nullptr;
+  borrower_.close(/*doubts_host=*/true);
 }
 
 }  // namespace postrider::store::mariadb

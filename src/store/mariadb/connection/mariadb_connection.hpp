@@ -10,7 +10,10 @@
 ///
 /// Session: utf8mb4, READ COMMITTED (no locks on gaps), strict mode, UTC.
 ///
-/// Ownership: the object owns the connection and closes it.
+/// With `MariadbOptions::pool`, it borrows a physical connection for each statement or transaction,
+/// unless `keep_session` was called. A caller may then SET only what `own_settings` and
+/// `statement_limits` restore for the next borrower.
+///
 /// Thread safety: one thread at a time.
 
 #include <cstdint>
@@ -24,12 +27,16 @@
 #include <postrider/result.hpp>
 #include <postrider/store/mariadb.hpp>
 
+#include "store/common/pool/borrower.hpp"
 #include "store/mariadb/connection/mariadb_errors.hpp"
 #include "store/mariadb/connection/mariadb_query.hpp"
 
 struct st_mysql;
 
 namespace postrider::store::mariadb {
+
+struct Address;
+struct MariadbLink;
 
 class MariadbConnection final : public Connection, private Executor, private TextQueue {
  public:
@@ -63,7 +70,10 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   /// A statement with its names filled in; `doing` is for messages.
   Result<void> run_text(const std::string& sql, std::string_view doing);
 
-  /// Another number for each session, from 1 on. Requires: the connection is ready.
+  /// See `Borrower::keep_session`.
+  void keep_session() noexcept { borrower_.keep_session(); }
+  /// Another number for each session that is kept, and else for each server, from 1 on.
+  /// Requires: the connection is ready.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }
 
   [[nodiscard]] const MariadbOptions& options() const noexcept { return options_; }
@@ -83,10 +93,6 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   void abandon() noexcept;
 
  private:
-  struct CloseHandle {
-    void operator()(st_mysql* handle) const noexcept;
-  };
-
   /// More deadlocks in a row than this are a pattern and not chance.
   static constexpr int most_repeats = 5;
 
@@ -110,19 +116,25 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   Reply exchange(std::span<const TextStatement> statements, std::optional<std::size_t> commit);
   /// Continues a call of the client library. Returns false, and closes, at the deadline.
   bool complete(int wanted, const std::function<int(int)>& resume);
-  Result<void> connect();
+  [[nodiscard]] static OpenLink opener(const MariadbOptions& options);
+  Result<std::unique_ptr<Link>> connect(const Address& address, bool identifies, Deadline deadline);
   Result<void> check_server();
-  Result<void> set_up_session(std::string settings);
+  Result<void> set_up_session(bool identifies);
+  Result<void> acquire();
+  void give_back() noexcept;
+  [[nodiscard]] std::string own_settings() const;
   [[nodiscard]] std::string statement_limits() const;
   /// MySQL has no idle_transaction_timeout, so wait_timeout is lowered for each transaction.
   [[nodiscard]] bool lowers_wait_timeout() const { return mysql_ && silence_limit_s_ > 0; }
-  [[nodiscard]] bool closed_by_server() const;
   /// Waits for what the client library waits for; what of it has come, or nothing at the deadline.
   [[nodiscard]] std::optional<int> await(int wanted) const;
   Error failed(std::string_view doing, Phase phase);
 
   MariadbOptions options_;
-  std::unique_ptr<st_mysql, CloseHandle> handle_;
+  OpenLink open_link_;
+  Borrower borrower_;
+  MariadbLink* link_ = nullptr;
+  std::string node_;  ///< of the last connection
   Deadline deadline_;
   bool mysql_ = false;
   bool orders_events_ = true;
@@ -130,9 +142,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   int silence_limit_s_ = 0;  ///< 0: none
   std::int64_t changes_ = 0;
   std::int64_t session_ = 0;
-  std::string wanted_limits_;           ///< a SET statement, which goes ahead of the next statement
-  std::string limits_;                  ///< the one that the server's session has run
-  std::int64_t most_packet_bytes_ = 0;  ///< what the server takes; 0 until it has been asked
+  std::string wanted_limits_;  ///< a SET statement, which goes ahead of the next statement
 };
 
 }  // namespace postrider::store::mariadb

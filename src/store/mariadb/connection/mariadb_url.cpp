@@ -1,5 +1,6 @@
 #include "store/mariadb/connection/mariadb_url.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -113,6 +114,21 @@ class Parser {
 
 Result<Address> parse_url(const std::string& url) {
   return Parser().parse(url);
+}
+
+Result<std::vector<Address>> parse_hosts(const std::string& url) {
+  const auto end = std::min(url.find_first_of("/?", url.find("//") + 2), url.size());
+  const auto at = url.rfind('@', end);
+  std::vector<Address> addresses;
+  const auto begin = at == std::string::npos ? end : at + 1;
+  for (auto from = begin; from <= end;) {
+    const auto comma = std::min(url.find(',', from), end);
+    auto one = parse_url(url.substr(0, begin).append(url, from, comma - from).append(url, end));
+    if (!one) return one.error();
+    addresses.push_back(std::move(one).value());
+    from = comma + 1;
+  }
+  return addresses;
 }
 
 }  // namespace postrider::store::mariadb

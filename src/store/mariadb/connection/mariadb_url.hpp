@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include <postrider/result.hpp>
 
@@ -35,5 +36,8 @@ struct Address {
 
 /// Errors: `config_invalid`. The URL is not quoted: it may hold a password.
 [[nodiscard]] Result<Address> parse_url(const std::string& url);
+
+/// The same for a URL that may have several hosts, with commas between them.
+[[nodiscard]] Result<std::vector<Address>> parse_hosts(const std::string& url);
 
 }  // namespace postrider::store::mariadb

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "base/urgent_scope.hpp"
 #include "store/mariadb/connection/mariadb_rows.hpp"
 #include "store/mariadb/outbox/mariadb_read_mark.hpp"
 #include "store_mariadb_sql.hpp"
@@ -207,6 +208,7 @@ class MariadbLeaseRenewer final : public LeaseRenewer {
   explicit MariadbLeaseRenewer(MariadbOptions options) : connection_(std::move(options)) {}
 
   Result<void> renew(const LeaseRequest& request, Deadline deadline) override {
+    const UrgentScope urgent;
     if (auto opened = connection_.ready(deadline); !opened) return opened;
     const auto now = connection_.now(request.now);
     if (!now) return now.error();

@@ -14,7 +14,9 @@ namespace {
 
 class MariadbRoster final : public Roster {
  public:
-  explicit MariadbRoster(MariadbOptions options) : connection_(std::move(options)) {}
+  explicit MariadbRoster(MariadbOptions options) : connection_(std::move(options)) {
+    connection_.keep_session();
+  }
 
   Result<Membership> attend(milliseconds valid_for, Deadline deadline) override {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();

@@ -48,6 +48,7 @@ class MariadbStore final : public Store {
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
+    connection_.keep_session();
     auto grant = renew_or_take(request, deadline);
     const bool continues = grant && renewed_in_ == session_state();
     idle_renewals_ = continues ? idle_renewals_ + 1 : 0;

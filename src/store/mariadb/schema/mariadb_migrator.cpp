@@ -61,7 +61,9 @@ std::string for_other_tools(std::string_view sql, bool mysql) {
 class MariadbMigrator final : public SqlMigrator {
  public:
   explicit MariadbMigrator(MariadbOptions options)
-      : SqlMigrator(&connection_), connection_(std::move(options)) {}
+      : SqlMigrator(&connection_), connection_(std::move(options)) {
+    connection_.keep_session();
+  }
 
  private:
   Result<AppliedSteps> read_steps(Deadline deadline) override {

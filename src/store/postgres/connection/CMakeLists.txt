@@ -7,6 +7,7 @@ postrider_subject(connection
     postgres_error_field.hpp
     postgres_errors.hpp postgres_errors.cpp
     postgres_event_columns.hpp postgres_event_columns.cpp
+    postgres_link.hpp
     postgres_rechecks.hpp
     postgres_rows.hpp postgres_rows.cpp
     postgres_session.hpp postgres_session.cpp

@@ -12,9 +12,11 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/postgres/connection/postgres_conninfo.hpp"
 #include "store/postgres/connection/postgres_error_field.hpp"
+#include "store/postgres/connection/postgres_link.hpp"
 #include "store/postgres/connection/postgres_session_setup.hpp"
 #include "store/postgres/connection/postgres_socket.hpp"
 #include "store_postgres_sql.hpp"
@@ -27,6 +29,8 @@ namespace statements = sql::store_postgres;
 /// xid8 and pg_current_snapshot came with 13.
 constexpr int least_server_version = 130'000;
 constexpr int most_partitions = 1024;
+/// Some texts are built at run time, so a pooled session could otherwise grow for ever.
+constexpr std::size_t max_prepared_statements = 2000;
 
 constexpr std::string_view begin_statement = "session_begin";
 constexpr std::string_view commit_statement = "session_commit";
@@ -83,31 +87,81 @@ struct PostgresConnection::Answer {
   bool discarded = false;  ///< The caller did not ask for its rows.
 };
 
+/// The outermost one gives a borrowed connection back, unless a transaction stays open.
+class PostgresConnection::CallScope {
+ public:
+  explicit CallScope(PostgresConnection& connection) : owner_(connection) { ++owner_.open_scopes_; }
+  ~CallScope() {
+    if (--owner_.open_scopes_ == 0) owner_.give_back();
+  }
+  CallScope(const CallScope&) = delete;
+  CallScope& operator=(const CallScope&) = delete;
+
+ private:
+  PostgresConnection& owner_;
+};
+
 PostgresConnection::PostgresConnection(PostgresOptions options, Use use)
-    : options_(std::move(options)), use_(use), connection_(nullptr, &PQfinish) {}
+    : options_(std::move(options)),
+      use_(use),
+      open_link_(opener(options_, use)),
+      borrower_(options_.pool.get(), options_.conninfo, open_link_) {
+  if (use == Use::schema) keep_session();
+}
 
 PostgresConnection::~PostgresConnection() = default;
 
-void PostgresConnection::close() noexcept {
-  connection_.reset();
-  prepared_.clear();
+OpenLink PostgresConnection::opener(const PostgresOptions& options, Use use) {
+  return [own = without_pool(options), use](std::size_t host, Deadline deadline) {
+    return PostgresConnection(own, use).connect(host, deadline);
+  };
+}
+
+pg_conn* PostgresConnection::handle() const {
+  return link_ == nullptr ? nullptr : link_->handle.get();
+}
+
+void PostgresConnection::close(bool doubts_host) noexcept {
+  link_ = nullptr;
+  borrower_.close(doubts_host);
   locked_ = false;
   mode_ = Mode::opening;
-  keeps_session_.reset();
+}
+
+void PostgresConnection::give_back() noexcept {
+  if (!link_ || borrower_.keeps_session() || in_transaction()) return;
+  if (PQtransactionStatus(handle()) != PQTRANS_IDLE ||
+      link_->prepared.size() > max_prepared_statements)
+    return close();
+  link_ = nullptr;
+  borrower_.give_back();
 }
 
 Result<void> PostgresConnection::open(Deadline deadline) {
-  if (connection_ && !closed_by_server()) return check_server();
+  if (mode_ != Mode::opening && !borrower_.keeps_session()) return {};
+  const CallScope scope(*this);
+  return acquire(deadline);
+}
+
+Result<void> PostgresConnection::acquire(Deadline deadline) {
+  if (link_ && !link_->is_closed_by_server()) return check_server();
   close();
-  if (auto checked = check_options(options_); !checked) return checked;
-  if (auto connected = connect(deadline); !connected) {
+  if (session_ == 0) POSTRIDER_TRY(check_options(options_));
+  auto* const borrowed = POSTRIDER_TRY(borrower_.borrow(open_link_, deadline));
+  link_ = static_cast<PostgresLink*>(borrowed);
+  auto names = names_in_session(link_->setup, options_.names, use_);
+  if (!names) {
     close();
-    return connected;
+    return names.error();
   }
-  if (auto ready = prepare_session(deadline); !ready) {
-    close();
-    return ready;
-  }
+  names_ = std::move(names).value();
+  name_prefix_ = link_->name_prefix(names_, use_ == Use::relay);
+  if (borrower_.keeps_session() || node_ != link_->server.node) ++session_;
+  node_ = link_->server.node;
+  host_ = link_->host;
+  identity_ = link_->setup.identity;
+  mode_ = link_->setup.pooled ? Mode::pooled : Mode::direct;
+  POSTRIDER_TRY(lock_session(deadline));
   return check_server();
 }
 
@@ -118,25 +172,15 @@ Result<void> PostgresConnection::check_server() const {
                  "No action is needed: they are acquired again.");
 }
 
-/// Looks before anything is sent: a request that goes into a dead connection would be in doubt.
-bool PostgresConnection::closed_by_server() {
-  pollfd waiting{PQsocket(connection_.get()), POLLIN, 0};
-  while (::poll(&waiting, 1, 0) > 0) {
-    if (PQconsumeInput(connection_.get()) == 0) return true;
-    static_cast<void>(PQisBusy(connection_.get()));  // Takes up what was read.
-    if (PQstatus(connection_.get()) == CONNECTION_BAD) return true;
-  }
-  return PQstatus(connection_.get()) == CONNECTION_BAD;
-}
-
-Result<void> PostgresConnection::connect(Deadline deadline) {
+/// It runs on an object of its own, which only sends the opening statements.
+Result<std::unique_ptr<Link>> PostgresConnection::connect(std::size_t host, Deadline deadline) {
   const auto conninfo = current_conninfo(options_, deadline);
   if (!conninfo) return conninfo.error();
-  auto made = connect_to(*conninfo, Protocol::sql, deadline);
+  auto made = connect_to(*conninfo, Protocol::sql, host, deadline);
   if (!made) return made.error();
-  connection_ = std::move(made).value();
-  ++session_;
-  auto* const connection = connection_.get();
+  auto link = std::make_unique<PostgresLink>(std::move(made).value());
+  link_ = link.get();
+  auto* const connection = handle();
   if (PQserverVersion(connection) < least_server_version) {
     return failure(ErrorCode::unsupported, Disposition::stop,
                    fmt::format("the server is PostgreSQL {} and 13 is needed. Use a newer server.",
@@ -145,36 +189,29 @@ Result<void> PostgresConnection::connect(Deadline deadline) {
   if (PQsetnonblocking(connection, 1) != 0 || PQenterPipelineMode(connection) == 0) {
     return lost("connect", Stage::before_commit);
   }
-  return {};
-}
-
-Result<void> PostgresConnection::prepare_session(Deadline deadline) {
   const auto run_calls = [&](std::span<const Call> calls) -> Result<std::vector<Rows>> {
-    if (!connection_) return lost("connect", Stage::before_commit);
+    if (!link_) return lost("connect", Stage::before_commit);
     return exchange(calls, Syncs::at_end, deadline);
   };
-  auto session = set_up_session(run_calls, PQbackendPID(connection_.get()), options_.names, use_);
-  if (!session) return session.error();
-  identity_ = std::move(session->identity);
-  names_ = std::move(session->names);
-  server_start_ = session->server_start;
-  mode_ = session->pooled ? Mode::pooled : Mode::direct;
-  return lock_session(deadline);
+  link->setup = POSTRIDER_TRY(set_up_session(run_calls, PQbackendPID(connection), use_));
+  link->server = link->setup.server;
+  link->host = host;
+  link->is_tuned = use_ == Use::relay;
+  return std::unique_ptr<Link>(std::move(link));
 }
 
 Result<bool> PostgresConnection::keeps_session(Deadline deadline) {
-  if (auto opened = open(deadline); !opened) return opened.error();
+  const CallScope scope(*this);
+  POSTRIDER_TRY(acquire(deadline));
   if (!pooled()) return true;
-  if (!keeps_session_) {
-    const auto kept = pooler_keeps_session(*this, deadline);
-    if (!kept) return kept.error();
-    keeps_session_ = *kept;
-  }
-  return *keeps_session_;
+  if (link_->pooler_keeps_session) return *link_->pooler_keeps_session;
+  const bool kept = POSTRIDER_TRY(pooler_keeps_session(*this, deadline));
+  link_->pooler_keeps_session = kept;
+  return kept;
 }
 
 Result<void> PostgresConnection::lock_session(Deadline deadline) {
-  if (!lock_key_ || locked_ || pooled()) return {};
+  if (!lock_key_ || locked_ || pooled() || !borrower_.keeps_session()) return {};
   Call call{"session_lock"};
   call.parameters.small_integer(*lock_key_);
   auto rows = exchange(std::vector<Call>{std::move(call)}, Syncs::after_each, deadline);
@@ -184,6 +221,7 @@ Result<void> PostgresConnection::lock_session(Deadline deadline) {
 }
 
 Result<std::optional<std::int32_t>> PostgresConnection::session_lock(Deadline deadline) {
+  keep_session();
   if (auto opened = open(deadline); !opened) return opened.error();
   if (auto tried = lock_session(deadline); !tried) return tried.error();
   return locked_ ? lock_key_ : std::nullopt;
@@ -199,9 +237,8 @@ std::string PostgresConnection::render(const Call& call) const {
 }
 
 Result<std::vector<Rows>> PostgresConnection::read(std::span<const Call> calls, Deadline deadline) {
-  if (!in_transaction()) {
-    if (auto opened = open(deadline); !opened) return opened.error();
-  }
+  const CallScope scope(*this);
+  if (!in_transaction()) POSTRIDER_TRY(acquire(deadline));
   if (!pooled()) return exchange(calls, Syncs::after_each, deadline);
   // A pooler may take the session away when a transaction ends, even if the next is half sent.
   std::vector<Rows> all;
@@ -216,7 +253,8 @@ Result<std::vector<Rows>> PostgresConnection::read(std::span<const Call> calls, 
 Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> calls,
                                                             std::span<const Call> afterwards,
                                                             Deadline deadline) {
-  if (auto opened = open(deadline); !opened) return opened.error();
+  const CallScope scope(*this);
+  POSTRIDER_TRY(acquire(deadline));
   const auto in_snapshot = std::ssize(calls);
   // A statement that the server ends is named exactly, and leaves the session usable.
   calls.insert(calls.begin(), {{snapshot_statement}, {limits_statement, limits(deadline, false)}});
@@ -234,20 +272,19 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
 
 Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
                                                     Deadline deadline) {
-  if (auto opened = open(deadline); !opened) return opened.error();
   return run_part({calls.begin(), calls.end()}, {.begins = true, .commits = true}, deadline);
 }
 
 Result<void> PostgresConnection::begin(Deadline deadline) {
-  if (auto opened = open(deadline); !opened) return opened;
   const auto begun = run_part({}, {.begins = true}, deadline);
   return begun ? Result<void>() : begun.error();
 }
 
 Result<std::vector<Rows>> PostgresConnection::run_part(std::vector<Call> calls,
                                                        TransactionPart part, Deadline deadline) {
-  if (part.begins ? !connection_ : !in_transaction())
-    return lost("a transaction", Stage::before_commit);
+  const CallScope scope(*this);
+  if (part.begins) POSTRIDER_TRY(acquire(deadline));
+  if (!part.begins && !in_transaction()) return lost("a transaction", Stage::before_commit);
   const auto asked = std::ssize(calls);
   if (part.begins && part.read_only) {
     calls.insert(calls.begin(), Call{snapshot_statement});
@@ -274,6 +311,7 @@ Result<std::vector<Rows>> PostgresConnection::run(std::span<const Call> calls, D
 }
 
 Result<void> PostgresConnection::commit(Deadline deadline) {
+  const CallScope scope(*this);
   if (!in_transaction()) return lost("a transaction", Stage::before_commit);
   auto committed = exchange(std::vector<Call>{{commit_statement}}, Syncs::at_end, deadline);
   if (committed) return {};
@@ -282,12 +320,13 @@ Result<void> PostgresConnection::commit(Deadline deadline) {
 }
 
 bool PostgresConnection::in_transaction() const {
-  return connection_ && PQtransactionStatus(connection_.get()) == PQTRANS_INTRANS;
+  return link_ && PQtransactionStatus(handle()) == PQTRANS_INTRANS;
 }
 
 /// A connection whose transaction cannot be ended is closed, which ends it too.
 void PostgresConnection::rollback(Deadline deadline) {
-  if (!connection_ || PQtransactionStatus(connection_.get()) == PQTRANS_IDLE) return;
+  const CallScope scope(*this);
+  if (!link_ || PQtransactionStatus(handle()) == PQTRANS_IDLE) return;
   const std::string detail = std::move(error_detail_);
   const auto rolled_back =
       exchange(std::vector<Call>{{rollback_statement}}, Syncs::at_end, deadline);
@@ -298,7 +337,7 @@ void PostgresConnection::rollback(Deadline deadline) {
 Result<void> PostgresConnection::run_script(std::string_view sql, std::string_view doing,
                                             Deadline deadline) {
   if (!in_transaction()) return lost(doing, Stage::before_commit);
-  auto* const connection = connection_.get();
+  auto* const connection = handle();
   // Several statements in one string are not for pipelines.
   const bool sent =
       PQexitPipelineMode(connection) != 0 && PQsendQuery(connection, std::string(sql).c_str()) != 0;
@@ -311,7 +350,7 @@ Result<void> PostgresConnection::run_script(std::string_view sql, std::string_vi
     const auto status = PQresultStatus(result.get());
     if (status == PGRES_FATAL_ERROR && done.ok()) {
       done = take_error(result.get(), doing, Stage::before_commit, Stage::before_commit);
-      if (!connection_) return done;
+      if (!link_) return done;
     }
   }
   if (PQenterPipelineMode(connection) == 0) return lost(doing, Stage::before_commit);
@@ -322,13 +361,13 @@ Result<void> PostgresConnection::run_script(std::string_view sql, std::string_vi
 Result<std::vector<std::string>> PostgresConnection::await_notification(int wake,
                                                                         Deadline deadline) {
   constexpr std::string_view doing = "a notification";
-  if (!connection_) return lost(doing, Stage::before_commit);
+  if (!link_) return lost(doing, Stage::before_commit);
   for (;;) {
-    if (PQconsumeInput(connection_.get()) == 0) return lost(doing, Stage::before_commit);
+    if (PQconsumeInput(handle()) == 0) return lost(doing, Stage::before_commit);
     auto said = notifications();
     const auto left = deadline.remaining().count();
     if (!said.empty() || left == 0) return said;
-    std::array<pollfd, 2> waiting{{{PQsocket(connection_.get()), POLLIN, 0}, {wake, POLLIN, 0}}};
+    std::array<pollfd, 2> waiting{{{PQsocket(handle()), POLLIN, 0}, {wake, POLLIN, 0}}};
     ::poll(waiting.data(), waiting.size(), static_cast<int>(std::min<std::int64_t>(left, 60'000)));
     if (waiting[1].revents != 0) return said;
   }
@@ -336,7 +375,7 @@ Result<std::vector<std::string>> PostgresConnection::await_notification(int wake
 
 std::vector<std::string> PostgresConnection::notifications() {
   std::vector<std::string> said;
-  while (auto* const notification = PQnotifies(connection_.get())) {
+  while (auto* const notification = PQnotifies(handle())) {
     said.emplace_back(notification->extra);
     PQfreemem(notification);
   }
@@ -357,13 +396,28 @@ Result<std::vector<Rows>> PostgresConnection::exchange(std::span<const Call> cal
   return receive(awaited, when_lost, deadline);
 }
 
+/// The settings have a transaction of their own, so that a rollback cannot undo them.
+bool PostgresConnection::send_tuning(std::vector<Answer>& awaited) {
+  const bool wanted = use_ == Use::relay;
+  if (std::exchange(link_->is_tuned, wanted) == wanted) return true;
+  const Call call{wanted ? "session_tune" : "session_untune"};
+  const auto pid = std::to_string(PQbackendPID(handle()));
+  const char* const value = pid.c_str();
+  awaited.push_back({call.statement, false, true});
+  awaited.push_back({});
+  return PQsendQueryParams(handle(), render(call).c_str(), 1, nullptr, &value, nullptr, nullptr,
+                           1) != 0 &&
+         PQpipelineSync(handle()) != 0;
+}
+
 bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
                               std::vector<Answer>& awaited) {
-  auto* const connection = connection_.get();
+  auto* const connection = handle();
+  if (!send_tuning(awaited)) return false;
   std::set<std::string_view> preparing;
   for (const auto& call : calls) {
-    const std::string name(call.statement);
-    if (!prepared_.contains(name) && preparing.insert(call.statement).second) {
+    const auto name = name_prefix_ + std::string(call.statement);
+    if (!link_->prepared.contains(name) && preparing.insert(call.statement).second) {
       const auto text = render(call);
       if (PQsendPrepare(connection, name.c_str(), text.c_str(), 0, nullptr) == 0) return false;
       awaited.push_back({call.statement, true});
@@ -384,7 +438,7 @@ bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
 
 bool PostgresConnection::send_unprepared(std::span<const Call> calls,
                                          std::vector<Answer>& awaited) {
-  auto* const connection = connection_.get();
+  auto* const connection = handle();
   const auto send_one = [&](const Call& call, bool discarded) {
     const auto raw = call.parameters.raw();
     awaited.push_back({call.statement, false, discarded});
@@ -399,7 +453,7 @@ bool PostgresConnection::send_unprepared(std::span<const Call> calls,
       calls = calls.subspan(1);
     }
     Call tune{tune_statement};
-    tune.parameters.time(server_start_);
+    tune.parameters.time(link_->setup.server_start);
     if (!send_one(tune, true)) return false;
   }
   for (const auto& call : calls) {
@@ -423,26 +477,28 @@ Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>&
       if (!deadline.passed()) return there.error();
       return deadline_passed(name_unanswered({&answer, &awaited.back() + 1}, doing), stage);
     }
-    ResultOwner result(PQgetResult(connection_.get()), &PQclear);
+    ResultOwner result(PQgetResult(handle()), &PQclear);
     const auto status = PQresultStatus(result.get());
     if (status == PGRES_PIPELINE_SYNC) continue;
     if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
       if (answer.preparing) {
-        prepared_.emplace(answer.statement);
+        link_->prepared.insert(name_prefix_ + std::string(answer.statement));
       } else if (!answer.discarded) {
         rows.emplace_back(result.release());
       }
     } else if (status != PGRES_PIPELINE_ABORTED && !first_error) {
+      // What follows the failed `send_tuning` still runs, and may commit.
+      if (answer.discarded && mode_ == Mode::direct) return lost(doing, stage);
       const bool commit = answer.statement == commit_statement;
       first_error =
           take_error(result.get(), doing, commit ? Stage::commit : Stage::before_commit, stage);
-      if (!connection_) return *first_error;
+      if (!link_) return *first_error;
     }
     // The end of this statement's results.
     if (auto there = await_result(doing, stage, deadline); !there) {
       return first_error ? *first_error : there.error();
     }
-    const ResultOwner end(PQgetResult(connection_.get()), &PQclear);
+    const ResultOwner end(PQgetResult(handle()), &PQclear);
   }
   if (first_error) return *first_error;
   return rows;
@@ -463,13 +519,13 @@ std::string PostgresConnection::name_unanswered(std::span<const Answer> answers,
 
 Result<void> PostgresConnection::await_result(std::string_view doing, Stage when_lost,
                                               Deadline deadline) {
-  auto* const connection = connection_.get();
+  auto* const connection = handle();
   for (;;) {
     const int unsent = PQflush(connection);
     if (PQisBusy(connection) == 0) return {};
     const short events = static_cast<short>(unsent == 1 ? POLLIN | POLLOUT : POLLIN);
     if (!wait_for_socket(connection, events, deadline)) {
-      close();
+      close(/*doubts_host=*/true);
       return deadline_passed(doing, when_lost);
     }
     // A failure here does not end the loop: what the server said last may have been read before.
@@ -498,13 +554,13 @@ Error PostgresConnection::take_error(pg_result* result, std::string_view doing, 
   const bool forget = stale || state.starts_with("57P");
   // A session stays read-only after the database's default is lifted or its address has moved on.
   const bool read_only = error.code == ErrorCode::primary_not_writable;
-  if (forget || read_only || PQstatus(connection_.get()) == CONNECTION_BAD) close();
+  if (forget || read_only || PQstatus(handle()) == CONNECTION_BAD) close();
   return error;
 }
 
 Error PostgresConnection::lost(std::string_view doing, Stage stage) {
-  const std::string said = connection_ ? PQerrorMessage(connection_.get()) : "";
-  close();
+  const std::string said = link_ ? PQerrorMessage(handle()) : "";
+  close(/*doubts_host=*/true);
   return connection_lost(said, doing, stage);
 }
 

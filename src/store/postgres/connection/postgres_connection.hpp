@@ -9,13 +9,14 @@
 /// Behind a pooler it leaves nothing in the server's session, which may belong to the application a
 /// moment later: statements are not prepared, and settings last for one transaction.
 ///
-/// Ownership: the object owns the connection and closes it.
+/// With `PostgresOptions::pool`, it borrows a physical connection for each call or transaction,
+/// unless `keep_session` was called.
+///
 /// Thread safety: one thread at a time.
 
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,6 +27,7 @@
 #include <postrider/result.hpp>
 #include <postrider/store/postgres.hpp>
 
+#include "store/common/pool/borrower.hpp"
 #include "store/postgres/connection/postgres_errors.hpp"
 #include "store/postgres/connection/postgres_values.hpp"
 
@@ -54,6 +56,8 @@ struct ServerIdentity {
   friend bool operator==(const ServerIdentity&, const ServerIdentity&) = default;
 };
 
+struct PostgresLink;
+
 class PostgresConnection {
  public:
   PostgresConnection(PostgresOptions options, Use use);
@@ -63,7 +67,10 @@ class PostgresConnection {
 
   [[nodiscard]] const PostgresOptions& options() const noexcept { return options_; }
 
-  /// From now on every session takes the advisory lock `key`, which ends with it: others see at
+  /// See `Borrower::keep_session`. `session_lock` and `Use::schema` imply it.
+  void keep_session(Loan loan = Loan::session) noexcept { borrower_.keep_session(loan); }
+
+  /// From now on every session that is kept takes the advisory lock `key`, which ends with it: others see at
   /// once that it is gone.
   void use_session_lock(std::int32_t key) { lock_key_ = key; }
   /// The key, when the session of now holds the lock. None behind a pooler, whose sessions live
@@ -80,9 +87,11 @@ class PostgresConnection {
   [[nodiscard]] bool pooled() const noexcept { return mode_ == Mode::pooled; }
 
   /// Connects when there is no connection, or when the one there is was closed by the other side.
+  /// An object that only borrows does so once, to learn `names` and `identity`.
   /// Errors: also when it leads to another server than `hold_to` allows.
   Result<void> open(Deadline deadline);
-  void close() noexcept;
+  /// See `LinkPool::close`.
+  void close(bool doubts_host = false) noexcept;
   /// From now on only this server is spoken to; with none, any.
   void hold_to(std::optional<ServerIdentity> server) { held_to_ = std::move(server); }
 
@@ -114,7 +123,6 @@ class PostgresConnection {
     bool commits = false;
   };
   /// Like `run`, with the start or the end of the transaction in the same round trip.
-  /// Requires: `open` has succeeded.
   Result<std::vector<Rows>> run_part(std::vector<Call> calls, TransactionPart part,
                                      Deadline deadline);
 
@@ -127,7 +135,10 @@ class PostgresConnection {
   [[nodiscard]] const ServerIdentity& identity() const noexcept { return identity_; }
   /// With the schema that an empty one stands for. Requires: `open` has succeeded.
   [[nodiscard]] const SchemaNames& names() const noexcept { return names_; }
-  /// Another number for each session, from 1 on.
+  /// `ServerFacts::node` and `Link::host` of the last connection.
+  [[nodiscard]] const std::string& node() const noexcept { return node_; }
+  [[nodiscard]] std::size_t host() const noexcept { return host_; }
+  /// Another number for each session that is kept, and else for each server, from 1 on.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }
   /// DETAIL of the last error that the server answered; our own functions put ids there.
   [[nodiscard]] const std::string& error_detail() const noexcept { return error_detail_; }
@@ -136,11 +147,16 @@ class PostgresConnection {
   enum class Syncs : std::uint8_t { after_each, at_end };
   enum class Mode : std::uint8_t { opening, direct, pooled };
   struct Answer;
+  class CallScope;
 
-  Result<void> connect(Deadline deadline);
-  Result<void> prepare_session(Deadline deadline);
+  [[nodiscard]] static OpenLink opener(const PostgresOptions& options, Use use);
+  Result<std::unique_ptr<Link>> connect(std::size_t host, Deadline deadline);
+  /// Makes sure that there is a physical connection. Requires: a `CallScope`.
+  Result<void> acquire(Deadline deadline);
+  void give_back() noexcept;
+  [[nodiscard]] pg_conn* handle() const;
+  [[nodiscard]] bool send_tuning(std::vector<Answer>& awaited);
   Result<void> lock_session(Deadline deadline);
-  [[nodiscard]] bool closed_by_server();
   [[nodiscard]] std::vector<std::string> notifications();
   [[nodiscard]] Result<void> check_server() const;
   [[nodiscard]] bool in_transaction() const;
@@ -161,11 +177,14 @@ class PostgresConnection {
 
   PostgresOptions options_;
   Use use_;
-  std::unique_ptr<pg_conn, void (*)(pg_conn*)> connection_;
-  std::set<std::string, std::less<>> prepared_;
+  OpenLink open_link_;
+  Borrower borrower_;
+  PostgresLink* link_ = nullptr;
+  int open_scopes_ = 0;
   Mode mode_ = Mode::opening;
-  std::optional<bool> keeps_session_;
-  Timestamp server_start_;
+  std::string name_prefix_;
+  std::string node_;
+  std::size_t host_ = 0;
   ServerIdentity identity_;
   std::optional<ServerIdentity> held_to_;
   SchemaNames names_;

@@ -66,32 +66,18 @@ Result<std::int32_t> server_process_of(PostgresConnection& connection, Deadline 
 
 }  // namespace
 
-Result<SessionSetup> set_up_session(const RunCalls& run, int announced_pid,
-                                    const SchemaNames& names, Use use) {
+Result<SessionSetup> set_up_session(const RunCalls& run, int announced_pid, Use use) {
   std::vector<Call> required = {{"session_open"}};
-  std::vector<Call> optional = {{"session_system"}, {"session_timeline"}};
+  std::vector<Call> optional = {{"session_system"}, {"session_timeline"}, {"session_connections"}};
   Parameters pid;
   pid.small_integer(announced_pid);
   required.push_back({"session_keep_alive", pid});
-  if (use == Use::relay) {
-    required.push_back({"session_tune", pid});
-    optional.push_back({"session_watch_client", pid});
-  }
+  if (use == Use::relay) required.push_back({"session_tune", pid});
+  if (use != Use::schema) optional.push_back({"session_watch_client", pid});
   const auto results = run_opening_calls(run, required, optional);
   if (!results) return results.error();
 
   const auto& server = results->front();
-  const auto start = server.time(0, 1);
-  SessionSetup setup{
-      server_identity_from(results->at(required.size()), results->at(required.size() + 1), start),
-      names, start, server.small_integer(0, 0) != announced_pid};
-  auto& schema = setup.names.schema;
-  if (schema.empty()) schema = server.text(0, 4);
-
-  if (server.boolean(0, 2) && use != Use::people) {
-    return unsuitable_server(ErrorCode::primary_not_writable, Disposition::retry,
-                             "the server is a standby. Point Postrider at the primary.");
-  }
   if (const auto encoding = server.text(0, 3); encoding != "UTF8") {
     return unsuitable_server(
         ErrorCode::unsupported, Disposition::stop,
@@ -99,13 +85,43 @@ Result<SessionSetup> set_up_session(const RunCalls& run, int announced_pid,
                     "Use a database with ENCODING 'UTF8'.",
                     encoding));
   }
+  const auto& timeline = results->at(required.size() + 1);
+  const auto& connections = results->at(required.size() + 2);
+  SessionSetup setup;
+  setup.pooled = server.small_integer(0, 0) != announced_pid;
+  setup.server_start = server.time(0, 1);
+  setup.standby = server.boolean(0, 2);
+  setup.current_schema = server.text(0, 4);
+  setup.identity = server_identity_from(results->at(required.size()), timeline, setup.server_start);
+
+  auto& facts = setup.server;
+  facts.name =
+      fmt::format("system {}, timeline {}", setup.identity.system, setup.identity.timeline);
+  // Only its start tells a server from a copy of its files.
+  facts.node = fmt::format("{} {}", facts.name, setup.server_start.time_since_epoch().count());
+  facts.is_replica = setup.standby || server.boolean(0, 5);
+  if (!timeline.empty()) facts.replayed_until = timeline.time_if(0, 1);
+  if (!connections.empty() && !setup.pooled) {
+    facts.connections = connections.integer(0, 0);
+    facts.max_connections = connections.integer(0, 1);
+  }
+  return setup;
+}
+
+Result<SchemaNames> names_in_session(const SessionSetup& setup, SchemaNames names, Use use) {
+  if (setup.standby && use != Use::people) {
+    return unsuitable_server(ErrorCode::primary_not_writable, Disposition::retry,
+                             "the server is a standby. Point Postrider at the primary.");
+  }
+  auto& schema = names.schema;
+  if (schema.empty()) schema = setup.current_schema;
   // It goes into SQL text, and quoting it in every form that this text has is not worth its price.
   if (schema.empty() || schema.find_first_of("\"'\\{$") != std::string::npos) {
     return unsuitable_server(ErrorCode::config_invalid, Disposition::stop,
                              "the connection has no current schema that can be used. Name one in "
                              "the configuration.");
   }
-  return setup;
+  return names;
 }
 
 // A pooler does not tell its mode. In transaction mode, another client gets our server process,
@@ -118,7 +134,7 @@ Result<bool> pooler_keeps_session(PostgresConnection& connection, Deadline deadl
   const auto ours = server_process_of(connection, deadline);
   if (!ours) return ours.error();
   for (int client = 0; client < other_clients; ++client) {
-    PostgresConnection other(connection.options(), Use::people);
+    PostgresConnection other(without_pool(connection.options()), Use::people);
     for (int round = 0; round < rounds; ++round) {
       const auto theirs = server_process_of(
           other, Deadline::after(std::min(deadline.remaining() / 2, queue_timeout)));

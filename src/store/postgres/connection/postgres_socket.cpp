@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "store/common/pool/host_choice.hpp"
 #include "store/postgres/connection/postgres_conninfo.hpp"
 #include "store/postgres/connection/postgres_errors.hpp"
 
@@ -127,22 +128,16 @@ bool wait_for_socket(pg_conn* connection, short events, Deadline deadline, int i
 
 // With PQconnectPoll libpq waits for a silent host for ever, so the hosts are tried here.
 Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protocol,
-                                    Deadline deadline, int interrupt) {
+                                    std::size_t& host, Deadline deadline, int interrupt) {
   const auto list = host_list(conninfo);
-  std::optional<ConnectionHandle> read_only;
-  for (auto host = list.hosts.begin();; ++host) {
-    const auto hosts_left = list.hosts.end() - host;
-    const bool last = hosts_left == 1;
-    auto share = deadline.remaining() / hosts_left;
-    if (list.connect_timeout && (!last || read_only))
-      share = std::min(share, *list.connect_timeout);
-    auto made = connect_to_host({conninfo, protocol, *host}, Deadline::after(share), interrupt);
-    if (made && !(list.prefer_writable && is_read_only(made->get()))) return made;
-    const bool refused = !made && made.error().disposition == Disposition::stop;
-    if (!made && !read_only && (last || refused)) return made;
-    if (made && !read_only) read_only.emplace(std::move(made).value());
-    if (last || refused) return std::move(*read_only);
-  }
+  return connect_to_best_host(
+      list.hosts.size(), host, list.connect_timeout, deadline,
+      [&](std::size_t index, Deadline share) {
+        return connect_to_host({conninfo, protocol, list.hosts[index]}, share, interrupt);
+      },
+      [&](const ConnectionHandle& made) {
+        return !list.prefer_writable || !is_read_only(made.get());
+      });
 }
 
 }  // namespace postrider::store::postgres

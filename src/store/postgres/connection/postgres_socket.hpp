@@ -19,8 +19,10 @@ using ConnectionHandle = std::unique_ptr<pg_conn, void (*)(pg_conn*)>;
 
 enum class Protocol : std::uint8_t { sql, replication };
 
+/// `host` is the index of the host to try first, and becomes that of the host that was chosen.
 [[nodiscard]] Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protocol,
-                                                  Deadline deadline, int interrupt = -1);
+                                                  std::size_t& host, Deadline deadline,
+                                                  int interrupt = -1);
 
 /// False when the deadline or the interrupt came first. `events` are those of poll(2).
 bool wait_for_socket(pg_conn* connection, short events, Deadline deadline, int interrupt = -1);

@@ -8,7 +8,8 @@ SELECT
   pg_postmaster_start_time() AS started_at,
   pg_is_in_recovery() AS in_recovery,
   current_setting('server_encoding') AS encoding,
-  current_schema()::text AS schema;
+  current_schema()::text AS schema,
+  current_setting('transaction_read_only')::boolean AS read_only;
 
 -- name: session_system
 -- Which cluster this is. A managed server may refuse it. No table.
@@ -25,7 +26,16 @@ SELECT
     WHEN pg_is_in_recovery() THEN 0
     WHEN to_regproc('aurora_version') IS NULL
       THEN ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::integer
-  END AS timeline;
+  END AS timeline,
+  CASE
+    WHEN to_regproc('aurora_version') IS NULL THEN pg_last_xact_replay_timestamp()
+  END AS replayed_until;
+
+-- name: session_connections
+-- How many connections the server has and allows. No table.
+-- Only here: SQLite has no sessions on a server.
+SELECT sum(pg_stat_get_db_numbackends(oid))::bigint, current_setting('max_connections')::bigint
+FROM pg_database;
 
 -- name: session_tune
 -- For a relay: plans that keep their form whatever the statistics of a young table say; leases and
@@ -46,6 +56,18 @@ SELECT
       ELSE current_setting('synchronous_commit')
     END,
     false)
+WHERE pg_backend_pid() = $1::integer;
+
+-- name: session_untune
+-- Restores the defaults for a borrower whose queries read whole tables. Commits stay durable. $1 is
+-- as in session_tune. No table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT
+  set_config('plan_cache_mode', NULL, false),
+  set_config('enable_seqscan', NULL, false),
+  set_config('enable_bitmapscan', NULL, false),
+  set_config('jit', NULL, false),
+  set_config('idle_in_transaction_session_timeout', NULL, false)
 WHERE pg_backend_pid() = $1::integer;
 
 -- name: session_keep_alive

@@ -30,7 +30,9 @@ bool concerns(const std::vector<std::string>& said, const std::vector<std::strin
 
 PostgresJobListener::PostgresJobListener(PostgresOptions options)
     : connection_(std::move(options), Use::relay),
-      wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
+      wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {
+  connection_.keep_session(Loan::listener);
+}
 
 PostgresJobListener::~PostgresJobListener() {
   ::close(wake_);

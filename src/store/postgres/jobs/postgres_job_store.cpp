@@ -7,6 +7,7 @@
 #include <postrider/store/postgres.hpp>
 
 #include "base/try.hpp"
+#include "base/urgent_scope.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/headers_codec.hpp"
@@ -151,6 +152,7 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<HeartbeatAnswer> heartbeat(const HeartbeatRequest& request, Deadline deadline) override {
+    const UrgentScope urgent;
     std::vector<Call> calls = {beat_call(request)};
     if (!request.describe.empty()) {
       std::vector<Uuid> dispatches;
@@ -247,6 +249,7 @@ class PostgresJobStore final : public JobStore {
 
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
+    const UrgentScope urgent;
     if (jobs::ends_waiting_jobs(request)) {
       PostgresSession session(connection_);
       return jobs::record_with_expired(session, request, ids_, deadline, [&](const auto& attempts) {
@@ -267,6 +270,7 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
+    const UrgentScope urgent;
     if (auto checked = check_attempt(update, traits().name); !checked) return checked.error();
     auto state = touch_row(update, deadline);
     if (!state || state->current) return state;

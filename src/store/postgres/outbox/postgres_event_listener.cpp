@@ -20,7 +20,9 @@ namespace {
 class EventListener final : public Waker {
  public:
   EventListener(PostgresOptions options, EventSource source)
-      : connection_(std::move(options), Use::relay), automatic_(source == EventSource::automatic) {}
+      : connection_(std::move(options), Use::relay), automatic_(source == EventSource::automatic) {
+    connection_.keep_session(Loan::listener);
+  }
   ~EventListener() override { stop(); }
   EventListener(const EventListener&) = delete;
   EventListener& operator=(const EventListener&) = delete;

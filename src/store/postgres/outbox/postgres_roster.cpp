@@ -11,7 +11,9 @@ namespace {
 
 class PostgresRoster final : public Roster {
  public:
-  explicit PostgresRoster(PostgresOptions options) : connection_(std::move(options), Use::relay) {}
+  explicit PostgresRoster(PostgresOptions options) : connection_(std::move(options), Use::relay) {
+    connection_.keep_session();
+  }
 
   Result<Membership> attend(milliseconds valid_for, Deadline deadline) override {
     const auto partitions = static_cast<std::size_t>(connection_.options().partitions);

@@ -9,6 +9,7 @@
 #include <postrider/store/postgres_scaling.hpp>
 
 #include "base/try.hpp"
+#include "base/urgent_scope.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/finders/deferred_jobs.hpp"
 #include "store/common/outbox_writing.hpp"
@@ -77,6 +78,7 @@ class PostgresLeaseRenewer final : public LeaseRenewer {
       : connection_(std::move(options), Use::relay) {}
 
   Result<void> renew(const LeaseRequest& request, Deadline deadline) override {
+    const UrgentScope urgent;
     for (const auto* statement : {"partitions_extend_unlocked", "partitions_extend_locked"}) {
       Call call{statement};
       call.parameters.time_if(request.now).text(request.owner).integer(request.lease_time.count());

@@ -224,6 +224,8 @@ class WalStore final : public Store {
     note_stream_failure();
     const auto state = sound_slot(deadline);
     if (!state) return;
+    // The stream is not in the pool, and would stay on a server that the URL has left.
+    if (std::exchange(node_, connection_->node()) != connection_->node()) detach();
     if (stream_) return confirm(state->slot->confirmed, deadline);
     if (state->slot->active) {
       return report(NoticeKind::wal_polling, "slot_active", "another session reads the slot");
@@ -233,7 +235,7 @@ class WalStore final : public Store {
       return report(NoticeKind::wal_polling, to_string(conninfo.error().code),
                     conninfo.error().message);
     stream_.emplace(WalStream::Options{std::move(conninfo).value(), connection_->names(),
-                                       state->name, options_.wal_timeout},
+                                       state->name, options_.wal_timeout, connection_->host()},
                     [waker = waker_] { waker->wake_relay(); });
   }
 
@@ -293,6 +295,7 @@ class WalStore final : public Store {
   }
 
   const std::shared_ptr<PostgresConnection> connection_;
+  std::string node_;  // the server of `stream_`
   const std::unique_ptr<Store> table_;
   const ReadOptions options_;
   const std::shared_ptr<WalWaker> waker_;

@@ -91,7 +91,9 @@ void WalStream::run() {
 
 Result<void> WalStream::start() {
   const auto deadline = Deadline::after(options_.timeout);
-  auto made = connect_to(options_.conninfo, Protocol::replication, deadline, bell_.descriptor());
+  auto host = options_.first_host;
+  auto made =
+      connect_to(options_.conninfo, Protocol::replication, host, deadline, bell_.descriptor());
   if (!made) return made.error();
   connection_ = std::move(made).value();
   if (PQsetnonblocking(connection_.get(), 1) != 0) return last_error(nullptr);

@@ -33,6 +33,7 @@ class WalStream {
     SchemaNames names;
     std::string slot;  ///< also the publication; goes into SQL as it is
     milliseconds timeout{0};
+    std::size_t first_host = 0;
   };
 
   /// Connects in the background and reads from the slot's confirmed position. Calls `wake` when it

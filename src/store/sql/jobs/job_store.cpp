@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "base/urgent_scope.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
@@ -57,6 +58,7 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<HeartbeatAnswer> heartbeat(const HeartbeatRequest& request, Deadline deadline) override {
+    const UrgentScope urgent;
     return connection_->write(deadline, [&] { return beat(request); });
   }
 
@@ -110,6 +112,7 @@ class SqlJobStore final : public JobStore {
 
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
+    const UrgentScope urgent;
     if (request.updates.empty()) return std::vector<RecordAnswer>{};
     if (ends_waiting_jobs(request)) {
       return record_with_expired(*connection_, request, ids_, deadline,
@@ -120,6 +123,7 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
+    const UrgentScope urgent;
     if (auto checked = check_attempt(update, traits().name); !checked) return checked.error();
     const auto body = [&]() -> Result<AttemptState> {
       const auto now = connection_->now(update.now);

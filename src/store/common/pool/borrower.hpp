@@ -1,0 +1,54 @@
+#pragma once
+/// \file
+/// Gives one connection object its physical connection: from a pool, or else one of its own.
+///
+/// Thread safety: one thread at a time.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include <postrider/connection_pool.hpp>
+
+#include "store/common/pool/link_pool.hpp"
+
+namespace postrider::store {
+
+template <class StoreOptions>
+[[nodiscard]] StoreOptions without_pool(StoreOptions options) {
+  options.pool = nullptr;
+  return options;
+}
+
+class Borrower {
+ public:
+  /// `pool` may be null. It keeps the first `probe` of each URL, which therefore must not own it.
+  Borrower(ConnectionPool* pool, const std::string& url, OpenLink probe);
+  ~Borrower() { close(false); }
+  Borrower(const Borrower&) = delete;
+  Borrower& operator=(const Borrower&) = delete;
+
+  /// From now on, each connection is kept until it is closed. Requires: none is borrowed for a call.
+  void keep_session(Loan loan = Loan::session) noexcept { request_.loan = loan; }
+  [[nodiscard]] bool keeps_session() const noexcept {
+    return !pool_ || request_.loan != Loan::ordinary;
+  }
+  /// It differs between all borrowers of a pool.
+  [[nodiscard]] std::uint64_t id() const noexcept { return request_.borrower; }
+
+  /// Closes the previous connection, if there is one, and returns another.
+  [[nodiscard]] Result<Link*> borrow(const OpenLink& open, Deadline deadline);
+  /// Requires: a connection is borrowed, and `keeps_session` is false.
+  void give_back() noexcept;
+  /// See `LinkPool::close`.
+  void close(bool doubts_host) noexcept;
+
+ private:
+  std::shared_ptr<LinkPool> pool_;
+  LinkRequest request_;
+  Link* borrowed_ = nullptr;
+  std::unique_ptr<Link> own_;
+  std::size_t own_host_ = 0;
+};
+
+}  // namespace postrider::store

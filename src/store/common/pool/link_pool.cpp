@@ -1,0 +1,333 @@
+#include "store/common/pool/link_pool.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "values/server_full.hpp"
+
+namespace postrider::store {
+namespace {
+
+/// The pool grows when its callers have together waited this long within `wait_window`.
+constexpr milliseconds wait_before_growth{50};
+constexpr milliseconds wait_window{1000};
+constexpr milliseconds waiter_tick{25};
+constexpr milliseconds overdue_after{1000};
+/// A connection counts as idle if it was used for a smaller share of the time. The share is below
+/// that at which the pool grows, so that a steady load does not open and close connections.
+constexpr int idle_percent = 2;
+/// The pause between attempts while there is no connection. Callers add their own backoff.
+constexpr milliseconds reconnect_pause{100};
+constexpr milliseconds first_growth_pause{2000};
+constexpr milliseconds longest_growth_pause{30'000};
+/// For a connection that nobody depends on. A full pooler lets new clients wait without a word.
+constexpr milliseconds optional_connect_timeout{4000};
+/// How many new connections in a row must miss the known server before the pool leaves it.
+constexpr int misses_before_leaving = 4;
+constexpr std::size_t max_reported = 16;
+
+Instant pool_time() {
+  return system_clock().steady();
+}
+
+Error all_in_use() {
+  return {ErrorCode::timeout, Disposition::retry,
+          "no connection to the database became available in time. Check the server, look for slow "
+          "statements, or raise pool.max_connections.",
+          "pool", ""};
+}
+
+Error reached_only_replica() {
+  return {ErrorCode::primary_not_writable, Disposition::retry,
+          "new connections reach only a read-only server. Point the store's URL at the primary.",
+          "pool", ""};
+}
+
+Error out_of_descriptors() {
+  return {ErrorCode::unavailable, Disposition::retry,
+          "cannot keep another connection to the database. Raise the limit on open files.", "pool",
+          ""};
+}
+
+}  // namespace
+
+void LinkPool::Entry::cut() noexcept {
+  ::shutdown(socket.get(), SHUT_RDWR);
+  is_retired = true;
+}
+
+Result<Link*> LinkPool::borrow(const LinkRequest& request, const OpenLink& open,
+                               Deadline deadline) {
+  const auto now = pool_time();
+  Waiter waiter{request, now, now + std::min(overdue_after, deadline.remaining() / 4)};
+  while (const auto until = await_turn(waiter, deadline)) {
+    const auto begun_at = pool_time();
+    end_opening(waiter, connect(open, true, *until), begun_at);
+  }
+  return std::move(*waiter.answer);
+}
+
+std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) {
+  if (waiter.answer) return std::nullopt;
+  const MutexLock lock(mutex_);
+  const auto loan = waiter.request.loan;
+  if (loan == Loan::listener && refusal_ && pool_time() < failed_at_ + growth_pause_)
+    waiter.answer.emplace(*refusal_);
+  const auto is_behind = [&](const Waiter* other) {
+    return loan != Loan::ordinary && other->request.loan == Loan::ordinary;
+  };
+  const auto place = waiters_.insert(std::ranges::find_if(waiters_, is_behind), &waiter);
+  for (serve_waiters(); !waiter.answer && !may_open(waiter, pool_time()); serve_waiters()) {
+    if (deadline.passed()) break;
+    const auto before = pool_time();
+    waiter.answered.wait_for(mutex_, std::min(waiter_tick, deadline.remaining()));
+    const auto now = pool_time();
+    if (now > waited_since_ + wait_window) {
+      waited_since_ = before;
+      waited_ = {};
+    }
+    waited_ += now - std::max(before, waited_since_);
+  }
+  waiters_.erase(place);
+  if (!waiter.answer && deadline.passed()) waiter.answer.emplace(refusal_.value_or(all_in_use()));
+  if (waiter.answer) return std::nullopt;
+  ++opening_;
+  if (loan == Loan::listener || shared() == 0) return deadline;
+  // Some time is left for an existing connection.
+  const auto half = deadline.remaining() / 2;
+  const bool is_overdue = pool_time() >= waiter.overdue_at;
+  return Deadline::after(is_overdue ? half : std::min(half, optional_connect_timeout));
+}
+
+void LinkPool::serve_waiters() {
+  for (auto* const waiter : waiters_) {
+    const auto& request = waiter->request;
+    if (waiter->answer || request.loan == Loan::listener) continue;
+    auto* const entry = leaves_reserve(request.loan) ? idle_entry_for(request) : nullptr;
+    if (entry == nullptr) return;
+    entry->loan = request.loan;
+    entry->borrower = request.borrower;
+    entry->since = pool_time();
+    waiter->answer.emplace(entry->link.get());
+    waiter->answered.notify_one();
+  }
+}
+
+LinkPool::Entry* LinkPool::idle_entry_for(const LinkRequest& request) {
+  Entry* found = nullptr;
+  for (auto& entry : entries_) {
+    if (!entry.loan && (found == nullptr || entry.borrower == request.borrower)) found = &entry;
+  }
+  return found;
+}
+
+bool LinkPool::may_open(const Waiter& waiter, Instant now) const {
+  const auto loan = waiter.request.loan;
+  const bool is_overdue = now >= waiter.overdue_at;
+  const auto existing = shared();
+  if (!is_overdue && now < failed_at_ + reconnect_pause) return false;
+  if (loan == Loan::listener) return true;
+  if (loan != Loan::session) {
+    if (existing + opening_ >= max_shared() || !leaves_reserve(loan)) return false;
+  }
+  if (is_overdue) return true;
+  if (opening_ > 0) return false;
+  return existing == 0 || (waited_ >= wait_before_growth && now >= failed_at_ + growth_pause_ &&
+                           now <= waited_since_ + wait_window);
+}
+
+/// Ordinary calls leave one connection to the urgent ones, and two in a larger pool.
+bool LinkPool::leaves_reserve(Loan loan) const {
+  if (loan != Loan::ordinary) return true;
+  const auto limit = max_shared();
+  const auto lent = std::ranges::count_if(
+      entries_, [](const Entry& entry) { return entry.loan == Loan::ordinary; });
+  return static_cast<std::size_t>(lent) + (limit > 5 ? 2 : 1) < limit;
+}
+
+std::size_t LinkPool::shared() const {
+  return static_cast<std::size_t>(std::ranges::count_if(entries_, &Entry::is_shared));
+}
+
+std::size_t LinkPool::max_shared() const {
+  const auto sessions = entries_.size() - shared();
+  return std::max(options_.max_connections, sessions + 2) - sessions;
+}
+
+void LinkPool::end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened, Instant begun_at) {
+  Descriptor socket(opened ? ::fcntl((*opened)->socket(), F_DUPFD_CLOEXEC, 3) : -1);
+  const MutexLock lock(mutex_);
+  const auto now = pool_time();
+  const auto loan = waiter.request.loan;
+  --opening_;
+  waited_ = {};
+  waited_since_ = now;
+  for (auto* const other : waiters_)
+    other->answered.notify_one();
+  if (!socket) return fail(waiter, opened ? out_of_descriptors() : opened.error(), begun_at);
+
+  const auto& server = (*opened)->server;
+  // The pool has moved on while this connection was being opened.
+  if (!server.is_replica && !server_.shares_commits_with(server)) return;
+  const bool is_optional =
+      (loan == Loan::ordinary || loan == Loan::urgent) && shared() > 0 && now < waiter.overdue_at;
+  if (is_optional && server.is_crowded()) return pause_growth();
+  growth_pause_ = {};
+  refusal_.reset();
+  const bool is_lent = leaves_reserve(loan);
+  if (is_lent) waiter.answer.emplace(opened->get());
+  entries_.push_back({std::move(opened).value(), std::move(socket),
+                      is_lent ? std::optional(loan) : std::nullopt, waiter.request.borrower, now,
+                      now});
+}
+
+void LinkPool::fail(Waiter& waiter, const Error& error, Instant begun_at) {
+  if (waiter.request.loan == Loan::listener) {
+    waiter.answer.emplace(error);
+    return;
+  }
+  pause_growth();
+  bool may_wait = shared() > 0;
+  const bool is_pressing = waiter.request.loan != Loan::ordinary && begun_at >= waiter.overdue_at;
+  waiter.overdue_at = pool_time() + overdue_after;
+  if (is_server_full(error) && (!may_wait || is_pressing)) {
+    refusal_ = error;
+    for (auto& entry : entries_) {
+      if (entry.loan != Loan::listener || entry.is_retired) continue;
+      entry.cut();
+      may_wait = true;
+    }
+  }
+  if (may_wait) return warn(error);
+  waiter.answer.emplace(error);
+  // Those who waited for this attempt share its failure, unless it only had too little time.
+  if (error.code == ErrorCode::timeout) return;
+  for (auto* const other : waiters_) {
+    if (!other->answer && other->since <= begun_at) other->answer.emplace(error);
+  }
+}
+
+void LinkPool::pause_growth() {
+  failed_at_ = pool_time();
+  growth_pause_ = std::clamp(2 * growth_pause_, first_growth_pause, longest_growth_pause);
+}
+
+void LinkPool::warn(const Error& error) {
+  if (std::exchange(warned_of_, error.code) != error.code && report_.warnings.size() < max_reported)
+    report_.warnings.push_back(error);
+}
+
+/// A balancer, or a name with several addresses, leads to several servers by turns. The pool stays
+/// with the known one for as long as the URL still leads there.
+Result<std::unique_ptr<Link>> LinkPool::connect(const OpenLink& open, bool prefers_node,
+                                                Deadline deadline) {
+  std::size_t host = 0;
+  {
+    const MutexLock lock(mutex_);
+    host = host_;
+  }
+  const auto at_first = deadline.remaining();
+  for (int tries = 1;; ++tries) {
+    auto opened = open(host, deadline);
+    if (!opened) return opened;
+    const auto& server = (*opened)->server;
+    const MutexLock lock(mutex_);
+    const bool fits = prefers_node ? server_.is(server) : server_.shares_commits_with(server);
+    const bool may_retry = tries < misses_before_leaving && deadline.remaining() > at_first * 2 / 3;
+    if (!fits && may_retry && is_connected()) continue;
+    if (server.is_replica && !server_.is(server) && is_connected()) return reached_only_replica();
+    host_ = (*opened)->host;
+    follow(server);
+    return opened;
+  }
+}
+
+bool LinkPool::is_connected() const {
+  for (const auto& entry : entries_) {
+    pollfd ended{entry.socket.get(), POLLRDHUP, 0};
+    if (server_.is(entry.link->server) && ::poll(&ended, 1, 0) == 0) return true;
+  }
+  return false;
+}
+
+void LinkPool::follow(const ServerFacts& server) {
+  checked_at_ = pool_time();
+  warned_of_.reset();
+  auto change = server_.reach(server, is_connected(), system_clock().wall());
+  if (change && report_.changes.size() < max_reported)
+    report_.changes.push_back(std::move(*change));
+  if (server.is_replica) return;
+  for (auto& entry : entries_) {
+    const auto& theirs = entry.link->server;
+    if (theirs.is_replica && !server_.is(theirs) && entry.is_shared()) {
+      entry.is_retired = true;  // It may finish reading.
+    } else if (!server_.shares_commits_with(theirs)) {
+      entry.cut();
+    }
+  }
+  entries_.remove_if([](const Entry& entry) { return entry.is_retired && !entry.loan; });
+}
+
+void LinkPool::give_back(const Link& link) noexcept {
+  const MutexLock lock(mutex_);
+  const auto entry =
+      std::ranges::find(entries_, &link, [](const Entry& each) { return each.link.get(); });
+  const auto now = pool_time();
+  entry->used += now - std::exchange(entry->since, now);
+  entry->loan.reset();
+  if (entry->is_retired || shared() > max_shared()) entries_.erase(entry);
+  serve_waiters();
+}
+
+void LinkPool::close(const Link& link, bool doubts_host) noexcept {
+  const MutexLock lock(mutex_);
+  const auto recently = pool_time() - wait_window;
+  entries_.remove_if([&](const Entry& entry) {
+    return entry.link.get() == &link || (doubts_host && !entry.loan && entry.since < recently);
+  });
+  if (!waiters_.empty()) waiters_.front()->answered.notify_one();
+}
+
+void LinkPool::close_unused(Instant now) {
+  entries_.remove_if([](Entry& entry) { return !entry.loan && entry.link->is_closed_by_server(); });
+  // The youngest go first, because the oldest has prepared the most statements.
+  for (auto entry = entries_.end(); entry != entries_.begin();) {
+    --entry;
+    if (entry->loan || now < entry->measured_since + options_.idle_timeout) continue;
+    const auto measured = now - std::exchange(entry->measured_since, now);
+    const bool is_idle = std::exchange(entry->used, {}) * 100 < measured * idle_percent;
+    // One that is lent may stay so for long, and then does not count.
+    const auto is_available = [&](const Entry& other) {
+      return other.is_shared() && (!other.loan || now < other.since + overdue_after);
+    };
+    if (is_idle && std::ranges::count_if(entries_, is_available) > 1) entry = entries_.erase(entry);
+  }
+}
+
+void LinkPool::maintain(PoolReport& report) {
+  bool is_check_due = false;
+  {
+    const MutexLock lock(mutex_);
+    const auto now = pool_time();
+    close_unused(now);
+    const auto interval = options_.server_check_interval;
+    is_check_due = !entries_.empty() && interval.count() > 0 && now >= checked_at_ + interval;
+    if (is_check_due) checked_at_ = now;
+  }
+  std::optional<Error> failure;
+  if (is_check_due) {
+    const auto reached = connect(probe_, false, Deadline::after(optional_connect_timeout));
+    if (!reached) failure = reached.error();
+  }
+  const MutexLock lock(mutex_);
+  if (failure) warn(*failure);
+  const auto own = std::exchange(report_, {});
+  report.changes.insert(report.changes.end(), own.changes.begin(), own.changes.end());
+  report.warnings.insert(report.warnings.end(), own.warnings.begin(), own.warnings.end());
+}
+
+}  // namespace postrider::store

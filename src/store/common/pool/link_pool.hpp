@@ -1,0 +1,121 @@
+#pragma once
+/// \file
+/// The connections of a process to one URL.
+///
+/// The pool grows only when its callers have waited for a while, so duties that merely coincide
+/// share one connection. A caller opens the new connection itself. If that fails, it goes on
+/// waiting for the existing ones.
+///
+/// Every new connection shows where the URL leads now. If that is another server, the sockets of
+/// all others are shut down, and their users see an ordinary lost connection.
+///
+/// Thread safety: any thread.
+
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+
+#include <postrider/connection_pool.hpp>
+
+#include "base/descriptor.hpp"
+#include "base/mutex.hpp"
+#include "store/common/pool/known_server.hpp"
+#include "store/common/pool/link.hpp"
+
+namespace postrider::store {
+
+/// What a connection is lent for.
+enum class Loan : std::uint8_t {
+  ordinary,  ///< a statement or a transaction
+  urgent,    ///< the same inside an `UrgentScope`
+  session,   ///< until it is closed
+  listener,  ///< the same, but it gives way to all others when the server is full
+};
+
+struct LinkRequest {
+  Loan loan = Loan::ordinary;
+  std::uint64_t borrower = 0;  ///< It gets its previous connection again if that is free.
+};
+
+class LinkPool {
+ public:
+  /// `probe` opens the connections that check the server.
+  LinkPool(const PoolOptions& options, OpenLink probe)
+      : options_(options), probe_(std::move(probe)) {}
+
+  /// Ownership: the pool owns the result. End the loan with `give_back` or `close`.
+  /// Errors: those of `open`, or `timeout` if all connections stayed in use.
+  [[nodiscard]] Result<Link*> borrow(const LinkRequest& request, const OpenLink& open,
+                                     Deadline deadline);
+  void give_back(const Link& link) noexcept;
+  /// If its host may be dead, idle connections are closed too, so that each does not cost a timeout.
+  void close(const Link& link, bool doubts_host) noexcept;
+  /// See `postrider::maintain`.
+  void maintain(PoolReport& report);
+
+ private:
+  using Duration = Instant::duration;
+
+  struct Entry {
+    std::unique_ptr<Link> link;
+    /// A duplicate, because a client library may close its own while another thread shuts it down.
+    Descriptor socket;
+    std::optional<Loan> loan;
+    std::uint64_t borrower = 0;
+    Instant since;  ///< when it was lent or given back
+    Instant measured_since;
+    Duration used{};  ///< since `measured_since`
+    bool is_retired = false;
+
+    [[nodiscard]] bool is_shared() const { return loan != Loan::session && loan != Loan::listener; }
+    void cut() noexcept;
+  };
+
+  struct Waiter {
+    LinkRequest request;
+    Instant since;
+    /// From then on it opens a connection despite the reasons for keeping the pool small.
+    Instant overdue_at;
+    std::optional<Result<Link*>> answer = {};
+    Condition answered = {};
+  };
+
+  /// Returns the deadline for opening a connection, or nothing once `waiter` has its answer.
+  std::optional<Deadline> await_turn(Waiter& waiter, Deadline deadline);
+  void end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened, Instant begun_at);
+  Result<std::unique_ptr<Link>> connect(const OpenLink& open, bool prefers_node, Deadline deadline);
+
+  void serve_waiters() POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] Entry* idle_entry_for(const LinkRequest& request) POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] bool may_open(const Waiter& waiter, Instant now) const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] bool leaves_reserve(Loan loan) const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] std::size_t shared() const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] std::size_t max_shared() const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] bool is_connected() const POSTRIDER_REQUIRES(mutex_);
+  void follow(const ServerFacts& server) POSTRIDER_REQUIRES(mutex_);
+  void fail(Waiter& waiter, const Error& error, Instant begun_at) POSTRIDER_REQUIRES(mutex_);
+  void pause_growth() POSTRIDER_REQUIRES(mutex_);
+  void warn(const Error& error) POSTRIDER_REQUIRES(mutex_);
+  void close_unused(Instant now) POSTRIDER_REQUIRES(mutex_);
+
+  const PoolOptions options_;
+  const OpenLink probe_;
+  Mutex mutex_;
+  std::list<Entry> entries_ POSTRIDER_GUARDED_BY(mutex_);
+  std::list<Waiter*> waiters_ POSTRIDER_GUARDED_BY(mutex_);  ///< Ordinary ones are last.
+  std::size_t opening_ POSTRIDER_GUARDED_BY(mutex_) = 0;
+  Duration waited_ POSTRIDER_GUARDED_BY(mutex_){};
+  Instant waited_since_ POSTRIDER_GUARDED_BY(mutex_);
+  Instant failed_at_ POSTRIDER_GUARDED_BY(mutex_);
+  milliseconds growth_pause_ POSTRIDER_GUARDED_BY(mutex_){0};
+  /// The last refusal by a full server of a caller that could not do without a new connection.
+  std::optional<Error> refusal_ POSTRIDER_GUARDED_BY(mutex_);
+  KnownServer server_ POSTRIDER_GUARDED_BY(mutex_);
+  std::size_t host_ POSTRIDER_GUARDED_BY(mutex_) = 0;
+  Instant checked_at_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<ErrorCode> warned_of_ POSTRIDER_GUARDED_BY(mutex_);
+  PoolReport report_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+}  // namespace postrider::store

@@ -1,0 +1,60 @@
+#include "store/mariadb/connection/mariadb_link.hpp"
+
+#include <fmt/format.h>
+#include <mariadb/mysql.h>
+#include <poll.h>
+
+#include <cstdlib>
+#include <mutex>
+
+namespace postrider::store::mariadb {
+namespace {
+
+MYSQL* new_handle() {
+  // The first call initializes the library, which is not safe from two threads.
+  static std::once_flag once;
+  std::call_once(once, [] { mysql_server_init(0, nullptr, nullptr); });
+  return mysql_init(nullptr);
+}
+
+}  // namespace
+
+MariadbLink::MariadbLink() : handle(new_handle()) {}
+
+MariadbLink::~MariadbLink() {
+  mysql_close(handle);
+}
+
+int MariadbLink::socket() const {
+  return mysql_get_socket(handle);
+}
+
+/// Between two calls the server has nothing to say but that it leaves; under TLS there may be
+/// records of the protocol itself.
+bool MariadbLink::is_closed_by_server() {
+  pollfd ended{socket(), POLLRDHUP, 0};
+  if (mysql_get_ssl_cipher(handle) == nullptr) ended.events |= POLLIN;
+  return ended.fd < 0 || ::poll(&ended, 1, 0) > 0;
+}
+
+ServerFacts server_facts_from(std::map<std::string, std::string> values) {
+  const auto number = [&](const char* name) {
+    return std::strtoll(values[name].c_str(), nullptr, 10);
+  };
+  const auto is_on = [&](const char* name) {
+    return !values[name].empty() && values[name] != "OFF";
+  };
+  ServerFacts facts;
+  facts.name =
+      fmt::format("{}:{} ({}{})", values["hostname"], values["port"], values["server_uuid"],
+                  values["server_uuid"].empty() ? "server_id " + values["server_id"] : "");
+  facts.node = facts.name + values["server_uid"] + values["datadir"];
+  facts.cluster = values["wsrep_cluster_state_uuid"] + values["group_replication_group_name"];
+  if (facts.cluster.find_first_not_of("0-") == std::string::npos) facts.cluster.clear();
+  facts.is_replica = is_on("read_only") || is_on("innodb_read_only");
+  facts.connections = number("Threads_connected");
+  facts.max_connections = number("max_connections");
+  return facts;
+}
+
+}  // namespace postrider::store::mariadb
