@@ -54,7 +54,7 @@ postrider_fuzz_sources(checker json_lines table_checks trace_checks)
 postrider_fuzz_sources(cli given)
 postrider_fuzz_sources(config declared_sagas document duration expand load settings_check time_text
                        unknown_key)
-postrider_fuzz_sources(features events/event_record)
+postrider_fuzz_sources(runtime replay/event_record)
 postrider_fuzz_sources(consumer_common task_message)
 postrider_fuzz_sources(publisher_http http_addresses http_answer http_statuses)
 postrider_fuzz_sources(publisher_telegram telegram_answer)
