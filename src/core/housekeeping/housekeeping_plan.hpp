@@ -52,6 +52,8 @@ enum class RetentionObstacle : std::uint8_t {
 
 struct HousekeepingPlan {
   bool recovers_jobs = false;
+  /// Another process recovers jobs. This one only polls seldom, in case that one crashes.
+  bool stands_by = false;
   milliseconds dead_after{0};
   bool purges = false;
   Retention retention = {};

@@ -23,7 +23,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_unrouted",         {"",    "S",    "",    "",     "",     "s", "S", "S",    ""}},
   {"outbox_routed_ranges",    {"",    "SID",  "",    "",     "",     "S", "S", "SID",  ""}},
   {"outbox_events_seq",       {"N",   "SN",   "N",   "",     "N",    "S", "S", "SN",   "N"}},
-  {"outbox_aggregates",       {"SIU", "SIU",  "",    "",     "",     "",  "",  "SIU",  "SIU"}},
+  {"outbox_aggregates",       {"SIU", "SIUD", "",    "",     "",     "",  "",  "SIUD", "SIU"}},
   {"outbox_keys",             {"SI",  "SUD",  "",    "",     "",     "",  "S", "SIUD", "SI"}},
   {"outbox_deliveries",       {"",    "SIUD", "SU",  "",     "",     "S", "S", "SIUD", "SIU"}},
   {"outbox_partitions",       {"",    "SU",   "S",   "S",    "",     "S", "S", "SU",   "S"}},

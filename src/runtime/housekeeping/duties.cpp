@@ -48,6 +48,7 @@ class JobRecovery final : public service::Service {
       return Next::when_woken();
     }
     if (!reaper_) begin(plan.dead_after, context);
+    reaper_->stand_by(plan.stands_by);
     if (!call_) feed(core::keeper_input::Tick{}, context);
     if (call_) {
       auto answer = execute(*std::exchange(call_, std::nullopt), context.clock);

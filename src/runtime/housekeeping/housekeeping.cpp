@@ -1,8 +1,10 @@
 #include "runtime/housekeeping/housekeeping.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/housekeeping/purge_plan.hpp"
 #include "runtime/housekeeping/duties.hpp"
@@ -103,15 +105,32 @@ class Planner final : public service::Service {
       Round round;
       round.relay_has_lease = state.relay_has_lease;
       round.is_registered = with_table && leases.has_table;
-      if (round.is_registered)
-        state.registrations = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
+      std::vector<StoredRegistration> stored;
+      if (round.is_registered) {
+        stored = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
+        std::ranges::transform(stored, std::back_inserter(state.registrations.emplace()),
+                               &StoredRegistration::settings);
+      }
       if (duty_services_.empty()) return round;
       round.plan = core::plan_housekeeping(own_, state);
       if (!round.is_registered) return round;
       POSTRIDER_TRY(publish(tables, round, state.now, until, now));
+      // A process that has just started may have found its predecessor dead, and waits for nobody.
+      round.plan.stands_by =
+          now - interval_ >= settles_at_ && another_leads(stored, round.published, state.now);
       return round;
     };
     return transact(database, Deadline::after(planning_timeout), work);
+  }
+
+  /// Among the processes that have their configuration's lease, the first one recovers jobs for all.
+  [[nodiscard]] bool another_leads(const std::vector<StoredRegistration>& stored,
+                                   const Published& published, Timestamp at) const {
+    for (const auto& each : stored) {
+      if (each.id == id_ && published.purges) return false;
+      if (each.purges_until > at && each.recovers_until > at) return true;
+    }
+    return false;
   }
 
   Result<void> publish(Tables& tables, Round& round, Timestamp at, Timestamp until,
@@ -154,6 +173,7 @@ class Planner final : public service::Service {
   Result<service::Next> after_failure(const Error& error, const service::Context& context) {
     auto orders = host_.duties->orders();
     orders.plan.recovers_jobs = true;
+    orders.plan.stands_by = false;
     orders.plan.dead_after = std::max(orders.plan.dead_after, own_.dead_after);
     orders.plan.purges = false;
     give_orders(std::move(orders));

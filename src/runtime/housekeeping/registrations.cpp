@@ -109,7 +109,7 @@ Result<std::vector<StoredRegistration>> read_registrations(Tables& tables) {
   return stored;
 }
 
-Result<std::vector<core::Registration>> renew_registration(Tables& tables,
+Result<std::vector<StoredRegistration>> renew_registration(Tables& tables,
                                                            const core::Registration& own,
                                                            Timestamp now, Timestamp until) {
   auto parameters = settings_parameters(own);
@@ -117,14 +117,14 @@ Result<std::vector<core::Registration>> renew_registration(Tables& tables,
   parameters.push_back({":until", until});
   POSTRIDER_TRY(tables.execute("housekeeping_register", std::move(parameters)));
   auto stored = POSTRIDER_TRY(read_registrations(tables));
-  std::vector<core::Registration> left;
+  std::vector<StoredRegistration> left;
   for (auto& other : stored) {
     if (core::supersedes(own, other.settings, now)) {
       const auto deleted =
           POSTRIDER_TRY(tables.execute("housekeeping_forget", {{":id", other.id}, {":now", now}}));
       if (deleted > 0) continue;
     }
-    left.push_back(std::move(other.settings));
+    left.push_back(std::move(other));
   }
   return left;
 }

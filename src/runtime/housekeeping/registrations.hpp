@@ -38,7 +38,7 @@ struct Leases {
 
 /// Stores `own` as live until `until`, deletes the registrations that it supersedes, and returns
 /// those that are left, including its own.
-[[nodiscard]] Result<std::vector<core::Registration>> renew_registration(
+[[nodiscard]] Result<std::vector<StoredRegistration>> renew_registration(
     Tables& tables, const core::Registration& own, Timestamp now, Timestamp until);
 
 }  // namespace postrider::housekeeping

@@ -74,11 +74,6 @@ std::unique_ptr<Operations> make_mariadb_operations(const MariadbOptions& option
   return store::make_operations(connection, connection);
 }
 
-std::unique_ptr<Purger> make_mariadb_purger(const MariadbOptions& options) {
-  const auto connection = connection_to(options);
-  return store::make_purger(connection, connection);
-}
-
 std::unique_ptr<JobOperations> make_mariadb_job_operations(MariadbOptions options) {
   const auto connection = job_connection_to(std::move(options));
   return store::make_job_operations(connection, connection);
