@@ -68,8 +68,8 @@ class ManyHosts(ProgramTest):
 
     def await_shares(self, *shares):
         eventually(lambda: [(share,) for share in shares] == self.sql.run(
-            "SELECT count(*) FROM outbox_partitions WHERE leased_until > now() "
-            "GROUP BY owner ORDER BY 1"), interval=0.1)
+            "SELECT count(*) FROM outbox_partitions GROUP BY owner "
+            "HAVING max(leased_until) > now() ORDER BY 1"), interval=0.1)
 
     def await_delivery(self):
         eventually(lambda: not self.sql.count("outbox_unrouted")

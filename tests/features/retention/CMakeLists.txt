@@ -8,6 +8,8 @@ endif()
 if(POSTRIDER_HAS_MARIADB)
   postrider_database_tests(retention_test OnMariadb PART mariadb)
   postrider_database_test(retention_test.OnMysql)
+  postrider_database_test(aggregate_locks_test.OnMariadb PART mariadb)
+  postrider_database_test(aggregate_locks_test.OnMysql)
 endif()
 
 postrider_python_tests(purge_test Purge)

@@ -145,7 +145,8 @@ class Cluster(ProgramTest):
 
     def partitions_of(self, node):
         return self.sql.count(
-            f"outbox_partitions WHERE owner LIKE '{node.name}%' AND leased_until > now()")
+            f"outbox_partitions WHERE owner LIKE '{node.name}%' "
+            "AND owner IN (SELECT owner FROM outbox_partitions WHERE leased_until > now())")
 
     def await_delivery(self, kinds="'publish', 'job'"):
         """Waits until all that is committed by now has been completed."""

@@ -83,5 +83,20 @@ TEST_F(DatabaseWatchTest, A_job_that_is_dispatched_during_a_short_first_call_is_
   EXPECT_EQ(cutoffs().dispatched_since, begun_at);
 }
 
+TEST(DatabaseWatchPeriod, It_is_longer_while_no_job_runs_or_the_reaper_stands_by) {
+  DatabaseWatch watch(milliseconds(30'000), milliseconds(1000));
+  LostBatch idle;
+  idle.idle = true;
+  for (int answers = 0; answers < 5; ++answers) {
+    EXPECT_EQ(watch.period(), milliseconds(1000));
+    watch.on_answer(idle, Instant());
+  }
+  EXPECT_EQ(watch.period(), milliseconds(5000));
+  watch.on_answer({}, Instant());
+  EXPECT_EQ(watch.period(), milliseconds(1000));
+  watch.stand_by(true);
+  EXPECT_EQ(watch.period(), milliseconds(5000));
+}
+
 }  // namespace
 }  // namespace postrider::core

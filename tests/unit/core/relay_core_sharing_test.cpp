@@ -167,6 +167,19 @@ TEST(PollPace, Adaptive_polling_slows_from_5_to_100_ms_and_starts_over_at_an_eve
   EXPECT_EQ(pace.pause_after(1, Instant(11s)), 5ms);
 }
 
+TEST(PollPace, An_idle_relay_rests_only_while_its_waker_listens) {
+  PollPace pace(adaptive_options());
+  pace.set_listening(true);
+  (void)pace.on_woken(Instant(1s), false);
+  EXPECT_EQ(pace.pause_after(1, Instant(1s)), 100ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(4s)), 1s);
+  (void)pace.pause_after(1, Instant(5s));  // Nobody has announced this event.
+  EXPECT_EQ(pace.pause_after(0, Instant(14s)), 100ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(15s)), 1s);
+  pace.set_listening(false);
+  EXPECT_EQ(pace.pause_after(0, Instant(16s)), 100ms);
+}
+
 TEST(PollPace, It_polls_slowly_only_while_events_are_announced) {
   PollPace pace(adaptive_options());
   EXPECT_EQ(pace.on_woken(Instant(1s), false), Instant(1s));

@@ -15,9 +15,10 @@ namespace {
 using namespace std::chrono_literals;
 
 bool spread_over(Deployment& site, std::size_t relays) {
-  return site.will_be("count(*) = " + std::to_string(relays) +
-                      " AND sum(n) = 64 AND max(n) - min(n) <= 1 FROM (SELECT count(*) AS n FROM "
-                      "outbox_partitions WHERE leased_until > now() GROUP BY owner) AS shares");
+  return site.will_be(
+      "count(*) = " + std::to_string(relays) +
+      " AND sum(n) = 64 AND max(n) - min(n) <= 1 FROM (SELECT count(*) AS n FROM "
+      "outbox_partitions GROUP BY owner HAVING max(leased_until) > now()) AS shares");
 }
 
 /// Keeps a backlog of a few hundred events, whatever the speed of the machine.

@@ -1,0 +1,114 @@
+"""What idle daemons cost a PostgreSQL server, and that they still notice everything."""
+
+import json
+import signal
+import time
+
+import own_servers as servers
+from daemons import Address, Daemons
+from own_servers import eventually
+
+STALE_ROWS = "outbox_partitions WHERE leased_until < now()"
+
+
+def statements(address):
+    """Counts the messages Query and Execute, and so also BEGIN, COMMIT and each new session's setup."""
+    count = 0
+    for sent in list(address.sent):
+        at = 0
+        while at + 5 <= len(sent):
+            count += sent[at] in b"QE"
+            at += sent[at] != 0  # The first messages have no type.
+            at += int.from_bytes(sent[at:at + 4], "big")
+    return count
+
+
+class Postgres(Daemons):
+    @classmethod
+    def setUpClass(cls):
+        """Other tests would write to the WAL of a shared server."""
+        cls.port = cls.enterClassContext(servers.database_server("postgres"))
+        with servers.Session(servers.Postgres(cls.port).connect(None)) as session:
+            session.run("ALTER SYSTEM SET autovacuum = off")
+            session.run("SELECT pg_reload_conf()")
+
+    def use_new_database(self):
+        self.use(self.enterContext(servers.Postgres(self.port)))
+
+    def start_counted(self, command, *words):
+        address = self.enterContext(Address(self.port))
+        self.start_daemon(command, address, *words)
+        return address
+
+    def wal_bytes(self):
+        return int(self.sql.run("SELECT pg_current_wal_insert_lsn() - '0/0'")[0][0])
+
+    def test_idle_daemons_need_few_connections_statements_and_little_wal(self):
+        worker = "worker", "--queue", "default", "--exec", "true"
+        self.use_new_database()
+        daemons = {"worker with duties": self.start_counted(*worker)}
+        self.use_new_database()
+        self.write(0)
+        self.cli("job", "enqueue", "ship")
+        daemons["relay"] = self.start_counted("relay", "--loop")
+        self.assert_all_arrive_in_order(1)
+        daemons |= {"worker": self.start_counted(*worker), "receiver": self.start_counted("receive", "--exec", "true")}
+        eventually(lambda: self.post(0))
+        eventually(lambda: self.sql.count(STALE_ROWS) == 63, 0.2)
+
+        # A slow machine only lowers these rates. The window is a multiple of the daemons' intervals.
+        began, wal = time.monotonic(), self.wal_bytes()
+        before = {name: statements(address) for name, address in daemons.items()}
+        held = []
+        for _ in range(30):
+            time.sleep(1)
+            held.append({name: len(address.open) for name, address in daemons.items()})
+        sent = {name: statements(address) - before[name] for name, address in daemons.items()}
+        wal, seconds = self.wal_bytes() - wal, time.monotonic() - began
+        print({name: round(count / seconds, 1) for name, count in sent.items()}, held[-1], round(wal / seconds))
+
+        for name, connections, rate in [("relay", 3, 8), ("worker", 2, 3), ("worker with duties", 2, 3),
+                                        ("receiver", 3, 8)]:
+            with self.subTest(name):
+                self.assertLessEqual(sorted(each[name] for each in held)[len(held) // 2], connections)
+                self.assertLessEqual(sent[name] / seconds, rate)
+                self.assertGreater(sent[name], 0)
+        self.assertLess(wal / seconds * 86400, 50e6, "of all four together")
+
+    def test_a_relay_that_renews_one_row_keeps_all_until_it_freezes(self):
+        self.use_new_database()
+        late = self.enterContext(self.database.session())
+        late.run("BEGIN")
+        self.write(0, session=late)  # No relay listens yet, so its commit will wake none.
+        self.write(1)
+        relay = self.start("relay", "--loop")
+        eventually(self.delivered)
+        standby = self.start("relay", "--loop")
+        eventually(lambda: self.sql.count(STALE_ROWS) == 63, 0.2)
+
+        # Version 0.3.0 takes each row whose own time has passed.
+        self.assertEqual(self.sql.run("UPDATE outbox_partitions SET owner = 'older', token = token + 1 "
+                                      "WHERE leased_until < now() RETURNING partition"), [])
+        [owner] = {each["owner"] for each in json.loads(self.cli("status", "--format", "json"))["partitions"]}
+        self.assertTrue(owner)
+        self.assertNotIn("lease_gained", standby.log())
+        late.run("COMMIT")
+        self.assert_all_arrive_in_order(2)
+
+        eventually(lambda: self.sql.run("SELECT count(DISTINCT leased_until) FROM outbox_partitions") == [(1,)])
+        eventually(lambda: self.sql.run("SELECT count(DISTINCT leased_until) FROM outbox_partitions") == [(2,)], 0.2)
+        self.cli("route", "pause", "all")
+        eventually(lambda: "route_paused" in relay.log(), 0.1)
+        eventually(lambda: self.sql.run("SELECT count(DISTINCT leased_until) FROM outbox_partitions") == [(2,)], 0.2)
+        relay.send_signal(signal.SIGSTOP)
+        self.cli("route", "resume", "all")
+        self.write(2, 3, 4)
+        self.assert_all_arrive_in_order(5)
+
+    def test_a_column_owns_each_sequence_so_that_tools_for_moving_tables_find_it(self):
+        self.use_new_database()
+        owned = self.sql.run("""
+            SELECT s.seqrelid::regclass::text, d.refobjsubid > 0
+            FROM pg_sequence AS s LEFT JOIN pg_depend AS d ON d.objid = s.seqrelid AND d.deptype IN ('a', 'i')""")
+        self.assertIn(("outbox_events_seq", True), owned)
+        self.assertEqual([name for name, is_owned in owned if not is_owned], [])
