@@ -5,10 +5,10 @@
 #include <thread>
 #include <utility>
 
-#include "base/mutex.hpp"
 #include "engine/keeper_engine.hpp"
 #include "engine/relay_engine.hpp"
 #include "engine/schedule_engine.hpp"
+#include "engine/serial_observer.hpp"
 
 namespace postrider {
 namespace {
@@ -92,21 +92,6 @@ class Relay::Impl {
   Result<void> close() { return engine_->close(); }
 
  private:
-  /// Relay, keeper and schedules tell what happens from threads of their own; an observer hears one
-  /// at a time.
-  class SerialObserver final : public Observer {
-   public:
-    explicit SerialObserver(Observer& inner) : inner_(inner) {}
-    void notice(const Notice& notice) override {
-      const MutexLock lock(mutex_);
-      inner_.notice(notice);
-    }
-
-   private:
-    Mutex mutex_;
-    Observer& inner_;
-  };
-
   // Either ends the other: a relay that cannot keep its jobs is not well.
   Result<LoopReport> run_with_keeper() {
     if (!keeper_) return engine_->run();
@@ -128,7 +113,7 @@ class Relay::Impl {
     return keeper_->run_once();
   }
 
-  SerialObserver observer_;
+  engine::SerialObserver observer_;
   std::unique_ptr<Random> keeper_random_;
   std::unique_ptr<Random> schedule_random_;
   std::optional<engine::RelayEngine> engine_;

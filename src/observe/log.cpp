@@ -6,6 +6,7 @@
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/spdlog.h>
 
+#include <spdlog/sinks/null_sink.h>
 #include "base/mutex.hpp"
 #include "base/timestamp_text.hpp"
 #include "observe/log_limiter.hpp"
@@ -29,6 +30,7 @@ spdlog::level::level_enum level_of(Severity severity) {
 }
 
 spdlog::sink_ptr sink_of(const LogOptions& options, const Clock& clock) {
+  if (options.writer) return std::make_shared<spdlog::sinks::null_sink_st>();
   if (options.path.empty()) return make_lossy_sink(options.format, clock);
   return std::make_shared<spdlog::sinks::basic_file_sink_mt>(options.path);
 }
@@ -66,7 +68,10 @@ Fields storm_fields(const LogLimiter::Source& source) {
 class Log::Engine {
  public:
   Engine(const LogOptions& options, const Clock& clock)
-      : format_(options.format), clock_(&clock), logger_("postrider", sink_of(options, clock)) {
+      : format_(options.format),
+        writer_(options.writer),
+        clock_(&clock),
+        logger_("postrider", sink_of(options, clock)) {
     logger_.set_pattern("%v");
     logger_.set_level(level_of(options.level));
     logger_.flush_on(spdlog::level::trace);  // the last line before a crash is the one wanted
@@ -89,7 +94,12 @@ class Log::Engine {
  private:
   void put(Severity severity, std::string_view kind, const Fields& fields) {
     const auto line = format_line(format_, clock_->wall(), severity, kind, fields);
-    logger_.log(level_of(severity), spdlog::string_view_t(line));
+    if (!writer_) return logger_.log(level_of(severity), spdlog::string_view_t(line));
+    const MutexLock lock(writing_);
+    try {
+      writer_(severity, line);
+    } catch (...) {  // The line is lost.
+    }
   }
 
   void end_storms(Instant now) {
@@ -111,6 +121,8 @@ class Log::Engine {
   }
 
   const LineFormat format_;
+  const decltype(LogOptions::writer) writer_;
+  Mutex writing_;
   const Clock* clock_;
   spdlog::logger logger_;
   Mutex mutex_;

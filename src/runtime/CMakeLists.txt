@@ -2,7 +2,7 @@
 # on it. It has no signal handler, no console and no global state.
 postrider_library(runtime
   OPTIMIZE -Og
-  SUBJECTS session monitoring excerpts retention housekeeping routes replay adoption receiver
+  SUBJECTS session monitoring excerpts retention housekeeping routes replay adoption receiver assembly
   DEPENDS base config core engine observe registry service store_adoption tables
   PRIVATE_DEPENDS saga store_common values postrider_dep_fmt postrider_dep_json Threads::Threads)
 

@@ -1,18 +1,14 @@
 #include "features/events/inspection.hpp"
 
 #include <utility>
+#include "runtime/routes/destinations.hpp"
 
 namespace postrider::cli {
-
-std::string shown_destination(const Route& route) {
-  if (route.job && route.destination.empty()) return "queue " + route.job->queue;
-  return registry::displayed(route.destination);
-}
 
 Result<inspect::Explainer> Inspection::explainer() {
   inspect::RecordedRoutes configured;
   for (const auto& each : session_.settings().routes)
-    configured.push_back({each.route, shown_destination(each.route)});
+    configured.push_back({each.route, runtime::shown_destination(each.route)});
   return inspect::Explainer::read(tables_, *jobs_, std::move(configured),
                                   session_.settings().relay.store_timeout);
 }

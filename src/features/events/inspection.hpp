@@ -11,9 +11,6 @@
 
 namespace postrider::cli {
 
-/// Returns what may be shown of a route's destination, even if its secrets were not looked up.
-[[nodiscard]] std::string shown_destination(const Route& route);
-
 /// The connections that explanations need. Ownership: borrows the session.
 class Inspection {
  public:

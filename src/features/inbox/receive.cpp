@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <stop_token>
 
 #include <fmt/format.h>
 
@@ -14,32 +13,24 @@
 
 #include "base/try.hpp"
 #include "cli/session.hpp"
-#include "config/secret_files.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/relay/hosted_relay.hpp"
-#include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
-#include "registry/rotation.hpp"
-#include "runtime/housekeeping/housekeeping.hpp"
-#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/assembly/runtime.hpp"
+#include "runtime/assembly/sources.hpp"
 #include "runtime/monitoring/logging.hpp"
-#include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
-#include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "store/common/step_record.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
-#include "values/message_decoding.hpp"
 
 namespace postrider::cli {
 namespace {
-
-constexpr std::size_t default_receive_concurrency = 8;
 
 std::vector<config::Override> receive_overrides(const Call<ReceiveCommandOptions>& options) {
   auto overrides = handler_overrides(options.flags);
@@ -92,11 +83,7 @@ Result<void> check_sharing(const Session& session) {
       "receive.share_transactions.");
 }
 
-/// Where messages come from.
-struct MessageSource {
-  std::string shown;
-  std::unique_ptr<Consumer> consumer;
-};
+using runtime::MessageSource;
 
 Result<MessageSource> open_webhook_source(const config::ReceiveSettings& settings) {
   const auto address = POSTRIDER_TRY(admin::parse_listen_address(settings.listen));
@@ -105,40 +92,6 @@ Result<MessageSource> open_webhook_source(const config::ReceiveSettings& setting
   auto listener = POSTRIDER_TRY(receive::listen_for_webhooks(
       {address, settings.certificate_file, settings.key_file}, std::move(keys).value()));
   return MessageSource{listener.url, std::move(listener.consumer)};
-}
-
-Result<MessageSource> open_message_source(const config::ReceiveSettings& settings) {
-  if (!settings.listen.empty()) return open_webhook_source(settings);
-  registry::ConsumerOptions options;
-  options.queue = settings.queue;
-  options.group = settings.group.empty() ? settings.consumer : settings.group;
-  options.takeover_after = settings.takeover_after;
-  options.ca_file = settings.ca_file;
-  options.certificate_file = settings.certificate_file;
-  options.key_file = settings.key_file;
-  options.nats_credentials_file = settings.nats_credentials_file;
-  options.kafka = settings.kafka;
-  // A rebalance waits this long for running handlers. The user's properties come later, and win.
-  const auto handover = std::clamp<milliseconds>(settings.timeout + std::chrono::minutes(1),
-                                                 std::chrono::minutes(5), std::chrono::hours(24));
-  options.kafka.properties.insert(options.kafka.properties.begin(),
-                                  fmt::format("max.poll.interval.ms: {}", handover.count()));
-  const auto found = POSTRIDER_TRY(registry::find_consumer(settings.from, options));
-  return MessageSource{found.shown_url, found.consumer()};
-}
-
-/// A broker's consumer reads the files of [receive] again before each connection.
-Result<MessageSource> open_rotating_source(const config::Settings& settings) {
-  auto source = open_message_source(settings.receive);
-  if (!source || !settings.receive.listen.empty()) return source;
-  const auto remake = [settings]() -> Result<std::unique_ptr<Consumer>> {
-    const auto now = POSTRIDER_TRY(config::reread(settings, "receive"));
-    auto next = POSTRIDER_TRY(open_message_source(now.receive));
-    return std::move(next.consumer);
-  };
-  source->consumer = registry::with_rotation(std::move(source->consumer),
-                                             config::files_of(settings, "receive"), remake);
-  return source;
 }
 
 /// The orchestrator has receipts of its own, so a repeated message changes nothing.
@@ -170,35 +123,21 @@ class ReceiveRun {
         log_(runtime::log_options(settings_, settings_.log_level, console.errors_are_terminal()),
              system_clock()),
         monitor_(settings_.metrics),
-        telemetry_(settings_, log_, session_.failures()),
-        observer_(telemetry_, monitor_.metrics(), monitor_.health()),
+        runtime_(session, {log_, monitor_.metrics(), monitor_.health()}),
         dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
                      settings_.worker.kill_grace, settings_.worker.grace,
                      [] { ::kill(::getpid(), SIGTERM); }, settings_.receive.share_transactions},
-                    observer_) {}
+                    runtime_.observer()) {}
 
   Result<void> run() {
-    const auto& given = settings_.receive;
-    ReceiverOptions receiver;
-    receiver.consumer = given.consumer;
-    receiver.source = given.source;
-    receiver.retry_delays = given.retry_delays;
-    receiver.halt_on_failure = given.halt_on_failure;
-    receiver.keep_errors = settings_.worker.keep_errors;
-    receiver.concurrency = given.concurrency.value_or(default_receive_concurrency);
-    receiver.prefetch = given.prefetch;
-    receiver.prefetch_bytes = given.prefetch_bytes;
-    receiver.queue = given.inbox_queue;
-    receiver.decode = POSTRIDER_TRY(make_decoder(given.layout));
-    if (const auto faults = validate(receiver); !faults.empty())
-      return admin::config_error(faults.front());
+    auto receiver = POSTRIDER_TRY(runtime::receiver_options(settings_));
     POSTRIDER_TRY(check_version());
     POSTRIDER_TRY(check_inbox());
-    auto source = POSTRIDER_TRY(open_rotating_source(session_.settings()));
-    if (receiver.queue.empty()) receiver.queue = name_for(source.consumer->traits().queue);
+    auto source =
+        POSTRIDER_TRY(settings_.receive.listen.empty() ? runtime::open_rotating_source(settings_)
+                                                       : open_webhook_source(settings_.receive));
     auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();
     if (ready) ready = monitor_.start(settings_.metrics.worker_listen, settings_);
-    if (ready) ready = telemetry_.start();
     if (!ready) return ready;
     return receive_until_stopped(receiver, std::move(source));
   }
@@ -250,30 +189,12 @@ class ReceiveRun {
     return {};
   }
 
-  Result<void> start_services() {
-    if (relay_.is_wanted()) return relay_.start();
-    auto all = housekeeping::services(session_, core::ProcessKind::receiver, log_, observer_);
-    all.push_back(
-        runtime::failure_recorder(session_, name_for("receiver " + settings_.receive.consumer)));
-    return services_.start(std::move(all));
-  }
-
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
-    runtime::ReceiverWatch watch(options.consumer, options.queue, monitor_.metrics(),
-                                 monitor_.health());
-    const auto make_handler = [&] { return watch.timed(make_handler_()); };
-    Receiver receiver(options, std::move(source.consumer),
-                      receive::detached_inbox(session_.backend().inbox_operations, make_handler,
-                                              settings_.relay.store_timeout),
-                      observer_);
-    service::Runner watching(system_clock());
-    auto watched = watching.start(watch.services(
-        receiver, [this] { return dispatcher_.is_unavailable(); }, session_));
-    if (!watched) return watched;
-    std::stop_source stopping;
+    runtime_.add_receiver({options, std::move(source.consumer), make_handler_,
+                           [this] { return dispatcher_.is_unavailable(); }});
     const auto stop = [&] {
       monitor_.stopping();
-      stopping.request_stop();
+      runtime_.request_stop();
       dispatcher_.shut_down();
     };
     signals_.on_stop(stop, stop);
@@ -283,7 +204,6 @@ class ReceiveRun {
           Severity::info, "reload_ignored",
           {{"detail", "a receiver does not reload; restart it to apply a new configuration"}});
     });
-    monitor_.health().call_finished(true);
     log_.write(Severity::info, "receiver_started",
                {{"consumer", options.consumer},
                 {"store", session_.backend().shown_url},
@@ -292,10 +212,10 @@ class ReceiveRun {
                 {"runner", handler_name_},
                 {"metrics", monitor_.url()}});
     log_exposure(session_, log_);
-    auto ended = start_services();
-    if (ended) ended = receiver.run(stopping.get_token());
+    auto ended = relay_.start_with(runtime_);
+    if (ended) ended = runtime_.run();
     signals_.forget();
-    const auto counts = receiver.counts();
+    const auto& counts = runtime_.report().receiver;
     log_.write(Severity::info, "receiver_stopped",
                {{"processed", static_cast<std::int64_t>(counts.processed)},
                 {"duplicates", static_cast<std::int64_t>(counts.duplicates)},
@@ -311,14 +231,11 @@ class ReceiveRun {
   HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
-  runtime::Telemetry telemetry_;
-  observe::MeteredObserver observer_;
+  runtime::Runtime runtime_;
   receive::MessageDispatcher dispatcher_;
   AttemptServer attempts_;  // ends before the dispatcher that it calls
   std::function<receive::DeliveryHandler()> make_handler_;
   std::string handler_name_;
-  service::Runner services_{system_clock(), runtime::service_reporter(log_, session_.failures(),
-                                                                      housekeeping::lacks_role)};
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 # `relay`.
 postrider_feature(relay
-  USES events status
+  USES status
   SOURCES
     commands.hpp commands.cpp
     hosted_relay.hpp hosted_relay.cpp

@@ -73,6 +73,12 @@ Result<void> HostedRelay::start() {
   return runner_ ? runner_->start(relay_) : Result<void>();
 }
 
+Result<void> HostedRelay::start_with(runtime::Runtime& host) {
+  if (is_wanted()) host.leave_housekeeping();
+  POSTRIDER_TRY(host.start());
+  return start();
+}
+
 void HostedRelay::reload() {
   if (relay_) relay_->reload();
 }

@@ -8,6 +8,7 @@
 #include "cli/console.hpp"
 #include "cli/options.hpp"
 #include "daemon/handler_options.hpp"
+#include "runtime/assembly/runtime.hpp"
 #include "service/runner.hpp"
 
 namespace postrider::cli {
@@ -27,6 +28,8 @@ class HostedRelay {
   [[nodiscard]] bool is_wanted() const { return relay_ != nullptr; }
 
   [[nodiscard]] Result<void> start();
+  /// Starts the services of `host` first. If there is a relay, it does the housekeeping of both.
+  [[nodiscard]] Result<void> start_with(runtime::Runtime& host);
   void reload();
   /// Waits for the relay to stop. Returns the exit code of the process, given that of the host.
   [[nodiscard]] ExitCode stop(ExitCode of_host);

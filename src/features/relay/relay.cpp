@@ -1,42 +1,32 @@
 #include <algorithm>
-#include <atomic>
-#include <iterator>
 
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <postrider/relay.hpp>
-#include <postrider/saga/retention.hpp>
 
-#include "base/try.hpp"
+#include <functional>
 #include "cli/session.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
-#include "features/events/inspection.hpp"
 #include "features/relay/commands.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/relay/relay_loop.hpp"
 #include "features/relay/relay_summary.hpp"
 #include "observe/log.hpp"
-#include "observe/metered.hpp"
 #include "runtime/adoption/adopted_rows.hpp"
+#include "runtime/assembly/runtime.hpp"
 #include "runtime/excerpts/excerpt_recorder.hpp"
-#include "runtime/housekeeping/housekeeping.hpp"
-#include "runtime/monitoring/backlog_watch.hpp"
-#include "runtime/monitoring/failure_recorder.hpp"
 #include "runtime/monitoring/logging.hpp"
-#include "runtime/monitoring/pooler_warning.hpp"
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
-#include "runtime/replay/replay_service.hpp"
-#include "runtime/retention/purger.hpp"
-#include "runtime/routes/destinations.hpp"
 #include "runtime/routes/removed_routes.hpp"
-#include "runtime/routes/route_recorder.hpp"
 
 namespace postrider::cli {
 namespace {
+
+using runtime::Destinations;
 
 std::vector<config::Override> overrides_of(const RelayCommandOptions& options) {
   std::vector<config::Override> overrides;
@@ -64,7 +54,7 @@ Severity log_level(const RelayCommandOptions& options, const config::Settings& s
 /// Remembers which routes are paused, for the summary, and hands everything on.
 class PauseObserver final : public Observer {
  public:
-  explicit PauseObserver(Observer& next) : next_(next) {}
+  PauseObserver(Observer& next, PausedRoutes& paused) : next_(next), paused_(paused) {}
 
   void notice(const Notice& notice) override {
     next_.notice(notice);
@@ -72,20 +62,10 @@ class PauseObserver final : public Observer {
     if (notice.kind == NoticeKind::route_resumed) paused_.erase(notice.route);
     if (notice.kind == NoticeKind::route_stopped) paused_[notice.route] = "blocked";
   }
-  [[nodiscard]] const PausedRoutes& paused() const { return paused_; }
 
  private:
   Observer& next_;
-  PausedRoutes paused_;
-};
-
-/// Routes with their publishers, and how they may be shown.
-struct Destinations {
-  std::vector<RouteBinding> bindings;
-  ShownRoutes shown;
-  inspect::RecordedRoutes recorded;
-  bool standard_output = false;  ///< belongs to the events, so the summary goes elsewhere
-  bool jobs = false;             ///< a route makes jobs
+  PausedRoutes& paused_;
 };
 
 std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
@@ -104,45 +84,11 @@ std::optional<ExitCode> open_destinations(const Session& session, bool needs_rou
     if (const auto usable = runtime::check_excerpt_table(session); !usable)
       return console.fail("routes.keep_excerpts", usable.error());
   }
-  bool failed = false;
-  for (const auto& route_settings : settings.routes) {
-    const auto& route = route_settings.route;
-    destinations.jobs |= route.job.has_value();
-    if (route.job && route.destination.empty()) {  // workers take it from the database
-      destinations.bindings.push_back({route, nullptr});
-      destinations.recorded.push_back({route, shown_destination(route)});
-      continue;
-    }
-    auto options = runtime::options_of(route_settings);
-    options.target_store = session.backend().target_store;
-    auto found = runtime::find_route_destination(route.destination, options, session.backend());
-    if (!found) {
-      console.complain("route " + route.name, found.error().message);
-      failed = true;
-      continue;
-    }
-    if (found->standard_output && stdout_is_taken) {
-      console.complain("route " + route.name,
-                       "with --stdio -, standard output carries the handler protocol. Send this "
-                       "route to a file instead.");
-      failed = true;
-    }
-    destinations.standard_output |= found->standard_output;
-    if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
-    destinations.recorded.push_back(
-        {route, runtime::shown_address(session.loaded(), route_settings, *found)});
-    destinations.bindings.push_back({route, found->publisher()});
-  }
-  if (failed) return ExitCode::config;
+  destinations = runtime::open_destinations(session, stdout_is_taken);
+  for (const auto& problem : destinations.problems)
+    console.complain(problem.origin, problem.message);
+  if (!destinations.problems.empty()) return ExitCode::config;
   return std::nullopt;
-}
-
-RelayStore open_relay_store(const Session& session) {
-  const auto& backend = session.backend();
-  if (backend.relay_store) return backend.relay_store(session.settings().read);
-  const auto source = session.settings().read.source;
-  const bool woken = source == EventSource::notify || source == EventSource::automatic;
-  return {backend.store(), woken && backend.waker ? backend.waker() : nullptr};
 }
 
 /// A configuration that has been checked and is ready to run.
@@ -163,20 +109,24 @@ class RelayRun {
         signals_(signals),
         log_(runtime::log_options(session.settings(), log_level(options_, session.settings()),
                                   console.errors_are_terminal()),
-             system_clock()),
-        telemetry_(session.settings(), log_, session_.failures()),
-        observer_(telemetry_),
-        random_(system_random()) {}
+             system_clock()) {}
 
   /// One pass, or a drain.
   ExitCode run_once(RelayStore store, Destinations destinations) {
     runtime::log_configuration_warnings(session_, log_);
+    shown_ = destinations.shown;
+    summary_to_errors_ = destinations.standard_output;
+    runtime::Telemetry telemetry(session_.settings(), log_, session_.failures());
+    PauseObserver observer(telemetry, paused_);
     service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
     constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
     service::Services services{runtime::removed_routes_service(session_, log_, count_timeout)};
-    auto relay = make_relay(std::move(store), std::move(destinations), observer_, services);
-    if (const auto started = start(runner, services); !started)
-      return console_.fail("relay", started.error());
+    runtime::AssembledRelay assembled({session_, log_, telemetry, observer, false},
+                                      std::move(store), std::move(destinations), services);
+    auto started = telemetry.start();
+    if (started) started = runner.start(std::move(services));
+    if (!started) return console_.fail("relay", started.error());
+    auto& relay = assembled.relay();
     signals_.on_stop([&relay] { relay.request_stop(); });
     const auto moved = runtime::move_adopted_rows(
         session_, std::bind_front(&StopSignals::wait_for, &signals_), log_);
@@ -186,63 +136,20 @@ class RelayRun {
 
   /// Until a stop, or a reload; after a reload `successor` is set.
   ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
-    if (destinations.bindings.empty()) {
-      store = {};
-      return run_without_routes(daemon);
-    }
+    shown_ = destinations.shown;
     auto& monitor = daemon.monitor();
-    const auto& options = session_.settings().relay;
-    monitor.health().expect_calls(options.lease_renewal + options.store_timeout);
-    for (auto& [route, publisher] : destinations.bindings) {
-      if (publisher)
-        publisher = observe::metered(std::move(publisher), route.name, monitor.metrics());
-    }
-    observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
-    store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
-    // The services stop after the relay, whose last results they record, and before a reload starts
-    // those of the next configuration.
-    service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
-    auto services = housekeeping::services(session_, core::ProcessKind::relay, log_, observer);
-    std::ranges::move(loop_services(monitor), std::back_inserter(services));
-    auto relay = make_relay(std::move(store), std::move(destinations), observer, services);
+    runtime::Runtime work(session_, {log_, monitor.metrics(), monitor.health()});
+    work.add_relay(std::move(store), std::move(destinations), monitor.sampler());
     log_start(daemon);
-    if (const auto started = start(runner, services); !started)
-      return console_.fail("relay", started.error());
-    end_at_signal(daemon, [&relay] { relay.request_stop(); });
-    return close(relay, loop(relay));
+    if (const auto started = work.start(); !started) return console_.fail("relay", started.error());
+    end_at_signal(daemon, [&work] { work.request_stop(); });
+    const auto ran = work.run();
+    return close(work, ran ? log_stop(work.report().relay) : console_.fail("relay", ran.error()));
   }
 
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
 
  private:
-  /// It takes no lease and reads no event, so events wait for a relay that has routes.
-  ExitCode run_without_routes(Daemon& daemon) {
-    auto& monitor = daemon.monitor();
-    observe::MeteredObserver observer(telemetry_, monitor.metrics(), monitor.health());
-    service::Runner runner(system_clock(), runtime::service_reporter(log_, session_.failures()));
-    auto services = housekeeping::services(session_, core::ProcessKind::relay_without_routes, log_,
-                                           observer, &monitor.health());
-    services.push_back(
-        runtime::backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_));
-    services.push_back(runtime::failure_recorder(session_, session_.settings().relay.name));
-    log_start(daemon);
-    log_.write(Severity::warning, "no_route",
-               {{"detail",
-                 "no route is configured, so this relay delivers no events. It recovers jobs, "
-                 "fires schedules and applies retention."}});
-    if (const auto started = start(runner, services); !started)
-      return console_.fail("relay", started.error());
-    std::atomic<bool> has_ended = false;
-    end_at_signal(daemon, [&has_ended] {
-      has_ended = true;
-      has_ended.notify_all();
-    });
-    has_ended.wait(false);
-    signals_.forget();
-    runner.stop();
-    return log_stop({});
-  }
-
   /// `end` is called at a stop, and at a reload that has been accepted.
   void end_at_signal(Daemon& daemon, const std::function<void()>& end) {
     signals_.on_stop([&daemon, end] {
@@ -255,71 +162,8 @@ class RelayRun {
     });
   }
 
-  /// The background work of a loop, apart from what observes the relay itself.
-  service::Services loop_services(Monitor& monitor) {
-    return {
-        runtime::backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
-        runtime::adopted_rows_service(session_, log_),
-        runtime::failure_recorder(session_, session_.settings().relay.name),
-        runtime::replay_service(session_, log_),
-        runtime::pooler_warning_service(session_, log_),
-        runtime::removed_routes_service(session_, log_, session_.settings().relay.store_timeout),
-    };
-  }
-
-  Result<void> start(service::Runner& runner, service::Services& services) {
-    POSTRIDER_TRY(telemetry_.start());
-    return runner.start(std::exchange(services, {}));
-  }
-
-  inspect::RouteRecorderOptions recorder_options(const Destinations& destinations) {
-    // A database that has not been migrated yet is supported, so that case is no warning.
-    const auto log_unavailable = [this](const Error& error) {
-      log_.write(error.code == ErrorCode::schema_mismatch ? Severity::info : Severity::warning,
-                 "route_health_not_stored", {{"detail", error.message}});
-    };
-    return {session_.settings().relay.name, destinations.recorded, session_.backend().saga_store,
-            log_unavailable};
-  }
-
-  /// Adds the services that record what the relay does to `services`.
-  Relay make_relay(RelayStore store, Destinations destinations, Observer& observer,
-                   service::Services& services) {
-    recorder_ = std::make_shared<inspect::RouteRecorder>(recorder_options(destinations), observer,
-                                                         system_clock());
-    services.push_back(recorder_);
-    services.push_back(keep_excerpts(destinations.bindings));
-    for (auto& [route, publisher] : destinations.bindings)
-      publisher = telemetry_.traced(std::move(publisher), route.name);
-    shown_ = destinations.shown;
-    summary_to_errors_ = destinations.standard_output;
-    const auto& backend = session_.backend();
-    // Jobs come from elsewhere, too, and every daemon ends those that are lost.
-    const bool keeps_jobs = options_.loop || destinations.jobs;
-    RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
-    return Relay(std::move(store.store), std::move(destinations.bindings), relay_options(),
-                 system_clock(), *random_, *recorder_,
-                 options_.loop
-                     ? runtime::reporting_failures(
-                           with_saga_retention(runtime::purger_of(session_), backend.saga_store),
-                           session_.failures())
-                     : nullptr,
-                 keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
-  }
-
-  /// Requires: there is one binding for each configured route, in their order.
-  std::shared_ptr<runtime::ExcerptRecorder> keep_excerpts(std::vector<RouteBinding>& bindings) {
-    std::shared_ptr<runtime::ExcerptRecorder> recorder;
-    for (std::size_t i = 0; i < bindings.size(); ++i) {
-      if (!session_.settings().routes.at(i).keep_excerpts) continue;
-      if (!recorder) recorder = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
-      auto& [route, publisher] = bindings[i];
-      publisher = runtime::keeping_excerpts(std::move(publisher), route.name, recorder);
-    }
-    return recorder;
-  }
-
-  ExitCode close(Relay& relay, ExitCode code) {
+  template <class Closable>
+  ExitCode close(Closable& relay, ExitCode code) {
     signals_.forget();
     if (const auto closed = relay.close(); !closed && code == ExitCode::ok && !successor_) {
       return console_.fail("relay", closed.error());
@@ -340,22 +184,6 @@ class RelayRun {
     if (!failed) failed = daemon.reload(console);
     if (!failed) successor_ = std::move(next);
     return failed;
-  }
-
-  [[nodiscard]] RelayOptions relay_options() const {
-    auto options = session_.settings().relay;
-    options.worker_dead_after = session_.settings().worker.dead_after;
-    const auto source = session_.settings().read.source;
-    options.adaptive_polling = source != EventSource::poll && source != EventSource::wal;
-    return options;
-  }
-
-  [[nodiscard]] RelaySchedules schedules() const {
-    RelaySchedules all;
-    for (const auto& each : session_.settings().schedules)
-      all.schedules.push_back(each.schedule);
-    if (!all.schedules.empty()) all.store = session_.backend().schedule_store();
-    return all;
   }
 
   ExitCode pass(Relay& relay) {
@@ -391,7 +219,7 @@ class RelayRun {
     if (!report->drained && report->passes == session_.settings().max_passes) {
       return exit_code_of(report->total);
     }
-    const auto work_left = is_work_left(session_, *report, observer_.paused());
+    const auto work_left = is_work_left(session_, *report, paused_);
     if (!work_left) return console_.fail("relay", work_left.error());
     return *work_left || !report->total.foreign.empty() ? ExitCode::temporary : ExitCode::ok;
   }
@@ -404,12 +232,11 @@ class RelayRun {
                 {"admin", daemon.url()},
                 {"metrics", daemon.metrics_url()}});
     log_exposure(session_, log_);
-  }
-
-  ExitCode loop(Relay& relay) {
-    const auto report = relay.run();
-    if (!report) return console_.fail("relay", report.error());
-    return log_stop(*report);
+    if (!session_.settings().routes.empty()) return;
+    log_.write(Severity::warning, "no_route",
+               {{"detail",
+                 "no route is configured, so this relay delivers no events. It recovers jobs, "
+                 "fires schedules and applies retention."}});
   }
 
   ExitCode log_stop(const LoopReport& report) {
@@ -420,8 +247,8 @@ class RelayRun {
   }
 
   void print_summary(const PassReport& report) {
-    const auto text = options_.json ? summary_json(report, shown_, observer_.paused())
-                                    : summary_text(report, shown_, observer_.paused());
+    const auto text = options_.json ? summary_json(report, shown_, paused_)
+                                    : summary_text(report, shown_, paused_);
     if (summary_to_errors_) {
       console_.note(text);
     } else {
@@ -435,10 +262,7 @@ class RelayRun {
   Console& console_;
   StopSignals& signals_;
   observe::Log log_;
-  runtime::Telemetry telemetry_;
-  PauseObserver observer_;
-  std::unique_ptr<Random> random_;
-  std::shared_ptr<inspect::RouteRecorder> recorder_;
+  PausedRoutes paused_;
   ShownRoutes shown_;
   bool summary_to_errors_ = false;
   std::optional<Setup> successor_;  // written by the signal thread until `forget`
@@ -452,7 +276,7 @@ ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, Relay
     const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
     setup = std::move(*run.successor());
-    store = open_relay_store(setup.session);
+    store = runtime::open_relay_store(setup.session);
   }
 }
 
@@ -463,7 +287,7 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
     return failed;
   if (const auto hardened = harden_process(session); !hardened)
     return console.fail("configuration", hardened.error());
-  store = open_relay_store(session);
+  store = runtime::open_relay_store(session);
   if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
     return console.fail("relay", usable.error());
   }

@@ -7,44 +7,25 @@
 #include <postrider/worker.hpp>
 
 #include "cli/session.hpp"
-#include "config/secret_files.hpp"
 #include "daemon/attempt_socket.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
 #include "daemon/stop_signals.hpp"
-#include "engine/job_scheduler.hpp"
 #include "features/relay/hosted_relay.hpp"
 #include "features/sagas/saga_deadlines.hpp"
 #include "features/worker/commands.hpp"
 #include "observe/log.hpp"
-#include "observe/metered.hpp"
 #include "registry/registry.hpp"
-#include "registry/rotation.hpp"
 #include "registry/runners.hpp"
+#include "runtime/assembly/runtime.hpp"
+#include "runtime/assembly/sources.hpp"
 #include "runtime/excerpts/excerpt_recorder.hpp"
-#include "runtime/housekeeping/housekeeping.hpp"
-#include "runtime/monitoring/failure_recorder.hpp"
 #include "runtime/monitoring/logging.hpp"
-#include "runtime/monitoring/pooler_warning.hpp"
-#include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
 
 namespace postrider::cli {
 namespace {
-
-/// Makes the source read the files of [worker] again before each connection.
-void follow_secret_files(registry::Source& source, const config::Settings& settings) {
-  const auto remake = [settings]() -> Result<std::unique_ptr<TaskSource>> {
-    const auto now = config::reread(settings, "worker");
-    if (!now) return now.error();
-    const auto found = registry::find_source(now->worker_source.url, {now->worker_source});
-    if (!found) return found.error();
-    return found->source();
-  };
-  source.source = [first = std::move(source.source), files = config::files_of(settings, "worker"),
-                   remake] { return registry::with_rotation(first(), files, remake); };
-}
 
 /// A web application that suddenly becomes slow can get this many requests at once.
 constexpr std::size_t max_default_http_concurrency = 50;
@@ -102,13 +83,10 @@ class WorkerRun {
                                   console.errors_are_terminal()),
              system_clock()),
         monitor_(session.settings().metrics),
-        telemetry_(session.settings(), log_, session_.failures()),
-        observer_(telemetry_, monitor_.metrics(), monitor_.health()),
-        random_(system_random()) {}
+        runtime_(session, {log_, monitor_.metrics(), monitor_.health()}) {}
 
   ExitCode run() {
     auto options = session_.settings().worker;
-    options.batch_bytes = session_.settings().relay.batch_bytes;
     const auto& from = session_.settings().worker_source;
     const bool has_source = !from.url.empty() || !from.queue.empty();
     if (const auto faults = option_faults(command_, options, has_source); !faults.empty()) {
@@ -116,12 +94,9 @@ class WorkerRun {
         console_.complain("worker", fault);
       return ExitCode::config;
     }
-    if (has_source) {
-      auto source = registry::find_source(from.url, {from});
-      if (!source) return console_.fail("worker", source.error());
-      source_ = std::move(source).value();
-      follow_secret_files(source_, session_.settings());
-    }
+    auto source = runtime::open_task_source(session_.settings());
+    if (!source) return console_.fail("worker", source.error());
+    source_ = std::move(source).value();
     if (const auto usable = session_.backend().job_store()->check_schema(session_.deadline());
         !usable) {
       return console_.fail("worker", usable.error());
@@ -129,8 +104,8 @@ class WorkerRun {
     auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
     if (!choice) return console_.fail("worker", choice.error());
     choice->slots = options.concurrency;
-    choice->stdio_options.declare_schedules = [scheduler = scheduler_](std::string_view json) {
-      scheduler->declare(json);
+    choice->stdio_options.declare_schedules = [this](std::string_view json) {
+      runtime_.scheduler().declare(json);
     };
     if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
         nullptr) {
@@ -150,10 +125,11 @@ class WorkerRun {
       if (const auto usable = runtime::check_excerpt_table(session_); !usable) {
         return console_.fail("worker.keep_excerpts", usable.error());
       }
-      excerpts_ = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
-      *runner = runtime::keeping_excerpts(*runner, excerpts_);
+      const auto excerpts = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
+      *runner = runtime::keeping_excerpts(*runner, excerpts);
+      runtime_.add_service(excerpts);
     }
-    if (choice->stdio) saga_deadlines_ = divert_saga_deadlines(*runner, session_);
+    if (choice->stdio) runtime_.add_service(divert_saga_deadlines(*runner, session_));
     runner_ = registry::runner_name(*choice);
     return work(*runner, options);
   }
@@ -161,32 +137,23 @@ class WorkerRun {
  private:
   ExitCode work(const JobRunnerFactory& runner, const WorkerOptions& options) {
     AttemptDesk* desk = nullptr;
-    Result<std::size_t> slots = options.concurrency;
     const JobRunnerFactory noting_desk = [&](AttemptDesk& given) {
       desk = &given;
-      auto made = runner(given);
-      slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
-      return made;
+      return runner(given);
     };
-    Worker worker(
-        observe::metered(session_.backend().job_store, monitor_.metrics(), monitor_.health()),
-        observe::metered(noting_desk, monitor_.metrics()), options, system_clock(), *random_,
-        observer_, source_.source);
+    const auto slots = runtime_.add_worker(noting_desk, options, source_.source);
     if (!slots) return console_.fail("worker", slots.error());
-    if (const auto started = scheduler_->start(); !started)
-      return console_.fail("worker", started.error());
-    monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
     const auto& settings = session_.settings();
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
       return console_.fail("metrics.worker_listen", started.error());
     }
     say_started(options, *slots);
     log_exposure(session_, log_);
-    if (const auto started = start_services(); !started)
+    if (const auto started = relay_.start_with(runtime_); !started)
       return console_.fail("worker", started.error());
     const auto stop = [&] {
       monitor_.stopping();
-      worker.request_stop();
+      runtime_.request_stop();
     };
     signals_.on_stop(stop, stop);
     signals_.on_reload([&] {
@@ -195,26 +162,14 @@ class WorkerRun {
                  {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
     });
     if (!command_.exec.empty()) attempts_.start(*desk);
-    const auto report = worker.run();
+    const auto ran = runtime_.run();
     attempts_.stop();
     signals_.forget();
-    services_.request_stop();
     // Closing may end the parent, and its container with it, so the log comes first.
-    if (!report) return console_.fail("worker", report.error());
-    say_stopped(*report);
-    return report->clean() ? ExitCode::ok : ExitCode::temporary;
-  }
-
-  Result<void> start_services() {
-    if (auto started = telemetry_.start(); !started) return started;
-    if (auto started = services_.start(excerpts_); !started) return started;
-    if (auto started = services_.start(saga_deadlines_); !started) return started;
-    if (auto started = services_.start(scheduler_); !started) return started;
-    if (relay_.is_wanted()) return relay_.start();
-    auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
-    all.push_back(runtime::pooler_warning_service(session_, log_));
-    all.push_back(runtime::failure_recorder(session_, session_.settings().worker.name));
-    return services_.start(std::move(all));
+    if (!ran) return console_.fail("worker", ran.error());
+    const auto& report = runtime_.report().worker;
+    say_stopped(report);
+    return report.clean() ? ExitCode::ok : ExitCode::temporary;
   }
 
   void say_started(const WorkerOptions& options, std::size_t slots) {
@@ -269,18 +224,10 @@ class WorkerRun {
   HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
-  runtime::Telemetry telemetry_;
-  observe::MeteredObserver observer_;
-  std::unique_ptr<Random> random_;
   std::string runner_;
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
-  std::shared_ptr<service::Service> saga_deadlines_;
-  std::shared_ptr<runtime::ExcerptRecorder> excerpts_;
-  std::shared_ptr<engine::JobScheduler> scheduler_ = std::make_shared<engine::JobScheduler>(
-      session_.backend().saga_store, session_.settings().worker.heartbeat, observer_);
-  service::Runner services_{system_clock(), runtime::service_reporter(log_, session_.failures(),
-                                                                      housekeeping::lacks_role)};
+  runtime::Runtime runtime_;
 };
 
 }  // namespace

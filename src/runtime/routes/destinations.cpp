@@ -65,4 +65,9 @@ std::string shown_address(const config::Loaded& loaded, const config::RouteSetti
   return registry::displayed(quoted.substr(1, quoted.size() - 2));
 }
 
+std::string shown_destination(const Route& route) {
+  if (route.job && route.destination.empty()) return "queue " + route.job->queue;
+  return registry::displayed(route.destination);
+}
+
 }  // namespace postrider::runtime

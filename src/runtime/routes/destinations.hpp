@@ -29,4 +29,7 @@ namespace postrider::runtime {
                                         const config::RouteSettings& settings,
                                         const registry::Destination& found);
 
+/// Returns what may be shown of a route's destination, even if its secrets were not looked up.
+[[nodiscard]] std::string shown_destination(const Route& route);
+
 }  // namespace postrider::runtime

@@ -6,6 +6,7 @@
 #include <postrider/job_store.hpp>
 #include <postrider/store/postgres.hpp>
 
+#include <postrider/store/sagas.hpp>
 #include "base/try.hpp"
 #include "base/urgent_scope.hpp"
 #include "store/common/attempt_check.hpp"
@@ -146,6 +147,10 @@ class PostgresJobStore final : public JobStore {
       : connection_(options, Use::relay), listener_(options) {}
 
   JobStoreTraits traits() const override { return {"postgres", true, true}; }
+
+  std::function<std::unique_ptr<SagaStore>()> transactions() override {
+    return [options = connection_.options()] { return make_postgres_saga_store(options); };
+  }
 
   Result<void> check_schema(Deadline deadline) override {
     return compare_schema(connection_, deadline);

@@ -53,6 +53,10 @@ class SqlJobStore final : public JobStore {
     return {connection_->origin(), true, has_server(*connection_)};
   }
 
+  std::function<std::unique_ptr<SagaStore>()> transactions() override {
+    return [connection = connection_] { return make_saga_store(connection); };
+  }
+
   Result<void> check_schema(Deadline deadline) override {
     return connection_->read(deadline, [&] { return compare_schema(*connection_); });
   }

@@ -152,6 +152,7 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
   }
 
   void start(const JobRunnerFactory& runner, const Clock& clock = system_clock()) {
+    options_.housekeeping = false;  // Only the notices of the worker itself are expected.
     worker_ = std::make_unique<Worker>([this] { return shop_->jobs(); }, runner, options_, clock,
                                        *random_, notices_);
     thread_ = std::thread([this] {

@@ -193,6 +193,7 @@ class WorkerSource : public ::testing::Test {
   ~WorkerSource() override { finish(); }
 
   Worker& start() {
+    options_.housekeeping = false;  // Only the notices of the worker itself are expected.
     worker_ =
         std::make_unique<Worker>([this] { return std::make_unique<TableJobStore>(table_); },
                                  [this](AttemptDesk& desk) {

@@ -92,6 +92,7 @@ class WorkerTest : public ::testing::Test {
   ~WorkerTest() override { finish(); }
 
   Worker& make(const Clock& clock = system_clock()) {
+    options_.housekeeping = false;  // Only the notices of the worker itself are expected.
     worker_ =
         std::make_unique<Worker>([this] { return std::make_unique<TableJobStore>(table_); },
                                  [this](AttemptDesk& desk) {

@@ -1,0 +1,7 @@
+# Puts the engines and the services of one database together.
+postrider_subject(assembly
+  USES adoption excerpts housekeeping monitoring receiver replay retention routes session
+  SOURCES
+    assembled_relay.hpp assembled_relay.cpp
+    runtime.hpp runtime.cpp
+    sources.hpp sources.cpp)

@@ -1,0 +1,117 @@
+#include "runtime/assembly/assembled_relay.hpp"
+
+#include <postrider/saga/retention.hpp>
+#include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/retention/purger.hpp"
+#include "runtime/routes/destinations.hpp"
+
+namespace postrider::runtime {
+
+namespace {
+
+RelayOptions relay_options(const Session& session) {
+  auto options = session.settings().relay;
+  options.worker_dead_after = session.settings().worker.dead_after;
+  const auto source = session.settings().read.source;
+  options.adaptive_polling = source != EventSource::poll && source != EventSource::wal;
+  return options;
+}
+
+RelaySchedules relay_schedules(const Session& session) {
+  RelaySchedules all;
+  for (const auto& each : session.settings().schedules)
+    all.schedules.push_back(each.schedule);
+  if (!all.schedules.empty()) all.store = session.backend().schedule_store();
+  return all;
+}
+
+inspect::RouteRecorderOptions recorder_options(const RelayContext& context,
+                                               const Destinations& destinations) {
+  // A database that has not been migrated yet is supported, so that case is no warning.
+  const auto log_unavailable = [&log = context.log](const Error& error) {
+    log.write(error.code == ErrorCode::schema_mismatch ? Severity::info : Severity::warning,
+              "route_health_not_stored", {{"detail", error.message}});
+  };
+  return {context.session.settings().relay.name, destinations.recorded,
+          context.session.backend().saga_store, log_unavailable};
+}
+
+std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,
+                                               std::vector<RouteBinding>& bindings) {
+  std::shared_ptr<ExcerptRecorder> recorder;
+  for (std::size_t i = 0; i < bindings.size(); ++i) {
+    if (!context.session.settings().routes.at(i).keep_excerpts) continue;
+    if (!recorder) recorder = std::make_shared<ExcerptRecorder>(context.session, context.log);
+    auto& [route, publisher] = bindings[i];
+    publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
+  }
+  return recorder;
+}
+
+}  // namespace
+
+Destinations open_destinations(const Session& session, bool stdout_is_taken) {
+  Destinations destinations;
+  for (const auto& route_settings : session.settings().routes) {
+    const auto& route = route_settings.route;
+    if (route.job && route.destination.empty()) {  // Workers fetch its jobs from the database.
+      destinations.bindings.push_back({route, nullptr});
+      destinations.recorded.push_back({route, shown_destination(route)});
+      continue;
+    }
+    auto options = options_of(route_settings);
+    options.target_store = session.backend().target_store;
+    auto found = find_route_destination(route.destination, options, session.backend());
+    if (!found) {
+      destinations.problems.push_back({"route " + route.name, found.error().message});
+      continue;
+    }
+    if (found->standard_output && stdout_is_taken) {
+      destinations.problems.push_back(
+          {"route " + route.name,
+           "with --stdio -, standard output carries the handler protocol. Send this "
+           "route to a file instead."});
+    }
+    destinations.standard_output |= found->standard_output;
+    if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
+    destinations.recorded.push_back(
+        {route, shown_address(session.loaded(), route_settings, *found)});
+    destinations.bindings.push_back({route, found->publisher()});
+  }
+  return destinations;
+}
+
+RelayStore open_relay_store(const Session& session) {
+  const auto& backend = session.backend();
+  if (backend.relay_store) return backend.relay_store(session.settings().read);
+  const auto source = session.settings().read.source;
+  const bool woken = source == EventSource::notify || source == EventSource::automatic;
+  return {backend.store(), woken && backend.waker ? backend.waker() : nullptr};
+}
+
+AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
+                               Destinations destinations, service::Services& services)
+    : recorder_(std::make_shared<inspect::RouteRecorder>(recorder_options(context, destinations),
+                                                         context.observer, system_clock())) {
+  services.push_back(recorder_);
+  services.push_back(keep_excerpts(context, destinations.bindings));
+  // Jobs come from elsewhere, too, and every daemon recovers those that are lost.
+  bool recovers_jobs = context.loops;
+  for (auto& [route, publisher] : destinations.bindings) {
+    publisher = context.telemetry.traced(std::move(publisher), route.name);
+    recovers_jobs |= route.job.has_value();
+  }
+  const auto& session = context.session;
+  const auto& backend = session.backend();
+  std::unique_ptr<Purger> purger;
+  if (context.loops) {
+    purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
+                                session.failures());
+  }
+  relay_.emplace(std::move(store.store), std::move(destinations.bindings), relay_options(session),
+                 system_clock(), *random_, *recorder_, std::move(purger),
+                 recovers_jobs ? backend.job_store() : nullptr, relay_schedules(session),
+                 RelayScaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr});
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,54 @@
+#pragma once
+/// \file
+/// A relay as its configuration describes it, for single passes and for a loop.
+
+#include <memory>
+#include <optional>
+#include <postrider/relay.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+#include "runtime/monitoring/telemetry.hpp"
+#include "runtime/routes/route_recorder.hpp"
+#include "runtime/session/session.hpp"
+
+namespace postrider::runtime {
+
+/// The routes with their publishers, in the order of the configuration.
+struct Destinations {
+  std::vector<RouteBinding> bindings;
+  /// The name and the URL, without secrets, of each route that creates no jobs.
+  std::vector<std::pair<std::string, std::string>> shown;
+  inspect::RecordedRoutes recorded;
+  bool standard_output = false;           ///< A route writes there, so nothing else should.
+  std::vector<config::Problem> problems;  ///< With any of these, the rest cannot be used.
+};
+
+/// These two connect nothing.
+[[nodiscard]] Destinations open_destinations(const Session& session, bool stdout_is_taken);
+[[nodiscard]] RelayStore open_relay_store(const Session& session);
+
+/// Ownership: a relay borrows all of these.
+struct RelayContext {
+  const Session& session;
+  observe::Log& log;
+  Telemetry& telemetry;
+  Observer& observer;
+  bool loops = true;
+};
+
+class AssembledRelay {
+ public:
+  /// Appends to `services` what records the relay's work. Stop them after the relay.
+  AssembledRelay(const RelayContext& context, RelayStore store, Destinations destinations,
+                 service::Services& services);
+
+  [[nodiscard]] Relay& relay() { return *relay_; }
+
+ private:
+  const std::unique_ptr<Random> random_ = system_random();
+  const std::shared_ptr<inspect::RouteRecorder> recorder_;
+  std::optional<Relay> relay_;
+};
+
+}  // namespace postrider::runtime

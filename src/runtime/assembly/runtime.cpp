@@ -1,0 +1,189 @@
+#include "runtime/assembly/runtime.hpp"
+
+#include <algorithm>
+#include <future>
+#include <iterator>
+#include <utility>
+#include <vector>
+#include "runtime/adoption/adopted_rows.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/monitoring/backlog_watch.hpp"
+#include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/pooler_warning.hpp"
+#include "runtime/monitoring/service_reporter.hpp"
+#include "runtime/receiver/receiver_watch.hpp"
+#include "runtime/replay/replay_service.hpp"
+#include "runtime/routes/removed_routes.hpp"
+#include "values/message_decoding.hpp"
+
+namespace postrider::runtime {
+
+Runtime::Runtime(const Session& session, const Monitoring& monitoring)
+    : session_(session),
+      monitoring_(monitoring),
+      telemetry_(session.settings(), monitoring.log, session.failures()),
+      observer_(telemetry_, monitoring.metrics, monitoring.health),
+      scheduler_(std::make_shared<engine::JobScheduler>(
+          session.backend().saga_store, session.settings().worker.heartbeat, observer_)) {}
+
+void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler) {
+  add_service(backlog_watch_service(session_.settings(), sampler, telemetry_));
+  if (destinations.bindings.empty()) return;
+  const auto& [log, metrics, health] = monitoring_;
+  const auto& options = session_.settings().relay;
+  health.expect_calls(options.lease_renewal + options.store_timeout);
+  for (auto& [route, publisher] : destinations.bindings) {
+    if (publisher) publisher = observe::metered(std::move(publisher), route.name, metrics);
+  }
+  store.store = observe::metered(std::move(store.store), metrics, health);
+  add_service(adopted_rows_service(session_, log));
+  add_service(replay_service(session_, log));
+  add_service(removed_routes_service(session_, log, options.store_timeout));
+  relay_.emplace(RelayContext{session_, log, telemetry_, observer_}, std::move(store),
+                 std::move(destinations), services_);
+}
+
+Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOptions options,
+                                        const TaskSourceFactory& source) {
+  options.batch_bytes = session_.settings().relay.batch_bytes;
+  options.housekeeping = false;  // The services do it, and share it with other processes.
+  Result<std::size_t> slots = options.concurrency;
+  const JobRunnerFactory noting_slots = [&](AttemptDesk& desk) {
+    auto made = runner(desk);
+    slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
+    return made;
+  };
+  worker_.emplace(
+      observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health),
+      observe::metered(noting_slots, monitoring_.metrics), options, observer_, source);
+  if (!slots) return slots;
+  POSTRIDER_TRY(scheduler_->start());
+  add_service(scheduler_);
+  monitoring_.health.expect_calls(options.heartbeat + options.store_timeout);
+  return slots;
+}
+
+void Runtime::add_receiver(ReceiverParts parts) {
+  if (parts.options.queue.empty()) parts.options.queue = name_for(parts.consumer->traits().queue);
+  receiver_ = std::move(parts);
+  // A receiver makes no regular calls by which it could be judged, and its caller has just made one.
+  monitoring_.health.call_finished(true);
+}
+
+void Runtime::add_service(std::shared_ptr<service::Service> service) {
+  services_.push_back(std::move(service));
+}
+
+Result<void> Runtime::start() {
+  if (keeps_house_) add_housekeeping();
+  const bool may_lack_role = !relay_ && (worker_ || receiver_);
+  runner_.emplace(system_clock(),
+                  service_reporter(monitoring_.log, session_.failures(),
+                                   may_lack_role ? housekeeping::lacks_role : nullptr));
+  POSTRIDER_TRY(telemetry_.start());
+  return runner_->start(std::exchange(services_, {}));
+}
+
+Result<void> Runtime::run() {
+  using Part = Result<void> (Runtime::*)();
+  std::vector<Part> parts;
+  if (relay_) parts.push_back(&Runtime::run_relay);
+  if (receiver_) parts.push_back(&Runtime::run_receiver);
+  if (worker_) parts.push_back(&Runtime::run_worker);
+  if (parts.empty()) return await_stop();
+
+  // However a part ends, even by an exception, the others must stop before they can be joined.
+  const auto stop_once = [](Runtime* self) {
+    if (self->stop_.request_stop()) self->stop_engines();
+  };
+  using StopAtExit = std::unique_ptr<Runtime, decltype(stop_once)>;
+  const auto run_part = [&](Part part) {
+    const StopAtExit stopping(this, stop_once);
+    return (this->*part)();
+  };
+  std::vector<std::future<Result<void>>> others;
+  const StopAtExit stopping_others(this, stop_once);
+  for (std::size_t i = 0; i + 1 < parts.size(); ++i)
+    others.push_back(std::async(std::launch::async, run_part, parts[i]));
+  auto first = run_part(parts.back());
+  for (auto& other : others) {
+    if (auto ended = other.get(); first) first = std::move(ended);
+  }
+  // Closing a relay can still produce results for the services to record.
+  if (!relay_) runner_->request_stop();
+  return first;
+}
+
+void Runtime::request_stop() noexcept {
+  stop_.request_stop();
+  stop_engines();
+}
+
+Result<void> Runtime::close() {
+  return relay_ ? relay_->relay().close() : Result<void>();
+}
+
+core::ProcessKind Runtime::kind() const {
+  if (relay_) return core::ProcessKind::relay;
+  if (worker_) return core::ProcessKind::worker;
+  return receiver_ ? core::ProcessKind::receiver : core::ProcessKind::relay_without_routes;
+}
+
+std::string Runtime::process_name() const {
+  const auto& settings = session_.settings();
+  if (kind() == core::ProcessKind::receiver)
+    return name_for("receiver " + settings.receive.consumer);
+  return kind() == core::ProcessKind::worker ? settings.worker.name : settings.relay.name;
+}
+
+void Runtime::add_housekeeping() {
+  auto& log = monitoring_.log;
+  auto* const health =
+      kind() == core::ProcessKind::relay_without_routes ? &monitoring_.health : nullptr;
+  std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health),
+                    std::back_inserter(services_));
+  add_service(failure_recorder(session_, process_name()));
+  if (relay_ || worker_) add_service(pooler_warning_service(session_, log));
+}
+
+Result<void> Runtime::run_relay() {
+  report_.relay = POSTRIDER_TRY(relay_->relay().run());
+  return {};
+}
+
+Result<void> Runtime::run_worker() {
+  report_.worker = POSTRIDER_TRY(worker_->run());
+  return {};
+}
+
+Result<void> Runtime::run_receiver() {
+  auto& parts = *receiver_;
+  ReceiverWatch watch(parts.options.consumer, parts.options.queue, monitoring_.metrics,
+                      monitoring_.health);
+  const auto make_handler = [&] { return watch.timed(parts.make_handler()); };
+  Receiver receiver(parts.options, std::move(parts.consumer),
+                    receive::detached_inbox(session_.backend().inbox_operations, make_handler,
+                                            session_.settings().relay.store_timeout),
+                    observer_);
+  service::Runner watching(system_clock());
+  POSTRIDER_TRY(watching.start(watch.services(receiver, parts.is_handler_down, session_)));
+  auto ended = receiver.run(stop_.get_token());
+  report_.receiver = receiver.counts();
+  return ended;
+}
+
+Result<void> Runtime::await_stop() {
+  std::promise<void> stopped;
+  const auto future = stopped.get_future();
+  const std::stop_callback notify(stop_.get_token(), [&stopped] { stopped.set_value(); });
+  future.wait();
+  runner_->stop();
+  return {};
+}
+
+void Runtime::stop_engines() noexcept {
+  if (relay_) relay_->relay().request_stop();
+  if (worker_) worker_->request_stop();
+}
+
+}  // namespace postrider::runtime

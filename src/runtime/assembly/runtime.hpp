@@ -1,0 +1,105 @@
+#pragma once
+/// \file
+/// Runs the background work of one database: a relay, a worker and a receiver in any combination,
+/// with the services that each needs. `App` and the daemons of the program are built on it.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <postrider/receiver.hpp>
+#include <postrider/worker.hpp>
+#include <stop_token>
+#include <string>
+#include "core/housekeeping/housekeeping_plan.hpp"
+#include "engine/job_scheduler.hpp"
+#include "observe/metered.hpp"
+#include "observe/sampler.hpp"
+#include "runtime/assembly/assembled_relay.hpp"
+#include "runtime/receiver/detached_inbox.hpp"
+
+namespace postrider::runtime {
+
+/// What outlives a runtime, and what several runtimes of a process may share.
+struct Monitoring {
+  observe::Log& log;
+  observe::Metrics& metrics;
+  observe::Health& health;
+};
+
+struct ReceiverParts {
+  ReceiverOptions options;
+  std::unique_ptr<Consumer> consumer;
+  std::function<receive::DeliveryHandler()> make_handler;
+  std::function<bool()> is_handler_down = [] { return false; };
+};
+
+struct RunReport {
+  LoopReport relay;
+  WorkerReport worker;
+  ReceiverCounts receiver;
+};
+
+/// Add each part at most once, and then call `start` and `run`. The destructor closes the engines,
+/// then stops the services that record their results, and last the exporters.
+///
+/// Ownership: borrows `session` and `monitoring`.
+/// Thread safety: `request_stop` from any thread once the parts are added; the rest from one.
+class Runtime {
+ public:
+  /// Requires: the settings have passed `check_telemetry`.
+  Runtime(const Session& session, const Monitoring& monitoring);
+
+  /// A relay without routes takes no lease, so events wait for a relay that has routes.
+  /// Ownership: borrows `sampler`.
+  void add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler);
+  /// Returns how many jobs the runner runs at once. The runner may fork, because no thread of this
+  /// object has started yet. Errors: those of the runner and of the declared schedules.
+  [[nodiscard]] Result<std::size_t> add_worker(const JobRunnerFactory& runner,
+                                               WorkerOptions options,
+                                               const TaskSourceFactory& source);
+  void add_receiver(ReceiverParts parts);
+  void add_service(std::shared_ptr<service::Service> service);
+  /// Leaves the housekeeping to another runtime of this process, which has the relay.
+  void leave_housekeeping() { keeps_house_ = false; }
+
+  /// Starts the services. Errors: `limit_exceeded` if there are no threads for them.
+  [[nodiscard]] Result<void> start();
+  /// Runs until `request_stop`, or until one part fails, which stops the others.
+  [[nodiscard]] Result<void> run();
+  /// A second call ends the grace period of running jobs.
+  void request_stop() noexcept;
+  /// Releases the relay's leases.
+  Result<void> close();
+
+  [[nodiscard]] Observer& observer() { return observer_; }
+  [[nodiscard]] engine::JobScheduler& scheduler() { return *scheduler_; }
+  /// Requires: `run` has returned.
+  [[nodiscard]] const RunReport& report() const { return report_; }
+
+ private:
+  [[nodiscard]] core::ProcessKind kind() const;
+  /// Returns the name under which operators see this process's failures.
+  [[nodiscard]] std::string process_name() const;
+  void add_housekeeping();
+  Result<void> run_relay();
+  Result<void> run_worker();
+  Result<void> run_receiver();
+  Result<void> await_stop();
+  void stop_engines() noexcept;
+
+  const Session& session_;
+  const Monitoring monitoring_;
+  Telemetry telemetry_;
+  observe::MeteredObserver observer_;
+  const std::shared_ptr<engine::JobScheduler> scheduler_;
+  bool keeps_house_ = true;
+  std::stop_source stop_;
+  RunReport report_;
+  service::Services services_;  ///< those that have not been started
+  std::optional<service::Runner> runner_;
+  std::optional<AssembledRelay> relay_;
+  std::optional<Worker> worker_;
+  std::optional<ReceiverParts> receiver_;
+};
+
+}  // namespace postrider::runtime
