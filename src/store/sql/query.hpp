@@ -68,6 +68,9 @@ class Query {
   virtual bool queue(Then /*then*/) { return false; }
   /// Runs a statement whose answer is not needed, if possible without a round trip of its own.
   Result<void> run_queued() { return queue(Then::more) ? Result<void>() : run(); }
+  /// Makes the bound SELECT one part of a UNION ALL, and unbinds everything for the next part.
+  /// Returns false, and does nothing, on a database whose statements are prepared.
+  virtual bool add_to_union() { return false; }
 
   /// Goes to the next row. Returns false at the end and after an error.
   virtual bool next() = 0;
@@ -145,6 +148,7 @@ class AnyQuery final : public Query {
   }
 
   bool queue(Then then) override { return to_->queue(then); }
+  bool add_to_union() override { return to_->add_to_union(); }
   bool next() override { return to_->next(); }
   Result<void> result() const override { return to_->result(); }
   bool is_null(int column) const override { return to_->is_null(column); }

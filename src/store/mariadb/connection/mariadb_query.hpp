@@ -122,6 +122,10 @@ class MariadbQuery : public Query {
   /// Of a SELECT: ends one part of a UNION ALL with what is bound; the next one begins with nothing
   /// bound.
   MariadbQuery& end_part();
+  bool add_to_union() override {
+    end_part();
+    return true;
+  }
 
   bool queue(Then then) override;
   bool next() override;
