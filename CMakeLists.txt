@@ -41,6 +41,7 @@ set(postrider_folders
     src/engine
     src/saga
     src/store/sql
+    src/client
     src/store/adoption
     src/store/memory
     src/store/sqlite

@@ -2,10 +2,10 @@
 # and postrider::relay of a subdirectory, or the module postrider-sqlite of pkg-config. The folders
 # behind a component are our own affair. A component is in the build when its folders are.
 postrider_component(outbox
-  DESCRIPTION "Events and receipts as values, typed events, and the seams of stores and publishers"
+  DESCRIPTION "Events, jobs and receipts in a transaction, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
-  LIBRARIES store_sql store_common publisher_common consumer_common consumer_pull broker_common
-            values base)
+  LIBRARIES client store_sql store_common publisher_common consumer_common consumer_pull
+            broker_common values base)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
   LIBRARIES saga engine tables service core schedule)

@@ -1,18 +1,23 @@
 #pragma once
 /// \file
-/// For applications on PostgreSQL with libpqxx (6.4): events and receipts inside a transaction of
-/// their own.
+/// For applications on PostgreSQL with libpqxx 6.4, 7 or 8. With this header, every call of
+/// postrider/client.hpp takes a transaction of libpqxx.
 ///
-///     postrider::PqxxOutbox outbox;
-///     pqxx::work transaction(connection);
+///     pqxx::work tx(connection);
 ///     … INSERT INTO orders …
-///     const auto id = outbox.add(transaction, event);
-///     if (id) transaction.commit();
+///     postrider::add(tx, OrderPlaced{17});
+///     tx.commit();
+///
+/// `PqxxOutbox` and `PqxxInbox` return their errors instead of throwing them.
+/// Cost: each call has one more round trip than with libpq, which checks the transaction.
 ///
 /// Header-only and compiled by its user alone, so that Postrider itself does not depend on libpqxx.
 /// Exceptions: what libpqxx throws is turned into an `Error`.
 /// Thread safety: as `PostgresOutbox`.
 
+#include <charconv>
+#include <concepts>
+#include <cstddef>
 #include <span>
 #include <string>
 #include <utility>
@@ -20,11 +25,64 @@
 
 #include <pqxx/pqxx>
 
+#include <postrider/client.hpp>
 #include <postrider/libpq.hpp>
 #include <postrider/outbox.hpp>
 #include <postrider/postgres_driver.hpp>
 
 namespace postrider {
+
+namespace pqxx_parts {
+
+enum class Format : bool { text, binary };
+
+/// Each major version passes a list of parameters in its own way.
+inline pqxx::result execute(pqxx::transaction_base& transaction, const std::string& sql,
+                            const std::vector<std::string>& values, Format format) {
+#if PQXX_VERSION_MAJOR * 100 + PQXX_VERSION_MINOR < 706
+  if (format == Format::text)
+    return transaction.exec_params(sql, pqxx::prepare::make_dynamic_params(values));
+  std::vector<pqxx::binarystring> bytes;
+  for (const auto& value : values)
+    bytes.emplace_back(value.data(), value.size());
+  return transaction.exec_params(sql, pqxx::prepare::make_dynamic_params(bytes));
+#else
+  pqxx::params parameters;
+  for (const auto& value : values) {
+    if (format == Format::text) {
+      parameters.append(pqxx::zview(value));
+    } else {
+      parameters.append(pqxx::binary_cast(value));
+    }
+  }
+#if PQXX_VERSION_MAJOR * 100 + PQXX_VERSION_MINOR < 710
+  return transaction.exec_params(sql, parameters);
+#else
+  return transaction.exec(sql, parameters);
+#endif
+#endif
+}
+
+/// The words of an exception are not shown: they quote the server, which may quote values.
+template <class T, class Call>
+Result<T> guarded(std::string_view doing, Call call) {
+  try {
+    return call();
+  } catch (const pqxx::sql_error& error) {
+    return postgres_error(error.sqlstate(), "", "", doing);
+  } catch (const pqxx::broken_connection&) {
+    return postgres_error("", "", "", doing);
+  } catch (const pqxx::usage_error&) {
+    return Error{ErrorCode::no_transaction, Disposition::reject,
+                 "libpqxx does not take statements in this transaction now: it has ended, or "
+                 "something else of it is still open. Use a fresh one.",
+                 "postgres", ""};
+  } catch (const pqxx::failure&) {
+    return postgres_error("XX000", "", "", doing);
+  }
+}
+
+}  // namespace pqxx_parts
 
 /// A transaction of libpqxx as a driver. Ownership: borrows the transaction.
 class PqxxDriver final : public PostgresDriver {
@@ -39,19 +97,16 @@ class PqxxDriver final : public PostgresDriver {
     }
     // Asked by `exec`, which refuses a transaction that has ended: `exec_params` of libpqxx 6.4
     // does not, and would commit the event by itself.
-    return guarded<void>("client_encoding", [&]() -> Result<void> {
+    return pqxx_parts::guarded<void>("client_encoding", [&]() -> Result<void> {
       const auto encoding = transaction_->exec("SELECT current_setting('client_encoding')");
       return check_client_encoding(encoding.at(0).at(0).c_str());
     });
   }
 
   Result<PostgresAnswer> run(const PostgresCall& call) override {
-    return guarded<PostgresAnswer>(call.name, [&]() -> Result<PostgresAnswer> {
-      std::vector<pqxx::binarystring> values;
-      for (const auto& parameter : call.parameters) {
-        values.emplace_back(parameter.data(), parameter.size());
-      }
-      return read(transaction_->exec_params(call.sql, pqxx::prepare::make_dynamic_params(values)));
+    return pqxx_parts::guarded<PostgresAnswer>(call.name, [&]() -> Result<PostgresAnswer> {
+      return read(pqxx_parts::execute(*transaction_, call.sql, call.parameters,
+                                      pqxx_parts::Format::binary));
     });
   }
 
@@ -70,26 +125,72 @@ class PqxxDriver final : public PostgresDriver {
     return answer;
   }
 
-  /// The words of an exception are not shown: they quote the server, which may quote values.
-  template <class T, class Call>
-  static Result<T> guarded(std::string_view doing, Call call) {
-    try {
-      return call();
-    } catch (const pqxx::sql_error& error) {
-      return postgres_error(error.sqlstate(), "", "", doing);
-    } catch (const pqxx::broken_connection&) {
-      return postgres_error("", "", "", doing);
-    } catch (const pqxx::failure&) {
-      return postgres_error("XX000", "", "", doing);
-    } catch (const pqxx::usage_error&) {
-      return Error{ErrorCode::no_transaction, Disposition::reject,
-                   "libpqxx does not take statements in this transaction now: it has ended, or "
-                   "something else of it is still open. Use a fresh one.",
-                   "postgres", ""};
+  pqxx::transaction_base* transaction_;
+};
+
+/// The same for postrider/client.hpp.
+///
+/// Requires: `DateStyle` and `bytea_output` have their defaults. Reading a time or bytes is
+/// `unsupported` otherwise.
+class PqxxSqlDriver final : public SqlDriver {
+ public:
+  explicit PqxxSqlDriver(pqxx::transaction_base& transaction) : transaction_(&transaction) {}
+
+  [[nodiscard]] SqlDialect dialect() const override { return SqlDialect::postgres; }
+  Result<void> check_transaction() override {
+    return PqxxDriver(*transaction_).check_transaction();
+  }
+
+  Result<SqlTextRows> run(const SqlStatement& statement) override {
+    return pqxx_parts::guarded<SqlTextRows>(statement.name, [&] {
+      return read(pqxx_parts::execute(*transaction_, statement.sql, statement.values,
+                                      pqxx_parts::Format::text));
+    });
+  }
+
+ private:
+  static constexpr pqxx::oid bytea_type = 17;
+  static constexpr pqxx::oid timestamptz_type = 1184;
+
+  static Result<SqlTextRows> read(const pqxx::result& result) {
+    SqlTextRows answer;
+    answer.affected = static_cast<std::int64_t>(result.affected_rows());
+    for (const auto& row : result) {
+      auto& values = answer.rows.emplace_back();
+      for (const auto& field : row) {
+        auto& value = values.emplace_back();
+        if (field.is_null()) continue;
+        const std::string_view text(field.c_str(), field.size());
+        if ((field.type() == bytea_type && !text.starts_with("\\x")) ||
+            (field.type() == timestamptz_type && text.find('-') != 4 &&
+             !text.ends_with("infinity"))) {
+          return Error{
+              ErrorCode::unsupported, Disposition::stop,
+              "the server's answer cannot be read. Set DateStyle to ISO and bytea_output to hex.",
+              "postgres", ""};
+        }
+        value = field.type() == bytea_type ? from_hex(text.substr(2)) : std::string(text);
+      }
     }
+    return answer;
+  }
+
+  static std::string from_hex(std::string_view digits) {
+    std::string bytes;
+    for (; digits.size() >= 2; digits.remove_prefix(2)) {
+      unsigned byte = 0;
+      std::from_chars(digits.data(), digits.data() + 2, byte, 16);
+      bytes += static_cast<char>(byte);
+    }
+    return bytes;
   }
 
   pqxx::transaction_base* transaction_;
+};
+
+template <std::derived_from<pqxx::transaction_base> Handle>
+struct SqlDriverFor<Handle> {
+  using type = PqxxSqlDriver;
 };
 
 /// Writes events. The contract stands at `Outbox`, the errors at `PostgresOutbox`. Cost: one more

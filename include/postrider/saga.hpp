@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 
+#include <postrider/client.hpp>
 #include <postrider/saga/builder.hpp>
 #include <postrider/saga/instance.hpp>
 #include <postrider/saga/store.hpp>
@@ -62,5 +63,18 @@ class Sagas {
   class Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+/// Starts an instance in the application's transaction, and returns its id. Whoever has registered
+/// the same definition drives it.
+///
+/// Errors: throws those of `Sagas::add` and `Sagas::start` as an `Exception`.
+/// Cost: it checks the definition in each call, which `Sagas::start` does not.
+template <class Data>
+std::string start_saga(const Transaction& tx, const Saga<Data>& definition,
+                       const std::type_identity_t<Data>& saga_data) {
+  Sagas sagas;
+  sagas.add(definition).value();
+  return sagas.start(tx, definition, saga_data).value();
+}
 
 }  // namespace postrider

@@ -180,31 +180,6 @@ Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot) {
   return request;
 }
 
-std::string options_of(const EnqueueRequest& request) {
-  const auto& policy = request.policy;
-  nlohmann::json options{{"priority", policy.priority},
-                         {"retry_delays", nlohmann::json::array()},
-                         {"timeout_ms", request.timeout.count()},
-                         {"timeout_limit_ms", policy.timeout_limit.count()},
-                         {"on_worker_death", to_string(policy.on_worker_death)},
-                         {"max_deaths", policy.max_deaths}};
-  for (const auto delay : request.retry_delays)
-    options["retry_delays"].push_back(delay.count());
-  if (!policy.serial_key.empty()) {
-    options["serial_key"] = policy.serial_key;
-    options["serial_limit"] = policy.serial_limit;
-  }
-  if (!policy.unique_key.empty()) options["unique_key"] = policy.unique_key;
-  if (!policy.fairness_key.empty()) options["fairness_key"] = policy.fairness_key;
-  if (policy.expires_after.count() > 0) options["expires_after_ms"] = policy.expires_after.count();
-  for (const auto& [name, member] : hook_members) {
-    if (!(policy.hooks.*member).empty()) options["hooks"][std::string(name)] = policy.hooks.*member;
-  }
-  for (const auto& [name, value] : request.event.headers)
-    options["headers"][name] = value;
-  return options.dump();
-}
-
 Result<std::vector<JobSchedule>> parse_declared_schedules(std::string_view json) {
   std::vector<JobSchedule> schedules;
   if (json.empty()) return schedules;

@@ -30,9 +30,6 @@ struct JobSchedule {
 /// Errors: `invalid_argument` and `limit_exceeded`. No message quotes the payload or a header.
 [[nodiscard]] Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot);
 
-/// Returns the `JobSchedule::options` that make jobs like `request`.
-[[nodiscard]] std::string options_of(const EnqueueRequest& request);
-
 /// Reads and checks the `schedules` of a handler's `hello`, and sorts them by name. An empty string
 /// means that there are none.
 ///

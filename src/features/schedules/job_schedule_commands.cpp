@@ -9,6 +9,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/schedules/commands.hpp"
+#include "store/common/job_options_codec.hpp"
 #include "tables/job_schedule_table.hpp"
 #include "tables/tables.hpp"
 
@@ -23,7 +24,7 @@ Result<tables::JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
   const auto request = POSTRIDER_TRY(enqueue_request_of(job));
   tables::JobSchedule schedule{options.schedule,     options.cron,
                                options.time_zone,    job.name,
-                               request.policy.queue, tables::options_of(request),
+                               request.policy.queue, store::encode_job_options(request),
                                request.event.payload};
   POSTRIDER_TRY(tables::job_of(schedule, Timestamp()));
   return schedule;

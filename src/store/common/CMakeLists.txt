@@ -10,6 +10,7 @@ postrider_library(store_common
     event_row.cpp
     headers_codec.cpp
     hooks_codec.hpp hooks_codec.cpp
+    job_options_codec.hpp job_options_codec.cpp
     job_results.hpp
     job_without_event.hpp
     finders/keyless_search.hpp finders/keyless_search.cpp

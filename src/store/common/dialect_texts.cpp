@@ -96,6 +96,7 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      ", coalesce(e.slot, ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, "
      "e.id::text)))::bit(14)::integer)",
      ", e.slot"},
+    {"{key_column}", "key", "key", "`key`"},
     {"{not_current}", "0", "false", "NULL"},
     {"{row_order}", "rowid", "id", "id"},
     // MariaDB has generated columns where the others have partial indexes.

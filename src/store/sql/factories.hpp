@@ -35,6 +35,8 @@ using SharedConnection = std::shared_ptr<Connection>;
 [[nodiscard]] std::unique_ptr<Purger> make_purger(SharedConnection reader, SharedConnection writer);
 [[nodiscard]] std::unique_ptr<SagaStore> make_saga_store(SharedConnection connection);
 [[nodiscard]] std::unique_ptr<SqlSession> make_sql_session(std::unique_ptr<Borrowed> connection);
+/// Returns null for a `SqlSession` that is not ours.
+[[nodiscard]] Session* session_behind(SqlSession& session);
 
 /// Decodes one of the store's read marks; see `TableReader::progress_of`.
 using DecodeProgress = std::optional<ReadProgress> (*)(const std::string& mark);

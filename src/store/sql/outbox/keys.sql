@@ -3,7 +3,7 @@
 -- name: keys_claim
 -- Takes the key for an event that is about to be written, unless it is taken. Waits for a
 -- transaction that is taking it. Primary key.
-INSERT INTO {schema}{prefix}outbox_keys (scope, `key`, event_id, content_hash)
+INSERT INTO {schema}{prefix}outbox_keys (scope, {key_column}, event_id, content_hash)
 VALUES (:scope, :key, :event_id, :content_hash)
 {if_absent};
 
@@ -14,7 +14,7 @@ SELECT k.event_id,
   CASE k.content_hash WHEN :content_hash THEN 'same' ELSE 'other' END AS content
 FROM {schema}{prefix}outbox_keys AS k
 WHERE k.scope = :scope
-  AND k.`key` = :key
+  AND k.{key_column} = :key
 {latest_version};
 
 -- name: keys_purgeable

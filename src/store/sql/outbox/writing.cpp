@@ -14,10 +14,8 @@ Result<std::vector<EventId>> insert_all(Session& session, std::span<const NewEve
   return made;
 }
 
-Result<EventId> insert_once(Session& session, const NewEvent& event, const IdempotencyKey& key,
-                            OutboxIds& ids) {
-  const auto id = ids.id_of(event);
-  const auto hash = content_hash(event);
+Result<std::optional<EventId>> claim_key(Session& session, const IdempotencyKey& key,
+                                         const ContentHash& hash, const EventId& id) {
   const auto bind_key = [&](Query& row) -> Query& {
     row.bind(":scope", key.scope).bind(":key", key.key);
     return row.bind_bytes(":content_hash", bytes_of(hash));
@@ -25,10 +23,7 @@ Result<EventId> insert_once(Session& session, const NewEvent& event, const Idemp
   auto claim = session.named("keys_claim");
   const auto claimed = session.inserted_by(bind_key(claim).bind_id(":event_id", id.value()));
   if (!claimed) return claimed.error();
-  if (*claimed) {
-    if (auto written = session.insert_event(event, id); !written) return written.error();
-    return id;
-  }
+  if (*claimed) return std::optional<EventId>();
 
   auto earlier = session.named("keys_get");
   if (!bind_key(earlier).next()) {
@@ -37,7 +32,17 @@ Result<EventId> insert_once(Session& session, const NewEvent& event, const Idemp
   if (earlier.text(1) != "same") return key_was_reused(session.origin());
   const auto earlier_id = Uuid::parse(earlier.text(0));
   if (!earlier_id) return earlier_id.error();
-  return EventId(*earlier_id);
+  return std::optional(EventId(*earlier_id));
+}
+
+Result<EventId> insert_once(Session& session, const NewEvent& event, const IdempotencyKey& key,
+                            OutboxIds& ids) {
+  const auto id = ids.id_of(event);
+  const auto earlier = claim_key(session, key, content_hash(event), id);
+  if (!earlier) return earlier.error();
+  if (*earlier) return **earlier;
+  if (auto written = session.insert_event(event, id); !written) return written.error();
+  return id;
 }
 
 Result<EventId> SqlOutbox::add(Borrowed&& connection, const NewEvent& event) {

@@ -1,0 +1,16 @@
+# postrider/client.hpp: the calls that join an application's transaction, on any SQL database.
+postrider_library(client
+  SOURCES
+    call.hpp call.cpp
+    driver_session.cpp
+    enqueueing.cpp
+    events.hpp events.cpp
+    job_request.hpp job_request.cpp
+    receipts.cpp
+    schedules.cpp
+    statements.cpp
+    stored_jobs.cpp
+  DEPENDS base values store_common store_sql
+  PRIVATE_DEPENDS postrider_dep_fmt)
+
+postrider_embed_sql(client FILES sql/reading.sql sql/writing.sql)

@@ -1,0 +1,123 @@
+#include "client/call.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+
+#include <postrider/handles.hpp>
+
+#include "client_sql.hpp"
+#include "store/sql/factories.hpp"
+#include "values/name_check.hpp"
+
+namespace postrider::client {
+namespace {
+
+constexpr std::size_t max_part_rows = 1000;
+constexpr std::size_t max_part_bytes = 8U << 20U;
+
+/// In the order in which stored_jobs.cpp reads them.
+constexpr std::string_view job_info_source =
+    "d.event_seq, d.route, d.attempts + d.generation - 1, {first_job_id}, d.job, d.queue, "
+    "d.status, "
+    "d.attempts, d.priority, d.failure_code, d.failure_detail, e.created_at, d.available_at, "
+    "d.dispatched_at, d.finished_at, e.payload, r.result, d.percent, d.note";
+constexpr std::array client_words = {
+    store::Placeholder{"{job_info}", job_info_source, job_info_source, job_info_source},
+    store::Placeholder{"{inserted}", "excluded.@", "excluded.@", "VALUES(@)"}};
+
+store::Session& unchecked_session(const Transaction& tx) {
+  auto* const session = store::session_behind(tx.session());
+  if (session == nullptr) refuse("this SqlSession is not Postrider's. Write a SqlDriver instead.");
+  return *session;
+}
+
+Result<void> check_open(store::Session& session) {
+  auto* const borrowed = dynamic_cast<store::Borrowed*>(&session);
+  if (borrowed == nullptr) return {};
+  if (auto checked = borrowed->check_names(); !checked) return checked;
+  return borrowed->check_transaction();
+}
+
+struct ThreadIds {
+  pid_t process = getpid();
+  std::unique_ptr<Random> random = system_random();
+  IdGenerator generator{system_clock(), *random};
+};
+
+}  // namespace
+
+void refuse(std::string message) {
+  throw Exception(invalid_value(std::move(message)));
+}
+
+store::Session& session_of(const Transaction& tx) {
+  auto& session = unchecked_session(tx);
+  check_open(session).value();
+  return session;
+}
+
+Reading reading_of(const Transaction& tx) {
+  auto& session = unchecked_session(tx);
+  const auto open = check_open(session);
+  if (!open && open.error().code != ErrorCode::no_transaction) throw Exception(open.error());
+  return {session, open.ok()};
+}
+
+store::AnyQuery statement(store::Session& session, std::string_view name) {
+  static const store::DialectTexts texts(sql::client::statements, client_words);
+  const auto text = texts.at(name, session.dialect());
+  return {session.prepare(name, text), text};
+}
+
+void atomically(store::Session& session, const std::function<void()>& body) {
+  auto* const borrowed = dynamic_cast<store::Borrowed*>(&session);
+  if (borrowed == nullptr || session.dialect() == store::Dialect::postgres) return body();
+  const auto done = borrowed->all_or_nothing([&]() -> Result<void> {
+    try {
+      body();
+      return {};
+    } catch (const Exception& failure) {
+      return failure.error();
+    }
+  });
+  done.value();
+}
+
+Uuid next_id() {
+  thread_local ThreadIds ids;
+  // A forked child would repeat its parent's random numbers.
+  if (ids.process != getpid()) ids = ThreadIds();
+  return ids.generator.next();
+}
+
+std::optional<DueTime> due_of(std::optional<milliseconds> delay,
+                              std::optional<std::chrono::system_clock::time_point> at) {
+  if (delay && at) refuse("both delay and at are set. Give one of them.");
+  if (at) return DueTime{std::chrono::floor<Timestamp::duration>(*at)};
+  if (!delay) return std::nullopt;
+  const DueTime due{std::nullopt, std::max(*delay, milliseconds::zero())};
+  check(due).value();
+  return due;
+}
+
+void in_parts(std::span<const NewEvent> events,
+              const std::function<void(std::span<const NewEvent>)>& write) {
+  while (!events.empty()) {
+    std::size_t rows = 0;
+    std::size_t bytes = 0;
+    while (rows < std::min(events.size(), max_part_rows) && bytes < max_part_bytes)
+      bytes += events[rows++].payload.size();
+    write(events.first(rows));
+    events = events.subspan(rows);
+  }
+}
+
+}  // namespace postrider::client
+
+void postrider::client_parts::refuse_handle() {
+  client::refuse(
+      "the connection is closed, or is to another kind of database than the template "
+      "argument says. Open it, or correct the argument.");
+}

@@ -1,0 +1,210 @@
+// Enqueues jobs as docs/reference/job-contracts.md says. PostgreSQL has a function for it. The other
+// databases get the statements of `postrider job enqueue`, and locking reads, because the
+// application's transaction can have an old snapshot and cannot be repeated from here.
+
+#include "client/events.hpp"
+#include "client/job_request.hpp"
+#include "store/common/durations_codec.hpp"
+#include "store/common/job_options_codec.hpp"
+#include "store/sql/outbox/writing.hpp"
+#include "store/sql/rows.hpp"
+#include "values/job_replacing.hpp"
+
+namespace postrider {
+namespace client {
+namespace {
+
+constexpr int max_replace_tries = 10;
+
+std::optional<JobId> first_job(store::Query& rows) {
+  const auto ids = store::texts_of(rows).value();
+  if (ids.empty()) return std::nullopt;
+  return JobId(Uuid::parse(ids.front()).value());
+}
+
+std::vector<Uuid> ids_of(std::span<const NewEvent> events) {
+  std::vector<Uuid> ids;
+  for (const auto& event : events)
+    ids.push_back(event.id->value());
+  return ids;
+}
+
+void bind_due(store::Query& row, const char* time, const DueTime& due, milliseconds later = {}) {
+  if (due.at) {
+    row.bind(time, *due.at + later);
+  } else {
+    row.bind(":delay_ms", std::int64_t{(due.in + later).count()});
+  }
+}
+
+struct JobRow {
+  Uuid id;
+  std::string payload;
+};
+POSTRIDER_STRUCT(JobRow, id, payload)
+
+/// Writes jobs that have the options of one request. Each gets the id of its event.
+class JobWriter {
+ public:
+  JobWriter(store::Session& session, const EnqueueRequest& request)
+      : session_(session), request_(request), policy_(stored_policy(request)) {}
+
+  /// Requires: a request with a unique key has one event, and the caller undoes a failed write.
+  void write(std::span<const NewEvent> events) {
+    if (session_.dialect() == store::Dialect::postgres) return call_function(events);
+    if (!policy_.unique_key.empty()) return write_unique(events);
+    write_routed(events);
+    insert_jobs(events).value();
+  }
+
+  /// The open job that has kept the unique key. It is also set if `write` has thrown `conflict`
+  /// only to have its event undone.
+  [[nodiscard]] const std::optional<JobId>& holder() const { return holder_; }
+
+ private:
+  void call_function(std::span<const NewEvent> events) {
+    std::vector<JobRow> jobs;
+    for (const auto& event : events)
+      jobs.push_back({event.id->value(), event.payload});
+    auto call = statement(session_, "write_jobs");
+    call.bind(":jobs", encode_payload(jobs).value());
+    call.bind(":options", store::encode_enqueue_options(request_));
+    if (call.next() && call.text(1) == "skipped") holder_ = store::id_in<JobId>(call, 0);
+    call.result().value();
+  }
+
+  void write_unique(std::span<const NewEvent> event) {
+    if (request_.replace && session_.dialect() != store::Dialect::sqlite) {
+      const auto name = policy_.job + " " + policy_.unique_key;
+      statement(session_, "write_lock").bind_bytes(":name", name).run().value();
+    }
+    if (!take_key_from(find_holder(request_.replace ? "job_lock_visible" : "job_share_visible")))
+      return;
+    write_routed(event);
+    for (int tries = 0; tries < max_replace_tries; ++tries) {
+      const auto inserted = insert_jobs(event);
+      if (inserted || inserted.error().code != ErrorCode::already_exists) return inserted.value();
+      if (!take_key_from(find_holder("job_share_latest"))) break;
+    }
+    throw Exception(
+        session_.error(ErrorCode::conflict, Disposition::retry,
+                       "another writer has taken the unique key. Repeat the whole transaction."));
+  }
+
+  std::optional<JobId> find_holder(std::string_view on_mysql) {
+    auto row = session_.dialect() == store::Dialect::sqlite ? session_.named("jobs_find_unique")
+                                                            : statement(session_, on_mysql);
+    return first_job(row.bind(":job", policy_.job).bind(":unique_key", policy_.unique_key));
+  }
+
+  /// Returns whether the unique key is free now.
+  bool take_key_from(const std::optional<JobId>& open) {
+    if (!open) return true;
+    if (!request_.replace) {
+      holder_ = open;
+      return false;
+    }
+    const auto now = session_.now(std::nullopt).value();
+    auto release = session_.named("jobs_release_unique_key");
+    release.bind_id(":id", open->value()).bind(":now", now).run().value();
+    auto join = session_.dialect() == store::Dialect::sqlite
+                    ? session_.named("jobs_join_serial_key")
+                    : statement(session_, "job_join_serial_key");
+    join.bind_id(":id", open->value()).bind(":serial_key", policy_.serial_key).run().value();
+    return true;
+  }
+
+  void write_routed(std::span<const NewEvent> events) {
+    write_events(session_, events);
+    session_.named("jobs_enqueue_event").bind_ids(":event_ids", ids_of(events)).run().value();
+  }
+
+  Result<void> insert_jobs(std::span<const NewEvent> events) {
+    const auto ids = ids_of(events);
+    auto rows = session_.named("jobs_enqueue");
+    rows.bind_ids(":event_ids", ids).bind(":timeout_ms", std::int64_t{request_.timeout.count()});
+    rows.bind(":retry_delays", store::encode_durations(request_.retry_delays));
+    bind_due(rows, ":available_at", request_.due);
+    store::bind_job_policy(rows, policy_);
+    if (auto inserted = rows.run(); !inserted) return inserted;
+
+    const bool expires = policy_.expires_after.count() > 0;
+    if (!expires && policy_.fairness_key.empty()) return {};
+    auto late = statement(session_, "write_late_options");
+    if (expires) bind_due(late, ":expires_at", request_.due, policy_.expires_after);
+    if (!policy_.fairness_key.empty()) late.bind(":fairness_key", policy_.fairness_key);
+    return late.bind_ids(":ids", ids).run();
+  }
+
+  store::Session& session_;
+  const EnqueueRequest& request_;
+  JobPolicy policy_;
+  std::optional<JobId> holder_;
+};
+
+/// Returns the job of an earlier call with the key, or else takes the key for the event.
+std::optional<JobId> earlier_job(store::Session& session, const RequestKey& key,
+                                 const EventId& id) {
+  const auto event = store::claim_key(session, key.key, key.hash, id).value();
+  if (!event) return std::nullopt;
+  auto row = statement(session, "job_of_event");
+  return first_job(row.bind_id(":id", event->value())).value_or(JobId(event->value()));
+}
+
+}  // namespace
+}  // namespace client
+
+Enqueued client_parts::enqueue(const Transaction& tx, const JobDefinition& job, std::string payload,
+                               const JobOptions& options) {
+  const auto chosen = client::with_defaults(options, job.defaults());
+  auto request = client::request_of(job.name(), chosen);
+  auto& event = request.event;
+  event.payload = std::move(payload);
+  // As in the other clients, an idempotency key does not cover the jitter.
+  auto jitter = event.headers.extract(std::string(retry_jitter_header));
+  const auto key =
+      client::key_of(event, chosen.idempotency_scope.value_or("default"), chosen.idempotency_key);
+  event.headers.insert(std::move(jitter));
+  client::complete(event, tx.limits());
+
+  auto& session = client::session_of(tx);
+  client::JobWriter writer(session, request);
+  std::optional<JobId> earlier;
+  try {
+    client::atomically(session, [&] {
+      if (key) earlier = client::earlier_job(session, *key, *event.id);
+      if (!earlier) writer.write({&event, 1});
+    });
+  } catch (const Exception& failure) {
+    if (!writer.holder() || failure.code() != ErrorCode::conflict) throw;
+  }
+  if (writer.holder()) earlier = writer.holder();
+  return {earlier.value_or(JobId(event.id->value())), earlier.has_value()};
+}
+
+std::vector<JobId> client_parts::enqueue_all(const Transaction& tx, const JobDefinition& job,
+                                             std::vector<std::string> payloads,
+                                             const JobOptions& options) {
+  const auto chosen = client::with_defaults(options, job.defaults());
+  if (chosen.unique_key || chosen.idempotency_key)
+    client::refuse(
+        "a batch cannot share a unique key or an idempotency key. Call enqueue for each job.");
+  auto request = client::request_of(job.name(), chosen);
+  TraceScope::inject(request.event.headers);
+  std::vector<NewEvent> events;
+  std::vector<JobId> ids;
+  for (auto& payload : payloads) {
+    auto& event = events.emplace_back(request.event);
+    event.payload = std::move(payload);
+    client::complete(event, tx.limits());
+    ids.emplace_back(event.id->value());
+  }
+  auto& session = client::session_of(tx);
+  if (events.empty()) return ids;
+  client::JobWriter writer(session, request);
+  client::atomically(session,
+                     [&] { client::in_parts(events, [&](auto part) { writer.write(part); }); });
+  return ids;
+}
+
+}  // namespace postrider

@@ -1,0 +1,71 @@
+-- What an application writes, besides the statements of src/store/sql. No caller depends on the
+-- answer to a statement whose name starts with `write_`, so `Statements` can collect it.
+
+-- name: write_events_postgres
+-- Locks the aggregates in one order, and writes the events. Unique: id, aggregate's version.
+SELECT {schema}{prefix}postrider_emit_events(:events::jsonb);
+
+-- name: write_jobs_postgres
+-- Returns a row for each job. Index: outbox_jobs_unique.
+SELECT j.id, j.outcome
+FROM {schema}{prefix}postrider_enqueue_jobs(:jobs::jsonb, :options::jsonb) AS j;
+
+-- name: write_event
+-- For a driver that no store knows. Unique: id, aggregate's version.
+INSERT INTO {schema}{prefix}outbox_events (
+  id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
+  headers, available_at)
+VALUES (
+  :id, :aggregate_type, :aggregate_id, :aggregate_version, :type, :payload, :payload_bytes,
+  :content_type, :headers, :available_at);
+
+-- name: write_lock_mariadb
+-- Makes the writers of an aggregate, or the replacers of a job, take turns. Primary key.
+INSERT INTO {prefix}outbox_aggregates (aggregate_hash)
+VALUES (unhex(left(sha2(:name, 256), 32)))
+{or_keep aggregate_hash};
+
+-- name: write_late_options
+-- Jobs without these options need no migration for them. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
+SET fairness_key = :fairness_key,
+  expires_at = coalesce(:expires_at, {now_plus_ms :delay_ms})
+WHERE id {in :ids};
+
+-- name: job_join_serial_key_mariadb
+-- Under REPEATABLE READ, the subquery of jobs_join_serial_key would lock other jobs. Primary key.
+UPDATE IGNORE {prefix}outbox_deliveries {by_primary_key}
+SET serial_key = :serial_key,
+  serial_limit = 1,
+  serial_slot = 0
+WHERE id = :id
+  AND status = 'dispatched'
+  AND serial_key IS NULL;
+
+-- name: write_schedule
+-- With other times than before, no slot of the past runs. MySQL assigns from left to right, so that
+-- comes first. Primary key.
+INSERT INTO {schema}{prefix}outbox_job_schedules (
+  name, cron, time_zone, job, queue, options, payload, decided_until, next_at)
+VALUES (:name, :cron, :time_zone, :job, :queue, :options, :payload, {now}, {now})
+{or_update name}
+  decided_until = CASE
+    WHEN {prefix}outbox_job_schedules.cron = {inserted cron}
+      AND {prefix}outbox_job_schedules.time_zone = {inserted time_zone}
+      THEN {prefix}outbox_job_schedules.decided_until
+    ELSE {inserted decided_until}
+  END,
+  cron = {inserted cron},
+  time_zone = {inserted time_zone},
+  job = {inserted job},
+  queue = {inserted queue},
+  options = {inserted options},
+  payload = {inserted payload},
+  next_at = {inserted next_at},
+  declared_until = NULL,
+  problem = NULL;
+
+-- name: schedule_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_job_schedules
+WHERE name = :name;
