@@ -27,11 +27,11 @@
 #include <vector>
 
 #include <postrider/inbox.hpp>
-#include <postrider/job_info.hpp>
 #include <postrider/job_type.hpp>
 #include <postrider/outbox.hpp>
 #include <postrider/schedule.hpp>
 #include <postrider/sql_driver.hpp>
+#include <postrider/stored_job.hpp>
 #include <postrider/trace_scope.hpp>
 
 namespace postrider {

@@ -20,9 +20,9 @@
 /// or a `Result<void>`: an error of disposition `retry` or `in_doubt` is a retry, any other one is
 /// final.
 ///
-/// What it throws: `RetryableError` is a retry, and an `Exception` counts like its error. Everything
-/// else is final, with the code handler_error. The exception's type and its `what()` are stored with
-/// the failure for operators. Only the type is logged.
+/// What it throws: `RetryableError` is a retry, and an `Exception` counts like its error. Anything
+/// else is final, with the code handler_error. The exception's type and its `what()` are stored
+/// with the failure for operators. Only the type is logged.
 
 #include <chrono>
 #include <concepts>

@@ -1,5 +1,5 @@
-// Enqueues jobs as docs/reference/job-contracts.md says. PostgreSQL has a function for it. The other
-// databases get the statements of `postrider job enqueue`, and locking reads, because the
+// Enqueues jobs as docs/reference/job-contracts.md says. PostgreSQL has a function for it. The
+// other databases get the statements of `postrider job enqueue`, and locking reads, because the
 // application's transaction can have an old snapshot and cannot be repeated from here.
 
 #include "client/events.hpp"
