@@ -19,6 +19,7 @@
 #include <string>
 #include <utility>
 
+#include <postrider/client.hpp>
 #include <postrider/saga/protocol.hpp>
 #include <postrider/saga/store.hpp>
 #include <postrider/typed_event.hpp>
@@ -72,8 +73,8 @@ class [[nodiscard]] StepAnswer {
   Result<SagaReply> reply_;
 };
 
-/// Typed handlers behind the barrier. `Handle` is `sqlite3*`, `PGconn*` or `MYSQL*`; a handler is
-/// `StepAnswer<Reply>(Handle, const Command&)`.
+/// Typed handlers behind the barrier. `Handle` is `sqlite3*`, `PGconn*`, `MYSQL*` or `pqxx::work&`;
+/// a handler is `StepAnswer<Reply>(Handle, const Command&)`.
 ///
 /// Thread safety: once the handlers are set, any thread, each with a connection of its own.
 template <class Handle>
@@ -104,7 +105,7 @@ class Participant {
   Result<void> handle(Handle connection, const Event& command) const {
     const auto found = bindings_.find(command.type);
     if (found == bindings_.end()) return unknown_command(command);
-    return answer_command({connection, names_}, command, found->second.kind,
+    return answer_command(Transaction(connection, {names_}), command, found->second.kind,
                           [&] { return found->second.run(connection, command); });
   }
 
