@@ -215,6 +215,7 @@ class JobOperations {
   virtual Result<JobStatus> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
     return status(std::nullopt, deadline);
   }
+
   virtual Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) = 0;
   /// Nothing when there is no such job.
   virtual Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline) = 0;

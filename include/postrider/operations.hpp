@@ -120,11 +120,12 @@ class Operations {
   virtual Result<Status> status(std::optional<Timestamp> now, Deadline deadline) = 0;
 
   /// Like `status`, at a cost that does not grow with finished work. It counts all open and failed
-  /// rows and the newest `exact_rows` rows, and may estimate the others from a sample. With 0, it may
-  /// leave finished rows out.
+  /// rows and the newest `exact_rows` rows, and may estimate the others from a sample. With 0, it
+  /// may leave finished rows out.
   virtual Result<Status> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
     return status(std::nullopt, deadline);
   }
+
   virtual Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
                                    Deadline deadline) = 0;
   /// Nothing when there is no such event.

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::chrono::minutes idle_after{15};  // longer than any sensible scrape interval
 constexpr std::chrono::seconds scrape_patience{2};
+constexpr std::int64_t exact_sample_rows = 5000;
 constexpr int rest_factor = 10;
 constexpr std::chrono::minutes longest_rest{1};  // and the greatest interval
 constexpr int unwatched_rest_factor = 100;
@@ -25,9 +26,9 @@ Result<Sample> take_sample(Operations& operations, JobOperations& jobs, Deadline
   newest.limit = 1;
   const auto page = operations.events(newest, std::nullopt, deadline);
   if (!page) return page.error();
-  auto status = operations.status(std::nullopt, deadline);
+  auto status = operations.bounded_status(exact_sample_rows, deadline);
   if (!status) return status.error();
-  auto job_status = jobs.status(std::nullopt, deadline);
+  auto job_status = jobs.bounded_status(exact_sample_rows, deadline);
   if (!job_status) return job_status.error();
   return Sample{at, std::move(*status), std::move(*job_status),
                 page->events.empty() ? 0 : page->events.front().seq.value()};

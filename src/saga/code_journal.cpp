@@ -208,8 +208,8 @@ Result<void> CodeJournal::delete_orphans(Timestamp before, std::int64_t limit) {
                           {{":before", before}, {":limit", limit}}, {SqlType::text});
   if (!rows) return rows.error();
   for (const auto& row : *rows) {
-    auto done = execute(tables_.session(), "journal_delete_orphans",
-                        {{":id", row[0]}, {":before", before}});
+    auto done = execute_queued(tables_.session(), "journal_delete_orphans",
+                               {{":id", row[0]}, {":before", before}});
     if (!done) return done;
   }
   return {};

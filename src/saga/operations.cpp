@@ -315,13 +315,7 @@ Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction, m
     if (auto done = CodeJournal(tables).delete_orphans(*now - age, most_orphans); !done)
       return done.error();
   }
-  std::int64_t count = 0;
-  for (const auto& instance : *expired) {
-    const auto removed = tables.remove(instance);
-    if (!removed) return removed.error();
-    if (*removed) ++count;
-  }
-  return count;
+  return tables.remove(*expired);
 }
 
 }  // namespace postrider

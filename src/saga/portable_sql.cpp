@@ -17,12 +17,20 @@ constexpr store::Placeholder instance_word{"{instance}", instance_columns, insta
 
 Result<SqlAnswer> run(SqlSession& session, std::string_view name, Parameters parameters,
                       std::vector<SqlType> columns = {}) {
-  static const store::DialectTexts texts(sql::saga::statements, {&instance_word, 1});
-  return session.run(
-      texts.call(name, session.dialect(), std::move(parameters), std::move(columns)));
+  return session.run(call_of(session, name, std::move(parameters), std::move(columns)));
 }
 
 }  // namespace
+
+SqlCall call_of(const SqlSession& session, std::string_view name, Parameters parameters,
+                std::vector<SqlType> columns) {
+  static const store::DialectTexts texts(sql::saga::statements, {&instance_word, 1});
+  return texts.call(name, session.dialect(), std::move(parameters), std::move(columns));
+}
+
+Result<void> execute_queued(SqlSession& session, std::string_view name, Parameters parameters) {
+  return session.run_queued(call_of(session, name, std::move(parameters)));
+}
 
 Result<std::vector<SqlRow>> query(SqlSession& session, std::string_view name, Parameters parameters,
                                   std::vector<SqlType> columns) {

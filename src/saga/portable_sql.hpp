@@ -16,6 +16,13 @@ Result<std::vector<SqlRow>> query(SqlSession& session, std::string_view name, Pa
 
 Result<void> execute(SqlSession& session, std::string_view name, Parameters parameters = {});
 
+/// See `SqlSession::run_queued`.
+Result<void> execute_queued(SqlSession& session, std::string_view name, Parameters parameters);
+
+/// For `SqlSession::run_all`.
+[[nodiscard]] SqlCall call_of(const SqlSession& session, std::string_view name,
+                              Parameters parameters, std::vector<SqlType> columns = {});
+
 /// Whether a conditional INSERT, UPDATE or DELETE wrote a row.
 Result<bool> try_write(SqlSession& session, std::string_view name, Parameters parameters);
 

@@ -172,14 +172,14 @@ Result<void> SagaTables::save(core::SagaChange& change) {
 
 Result<void> SagaTables::append_history(const core::SagaChange& change) {
   for (const auto& entry : change.history) {
-    auto written = execute(session_, "saga_history_insert",
-                           {{":id", change.instance.id},
-                            {":seq", entry.seq},
-                            {":at", entry.at},
-                            {":what", entry.what},
-                            {":step", entry.step},
-                            {":note", entry.note},
-                            {":actor", entry.actor}});
+    auto written = execute_queued(session_, "saga_history_insert",
+                                  {{":id", change.instance.id},
+                                   {":seq", entry.seq},
+                                   {":at", entry.at},
+                                   {":what", entry.what},
+                                   {":step", entry.step},
+                                   {":note", entry.note},
+                                   {":actor", entry.actor}});
     if (!written) return written;
   }
   return {};
@@ -187,8 +187,8 @@ Result<void> SagaTables::append_history(const core::SagaChange& change) {
 
 Result<void> SagaTables::release_resources(SagaInstance& instance) {
   for (const auto& resource : std::exchange(instance.progress.locks, {})) {
-    auto released =
-        execute(session_, "saga_resource_release", {{":resource", resource}, {":id", instance.id}});
+    auto released = execute_queued(session_, "saga_resource_release",
+                                   {{":resource", resource}, {":id", instance.id}});
     if (!released) return released;
   }
   return {};
@@ -225,17 +225,25 @@ Result<void> SagaTables::write_row(const SagaInstance& instance) {
   return {};
 }
 
-Result<bool> SagaTables::remove(const SagaInstance& instance) {
-  auto removed = try_write(session_, "saga_delete",
-                           {{":id", instance.id}, {":row_version", instance.row_version}});
-  if (!removed || !*removed) return removed;
-  if (auto done = execute(session_, "saga_key_delete", key_of(instance)); !done)
-    return done.error();
-  for (const auto* statement : {"saga_history_delete", "barrier_delete_local"}) {
-    if (auto done = execute(session_, statement, {{":id", instance.id}}); !done)
-      return done.error();
+Result<std::int64_t> SagaTables::remove(std::span<const SagaInstance> instances) {
+  std::vector<SqlCall> deletes;
+  for (const auto& instance : instances) {
+    deletes.push_back(call_of(session_, "saga_delete",
+                              {{":id", instance.id}, {":row_version", instance.row_version}}));
   }
-  return true;
+  const auto answers = session_.run_all(deletes);
+  if (!answers) return answers.error();
+  std::int64_t count = 0;
+  for (std::size_t i = 0; i < instances.size(); ++i) {
+    if (answers->at(i).affected == 0) continue;
+    auto done = execute_queued(session_, "saga_key_delete", key_of(instances[i]));
+    for (const auto* statement : {"saga_history_delete", "barrier_delete_local"}) {
+      if (done) done = execute_queued(session_, statement, {{":id", instances[i].id}});
+    }
+    if (!done) return done.error();
+    ++count;
+  }
+  return count;
 }
 
 }  // namespace postrider::saga_sql

@@ -46,8 +46,8 @@ class SagaTables {
   /// the version that was read.
   Result<void> save(core::SagaChange& change);
   Result<void> append_history(const core::SagaChange& change);
-  /// False when the row no longer has the version that was read.
-  Result<bool> remove(const SagaInstance& instance);
+  /// Deletes those that have not changed since they were read, and returns their number.
+  Result<std::int64_t> remove(std::span<const SagaInstance> instances);
 
   Result<void> emit(const NewEvent& event) { return session_.add({&event, 1}); }
 

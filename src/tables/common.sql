@@ -7,7 +7,7 @@ SELECT {now};
 -- name: audit_append
 -- In the transaction of the change. No index.
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
-VALUES (:now, :who, :action, :object, :reason, :detail);
+VALUES ({now}, :who, :action, :object, :reason, :detail);
 
 -- name: migration_applied
 -- 1 if the migration has been applied, and otherwise 0. Reads the record of migrations.
@@ -55,3 +55,10 @@ SELECT i.id
 FROM {schema}{prefix}saga_instances AS i
 WHERE i.id = :id
   AND i.finished_at IS NULL;
+
+-- name: deliveries_on_mariadb_exist
+-- One row if the server is MariaDB and the table is in use. Reads one row.
+SELECT 1
+FROM {schema}{prefix}outbox_deliveries
+WHERE version() LIKE '%MariaDB%'
+LIMIT 1;

@@ -37,6 +37,16 @@ Result<void> Tables::execute_queued(std::string_view name, SqlParameters paramet
   return session_->run_queued(all_statements().call(name, dialect(), std::move(parameters), {}));
 }
 
+Result<std::vector<SqlAnswer>> Tables::run_each(std::string_view name,
+                                                const std::vector<SqlParameters>& each,
+                                                const std::vector<SqlType>& columns) {
+  std::vector<SqlCall> calls;
+  calls.reserve(each.size());
+  for (const auto& parameters : each)
+    calls.push_back(all_statements().call(name, dialect(), parameters, columns));
+  return session_->run_all(calls);
+}
+
 Result<Timestamp> Tables::now() {
   // SQLite runs in this process, so a reader need not ask it.
   if (session_ == nullptr && dialect() == SqlDialect::sqlite) return system_clock().wall();
@@ -52,14 +62,11 @@ Result<bool> Tables::has_migration(std::string name) {
 
 Result<void> Tables::audit(const Operator& who, std::string action, std::string object,
                            std::string detail) {
-  const auto time = POSTRIDER_TRY(now());
-  POSTRIDER_TRY(execute("audit_append", {{":now", time},
-                                         {":who", who.name},
+  return execute_queued("audit_append", {{":who", who.name},
                                          {":action", std::move(action)},
                                          {":object", std::move(object)},
                                          {":reason", who.reason},
-                                         {":detail", std::move(detail)}}));
-  return {};
+                                         {":detail", std::move(detail)}});
 }
 
 Result<void> Tables::overwrite_freed_pages() {

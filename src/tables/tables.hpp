@@ -50,6 +50,23 @@ class Tables {
                                   std::tuple<Columns&...> (*columns)(Row&)) {
     return rows<Row, Columns...>(name, std::move(parameters), columns);
   }
+  /// Runs the statement once for each set of parameters, in one round trip, and returns all rows.
+  /// Requires: this is a transaction.
+  template <class Row, class... Columns>
+  Result<std::vector<Row>> select_each(std::string_view name,
+                                       const std::vector<SqlParameters>& each,
+                                       std::tuple<Columns&...> (*columns)(Row&)) {
+    auto answers = run_each(name, each, {type_of<Columns>()...});
+    if (!answers) return answers.error();
+    std::vector<Row> found;
+    for (auto& answer : *answers)
+      append_rows<Row, Columns...>(answer, columns, found);
+    return found;
+  }
+  /// The same with the answer of each run.
+  Result<std::vector<SqlAnswer>> run_each(std::string_view name,
+                                          const std::vector<SqlParameters>& each,
+                                          const std::vector<SqlType>& columns = {});
   /// Returns the first column of every row.
   template <class T>
   Result<std::vector<T>> values(std::string_view name, SqlParameters parameters = {}) {
@@ -116,12 +133,17 @@ class Tables {
     auto answer = run(name, std::move(parameters), {type_of<Columns>()...});
     if (!answer) return answer.error();
     std::vector<Row> found;
-    for (auto& row : answer->rows) {
+    append_rows<Row, Columns...>(*answer, tie, found);
+    return found;
+  }
+
+  template <class Row, class... Columns, class Tie>
+  static void append_rows(SqlAnswer& answer, Tie tie, std::vector<Row>& found) {
+    for (auto& row : answer.rows) {
       auto value = row.begin();
       std::apply([&](Columns&... column) { (read(*value++, column), ...); },
                  tie(found.emplace_back()));
     }
-    return found;
   }
 
   Result<SqlAnswer> run(std::string_view name, SqlParameters parameters,

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -65,6 +66,17 @@ class SqlSession {
   virtual Result<void> run_queued(const SqlCall& call) {
     const auto answer = run(call);
     return answer ? Result<void>() : answer.error();
+  }
+  /// Like `run` for each call, but in one round trip if the store can. After an error, the
+  /// transaction must be rolled back.
+  virtual Result<std::vector<SqlAnswer>> run_all(std::span<const SqlCall> calls) {
+    std::vector<SqlAnswer> answers;
+    for (const auto& call : calls) {
+      auto answer = run(call);
+      if (!answer) return answer.error();
+      answers.push_back(std::move(answer).value());
+    }
+    return answers;
   }
 };
 

@@ -21,7 +21,7 @@ namespace {
 
 // Copying the rows of a large table takes longer than any call of a relay.
 Deadline adoption_deadline() {
-  return Deadline::after(std::chrono::minutes(10));
+  return Deadline::after(store::max_schema_change_time);
 }
 
 Operator adoption_operator(const AdoptOptions& options) {

@@ -10,8 +10,8 @@
 namespace postrider::cli {
 
 Result<Backlogs> read_adoption_backlogs(BacklogSource& source) {
-  const auto reader = source.backend.table_reader();
-  adoption::ReadingSession reading(*reader, Deadline::after(source.settings.relay.store_timeout));
+  adoption::ReadingSession reading(source.tables.reader(),
+                                   Deadline::after(source.settings.relay.store_timeout));
   const auto tables = adoption::watch_adopted_tables(reading, false);
   if (!tables) return tables.error();
   Backlogs backlogs;

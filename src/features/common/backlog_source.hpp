@@ -20,7 +20,8 @@ using Backlogs = std::vector<observe::Backlog>;
 struct BacklogSource {
   const config::Settings& settings;
   const registry::Backend& backend;
-  /// Prefer this to a connection from `backend`, because a daemon asks every few seconds.
+  /// Use this and no connection from `backend`. A feature is asked several times for one report, and
+  /// the queries that it tries before it returns an error share a round trip; see `gather_reads`.
   Tables& tables;
   Timestamp now;  ///< It is the database's time.
   /// Counting jobs reads a whole table, so this is null where nobody has needed the counts.

@@ -75,14 +75,19 @@ Result<void> add_queue_counts(BacklogSource& source, QueueBacklogs& queues) {
     backlog.failed += counts.failed;
     backlog.oldest_age = std::max(backlog.oldest_age, counts.oldest_due_age);
   }
+  Result<void> read;
   for (auto& [queue, backlog] : queues) {
     if (backlog.failed == 0) continue;
-    const auto rows = POSTRIDER_TRY(
-        source.tables.select<std::string, std::string>("jobs_last_failure", {{":queue", queue}}));
-    for (const auto& [job, code] : rows)
+    const auto rows =
+        source.tables.select<std::string, std::string>("jobs_last_failure", {{":queue", queue}});
+    if (!rows) {
+      read = rows.error();
+      continue;
+    }
+    for (const auto& [job, code] : *rows)
       backlog.last_failure = fmt::format("The job {} has failed ({}).", job, code);
   }
-  return {};
+  return read;
 }
 
 Result<void> add_queue_workers(BacklogSource& source, QueueBacklogs& queues) {
@@ -146,8 +151,8 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
 
 Result<Backlogs> read_job_backlogs(BacklogSource& source) {
   auto backlogs = read_queue_backlogs(source);
-  if (!backlogs) return backlogs;
   auto refused = POSTRIDER_TRY(read_refused_jobs(source));
+  if (!backlogs) return backlogs;
   backlogs->insert(backlogs->end(), refused.begin(), refused.end());
   return backlogs;
 }

@@ -15,11 +15,13 @@ Result<JobChanges> update_each(std::span<const FoundJob> jobs, const char* state
                                const char* action, const Operator& who, const Session& session) {
   return transact(session, [&](Tables& tables) -> Result<JobChanges> {
     JobChanges changes;
-    for (const auto& job : jobs) {
-      const auto rows =
-          POSTRIDER_TRY(tables.execute(statement, {{":id", job.row.value().to_string()}}));
-      if (rows == 0) continue;
-      POSTRIDER_TRY(tables.audit(who, action, job.id.value().to_string(), who.filter));
+    std::vector<SqlParameters> rows;
+    for (const auto& job : jobs)
+      rows.push_back({{":id", job.row.value().to_string()}});
+    const auto answers = POSTRIDER_TRY(tables.run_each(statement, rows));
+    for (std::size_t i = 0; i < jobs.size(); ++i) {
+      if (answers[i].affected == 0) continue;
+      POSTRIDER_TRY(tables.audit(who, action, jobs[i].id.value().to_string(), who.filter));
       ++changes.changed;
     }
     return changes;

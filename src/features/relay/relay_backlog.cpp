@@ -11,7 +11,7 @@ Result<bool> is_work_left(const Session& session, const DrainReport& drain,
                           const PausedRoutes& paused) {
   if (drain.drained && paused.empty()) return false;
   const auto status =
-      POSTRIDER_TRY(session.backend().operations()->status(std::nullopt, session.deadline()));
+      POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
   if (status.events.unrouted > total_of(status).held) return true;
   const auto is_unfinished = [&](const std::string& name) {
     if (drain.drained) return paused.contains(name);

@@ -64,7 +64,7 @@ Result<void> clear_content(Tables& tables, const std::set<std::int64_t>& seqs,
                            const ErasureFilter& filter, const Operator& who) {
   for (const auto seq : seqs) {
     for (const auto* statement : {"erasure_clear_event", "erasure_clear_checkpoints"}) {
-      if (auto done = tables.execute(statement, {{":seq", seq}}); !done) return done.error();
+      if (auto done = tables.execute_queued(statement, {{":seq", seq}}); !done) return done.error();
     }
   }
   const auto& aggregate = filter.aggregate;
@@ -93,7 +93,7 @@ Result<void> delete_job_outputs(Tables& tables, const ErasureFilter& filter, Seq
         POSTRIDER_TRY((tables.select<std::string, std::string>(output.find, selection)));
     for (const auto& [id, headers] : rows) {
       if (filter.saga_ids && !names_one_of(*filter.saga_ids, headers)) continue;
-      POSTRIDER_TRY(tables.execute(output.erase, {{":id", id}}));
+      POSTRIDER_TRY(tables.execute_queued(output.erase, {{":id", id}}));
     }
   }
   return {};

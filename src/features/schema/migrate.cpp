@@ -22,8 +22,8 @@
 namespace postrider::cli {
 namespace {
 
-// A migration rewrites tables: it may take longer than any call of a relay.
-constexpr auto migration_patience = std::chrono::minutes(10);
+// What follows the steps may have to wait for the steps of another migrator.
+constexpr auto bookkeeping_timeout = std::chrono::minutes(10);
 
 using Steps = std::vector<MigrationStep>;
 
@@ -132,7 +132,7 @@ Result<void> record_migration(const Call<MigrateOptions>& options, const Session
   if (to == 0 || !options.api_caller.empty()) return {};
   const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
   return transact(
-      *session.backend().saga_store(), Deadline::after(migration_patience), [&](Tables& tables) {
+      *session.backend().saga_store(), Deadline::after(bookkeeping_timeout), [&](Tables& tables) {
         return tables.audit(who, "migrate", "schema", fmt::format("from {} to {}", from, to));
       });
 }
@@ -145,7 +145,7 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   std::vector<int> numbers;
   bool interrupted = false;
   const auto done = giving_way(console, [&]() -> Result<void> {
-    const auto deadline = Deadline::after(migration_patience);
+    const auto deadline = Deadline::after(store::max_schema_change_time);
     auto ran = chosen.down_to ? migrator.down(*chosen.down_to, chosen.even_with_rows, deadline)
                               : migrator.up(std::nullopt, deadline);
     interrupted = interrupted || !ran;
@@ -153,6 +153,7 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
     numbers = std::move(ran).value();
     return {};
   });
+  if (!interrupted && numbers.empty()) return false;
   const auto after = migrator.steps(session.deadline());
   if (!after) return done ? after.error() : done.error();
   if (interrupted) numbers = steps_between(before, *after);
@@ -186,7 +187,8 @@ BEGIN
 END
 $$)";
   return session.backend().saga_store()->transact(
-      Deadline::after(migration_patience), [&](const SagaTransaction& transaction) -> Result<void> {
+      Deadline::after(bookkeeping_timeout),
+      [&](const SagaTransaction& transaction) -> Result<void> {
         if (transaction.session().dialect() != SqlDialect::postgres) return {};
         POSTRIDER_TRY(transaction.session().run({"events_pack_pages", pack, {}, {}}));
         return {};
@@ -205,12 +207,28 @@ Result<void> check_no_unnamed_second_set(const Session& session) {
   return checked;
 }
 
+void warn_of_table_rebuild(const Session& session, const Steps& steps, Console& console) {
+  constexpr int rebuilding_step = 22;
+  if (schema_of(steps) == 0 || schema_of(steps) >= rebuilding_step) return;
+  auto tables = tables_of(session);
+  if (tables.dialect() != SqlDialect::mariadb) return;
+  const auto in_use = tables.first<std::int64_t>("deliveries_on_mariadb_exist");
+  if (!in_use || !*in_use) return;
+  console.note(
+      "postrider: warning: on MariaDB, step 022 rebuilds the table of deliveries and jobs. Until "
+      "it "
+      "ends, transactions that enqueue jobs wait, and the server can abort them with a deadlock "
+      "error. Pause them, "
+      "or make sure that your application repeats them.\n");
+}
+
 ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
                     const Steps& steps, Console& console) {
   if (schema_of(steps) == 0 && !options.flags.second_set) {
     if (const auto checked = check_no_unnamed_second_set(session); !checked)
       return console.fail("migrate", checked.error());
   }
+  warn_of_table_rebuild(session, steps, console);
   const auto applied = run_steps(options, session, migrator, steps, console);
   if (!applied) return console.fail("migrate", applied.error());
   if (*applied && session.settings().read.mark != Mark::row) {

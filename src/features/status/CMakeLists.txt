@@ -8,6 +8,7 @@ postrider_feature(status
     commands.hpp commands.cpp
     dashboard.cpp
     doctor.cpp
+    gathered_reads.hpp gathered_reads.cpp
     overview.hpp overview.cpp
     queue_history.cpp
     serve.cpp

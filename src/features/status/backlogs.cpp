@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "features/common/fields.hpp"
+#include "features/status/gathered_reads.hpp"
 #include "features/status/status_view.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/sampler.hpp"
@@ -68,10 +69,8 @@ std::string backlog_problem(const Backlog& backlog, milliseconds max_age) {
                      backlog.last_failure.empty() ? "" : " ", backlog.last_failure);
 }
 
-}  // namespace
-
-BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
-                               Tables& tables, const JobStatus* jobs) {
+BacklogReport read_all_backlogs(const config::Settings& settings, const registry::Backend& backend,
+                                Tables& tables, const JobStatus* jobs) {
   const auto now = tables.now();
   if (!now) return {{unreadable_backlog("database", now.error())}, {}};
   BacklogSource source{settings, backend, tables, *now, jobs};
@@ -93,6 +92,17 @@ BacklogReport collect_backlogs(const config::Settings& settings, const registry:
   }
   if (const auto added = add_stored_failures(source, report.backlogs); !added)
     note("services", added.error());
+  return report;
+}
+
+}  // namespace
+
+BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
+                               Tables& tables, const JobStatus* jobs) {
+  BacklogReport report;
+  gather_reads(tables, [&](Tables& gathered) {
+    report = read_all_backlogs(settings, backend, gathered, jobs);
+  });
   return report;
 }
 

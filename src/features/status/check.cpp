@@ -169,7 +169,7 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
   }
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
+  const auto status = session.backend().operations()->bounded_status(0, session.deadline());
   if (!status) return console.fail("check", status.error());
 
   const auto total = total_of(*status);

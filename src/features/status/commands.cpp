@@ -14,7 +14,8 @@ void add_status(Command app) {
   auto status = app.command("status", "Show the backlog and the state of routes, queues and relays",
                             "  postrider status\n"
                             "  postrider status --format json | jq .events.unrouted\n");
-  status.runs(run_status).get("/api/v1/status", Role::view);
+  status.runs(run_status).get("/api/v1/status", Role::view, {"exact"});
+  status.flag("--exact", chosen.exact, "Count all finished work, which is slow in large tables");
   status.add_format(chosen.json);
   status.add_database();
 }

@@ -14,6 +14,7 @@ namespace postrider::cli {
 
 struct StatusOptions {
   bool json = false;
+  bool exact = false;
 };
 
 struct CheckOptions {

@@ -8,6 +8,7 @@
 #include "features/events/incident_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/gathered_reads.hpp"
 #include "features/status/status_view.hpp"
 #include "tables/tables.hpp"
 
@@ -16,19 +17,27 @@ namespace postrider::cli {
 ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
+  const auto count = [&](const auto& operations) {
+    constexpr std::int64_t exact_rows = 20'000;
+    return options.flags.exact ? operations->status(std::nullopt, session.deadline())
+                               : operations->bounded_status(exact_rows, session.deadline());
+  };
+  const auto status = count(session.backend().operations());
   if (!status) return console.fail("status", status.error());
-  const auto jobs = session.backend().job_operations()->status(std::nullopt, session.deadline());
+  const auto jobs = count(session.backend().job_operations());
   if (!jobs) return console.fail("status", jobs.error());
   const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
   if (!states) return console.fail("status", states.error());
   const auto schedules = shown_schedules(session.settings().schedules, *states);
   const auto routes = route_names(session.settings());
   auto tables = tables_of(session);
-  const auto health = inspect::read_health(tables);
+  Result<inspect::HealthReport> health = inspect::HealthReport();
+  Backlogs backlogs;
+  gather_reads(tables, [&](Tables& gathered) {
+    health = inspect::read_health(gathered);
+    backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &*jobs).backlogs;
+  });
   if (!health) return console.fail("status", health.error());
-  const auto backlogs =
-      collect_backlogs(session.settings(), session.backend(), tables, &*jobs).backlogs;
   if (!options.flags.json) {
     console.print(status_text(*status, *jobs, routes, schedules, console,
                               recording_routes(session.settings())) +

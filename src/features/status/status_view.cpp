@@ -199,6 +199,8 @@ std::string status_text(const Status& status, const JobStatus& jobs,
                         const std::vector<std::string>& recording) {
   auto text = events_text(status.events, console) + routes_text(status, routes, recording, console);
   if (const auto shown = job_status_text(jobs, console); !shown.empty()) text += "\n" + shown;
+  if (status.estimated)
+    text += "Older finished work is estimated. `postrider status --exact` counts all of it.\n";
   if (has_relay(status) || needs_relay(status, routes))
     text += "\n" + relays_text(status) + suspicion_text(status);
   if (!status.paused_routes.empty()) {
@@ -238,6 +240,7 @@ std::string status_json(const Status& status, const JobStatus& jobs,
   json["throttles"] = Json::array();
   for (const auto& [route, remaining] : status.throttles)
     json["throttles"].push_back({{"route", route}, {"remaining_ms", remaining.count()}});
+  if (status.estimated || jobs.estimated) json["estimated"] = true;
   json["schedules"] = schedules_json(schedules);
   return printed(json);
 }

@@ -68,13 +68,15 @@ Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpt
     const auto now = POSTRIDER_TRY(tables.now());
     for (const auto& excerpt : excerpts) {
       const auto seq = excerpt.event_seq.value();
-      POSTRIDER_TRY(tables.execute("excerpts_forget", {{":seq", seq}, {":route", excerpt.route}}));
-      POSTRIDER_TRY(tables.execute("excerpts_add", {{":seq", seq},
-                                                    {":route", excerpt.route},
-                                                    {":id", excerpt.event_id.value().to_string()},
-                                                    {":now", now},
-                                                    {":code", excerpt.code},
-                                                    {":excerpt", storable_text(excerpt.text)}}));
+      POSTRIDER_TRY(
+          tables.execute_queued("excerpts_forget", {{":seq", seq}, {":route", excerpt.route}}));
+      POSTRIDER_TRY(
+          tables.execute_queued("excerpts_add", {{":seq", seq},
+                                                 {":route", excerpt.route},
+                                                 {":id", excerpt.event_id.value().to_string()},
+                                                 {":now", now},
+                                                 {":code", excerpt.code},
+                                                 {":excerpt", storable_text(excerpt.text)}}));
     }
     return {};
   });

@@ -31,21 +31,16 @@ auto archived_columns(ArchivedRow& row) {
   auto& event = row.event;
   return std::tie(row.id, row.aggregate.type, row.aggregate.id, event.type, event.payload,
                   row.payload_bytes, event.content_type, row.headers, event.aggregate_version,
-                  event.created_at, event.available_at);
+                  event.created_at, event.available_at, event.seq);
 }
 
-/// Null for a row that is gone or is no valid event.
-Result<std::shared_ptr<Event>> read_event(Tables& tables, Seq seq) {
-  const auto found = tables.select("archive_read", {{":seq", seq.value()}}, archived_columns);
-  if (!found) return found.error();
-  if (found->empty()) return std::shared_ptr<Event>();
-  const auto& row = found->front();
+/// Null for a row that is no valid event.
+std::shared_ptr<Event> archived_event(ArchivedRow row) {
   const auto id = Uuid::parse(row.id);
   const auto headers = store::decode_headers(row.headers.value_or("{}"));
-  if (!id || !headers) return std::shared_ptr<Event>();
+  if (!id || !headers) return nullptr;
 
-  auto event = std::make_shared<Event>(row.event);
-  event->seq = seq;
+  auto event = std::make_shared<Event>(std::move(row.event));
   event->id = EventId(*id);
   if (!row.aggregate.type.empty()) event->aggregate = row.aggregate;
   event->payload += row.payload_bytes;  // At most one is set.
@@ -57,25 +52,28 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
   const auto now = tables.now();
   if (!now) return now.error();
   const auto before = request.now.value_or(*now) - request.older_than;
-  const auto found = tables.select<Seq, Timestamp, std::optional<Timestamp>, std::int64_t>(
-      "archive_slice", {{":before", before},
-                        {":after", request.after.value()},
-                        {":limit", static_cast<std::int64_t>(limit)}});
+  const auto found =
+      tables.select<Seq, Timestamp, std::optional<Timestamp>, std::size_t, std::int64_t>(
+          "archive_slice", {{":before", before},
+                            {":after", request.after.value()},
+                            {":limit", static_cast<std::int64_t>(limit)}});
   if (!found) return found.error();
   ExpiredEvents expired{{}, {0, request.after, false}};
   std::size_t bytes = 0;
   bool any_old = false;
-  for (const auto& [seq, created_at, routed, open_deliveries] : *found) {
+  std::vector<SqlParameters> wanted;
+  for (const auto& [seq, created_at, routed, size, open_deliveries] : *found) {
     if (bytes >= most_slice_bytes) break;
     expired.slice.last = seq;
     const auto routed_at = routed.value_or(Timestamp::max());
     any_old |= std::min(created_at, routed_at) <= before;
     if (routed_at > before || open_deliveries > 0) continue;
-    const auto event = read_event(tables, expired.slice.last);
-    if (!event) return event.error();
-    if (*event == nullptr) continue;
-    bytes += (*event)->payload.size();
-    expired.events.push_back(*event);
+    bytes += size;
+    wanted.push_back({{":seq", seq.value()}});
+  }
+  auto rows = POSTRIDER_TRY(tables.select_each("archive_read", wanted, archived_columns));
+  for (auto& row : rows) {
+    if (auto event = archived_event(std::move(row))) expired.events.push_back(std::move(event));
   }
   expired.slice.more = bytes >= most_slice_bytes || (any_old && found->size() == limit);
   return expired;
@@ -84,14 +82,15 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
 // By their numbers and not by their age: what was not archived must not be deleted.
 Result<std::int64_t> delete_events(Tables& tables, const std::vector<Seq>& seqs,
                                    const std::optional<Operator>& who) {
-  std::int64_t deleted = 0;
+  std::vector<SqlParameters> events;
   for (const auto seq : seqs) {
-    const SqlParameters event{{":seq", seq.value()}};
-    if (auto done = tables.execute("archive_delete_deliveries", event); !done) return done.error();
-    const auto done = tables.execute("archive_delete_event", event);
-    if (!done) return done.error();
-    deleted += *done;
+    events.push_back({{":seq", seq.value()}});
+    POSTRIDER_TRY(tables.execute_queued("archive_delete_deliveries", events.back()));
   }
+  const auto answers = POSTRIDER_TRY(tables.run_each("archive_delete_event", events));
+  std::int64_t deleted = 0;
+  for (const auto& answer : answers)
+    deleted += answer.affected;
   if (!who || deleted == 0) return deleted;
   const auto detail = fmt::format("{} events, archived", deleted);
   if (auto done = tables.audit(*who, "purge", "events", detail); !done) return done.error();
@@ -167,7 +166,11 @@ class ArchivingPurger final : public Purger {
 }  // namespace
 
 Result<std::shared_ptr<Event>> read_stored_event(Database& database, Seq seq, Deadline deadline) {
-  return transact(database, deadline, [&](Tables& tables) { return read_event(tables, seq); });
+  return transact(database, deadline, [&](Tables& tables) -> Result<std::shared_ptr<Event>> {
+    auto rows =
+        POSTRIDER_TRY(tables.select("archive_read", {{":seq", seq.value()}}, archived_columns));
+    return rows.empty() ? nullptr : archived_event(std::move(rows.front()));
+  });
 }
 
 std::unique_ptr<Purger> make_archiving_purger(std::unique_ptr<Purger> plain,

@@ -1,10 +1,11 @@
 -- Copying finished events to the archive before they are deleted.
 
 -- name: archive_slice
--- The next events, each with the number of deliveries that keep it. Primary key; per event the
--- index on (event_seq, route, generation).
+-- The next events, each with its size and the number of deliveries that keep it. Primary key; per
+-- event the index on (event_seq, route, generation).
 SELECT
   e.seq, e.created_at, {routed_at},
+  coalesce({byte_length e.payload}, length(e.payload_bytes), 0),
   (
     SELECT count(*)
     FROM {schema}{prefix}outbox_deliveries AS d
@@ -21,7 +22,7 @@ LIMIT :limit;
 -- name: archive_read
 -- Primary key.
 SELECT CAST(id AS CHAR(36)), aggregate_type, aggregate_id, type, payload, payload_bytes,
-  content_type, headers, aggregate_version, created_at, available_at
+  content_type, headers, aggregate_version, created_at, available_at, seq
 FROM {schema}{prefix}outbox_events
 WHERE seq = :seq;
 

@@ -28,8 +28,7 @@ std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
 std::shared_ptr<service::Service> removed_routes_service(const Session& session, observe::Log& log,
                                                          milliseconds timeout) {
   const auto step = [&session, &log, timeout](const service::Context&) {
-    const auto status =
-        session.backend().operations()->status(std::nullopt, Deadline::after(timeout));
+    const auto status = session.backend().operations()->bounded_status(0, Deadline::after(timeout));
     if (!status) return service::Next::done();  // The relay itself reports a database that fails.
     for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
       log.write(Severity::warning, finding.code,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <thread>
 
 #include <postrider/saga/store.hpp>
@@ -35,10 +36,11 @@ Result<void> limit_lock_wait(SqlSession& session) {
 
 Result<void> retry_schema_change(const std::function<Result<void>()>& attempt,
                                  const SchemaRetry& retry) {
-  const auto deadline = Deadline::after(retry.timeout);
+  std::optional<Deadline> deadline;
   for (auto pause = first_schema_pause;; pause = std::min(2 * pause, longest_schema_pause)) {
     auto done = attempt();
-    if (done || !gave_way(done.error()) || deadline.remaining() < pause) return done;
+    if (!deadline) deadline = Deadline::after(retry.timeout);
+    if (done || !gave_way(done.error()) || deadline->remaining() < pause) return done;
     if (retry.report) {
       retry.report(fmt::format(
           "an open transaction is using a table that has to be changed. Writers go first; trying "

@@ -17,6 +17,8 @@ class SqlSession;
 
 namespace postrider::store {
 
+/// A change may run for as long as its table needs. PostgreSQL accepts no timeout beyond 24 days.
+inline constexpr milliseconds max_schema_change_time = std::chrono::days(20);
 /// How long a change waits for one lock. It exceeds PostgreSQL's default deadlock_timeout, after
 /// which autovacuum gives up its lock.
 inline constexpr milliseconds max_schema_lock_wait{2000};
@@ -28,7 +30,7 @@ inline constexpr std::string_view mariadb_lock_wait_limit = "SET SESSION lock_wa
 Result<void> limit_lock_wait(SqlSession& session);
 
 struct SchemaRetry {
-  /// No attempt begins after this time.
+  /// No attempt begins later than this after the first one has given way.
   milliseconds timeout = std::chrono::minutes(2);
   /// Is called before each pause, with a sentence for the operator.
   std::function<void(std::string_view)> report = {};

@@ -24,6 +24,7 @@ postrider_library(store_sql
     jobs/late_options.hpp jobs/late_options.cpp
     jobs/schedule_store.cpp
     migrator.hpp migrator.cpp
+    outbox/counts.hpp outbox/counts.cpp
     outbox/listing.hpp outbox/listing.cpp
     outbox/listing_span.hpp outbox/listing_span.cpp
     outbox/operations.cpp
@@ -36,6 +37,7 @@ postrider_library(store_sql
     rows.hpp rows.cpp
     schema.hpp schema.cpp
     schema_objects.hpp schema_objects.cpp
+    statement_queue.hpp
   DEPENDS base values store_common
   PRIVATE_DEPENDS postrider_dep_fmt)
 
@@ -47,6 +49,7 @@ postrider_embed_sql(store_sql
     jobs/jobs.sql
     jobs/schedules.sql
     jobs/turns.sql
+    outbox/counts.sql
     outbox/deliveries.sql
     outbox/events.sql
     outbox/keys.sql

@@ -24,7 +24,7 @@ inline Result<void> write_audit(Session& session, const AuditLine& line, Timesta
   return row.bind(":action", line.action)
       .bind(":object", line.object)
       .bind(":detail", line.detail)
-      .run();
+      .run_queued();
 }
 
 /// Runs `change` in a transaction. It is given the time and returns whether it changed anything.

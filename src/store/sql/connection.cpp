@@ -25,6 +25,7 @@ DialectTexts shared_statements() {
           "{first_job_id}, d.hooks"),
       columns(
           "{status_counts}",
+          "d.route, d.queue, d.job, count(CASE d.status WHEN 'held' THEN 1 END), "
           "count(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN 1 END), "
           "count(CASE WHEN d.status = 'pending' AND d.available_at > :now THEN 1 END), "
           "count(CASE d.status WHEN 'dispatched' THEN 1 END), "
@@ -34,7 +35,13 @@ DialectTexts shared_statements() {
           "count(CASE d.status WHEN 'discarded' THEN 1 END), "
           "count(CASE d.status WHEN 'cancelled' THEN 1 END), sum(d.attempts), "
           "min(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN d.available_at END), "
-          "min(CASE d.status WHEN 'dispatched' THEN d.dispatched_at END)"),
+          "min(CASE d.status WHEN 'dispatched' THEN d.dispatched_at END), "
+          // A dispatch counts as a death on its row until its end is recorded.
+          "sum(d.deaths - CASE d.status WHEN 'dispatched' THEN 1 ELSE 0 END), sum(d.snoozes), "
+          "sum(d.interruptions)"),
+      columns("{counted_columns}",
+              "route, queue, job, status, current, available_at, dispatched_at, "
+              "delivery_timeout_at, attempts, deaths, snoozes, interruptions"),
       columns("{inbox_entry}",
               "m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key, m.version, "
               "m.status, m.attempts, m.failure_code, m.available_at, m.received_at")};

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -65,6 +66,17 @@ Result<std::vector<MigrationStep>> SqlMigrator::steps(Deadline deadline) {
 Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline deadline) {
   if (auto checked = check_target(target); !checked) return checked.error();
   std::vector<int> done;
+  // Most deployments have nothing to do, which needs neither the lock nor a transaction per step.
+  if (database_->dialect() != Dialect::sqlite) {
+    const auto applied = read_steps(deadline);
+    if (!applied) return applied.error();
+    const auto is_recorded = [](const Migration& step, const auto& row) {
+      return step.number == row.first;
+    };
+    const auto all = database_->migrations();
+    if (std::equal(all.begin(), all.end(), applied->begin(), applied->end(), is_recorded))
+      return done;
+  }
   const auto ran = around_all(deadline, [&]() -> Result<void> {
     for (const auto& step : database_->migrations()) {
       if (target && step.number > *target) break;

@@ -29,13 +29,16 @@ class PortableSession : public SqlSession {
   Result<SqlAnswer> run(const SqlCall& call) override { return read_answer(call, *query_of(call)); }
   Result<void> run_queued(const SqlCall& call) override { return query_of(call)->run_queued(); }
 
-  /// Runs the last statements of the transaction.
-  Result<std::vector<SqlAnswer>> finish_with(std::span<const SqlCall> calls) {
+  Result<std::vector<SqlAnswer>> run_all(std::span<const SqlCall> calls) override {
+    return run_together(calls, Then::more);
+  }
+
+  Result<std::vector<SqlAnswer>> run_together(std::span<const SqlCall> calls, Then then) {
     std::vector<std::unique_ptr<Query>> queued;
     std::vector<SqlAnswer> answers;
     for (const auto& call : calls) {
       auto query = query_of(call);
-      if (query->queue(&call == &calls.back() ? Then::commit : Then::more)) {
+      if (query->queue(&call == &calls.back() ? then : Then::more)) {
         queued.push_back(std::move(query));
       } else {
         auto answer = POSTRIDER_TRY(read_answer(call, *query));
@@ -102,6 +105,9 @@ class BorrowedSession final : public PortableSession {
     POSTRIDER_TRY(run(call));
     return {};
   }
+  Result<std::vector<SqlAnswer>> run_all(std::span<const SqlCall> calls) override {
+    return SqlSession::run_all(calls);  // NOLINT(bugprone-parent-virtual-call): it calls `run`.
+  }
 
  private:
   std::unique_ptr<Borrowed> connection_;
@@ -132,7 +138,7 @@ class SqlTableReader final : public TableReader {
   }
   Result<std::vector<SqlAnswer>> select_all(std::span<const SqlCall> calls,
                                             Deadline deadline) override {
-    return connection_->read(deadline, [&] { return session_.finish_with(calls); });
+    return connection_->read(deadline, [&] { return session_.run_together(calls, Then::commit); });
   }
   [[nodiscard]] std::optional<ReadProgress> progress_of(const std::string& mark) const override {
     return decode_(mark);

@@ -64,19 +64,6 @@ template <class Id>
 /// How long ago the time in the column was. It is never negative.
 [[nodiscard]] std::optional<milliseconds> age_in(const Query& row, int column, Timestamp now);
 
-/// Reads the columns `{status_counts}` into `DeliveryCounts` or `JobCounts`. Returns the next
-/// column.
-template <class Counts>
-int read_status_counts(const Query& row, int column, Timestamp now, Counts& counts) {
-  for (auto* count :
-       {&counts.due, &counts.delayed, &counts.dispatched, &counts.overdue, &counts.completed,
-        &counts.failed, &counts.discarded, &counts.cancelled, &counts.retries})
-    *count = row.integer(column++);
-  counts.oldest_due_age = age_in(row, column++, now);
-  counts.oldest_dispatched_age = age_in(row, column++, now);
-  return column;
-}
-
 /// Reads a type and an id. A row that was edited by hand may have only one of them.
 [[nodiscard]] std::optional<Aggregate> aggregate_in(const Query& row, int column);
 

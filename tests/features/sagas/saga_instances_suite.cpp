@@ -243,7 +243,7 @@ TEST_F(SagaSuite, ST08_neither_an_update_nor_a_delete_passes_with_an_old_row_ver
   must(within(*connection_, [&](Tx tx) {
     saga_sql::SagaTables tables(tx, clock_);
     EXPECT_EQ(tables.save(stale).error().code, ErrorCode::conflict);
-    return tables.remove(stale.instance);
+    return tables.remove({&stale.instance, 1});
   }));
   EXPECT_EQ(show().instance.saga_data, R"({"id":"1","sum":1})");
 }

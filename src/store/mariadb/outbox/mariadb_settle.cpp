@@ -18,7 +18,7 @@ namespace {
 
 namespace statements = sql::store_mariadb;
 
-/// A shorter run saves less than the round trip of its own statement costs.
+/// A shorter run saves less than a statement of its own costs.
 constexpr std::size_t min_run_events = 100;
 /// Bounds a statement, which has 36 bytes for each event.
 constexpr std::size_t max_run_events = 2000;
@@ -32,12 +32,9 @@ class Settling {
     assert_leases(request_);
     if (auto compared = lock_and_compare_tokens(); !compared) return compared.error();
     if (!result_.lost.empty()) return std::move(result_);
-    const auto now = connection_.now(request_.now);
-    if (!now) return now.error();
-    now_ = *now;
     for (const auto step :
-         {&Settling::set_runs_routed, &Settling::lock_events, &Settling::set_routed,
-          &Settling::delete_displaced, &Settling::store_deliveries,
+         {&Settling::set_runs_routed, &Settling::lock_events, &Settling::check_runs,
+          &Settling::set_routed, &Settling::delete_displaced, &Settling::store_deliveries,
           &Settling::find_stale_deliveries, &Settling::store_jobs, &Settling::store_mark}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
@@ -54,15 +51,24 @@ class Settling {
     return numbers;
   }
 
+  Result<void> read_clock() {
+    const auto now = connection_.now(request_.now);
+    if (!now) return now.error();
+    now_ = *now;
+    return {};
+  }
+
   /// A released lease is nobody's, although its token stays in the row. The lock is what fences: a
   /// comparison alone would be true for a moment only.
   Result<void> lock_and_compare_tokens() {
-    if (request_.leases.empty()) return {};
+    if (request_.leases.empty()) return read_clock();
     const bool will_write = request_.mark || !request_.suspicions.empty();
     std::map<std::int64_t, std::int64_t> tokens;
     auto rows = connection_.query(statements::partitions_fence);
     rows.bind_list(":partitions", leased_partitions());
     rows.bind_sql(":lock", will_write ? "FOR UPDATE" : "LOCK IN SHARE MODE");
+    rows.queue(Then::more);
+    if (auto read = read_clock(); !read) return read;
     while (rows.next())
       tokens.emplace(rows.integer(0), rows.integer(1));
     if (auto read = rows.result(); !read) return read;
@@ -85,7 +91,7 @@ class Settling {
     return for_each_run(routed, [&](Run run) -> Result<void> {
       while (run.size() >= min_run_events) {
         const auto part = run.first(std::min(run.size(), max_run_events));
-        if (auto marked = set_run_routed(part); !marked) return marked;
+        queue_run(part);
         run = run.subspan(part.size());
       }
       singles_.insert(singles_.end(), run.begin(), run.end());
@@ -93,7 +99,7 @@ class Settling {
     });
   }
 
-  Result<void> set_run_routed(Run run) {
+  void queue_run(Run run) {
     std::string ids;
     for (const auto& event : run)
       ids += id_text(event.id.value());
@@ -102,8 +108,17 @@ class Settling {
     marking.bind(":first", run.front().seq.value()).bind(":last", run.back().seq.value());
     // As bytes, because substr would count characters from the start for each row.
     marking.bind_bytes(":ids", ids).bind(":count", count).bind(":now", now_);
-    if (auto marked = marking.run(); !marked) return marked;
-    if (connection_.changes() == count) return {};
+    marking.queue(Then::more);
+    runs_.push_back(std::move(marking));
+  }
+
+  Result<void> check_runs() {
+    auto events = std::ssize(singles_);
+    for (auto& run : runs_) {
+      if (auto marked = run.run(); !marked) return marked;
+      events += connection_.changes();
+    }
+    if (events == std::ssize(request_.routed)) return {};
     return Error{ErrorCode::conflict, Disposition::retry,
                  "some events of the batch were routed, deleted or replaced since they were read. "
                  "Repeat the call.",
@@ -149,7 +164,7 @@ class Settling {
     if (seqs.empty()) return {};
     auto marking = connection_.query(statements::events_set_routed);
     marking.bind_list(":seqs", seqs).bind(":now", now_);
-    return marking.run();
+    return marking.run_queued();
   }
 
   /// Not those of events that somebody else has routed; a held row only joins an unrouted event.
@@ -177,7 +192,7 @@ class Settling {
     if (auto read = rows.result(); !read || ids.empty()) return read;
     auto deleting = connection_.query(statements::deliveries_delete_displaced);
     deleting.bind_list(":ids", ids);
-    return deleting.run();
+    return deleting.run_queued();
   }
 
   Result<void> store_deliveries() { return store_all(statements::deliveries_insert, false); }
@@ -199,10 +214,10 @@ class Settling {
       bind_new_delivery(rows, delivery, now_);
       rows.bind(":slot", delivery.partition.value()).end_tuple();
       if (rows.tuples_size() < most_tuples_bytes) continue;
-      if (auto done = rows.run(); !done) return done;
+      if (auto done = rows.run_queued(); !done) return done;
       rows = connection_.query(statement);
     }
-    return rows.tuples_size() == 0 ? Result<void>() : rows.run();
+    return rows.tuples_size() == 0 ? Result<void>() : rows.run_queued();
   }
 
   /// A row that is not there although it was to be stored was left alone, because somebody else has
@@ -236,13 +251,14 @@ class Settling {
     const auto short_mark = short_form(*request_.mark);
     row.bind_list(":partitions", partitions).bind(":holder", std::ranges::max(partitions));
     row.bind(":mark", request_.mark->text()).bind(":short_mark", short_mark.text());
-    return row.run();
+    return row.run_queued();
   }
 
   MariadbConnection& connection_;
   const SettleRequest& request_;
   Marking marking_;
   Timestamp now_;
+  std::vector<MariadbQuery> runs_;
   std::vector<RoutedEvent> singles_;  // the events to be routed that are in no long run
   std::unordered_map<std::int64_t, Uuid> unrouted_;  // the id of each seq
   std::unordered_set<std::int64_t> stale_;

@@ -11,6 +11,7 @@
 #include "store/sql/factories.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 #include "store/sql/jobs/late_options.hpp"
+#include "store/sql/outbox/counts.hpp"
 #include "store/sql/rows.hpp"
 #include "values/job_expiry.hpp"
 #include "values/job_replacing.hpp"
@@ -31,27 +32,6 @@ Uuid list_start(const JobFilter& filter) {
 
 int number(const Query& row, int column) {
   return static_cast<int>(row.integer(column));
-}
-
-JobCounts read_job_counts(const Query& row, Timestamp now) {
-  JobCounts counts;
-  counts.queue = row.text(0);
-  counts.job = row.text(1);
-  const int next = read_status_counts(row, 2, now, counts);
-  counts.deaths = row.integer(next);
-  counts.snoozes = row.integer(next + 1);
-  counts.interruptions = row.integer(next + 2);
-  return counts;
-}
-
-QueueState read_queue_state(const Query& row) {
-  QueueState state;
-  state.queue = row.text(0);
-  state.paused_at = row.time(1);
-  state.paused_by = row.text(2);
-  state.reason = row.text(3);
-  if (!row.is_null(4)) state.rate_limit = RateLimit{number(row, 4), milliseconds(row.integer(5))};
-  return state;
 }
 
 /// The columns of jobs_list and jobs_show.
@@ -128,15 +108,10 @@ class SqlJobOperations final : public JobOperations {
       : reader_(std::move(reader)), writer_(std::move(writer)), random_(system_random()) {}
 
   Result<JobStatus> status(std::optional<Timestamp> now, Deadline deadline) override {
-    return reader_->read_at(now, deadline, [&](Timestamp at) -> Result<JobStatus> {
-      JobStatus status;
-      if (auto counted = count_jobs(at, status); !counted) return counted.error();
-      auto rows = reader_->named("queues_list");
-      while (rows.next())
-        status.queues.push_back(read_queue_state(rows));
-      if (auto read = rows.result(); !read) return read.error();
-      return status;
-    });
+    return count_job_status(*reader_, {now, std::nullopt}, deadline);
+  }
+  Result<JobStatus> bounded_status(std::int64_t exact_rows, Deadline deadline) override {
+    return count_job_status(*reader_, {std::nullopt, exact_rows}, deadline);
   }
 
   Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) override {
@@ -258,14 +233,6 @@ class SqlJobOperations final : public JobOperations {
   }
 
  private:
-  Result<void> count_jobs(Timestamp now, JobStatus& status) {
-    auto rows = reader_->named("jobs_count");
-    rows.bind(":now", now);
-    while (rows.next())
-      status.jobs.push_back(read_job_counts(rows, now));
-    return rows.result();
-  }
-
   Result<JobPage> show(const std::vector<DeliveryId>& ids) {
     std::vector<Uuid> wanted(ids.size());
     std::ranges::transform(ids, wanted.begin(), [](const DeliveryId& id) { return id.value(); });

@@ -1,18 +1,6 @@
 -- Jobs as people see and change them.
 -- Payloads and checkpoints are never read.
 
--- name: jobs_count
--- For `status`, by queue and job. Failures of which a person made a next generation count no more
--- as dead, but their attempts were made. A dispatch counts as a death on its row until its end is
--- recorded; here it does not. Reads all rows of jobs once.
-SELECT d.queue, d.job, {status_counts},
-  sum(d.deaths - CASE d.status WHEN 'dispatched' THEN 1 ELSE 0 END), sum(d.snoozes),
-  sum(d.interruptions)
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.kind = 'job'
-GROUP BY d.queue, d.job
-ORDER BY d.queue, d.job;
-
 -- name: queues_list
 -- Queues of which something is said. Primary key.
 SELECT q.queue, q.paused_at, q.paused_by, q.reason, q.rate_limit, q.rate_period_ms

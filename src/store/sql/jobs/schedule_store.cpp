@@ -49,10 +49,13 @@ class SqlScheduleStore final : public ScheduleStore {
   }
 
   Result<ScheduleStates> states(std::optional<Timestamp> now, Deadline deadline) override {
-    return connection_->read_at(now, deadline, [&](Timestamp at) -> Result<ScheduleStates> {
-      ScheduleStates states;
-      states.now = at;
+    return connection_->read(deadline, [&]() -> Result<ScheduleStates> {
       auto rows = connection_->named("schedules_list");
+      rows.queue(Then::more);
+      const auto at = connection_->now(now);
+      if (!at) return at.error();
+      ScheduleStates states;
+      states.now = *at;
       while (rows.next())
         states.schedules.push_back(read_schedule(rows));
       if (auto read = rows.result(); !read) return read.error();

@@ -1,12 +1,4 @@
--- Deliveries as operators count, list and change them, and the release of a held event.
-
--- name: deliveries_count
--- For `status`, by route. Failures of which a person made a next generation count no more as dead,
--- but their attempts were made. Reads the table once.
-SELECT d.route, count(CASE d.status WHEN 'held' THEN 1 END), {status_counts}
-FROM {schema}{prefix}outbox_deliveries AS d
-GROUP BY d.route
-ORDER BY d.route;
+-- Deliveries as operators list and change them, and the release of a held event.
 
 -- name: deliveries_dead
 -- Dead letters behind a place that meet every condition given, oldest first. Index:
@@ -49,8 +41,8 @@ WHERE id = :id
 
 -- name: deliveries_insert_generation
 -- The next generation of a superseded row: the same event, route, key and policy, due at once; a
--- job has its checkpoint, too. Delays and timeouts that are given replace the old ones. Primary
--- key.
+-- job has its checkpoint, too. Delays and timeouts that are given replace the old ones. It does
+-- nothing unless deliveries_supersede has changed the row. Primary key.
 INSERT INTO {schema}{prefix}outbox_deliveries (
   id, event_seq, event_id, kind, route, ordering_key, status, retry_delays, timeout_ms, on_failed,
   available_at, generation, job, queue, transport, priority, serial_key, serial_limit, unique_key,
@@ -62,7 +54,8 @@ SELECT :new_id, d.event_seq, d.event_id, d.kind, d.route, d.ordering_key, 'pendi
   CASE d.kind WHEN 'job' THEN coalesce(:timeout_limit_ms, d.timeout_limit_ms) END, d.checkpoint,
   d.hooks{and_slot d.slot}
 FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.id = :id;
+WHERE d.id = :id
+  AND d.current IS NOT TRUE;
 
 -- name: deliveries_discard
 -- Gives a dead letter up. Primary key.

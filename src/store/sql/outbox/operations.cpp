@@ -6,6 +6,7 @@
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/jobs/late_options.hpp"
+#include "store/sql/outbox/counts.hpp"
 #include "store/sql/outbox/listing.hpp"
 #include "store/sql/rows.hpp"
 
@@ -22,50 +23,6 @@ Result<void> check_limit(const Session& session, std::size_t limit) {
   return session.error(limit == 0 ? ErrorCode::invalid_argument : ErrorCode::limit_exceeded,
                        Disposition::reject,
                        fmt::format("the limit is {}. Give 1 to {}.", limit, max_dead_letters));
-}
-
-DeliveryCounts read_counts(const Query& row, Timestamp now) {
-  DeliveryCounts counts;
-  counts.route = row.text(0);
-  counts.held = row.integer(1);
-  read_status_counts(row, 2, now, counts);
-  return counts;
-}
-
-PartitionState read_partition(const Query& row, Timestamp now) {
-  PartitionState state;
-  state.partition = Partition(static_cast<std::int32_t>(row.integer(0)));
-  const auto leased_until = row.time(2);
-  if (leased_until && *leased_until > now) {
-    state.owner = row.text(1);
-    state.remaining = until(*leased_until, now);
-  } else {
-    state.lapsed = age_in(row, 2, now);
-  }
-  state.suspicion = read_suspicion(row, 3);
-  return state;
-}
-
-Result<Status> read_status(Session& session, Timestamp now) {
-  Status status;
-  auto events = session.named("events_count");
-  if (!events.next()) return events.result().error();
-  status.events = {events.integer(0), events.integer(1), age_in(events, 2, now)};
-
-  auto routes = session.named("deliveries_count");
-  routes.bind(":now", now);
-  while (routes.next())
-    status.routes.push_back(read_counts(routes, now));
-  if (auto read = routes.result(); !read) return read.error();
-
-  auto partitions = session.named("partitions_status");
-  while (partitions.next())
-    status.partitions.push_back(read_partition(partitions, now));
-  if (auto read = partitions.result(); !read) return read.error();
-
-  const auto read = read_waiting_routes(session, now, status.paused_routes, status.throttles);
-  if (!read) return read.error();
-  return status;
 }
 
 Result<std::vector<DeadLetter>> find_dead(Session& session, const DeadFilter& filter) {
@@ -108,7 +65,10 @@ class SqlOperations final : public Operations {
       : reader_(std::move(reader)), writer_(std::move(writer)), random_(system_random()) {}
 
   Result<Status> status(std::optional<Timestamp> now, Deadline deadline) override {
-    return reader_->read_at(now, deadline, [&](Timestamp at) { return read_status(*reader_, at); });
+    return count_status(*reader_, {now, std::nullopt}, deadline);
+  }
+  Result<Status> bounded_status(std::int64_t exact_rows, Deadline deadline) override {
+    return count_status(*reader_, {std::nullopt, exact_rows}, deadline);
   }
 
   Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
@@ -213,7 +173,8 @@ class SqlOperations final : public Operations {
     return writer_->write(deadline, [&]() -> DeliveryIds {
       // A settle locks these rows first, too. So none runs from here on, and the rows that are
       // found are the rows that are changed.
-      if (auto locked = writer_->named("partitions_lock").run(); !locked) return locked.error();
+      if (auto locked = writer_->named("partitions_lock").run_queued(); !locked)
+        return locked.error();
       const auto at = writer_->now(now);
       if (!at) return at.error();
       const auto letters = find_dead(*writer_, filter);
@@ -244,22 +205,30 @@ class SqlOperations final : public Operations {
   }
 
   DeliveryIds change_each(const std::vector<Uuid>& ids, const DeadChange& change, Timestamp now) {
-    std::vector<DeliveryId> changed;
-    for (const auto& id : ids) {
+    std::vector<Uuid> new_ids;
+    Result<void> superseded;
+    const auto bind = [&](AnyQuery& row, std::size_t i) {
+      row.bind_id(":id", ids[i]).bind(":now", now);
+      if (!change.retry || !superseded) return;
       // The old row goes first: only one row of an event and route is the current one.
-      auto old = writer_->named(change.retry ? "deliveries_supersede" : "deliveries_discard");
-      if (!change.retry) old.bind(":now", now);
-      const auto found = writer_->changed_by(old.bind_id(":id", id));
+      superseded = writer_->named("deliveries_supersede").bind_id(":id", ids[i]).run_queued();
+      change.bind_policy(row.bind_id(":new_id", new_ids.emplace_back(ids_.next())));
+    };
+    std::vector<DeliveryId> changed;
+    std::vector<AuditLine> lines;
+    const auto read = [&](Query& row, std::size_t i) -> Result<void> {
+      const auto found = superseded ? writer_->changed_by(row) : superseded.error();
       if (!found) return found.error();
-      if (!*found) continue;
-      changed.emplace_back(change.retry ? ids_.next() : id);
-      AuditLine line{change.who, change.action(), id.to_string()};
-      if (change.retry) {
-        line.detail = changed.back().value().to_string();
-        auto row = writer_->named("deliveries_insert_generation");
-        change.bind_policy(row.bind_id(":id", id).bind_id(":new_id", changed.back().value()));
-        if (auto done = row.bind(":now", now).run(); !done) return done.error();
-      }
+      if (!*found) return {};
+      changed.emplace_back(change.retry ? new_ids[i] : ids[i]);
+      lines.push_back({change.who, change.action(), ids[i].to_string(),
+                       change.retry ? new_ids[i].to_string() : ""});
+      return {};
+    };
+    const auto* statement = change.retry ? "deliveries_insert_generation" : "deliveries_discard";
+    if (auto done = writer_->run_each(statement, ids.size(), bind, read); !done)
+      return done.error();
+    for (const auto& line : lines) {
       if (auto written = write_audit(*writer_, line, now); !written) return written.error();
     }
     if (changed.empty()) return changed;
@@ -267,7 +236,7 @@ class SqlOperations final : public Operations {
     if (bump.has(":ids")) {
       bump.bind_ids(":ids", uuids_of(changed)).bind(":partition_count", writer_->partitions());
     }
-    if (auto bumped = bump.run(); !bumped) return bumped.error();
+    if (auto bumped = bump.run_queued(); !bumped) return bumped.error();
     return changed;
   }
 

@@ -31,24 +31,36 @@ void bind_dispatch(Query& row, const Change& change, Timestamp now) {
   if (change.status == DeliveryStatus::dispatched) row.bind(":dispatched_at", now);
 }
 
-Result<void> apply_update(Session& session, const DeliveryUpdate& update, Timestamp now,
-                          SettleResult& result) {
-  auto row = session.named("deliveries_update");
-  row.bind(":expected_status", to_string(update.expected_status));
-  row.bind_if(":expected_dispatch_id", id_text(update.expected_dispatch_id));
-  bind_outcome(row, update, now);
-  bind_dispatch(row, update, now);
-  // SQLite cannot add to a time with the precision of microseconds.
-  if (update.status == DeliveryStatus::dispatched && row.has(":delivery_timeout_at")) {
-    const auto timeout =
-        first_integer(session.named("deliveries_timeout").bind_id(":id", update.id.value()));
-    if (!timeout) return timeout.error();
-    row.bind(":delivery_timeout_at", now + milliseconds(timeout->value_or(0)));
-  }
-  const auto changed = session.changed_by(row);
-  if (!changed) return changed.error();
-  if (!*changed) result.stale_deliveries.push_back(update.id);
+/// SQLite cannot add to a time with the precision of microseconds.
+Result<void> bind_timeout(Session& session, AnyQuery& row, const DeliveryUpdate& update,
+                          Timestamp now) {
+  if (update.status != DeliveryStatus::dispatched || !row.has(":delivery_timeout_at")) return {};
+  const auto timeout =
+      first_integer(session.named("deliveries_timeout").bind_id(":id", update.id.value()));
+  if (!timeout) return timeout.error();
+  row.bind(":delivery_timeout_at", now + milliseconds(timeout->value_or(0)));
   return {};
+}
+
+Result<void> apply_updates(Session& session, std::span<const DeliveryUpdate> updates, Timestamp now,
+                           SettleResult& result) {
+  Result<void> bound;
+  const auto bind = [&](AnyQuery& row, std::size_t i) {
+    const auto& update = updates[i];
+    row.bind(":expected_status", to_string(update.expected_status));
+    row.bind_if(":expected_dispatch_id", id_text(update.expected_dispatch_id));
+    bind_outcome(row, update, now);
+    bind_dispatch(row, update, now);
+    if (bound) bound = bind_timeout(session, row, update, now);
+  };
+  const auto read = [&](Query& row, std::size_t i) -> Result<void> {
+    if (!bound) return bound;
+    const auto changed = session.changed_by(row);
+    if (!changed) return changed.error();
+    if (!*changed) result.stale_deliveries.push_back(updates[i].id);
+    return {};
+  };
+  return session.run_each("deliveries_update", updates.size(), bind, read);
 }
 
 }  // namespace
@@ -86,11 +98,9 @@ void bind_new_delivery(Query& row, const NewDelivery& delivery, Timestamp now) {
 
 Result<void> settle_changes(Session& session, const SettleRequest& request, Timestamp now,
                             SettleResult& result) {
-  for (const auto& update : request.updates) {
-    if (auto done = apply_update(session, update, now, result); !done) return done;
-  }
+  if (auto done = apply_updates(session, request.updates, now, result); !done) return done;
   for (const auto& id : request.released) {
-    auto done = session.named("deliveries_release").bind_id(":id", id.value()).run();
+    auto done = session.named("deliveries_release").bind_id(":id", id.value()).run_queued();
     if (!done) return done;
   }
   for (const auto& route : request.stopped_routes) {
@@ -102,13 +112,13 @@ Result<void> settle_changes(Session& session, const SettleRequest& request, Time
   for (const auto& [route, remaining] : request.throttles) {
     auto row = session.named("throttles_extend");
     row.bind(":route", route).bind(":throttled_until", now + remaining);
-    if (auto done = row.run(); !done) return done;
+    if (auto done = row.run_queued(); !done) return done;
   }
   for (const auto& [partition, suspicion] : request.suspicions) {
     auto row = session.named("partitions_set_suspicion");
     row.bind(":partition", partition.value()).bind(":crashes", suspicion.crashes);
     if (suspicion.probe_seq) row.bind(":probe_seq", suspicion.probe_seq->value());
-    if (auto done = row.run(); !done) return done;
+    if (auto done = row.run_queued(); !done) return done;
   }
   return {};
 }
