@@ -143,7 +143,8 @@ CREATE TRIGGER {prefix}outbox_deliveries_stay_valid
     OR NEW.worker IS NOT NULL AND NEW.job IS NULL)
   EXECUTE FUNCTION {schema}{prefix}outbox_check_delivery();
 
--- The same as in step 017, without checking anything twice.
+-- The same as in step 017, without checking anything twice. A job that an operator has retried is
+-- returned under its first id.
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   queue text,
   type text,
@@ -194,7 +195,13 @@ BEGIN
     -- Callers with the same key take turns, so the second one sees the job of the first.
     PERFORM pg_catalog.pg_advisory_xact_lock(
       1349743999, pg_catalog.hashtext(given_type || ' ' || given_key));
-    SELECT d.id INTO job_id
+    SELECT coalesce(
+      (
+        SELECT g.id
+        FROM {schema}{prefix}outbox_deliveries AS g
+        WHERE d.generation > 1
+          AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
+      d.id) INTO job_id
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.job = given_type AND d.unique_key = given_key AND d.status IN ('pending', 'dispatched');
     IF FOUND THEN
@@ -213,7 +220,7 @@ BEGIN
       FROM {schema}{prefix}outbox_events AS e
         INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
       WHERE e.id = new_event AND d.kind = 'job'
-      ORDER BY d.id DESC
+      ORDER BY d.generation, d.id DESC
       LIMIT 1);
   END IF;
 
@@ -231,5 +238,72 @@ BEGIN
   RETURNING d.id INTO job_id;
   setting := pg_catalog.set_config('postrider.copying_job', '', true);
   RETURN job_id;
+END
+$$;
+
+-- The same as in step 017, but for the first id of a retried job.
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_insert_unique_job(
+  fields jsonb, OUT id uuid, OUT outcome text)
+LANGUAGE plpgsql
+AS $$
+#variable_conflict use_column
+DECLARE
+  job_name text := fields ->> 'job';
+  job_key text := fields ->> 'unique_key';
+  replaces boolean := coalesce((fields ->> 'replace')::boolean, false);
+  -- It makes the new job wait for a running one, which could otherwise finish last.
+  chain text := coalesce(fields ->> 'serial_key', 'replace:' || pg_catalog.left(pg_catalog.encode(
+    pg_catalog.sha256(pg_catalog.convert_to(job_name || ' ' || job_key, 'UTF8')), 'hex'), 32));
+  earlier uuid;
+BEGIN
+  outcome := 'inserted';
+  IF replaces THEN
+    fields := fields || pg_catalog.jsonb_build_object('serial_key', chain);
+  END IF;
+  FOR try IN 1..10 LOOP
+    IF replaces THEN
+      UPDATE {schema}{prefix}outbox_deliveries AS d
+      SET finished_at = CASE d.status WHEN 'pending' THEN pg_catalog.clock_timestamp() END,
+        failure_code = CASE d.status WHEN 'pending' THEN 'replaced' ELSE d.failure_code END,
+        failure_detail = CASE d.status WHEN 'pending' THEN '' ELSE d.failure_detail END,
+        unique_key = CASE d.status WHEN 'pending' THEN d.unique_key END,
+        status = CASE d.status WHEN 'pending' THEN 'cancelled' ELSE d.status END
+      WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched')
+      RETURNING d.id INTO earlier;
+      IF FOUND THEN
+        outcome := 'replaced';
+        UPDATE {schema}{prefix}outbox_deliveries AS d
+        SET serial_key = chain, serial_limit = 1, serial_slot = 0
+        WHERE d.id = earlier AND d.status = 'dispatched' AND d.serial_key IS NULL
+          AND NOT EXISTS (
+            SELECT FROM {schema}{prefix}outbox_deliveries AS o
+            WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
+      END IF;
+    ELSE
+      SELECT coalesce(
+        (
+          SELECT g.id
+          FROM {schema}{prefix}outbox_deliveries AS g
+          WHERE d.generation > 1
+            AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
+        d.id) INTO earlier
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched');
+      IF FOUND THEN
+        id := earlier;
+        outcome := 'skipped';
+        RETURN;
+      END IF;
+    END IF;
+    BEGIN
+      id := {schema}{prefix}outbox_insert_jobs('[{}]', fields);
+      RETURN;
+    EXCEPTION WHEN unique_violation THEN
+      -- Another writer has taken the key meanwhile, unless the job's id is the duplicate.
+      IF try = 10 THEN
+        RAISE;
+      END IF;
+    END;
+  END LOOP;
 END
 $$;
