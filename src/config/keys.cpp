@@ -369,7 +369,7 @@ std::vector<Key> job_keys() {
           K::text, 1, static_cast<std::int64_t>(JobPolicy::most_key_bytes),
           MEMBER(route->job.unique_key)),
       key(routes("fairness_key",
-                 "A template for a key, such as the tenant. Jobs with different keys take turns."),
+                 "A template for a key, such as the tenant. Keys are served round robin."),
           K::text, 1, static_cast<std::int64_t>(JobPolicy::most_key_bytes),
           MEMBER(route->job.fairness_key)),
       key(routes(

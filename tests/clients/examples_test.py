@@ -98,7 +98,7 @@ class Examples(EmptyFolder):
 
     def test_the_readmes_show_the_examples(self):
         self.assertEqual(first_program_of("python"), (SOURCE / "examples/python/first_job.py").read_text())
-        self.assertIn(first_program_of("python"), (SOURCE / "README.md").read_text())
+        self.assertIn(first_program_of("python"), (SOURCE / "docs/start/first-job.md").read_text())
         self.assertEqual(first_program_of("typescript"), (SOURCE / "examples/typescript/first_job.mjs").read_text())
 
 

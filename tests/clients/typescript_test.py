@@ -92,7 +92,7 @@ class Orms(NodeTest):
 
 
 class Frameworks(NodeTest):
-    """The recipes of docs/integrations/node.md and docs/integrations/schema-tools.md, on PostgreSQL."""
+    """The recipes of docs/integrations/node.md and docs/integrations/orms.md, on PostgreSQL."""
 
     def setUp(self):
         self.installed = pathlib.Path(

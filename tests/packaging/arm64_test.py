@@ -68,7 +68,8 @@ class Arm64(WithKafka, empty_databases.Postgres):
         for file in (*self.folder.glob("app.db*"), self.folder / "postrider.toml"):
             file.unlink()
 
-        self.assertEqual(self.run_program(*self.python, "-c", shown("README.md", "import sqlite3")), "Welcome, Ada\n")
+        program = shown("docs/start/first-job.md", "import sqlite3")
+        self.assertEqual(self.run_program(*self.python, "-c", program), "Welcome, Ada\n")
         self.assertIn("welcome", self.run_program(*postrider, "job", "list", "--status=completed",
                                                   "--store=sqlite:app.db"))
 

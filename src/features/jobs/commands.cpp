@@ -298,7 +298,7 @@ void add_job_policy_options(Command app, JobOptions& chosen, const std::string& 
   app.option("--unique-key", "KEY", chosen.unique_key,
              "Do not enqueue the job while one with the same name and key is waiting or running");
   app.option("--fairness-key", "KEY", chosen.fairness_key,
-             "Let jobs with different keys, such as their tenants, take turns");
+             "Serve jobs with different keys, such as tenants, round robin");
   app.option("--expires-after", "DURATION", chosen.expires_after,
              "Cancel the job if it has not started this long after it is first due");
   app.choice("--on-worker-death", "fail|retry", chosen.on_worker_death,

@@ -70,10 +70,10 @@ TEST_P(JobsCommands, the_Python_handler_of_the_page_does_its_jobs) {
   stop_cleanly(*relay);
 }
 
-TEST_P(JobsCommands, the_Python_handler_of_the_README_does_its_jobs) {
+TEST_P(JobsCommands, the_Python_handler_of_the_first_job_does_its_jobs) {
   prepare("", route("ship_order", "retry_delays = [\"1h\"]\n"));
   const auto relay = start_relay();
-  const auto worker = start_handler_shown_in("README.md");
+  const auto worker = start_handler_shown_in("docs/start/first-job.md");
   order("1", R"({"item":"lamp"})");
   EXPECT_TRUE(come_to(1, "status = 'pending' AND attempts = 1 AND failure_code = 'exit_75'"))
       << worker->err();

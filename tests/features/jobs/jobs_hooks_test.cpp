@@ -23,7 +23,7 @@ using ::testing::SizeIs;
 
 /// The routes that the page shows: its first block of TOML behind the headline.
 std::string shown_routes() {
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/jobs/run.md");
+  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/jobs/hooks.md");
   const std::string page(std::istreambuf_iterator<char>(file), {});
   const std::string fence = "```toml\n";
   const auto begin = page.find(fence, page.find("## Hooks"));

@@ -2,7 +2,7 @@
 postrider_test_folder()
 
 postrider_test(outbox_unit_test
-  SOURCES outbox_values_test.cpp typed_event_test.cpp learn_pages_test.cpp
+  SOURCES outbox_values_test.cpp typed_event_test.cpp
   DEPENDS base values)
 
 if(TARGET postrider_store_sqlite AND TARGET postrider_store_conformance)

@@ -12,7 +12,7 @@ import application
 from harness import BUILD, SOURCE, eventually
 from pages import Block, Reader, blocks_of, shown
 
-README, START, DJANGO = "README.md", "docs/start/first-steps.md", "docs/integrations/django-events.md"
+README, START, DJANGO = "README.md", "docs/start/first-steps.md", "examples/python/django_rabbitmq/README.md"
 EXISTING, INSTALL = "docs/integrations/orms.md", "docs/start/install.md"
 POLLER = "docs/migrate/poller.md"
 
@@ -93,10 +93,28 @@ class Coverage(unittest.TestCase):
 class OnSqlite(Following, application.Sqlite):
     def test_the_readme(self):
         reader = self.reader("sqlite3 -bail app.db")
-        reader.follow(blocks_to_follow(README), {"   # also relays events, until Ctrl-C": " &"})
-        reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT item FROM shipments'", "lamp")
-        eventually(lambda: self.payloads() == ['{"id":1}'] * 2)
+        # scripts/lint-docs compares the C++ and the demo's output with their tested sources.
+        reader.follow([block for block in blocks_to_follow(README) if not block.has_source])
+        self.assertEqual(sorted(json.loads(payload)["id"] for payload in self.payloads()), [1, 2])
         reader.run("postrider check; postrider doctor --strict")
+
+    def test_the_first_job(self):
+        reader = self.reader()
+        reader.follow(blocks_of("docs/start/first-job.md"), {"   # until Ctrl-C": " &"})
+        reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT item FROM shipments'", "lamp")
+        reader.run("postrider check; postrider doctor --strict")
+
+    def test_the_commands_and_settings_with_which_the_guides_begin(self):
+        reader = self.reader()
+        reader.follow(blocks_of("docs/operate/configuration.md")[:1])
+        reader.run("postrider migrate; sed -i '/^store = /!d' postrider.toml")
+        for page in "events/route", "jobs/hooks", "operate/retention":
+            reader.run(f"cat >> postrider.toml <<'END'\n{blocks_of(f'docs/{page}.md')[0].text}END\n")
+        reader.run("postrider config check")
+        reader.run("postrider emit --type order.placed --aggregate order/1 --header region=uk --header tenant=a")
+        reader.run("postrider emit --type order.paid; postrider relay")
+        self.assertEqual(json.loads((self.home / "europe.jsonl").read_text())["type"], "order.placed")
+        reader.run("postrider job list", "write_invoice")
 
     def test_a_binary_payload(self):
         self.reader().follow(blocks_to_follow("docs/events/avro-protobuf.md"))
@@ -104,7 +122,7 @@ class OnSqlite(Following, application.Sqlite):
     def test_getting_started(self):
         reader = self.reader()
         reader.follow(blocks_to_follow(START), {"postrider dashboard &": "postrider dashboard > link &"})
-        self.assertEqual(len(self.payloads()), 2)
+        self.assertEqual(len(self.payloads()), 1)
         reader.run("postrider job list --status completed --format json", '"job": "welcome"')
         reader.run("postrider status", "1 partition owned by")
         self.assertIn("/#token=", eventually((self.home / "link").read_text))

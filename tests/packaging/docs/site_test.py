@@ -13,7 +13,7 @@ SITE = SOURCE / "build/docs/site"
 # What a newcomer types, and the pages that answer it.
 QUESTIONS = {
     "how do I retry a failed job": ["jobs/retry"],
-    "run a job every night": ["jobs/schedules", "jobs/cron"],
+    "run a job every night": ["jobs/schedules"],
     "send events to kafka": ["integrations/kafka"],
     "is delivery exactly once": ["start/guarantees"],
     "why is my event stuck": ["operate/runbooks"],
@@ -21,12 +21,12 @@ QUESTIONS = {
     "deploy on kubernetes": ["operate/kubernetes"],
     "does it work on mac": ["start/laptop", "start/install"],
     "replace celery": ["migrate/celery"],
-    "undo a step when a saga fails": ["sagas/write", "sagas/declared"],
+    "undo a step when a saga fails": ["sagas/failures", "sagas/write"],
     # Others type only keywords.
     "install": ["start/install"],
     "retry a failed job": ["jobs/retry", "operate/runbooks", "operate/workers"],
-    "cron schedule": ["jobs/cron"],
-    "django": ["integrations/django-events"],
+    "cron schedule": ["jobs/schedules"],
+    "django": ["integrations/django"],
     "kafka sasl login": ["integrations/kafka"],
     "dead letter": ["operate/runbooks", "start/concepts"],
     "migrate from debezium": ["migrate/debezium"],

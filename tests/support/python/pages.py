@@ -11,12 +11,13 @@ import tempfile
 
 from harness import PATIENCE, SOURCE, eventually, keep_log
 
-Block = collections.namedtuple("Block", "language text place")
+Block = collections.namedtuple("Block", "language text place has_source", defaults=[False])
 
 
 def blocks_of(page):
     text = (SOURCE / page).read_text()
-    return [Block(found[2], found[3], f"{page}:{text.count(chr(10), 0, found.start()) + 1}")
+    return [Block(found[2], found[3], f"{page}:{text.count(chr(10), 0, found.start()) + 1}",
+                  text.endswith(" -->\n", 0, found.start()))
             for found in re.finditer(r"(?ms)^[ >]*(```+|~~~+)([^\n]*)\n(.*?)^[ >]*\1$", text)]
 
 
