@@ -6,16 +6,17 @@ set(postrider_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/postrider")
 set(postrider_suite_dir "${CMAKE_INSTALL_DATADIR}/postrider")
 
 # postrider_component(<name> DESCRIPTION <text> LIBRARIES <library>...
-#                     [REQUIRES <component>...])
+#                     [REQUIRES <component>...] [CARRIES <library>...])
 #
 # A part of the library as applications know it: target postrider::<name>. LIBRARIES are folders
 # below src/, dependents before what they depend on. All components stand on `outbox`, which is
 # declared first, and on the components in REQUIRES. Nothing happens when a library is not in this
-# build.
+# build. CARRIES names those of LIBRARIES that it installs only for other components. A parent
+# project does not build them unless it uses one of those.
 #
 #   postrider_component(sqlite DESCRIPTION "The store, outbox and inbox" LIBRARIES store_sqlite)
 function(postrider_component name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "DESCRIPTION" "LIBRARIES;REQUIRES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "DESCRIPTION" "LIBRARIES;REQUIRES;CARRIES")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_DESCRIPTION OR NOT arg_LIBRARIES)
     message(FATAL_ERROR "postrider_component(${name}): expected DESCRIPTION and LIBRARIES")
   endif()
@@ -29,7 +30,9 @@ function(postrider_component name)
   set(target postrider_component_${name})
   add_library(${target} INTERFACE)
   add_library(postrider::${name} ALIAS ${target})
-  postrider_resolve_targets(libraries ${arg_LIBRARIES} ${arg_REQUIRES})
+  set(used ${arg_LIBRARIES})
+  list(REMOVE_ITEM used ${arg_CARRIES})
+  postrider_resolve_targets(libraries ${used} ${arg_REQUIRES})
   if(NOT name STREQUAL "outbox")
     list(APPEND libraries postrider::outbox)
   endif()

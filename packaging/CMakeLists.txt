@@ -5,7 +5,8 @@ postrider_component(outbox
   DESCRIPTION "Events, jobs and receipts in a transaction, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
   LIBRARIES client store_sql store_common publisher_common consumer_common consumer_pull
-            broker_common values base)
+            broker_common values base
+  CARRIES publisher_common consumer_common consumer_pull broker_common)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
   LIBRARIES saga engine tables service core schedule)

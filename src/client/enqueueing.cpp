@@ -178,7 +178,10 @@ Enqueued client_parts::enqueue(const Transaction& tx, const JobDefinition& job, 
   } catch (const Exception& failure) {
     if (!writer.holder() || failure.code() != ErrorCode::conflict) throw;
   }
-  if (writer.holder()) earlier = writer.holder();
+  if (const auto& holder = writer.holder()) {
+    auto row = client::statement(session, "job_first_id");
+    earlier = client::first_job(row.bind_id(":id", holder->value())).value_or(*holder);
+  }
   return {earlier.value_or(JobId(event.id->value())), earlier.has_value()};
 }
 

@@ -126,6 +126,23 @@ class Dist(WithKafka, empty_databases.Postgres):
             file.write('[[schedules]]\nname = "a"\ncron = "0 0 * * *"\ntype = "a"\ntime_zone = "Europe/Berlin"\n')
         self.inside(*config["Entrypoint"], "config", "check")
 
+    def test_a_program_links_with_the_development_package(self):
+        [package] = DIST.glob("libpostrider-dev_*.deb")
+        self.run_program("dpkg-deb", "--extract", package, self.folder / "library")
+        [module] = (self.folder / "library").rglob("postrider.pc")
+        flags = self.run_program("env", f"PKG_CONFIG_PATH={module.parent}", "pkg-config",
+                                 "--cflags", "--libs", "postrider")
+        (self.folder / "main.cpp").write_text("""
+            #include <cstdio>
+            #include <postrider/client.hpp>
+            int main() {
+              postrider::Statements statements(postrider::SqlDialect::postgres);
+              postrider::enqueue(statements, postrider::JobType<>("report"));
+              std::puts(statements.begin()->sql.c_str());
+            }""")
+        self.run_program("g++", "-std=c++20", self.folder / "main.cpp", "-o", self.folder / "main", *flags.split())
+        self.assertIn("postrider_enqueue_jobs", self.run_program(self.folder / "main"))
+
     def test_checksums_cover_every_file_and_notices_cover_every_library(self):
         checked = self.run_program("env", f"--chdir={DIST}", "sha256sum", "--check", "SHA256SUMS")
         present = {str(file.relative_to(DIST)) for file in DIST.rglob("*") if file.is_file()}

@@ -198,17 +198,44 @@ TEST_F(HandlersTest, A_route_without_a_handler_and_a_handler_without_a_route_are
   EXPECT_THAT(found[1], HasSubstr("'shipp_order'"));
 }
 
-TEST_F(HandlersTest, A_payload_that_is_no_such_event_fails_for_good_and_is_not_repeated) {
+TEST_F(HandlersTest, A_payload_that_does_not_fit_waits_for_a_newer_worker_and_is_not_quoted) {
   const auto take = [](const OrderShipped&) { FAIL() << "the handler was called"; };
   for (const auto* payload : {"", "{", R"({"orderId":"canary"})", R"({"other":"canary"})"}) {
     set_event("order.shipped", payload);
     const auto outcome = run(take);
-    EXPECT_EQ(outcome.kind, Kind::fail) << payload;
-    EXPECT_EQ(outcome.code, job_code::undecodable) << payload;
+    EXPECT_EQ(outcome.kind, Kind::snooze) << payload;
+    EXPECT_EQ(outcome.code, job_code::invalid_payload) << payload;
     EXPECT_THAT(outcome.detail, Not(HasSubstr("canary")));
   }
   set_event("order.placed", R"({"orderId":7})");
-  EXPECT_EQ(run(take).code, job_code::undecodable) << "an event of another type";
+  EXPECT_EQ(run(take).code, job_code::invalid_payload) << "an event of another type";
+}
+
+TEST_F(HandlersTest, An_enqueued_job_may_have_another_name_than_its_struct) {
+  set_event("ship_order", R"({"orderId":7})");
+  EXPECT_EQ(run([](const OrderShipped& order) { return order; }).result, R"({"orderId":7})");
+}
+
+struct Parcel {
+  int grams = 0;
+};
+POSTRIDER_STRUCT(Parcel, grams)
+
+TEST_F(HandlersTest, A_described_struct_is_the_payload_unless_it_was_injected) {
+  set_event("ship_order", R"({"grams":7})");
+  handlers_.bind("ship_order", [](const Parcel& parcel) { return parcel; });
+  EXPECT_THAT(handlers_.validate(), IsEmpty());
+  EXPECT_EQ(run().result, R"({"grams":7})");
+  const Parcel standard{500};
+  handlers_.inject(standard);
+  EXPECT_EQ(run().result, R"({"grams":500})");
+}
+
+TEST_F(HandlersTest, A_failed_result_that_is_read_reports_its_own_error) {
+  const Result<int> failed = Error{ErrorCode::conflict, Disposition::retry, "a deadlock.", "", ""};
+  const auto read = [&] { static_cast<void>(*failed); };
+  EXPECT_THAT(read, ::testing::ThrowsMessage<Exception>(HasSubstr("a deadlock.")));
+  EXPECT_EQ(run(read), JobOutcome::retry("conflict", "a deadlock."));
 }
 
 TEST_F(HandlersTest, A_row_that_holds_no_event_fails_for_good) {

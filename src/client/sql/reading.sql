@@ -55,6 +55,12 @@ FROM {schema}{prefix}outbox_events AS e
 WHERE e.id = :id
 ORDER BY d.generation;
 
+-- name: job_first_id
+-- The id by which callers know a job that an operator has retried. Primary key.
+SELECT {first_job_id}
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.id = :id;
+
 -- name: job_lock
 -- Precedes a change, because MySQL's count of rows leaves out an unchanged one. Primary key.
 SELECT d.status, {now}

@@ -53,6 +53,34 @@ POSTRIDER_EVENT(Everything, "everything", text, tiny, byte, least, most, single,
 struct Ping {};
 POSTRIDER_EVENT(Ping, "ping")
 
+struct Mail {
+  std::string to;
+  std::string language = "en";
+  bool urgent = false;
+  std::vector<std::string> copies;
+  std::map<std::string, int> counts;
+};
+POSTRIDER_EVENT(Mail, "mail", to, language, urgent, copies, counts)
+
+struct Visit {
+  postrider::Uuid id;
+  std::chrono::system_clock::time_point at;
+  std::set<int> rooms;
+  std::unordered_set<std::string> tags;
+  std::unordered_map<std::string, int> counts;
+};
+POSTRIDER_EVENT(Visit, "visit", id, at, rooms, tags, counts)
+
+class Paid {
+ public:
+  Paid(int order, std::string currency) : order_(order), currency_(std::move(currency)) {}
+
+ private:
+  const int order_;
+  std::string currency_;
+  POSTRIDER_CLASS_EVENT(Paid, "paid", order_, currency_)
+};
+
 }  // namespace shop
 
 namespace postrider {
@@ -176,7 +204,8 @@ TEST(TypedEvent, What_does_not_fit_the_type_is_refused_with_its_path) {
   for (const auto* wrong : {"1.0", "1e2", "\"1\"", "true", "null", "[1]", "{}"}) {
     EXPECT_THAT(read_refusal(with(wrong)), StartsWith("orderId is not an integer")) << wrong;
   }
-  EXPECT_THAT(read_refusal(R"({"orderId":1})"), StartsWith("totalCents is missing"));
+  EXPECT_THAT(read_refusal(R"({"orderId":1,"total_cents":2})"),
+              StartsWith("totalCents is missing"));
   EXPECT_THAT(read_refusal("[]"), StartsWith("the event is not an object"));
 
   const auto change = [](std::string_view from, std::string_view to) {
@@ -186,9 +215,9 @@ TEST(TypedEvent, What_does_not_fit_the_type_is_refused_with_its_path) {
   };
   EXPECT_THAT(change("\"green\"", "\"blue\""), StartsWith("color holds a name"));
   EXPECT_THAT(change("2027-01-15T", "2027-02-30T"), StartsWith("at is not a time"));
-  EXPECT_THAT(change("08:00:00.123456Z", "08:00:00.1234567Z"), StartsWith("at is not a time"));
+  EXPECT_THAT(change("08:00:00.123456Z", "08:00:00"), StartsWith("at is not a time"));
   EXPECT_THAT(change("08:00:00.123456Z", "24:00:00Z"), StartsWith("at is not a time"));
-  EXPECT_THAT(change("08:00:00.123456Z", "08:00:00+01:00"), StartsWith("at is not a time"));
+  EXPECT_THAT(change("08:00:00.123456Z", "08:00:00+24:00"), StartsWith("at is not a time"));
   EXPECT_THAT(change("-0.5", "\"x\""), StartsWith("lines[1].price is not a number"));
   EXPECT_THAT(change("\"single\":0.1", "\"single\":1e39"), StartsWith("single is out of"));
   EXPECT_THAT(change("[true,false]", "[true,0]"), StartsWith("flags[1] is not true or false"));
@@ -210,6 +239,52 @@ TEST(TypedEvent, Times_may_have_fewer_digits) {
     ASSERT_TRUE(time.ok()) << text;
     EXPECT_EQ(time->time_since_epoch().count(), microseconds);
   }
+}
+
+TEST(TypedEvent, Every_form_of_RFC_3339_is_read) {
+  for (const auto* text : {"2017-01-01T00:00:00.250000+00:00", "2017-01-01t00:00:00.250000999z",
+                           "2017-01-01 05:45:00.25+05:45", "2016-12-31T20:30:00.25-03:30",
+                           "2016-12-31T23:59:60.25-00:00"}) {
+    EXPECT_EQ(timestamp_from({std::string(text)})->time_since_epoch().count(),
+              1'483'228'800'250'000)
+        << text;
+  }
+}
+
+/// Returns the payload as it is written again, or else the error.
+template <class T>
+std::string rewritten(std::string_view payload) {
+  const auto read = decode_payload<T>(payload);
+  return read ? payload_of(*read) : read.error().message;
+}
+
+TEST(TypedEvent, A_missing_member_keeps_its_default_and_null_is_an_empty_container) {
+  for (const auto* payload :
+       {R"({"to":"a"})", R"({"to":"a","copies":null,"counts":null,"new":1})"}) {
+    EXPECT_EQ(rewritten<shop::Mail>(payload),
+              R"({"to":"a","language":"en","urgent":false,"copies":[],"counts":{}})");
+  }
+  EXPECT_THAT(rewritten<shop::Mail>(R"({"language":"de"})"), StartsWith("to is missing"));
+  EXPECT_THAT(rewritten<shop::Mail>(R"({"to":"a","Copies":[]})"), StartsWith("copies is missing"));
+  EXPECT_THAT(read_refusal(R"({"customer":1})"), StartsWith("orderId is missing"));
+}
+
+TEST(TypedEvent, Ids_time_points_and_unordered_containers_have_one_form) {
+  const std::string id = R"({"id":"0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c21",)";
+  EXPECT_EQ(rewritten<shop::Visit>(id + R"("at":"2030-01-02T04:04:05.678+01:00","rooms":[2,1,2],)"
+                                        R"("tags":["b","c","a"],"counts":{"y":1,"z":2,"x":3}})"),
+            id + R"("at":"2030-01-02T03:04:05.678000Z","rooms":[1,2],)"
+                 R"("tags":["a","b","c"],"counts":{"x":3,"y":1,"z":2}})");
+  EXPECT_THAT(rewritten<shop::Visit>(id + R"("at":"0001-01-01T00:00:00Z"})"),
+              StartsWith("at is out of"));
+  EXPECT_THAT(rewritten<shop::Visit>(R"({"id":"17"})"), StartsWith("id is not a UUID"));
+}
+
+TEST(TypedEvent, A_class_with_private_members_is_read_through_its_constructor) {
+  const auto payload = payload_of(shop::Paid(17, "EUR"));
+  EXPECT_EQ(payload, R"({"order":17,"currency":"EUR"})");
+  EXPECT_EQ(rewritten<shop::Paid>(payload), payload);
+  EXPECT_THAT(rewritten<shop::Paid>(R"({"currency":"EUR"})"), StartsWith("order is missing"));
 }
 
 TEST(JsonCodec, F116_hostile_text_is_refused_and_not_repeated) {

@@ -4,6 +4,7 @@
 postrider_test_folder()
 
 set(cases
+  class_without_constructor.cpp
   event_name.cpp
   field_callable.cpp
   field_char.cpp
@@ -15,7 +16,6 @@ set(cases
   field_plain_enum.cpp
   field_pointer.cpp
   field_string_view.cpp
-  field_unordered_map.cpp
   field_variant.cpp
   handler_abstract.cpp
   handler_changes_event.cpp
@@ -23,6 +23,7 @@ set(cases
   handler_mutable.cpp
   handler_not_callable.cpp
   handler_other_id.cpp
+  handler_other_payload.cpp
   handler_result.cpp
   handler_scalar.cpp
   handler_service_by_value.cpp

@@ -63,17 +63,16 @@ package_test(the_tool_runs "${work}/prefix/bin/postrider" version)
 package_project(an_application_by_find_package consumer TEST_COMMAND shop "${work}/empty-1")
 package_test(an_application_by_pkg_config PART library
   /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_pkg_config.sh" "${work}/prefix" "${CMAKE_CXX_COMPILER}"
-  "${CMAKE_CURRENT_SOURCE_DIR}consumer/main.cpp" "${work}/shop"
+  "${CMAKE_CURRENT_SOURCE_DIR}/consumer/main.cpp" "${work}/shop"
   postrider-sqlite postrider-file postrider-relay sqlite3 -- "${work}/empty-2")
 
 # The same application, with the library from a git repository. It must not need what only the
-# program needs. Unity files and the absence of optimisation keep the build short.
+# program needs. The absence of optimisation keeps the build short.
 package_test(git_repository PART library
   "${CMAKE_CURRENT_SOURCE_DIR}/make_repository.sh" "${PROJECT_SOURCE_DIR}" "${work}/repository")
 set_tests_properties(package.git_repository PROPERTIES FIXTURES_SETUP repository)
 package_project(an_application_by_fetch_content fetched PART library
-  "-DPOSTRIDER_GIT_URL=file://${work}/repository" -DCMAKE_UNITY_BUILD=ON
-  -DCMAKE_UNITY_BUILD_BATCH_SIZE=0 -DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON
+  "-DPOSTRIDER_GIT_URL=file://${work}/repository" -DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON
   -DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON TEST_COMMAND shop "${work}/empty-3")
 set_tests_properties(package.an_application_by_fetch_content
                      PROPERTIES FIXTURES_REQUIRED "package;repository")
@@ -97,7 +96,7 @@ endforeach()
 list(TRANSFORM components PREPEND -DWITH_ OUTPUT_VARIABLE definitions)
 package_test(every_component_by_pkg_config PART library
   /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_pkg_config.sh" "${work}/prefix" "${CMAKE_CXX_COMPILER}"
-  "${CMAKE_CURRENT_SOURCE_DIR}everything/main.cpp" "${work}/everything" ${modules} --
+  "${CMAKE_CURRENT_SOURCE_DIR}/everything/main.cpp" "${work}/everything" ${modules} --
   ${definitions})
 
 # As a subdirectory the library has the same names.
