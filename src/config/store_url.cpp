@@ -37,6 +37,7 @@ constexpr std::string_view driver_parameters =
     "defaultqueryexecmode cacheprepstmts useserverprepstmts rewritebatchedinserts "
     "rewritebatchedstatements connecttimeout logintimeout sockettimeout tcpkeepalive reconnect "
     "autoreconnect stringtype serverversion allowpublickeyretrieval multistatements "
+    "interpolateparams "
     "uselibpqcompat";
 
 bool is_one_of(std::string_view word, std::string_view list) {

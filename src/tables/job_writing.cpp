@@ -33,6 +33,20 @@ SqlParameters job_columns(const EnqueueRequest& request, const Uuid& id, Timesta
           {":hooks", sql_text_or_null(store::encode_hooks(policy.hooks).value_or(""))}};
 }
 
+Result<void> queue_job_row(Tables& tables, const EnqueueRequest& request, const Uuid& id,
+                           Timestamp now, std::optional<Timestamp> slot) {
+  const auto& policy = request.policy;
+  POSTRIDER_TRY(tables.execute_queued("job_insert", job_columns(request, id, now)));
+  const auto due = slot.value_or(request.due.at.value_or(now + request.due.in));
+  if (const auto expires_at = expiry_of(policy, due); expires_at || !policy.fairness_key.empty()) {
+    POSTRIDER_TRY(tables.execute_queued("job_set_late_options",
+                                        {{":id", id.to_string()},
+                                         {":fairness_key", sql_text_or_null(policy.fairness_key)},
+                                         {":expires_at", value_or_null(expires_at)}}));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<bool> is_unique_key_taken(Tables& tables, const std::string& job, const std::string& key) {
@@ -55,15 +69,20 @@ Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid
   const auto is_taken = POSTRIDER_TRY(is_unique_key_taken(tables, policy.job, policy.unique_key));
   if (is_taken) return false;
   POSTRIDER_TRY(write_routed_event(tables, request.event, id, now));
-  POSTRIDER_TRY(tables.execute("job_insert", job_columns(request, id, now)));
-  const auto due = slot.value_or(request.due.at.value_or(now + request.due.in));
-  if (const auto expires_at = expiry_of(policy, due); expires_at || !policy.fairness_key.empty()) {
-    POSTRIDER_TRY(tables.execute("job_set_late_options",
-                                 {{":id", id.to_string()},
-                                  {":fairness_key", sql_text_or_null(policy.fairness_key)},
-                                  {":expires_at", value_or_null(expires_at)}}));
-  }
+  POSTRIDER_TRY(queue_job_row(tables, request, id, now, slot));
   return true;
+}
+
+Result<void> write_jobs(Tables& tables, const EnqueueRequest& request,
+                        std::span<const NewEvent> events, Timestamp now) {
+  POSTRIDER_TRY(tables.session().add(events));
+  for (const auto& event : events) {
+    const auto& id = event.id->value();
+    POSTRIDER_TRY(
+        tables.execute_queued("job_mark_event_routed", {{":now", now}, {":id", id.to_string()}}));
+    POSTRIDER_TRY(queue_job_row(tables, request, id, now, std::nullopt));
+  }
+  return {};
 }
 
 }  // namespace postrider::tables

@@ -25,4 +25,8 @@ namespace postrider::tables {
 [[nodiscard]] Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
                                      Timestamp now, std::optional<Timestamp> slot = std::nullopt);
 
+/// Writes a job like `request` for each event. Requires: they have ids, and it has no unique key.
+[[nodiscard]] Result<void> write_jobs(Tables& tables, const EnqueueRequest& request,
+                                      std::span<const NewEvent> events, Timestamp now);
+
 }  // namespace postrider::tables

@@ -137,11 +137,15 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
   const auto write_all = [&](Tables& tables) -> Result<Ids> {
     const auto now = POSTRIDER_TRY(tables.now());
     Ids ids;
+    constexpr std::size_t jobs_per_part = 1000;
+    std::vector<NewEvent> part;
     for (const auto& payload : *payloads) {
-      request.event.payload = payload;
-      const auto id = generator.next();
-      POSTRIDER_TRY(tables::write_job(tables, request, id, now));
-      ids.push_back(id.to_string());
+      auto& event = part.emplace_back(request.event);
+      event.payload = payload;
+      ids.push_back(event.id.emplace(generator.next()).value().to_string());
+      if (part.size() < jobs_per_part && ids.size() < payloads->size()) continue;
+      POSTRIDER_TRY(tables::write_jobs(tables, request, part, now));
+      part.clear();
     }
     if (ids.empty()) return ids;
     POSTRIDER_TRY(tables.audit(

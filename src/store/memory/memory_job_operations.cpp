@@ -233,7 +233,8 @@ class MemoryJobOperations final : public JobOperations {
     const MutexLock lock(database_->mutex);
     const auto* earlier = find_unique(request.policy);
     if (earlier != nullptr && !request.replace) {
-      return EnqueueAnswer{earlier->id, earlier->event_id, false};
+      return EnqueueAnswer{database_->tables.generations_of(earlier->id).front()->id,
+                           earlier->event_id, false};
     }
     const auto at = database_->time_of(now);
     const auto ids = insert_events(*database_, {&request.event, 1});

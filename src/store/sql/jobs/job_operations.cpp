@@ -157,7 +157,7 @@ class SqlJobOperations final : public JobOperations {
     if (auto checked = check(request); !checked) return checked.error();
     const auto policy = stored_policy(request);
     const auto insert = [&](Timestamp at) -> Result<EnqueueAnswer> {
-      const auto earlier = find_unique(policy);
+      const auto earlier = find_unique(policy, request.replace);
       if (!earlier) return earlier.error();
       if (*earlier && !request.replace) return **earlier;
       const auto replaced =
@@ -271,15 +271,16 @@ class SqlJobOperations final : public JobOperations {
     return page;
   }
 
-  /// The open job with this unique key.
-  Result<std::optional<EnqueueAnswer>> find_unique(const JobPolicy& policy) {
+  /// The open job with this unique key: its row if it is to be replaced, and else its first id.
+  Result<std::optional<EnqueueAnswer>> find_unique(const JobPolicy& policy, bool replaces) {
     std::optional<EnqueueAnswer> found;
     if (policy.unique_key.empty()) return found;
     auto row = writer_->named("jobs_find_unique");
     row.bind(":job", policy.job).bind(":unique_key", policy.unique_key);
     if (row.next()) {
-      found = EnqueueAnswer{id_in<DeliveryId>(row, 0).value_or(DeliveryId()),
-                            id_in<EventId>(row, 1).value_or(EventId()), false};
+      found = EnqueueAnswer{
+          id_in<DeliveryId>(row, replaces || row.is_null(2) ? 0 : 2).value_or(DeliveryId()),
+          id_in<EventId>(row, 1).value_or(EventId()), false};
     }
     if (auto read = row.result(); !read) return read.error();
     return found;
@@ -300,15 +301,15 @@ class SqlJobOperations final : public JobOperations {
   Result<void> write_event(const NewEvent& event, const EnqueueAnswer& made, Timestamp now) {
     if (auto written = writer_->insert_event(event, made.event_id); !written) return written;
     auto mark = writer_->named("jobs_enqueue_event");
-    mark.bind_id(":event_id", made.event_id.value()).bind(":now", now);
-    return mark.run();
+    mark.bind_ids(":event_ids", {&made.event_id.value(), 1}).bind(":now", now);
+    return mark.run_queued();
   }
 
   Result<void> write_delivery(const EnqueueRequest& request, const EnqueueAnswer& made,
                               Timestamp now) {
     auto row = writer_->named("jobs_enqueue");
     row.bind_id(":id", made.delivery_id.value());
-    row.bind_id(":event_id", made.event_id.value());
+    row.bind_ids(":event_ids", {&made.event_id.value(), 1});
     row.bind(":retry_delays", encode_durations(request.retry_delays));
     row.bind(":timeout_ms", std::int64_t{request.timeout.count()});
     row.bind(":available_at", due_at(request.due, now));

@@ -76,7 +76,7 @@ WHERE d.id = :id
 
 -- name: jobs_find_unique
 -- The open job with a unique key. Index: outbox_jobs_unique.
-SELECT d.id, d.event_id
+SELECT d.id, d.event_id, {first_job_id}
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.job = :job
   AND d.unique_key = :unique_key
@@ -86,7 +86,7 @@ WHERE d.job = :job
 -- name: jobs_release_unique_key
 -- For a job that is being replaced: cancels it if it waits, and otherwise only takes its key.
 -- MariaDB assigns from left to right, so status is last. Primary key.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
 SET finished_at = CASE status WHEN 'pending' THEN :now END,
   failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,
   failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,
@@ -98,7 +98,7 @@ WHERE id = :id
 -- name: jobs_join_serial_key
 -- Gives a running job the serial key of the job that replaces it, unless it has one or another job
 -- runs under that key. MySQL needs the derived table. Primary key; index: outbox_jobs_serial_slot.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
 SET serial_key = :serial_key,
   serial_limit = 1,
   serial_slot = 0
@@ -117,28 +117,29 @@ WHERE id = :id
       LIMIT 1) AS running);
 
 -- name: jobs_enqueue_event
--- Marks the event of a job that is enqueued, as no relay is to route it. Unique index on id.
-UPDATE {schema}{prefix}outbox_events
-SET routed_at = :now
-WHERE id = :event_id;
+-- Marks the events of jobs that are enqueued, as no relay is to route them. Unique index on id.
+UPDATE {schema}{prefix}outbox_events {by_index outbox_events_id_key}
+SET routed_at = coalesce(:now, {now})
+WHERE id {in :event_ids};
 
 -- name: jobs_enqueue
--- Stores the one delivery of that event. Unique index on the event's id.
+-- Stores the one delivery of each of those events. Unique index on the event's id.
 INSERT INTO {schema}{prefix}outbox_deliveries (
   id, event_seq, event_id, route, status, retry_delays, timeout_ms, on_failed, available_at, kind,
   job, queue, transport, priority, serial_key, serial_limit, unique_key, on_worker_death,
   max_deaths, timeout_limit_ms, hooks{and_slot slot})
-SELECT :id, e.seq, e.id, '@enqueue', 'pending', :retry_delays, :timeout_ms, 'skip', :available_at,
+SELECT coalesce(:id, e.id), e.seq, e.id, '@enqueue', 'pending', :retry_delays, :timeout_ms, 'skip',
+  coalesce(:available_at, {now_plus_ms :delay_ms}),
   'job', :job, :queue, 'database', :priority, :serial_key, :serial_limit, :unique_key,
   :on_worker_death, :max_deaths, :timeout_limit_ms, :hooks{and_event_slot}
-FROM {schema}{prefix}outbox_events AS e
-WHERE e.id = :event_id;
+FROM {schema}{prefix}outbox_events AS e {by_index outbox_events_id_key}
+WHERE e.id {in :event_ids};
 
 -- name: jobs_cancel
 -- Ends a waiting job, or asks for the end of one that runs; nothing when that was asked for before.
 -- Of this and an end that is recorded exactly one comes first. MariaDB assigns from left to
 -- right, so status is last. Primary key.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
 SET finished_at = CASE status WHEN 'pending' THEN :now END,
   failure_code = CASE status WHEN 'pending' THEN 'cancelled' ELSE failure_code END,
   failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,
@@ -150,7 +151,7 @@ WHERE id = :id
 
 -- name: jobs_reschedule
 -- Moves the due time of a waiting job. Primary key.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
 SET available_at = :available_at
 WHERE id = :id
   AND kind = 'job'
