@@ -12,4 +12,5 @@ if(POSTRIDER_HAS_POSTGRES)
 endif()
 
 postrider_python_tests(manual_test Manual)
+postrider_python_test(first_pages_test.Integrations PART packaging)
 postrider_python_test(site_test PART packaging)

@@ -159,6 +159,17 @@ class OnSqlite(Following, application.Sqlite):
             ["0.10", "00000000-0000-0000-0000-000000000001", "2020-01-02", "2020-01-02T03:00:00+00:00", "04:00:00"]])
 
 
+class Integrations(Following, application.Sqlite):
+    def test_the_configuration_of_each_database_and_destination_is_valid(self):
+        reader = self.reader()
+        for name in "aws file http kafka mail mysql nats postgres rabbitmq redis sqlite telegram".split():
+            text = blocks_of(f"docs/integrations/{name}.md")[0].text
+            secret = ("123456:" if name == "telegram" else "whsec_") + "A" * 32
+            variables = " ".join(f"{each}={secret}" for each in re.findall(r"\$\{(\w+)", text))
+            (self.home / "postrider.toml").write_text(text)
+            reader.run(f"{variables} DATABASE_URL=sqlite:app.db postrider config check", place=name)
+
+
 class WithPostgres(Following, application.Postgres):
     def setUp(self):
         super().setUp()

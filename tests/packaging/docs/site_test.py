@@ -36,6 +36,7 @@ QUESTIONS = {
 }
 SHOWN = "jobs/run", "reference/configuration", "reference/python", "reference/typescript", "reference/go"
 REFERENCES = {
+    "cpp": "add enqueue cancel_job set_schedule JobOptions claim start_saga Statements",
     "python": "enqueue cancel_job set_schedule JobOptions inbox receive start_saga signal sleep run_saga",
     "typescript": "enqueue cancelJob setSchedule JobOptions inbox receive startSaga signal sleep runSaga",
     "go": "Client.Enqueue Client.CancelJob JobOptions Inbox Worker.Receive Client.StartSaga SagaDefinition.New RunSaga",
