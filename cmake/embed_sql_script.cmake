@@ -22,17 +22,8 @@
 # `statements` lets a test prepare every statement on a real schema. A table without rows is left
 # out, as C++ has no empty arrays.
 #
-# A long statement can be built from pieces, which any file of the same target may define. One for
-# PostgreSQL can name its parameters. They are numbered in the order of their declaration.
-#
-#   -- piece: is_open job
-#   {{job}}.status IN ('pending', 'dispatched')
-#
-#   -- name: jobs_count_open
-#   PARAMETERS (queue text)
-#   SELECT count(*) FROM outbox_deliveries AS d WHERE d.queue = $queue AND {{is_open d}}
-#
-# Here `$queue` becomes `$1::text`. A piece's arguments are single words.
+# Text that several statements share, such as a list of columns, is written once under a line
+# `-- piece: job_columns` in any file of the same target. It replaces each {{job_columns}}.
 
 cmake_minimum_required(VERSION 3.25)
 
@@ -55,59 +46,23 @@ function(raw_literal out text)
   set(${out} "R\"${delimiter}(${text})${delimiter}\"sv" PARENT_SCOPE)
 endfunction()
 
-# Replaces each {{piece argument...}} in the variable <text>.
+# Replaces each {{piece}} in the variable <text>.
 function(expand_pieces name)
-  foreach(round RANGE 1000)
+  foreach(round RANGE 100)
     if(NOT text MATCHES "{{([a-z][^{}]*)}}")
       set(text "${text}" PARENT_SCOPE)
       return()
     endif()
-    set(call "${CMAKE_MATCH_0}")
-    string(REPLACE " " ";" values "${CMAKE_MATCH_1}")
-    list(POP_FRONT values piece)
-    list(LENGTH values given)
-    list(LENGTH arguments_of_${piece} expected)
-    if(NOT piece IN_LIST pieces OR NOT given EQUAL expected)
-      message(FATAL_ERROR "${name}: ${call} fits no '-- piece:' line")
+    if(NOT CMAKE_MATCH_1 IN_LIST pieces)
+      message(FATAL_ERROR "${name}: ${CMAKE_MATCH_0} fits no '-- piece:' line")
     endif()
-    set(body "${text_of_${piece}}")
-    foreach(argument value IN ZIP_LISTS arguments_of_${piece} values)
-      string(REPLACE "{{${argument}}}" "${value}" body "${body}")
-    endforeach()
-    string(REPLACE "${call}" "${body}" text "${text}")
+    string(REPLACE "${CMAKE_MATCH_0}" "${text_of_${CMAKE_MATCH_1}}" text "${text}")
   endforeach()
   message(FATAL_ERROR "${name}: one of its pieces contains itself")
 endfunction()
 
-# Replaces each $name in the variable <text> by its number and type.
-function(number_parameters name)
-  if(NOT text MATCHES "^PARAMETERS \\(([^)]*)\\)\n(.*)")
-    return()
-  endif()
-  set(text "${CMAKE_MATCH_2}")
-  string(REPLACE "," ";" parameters "${CMAKE_MATCH_1}")
-  set(number 0)
-  foreach(parameter IN LISTS parameters)
-    math(EXPR number "${number} + 1")
-    if(NOT parameter MATCHES "^[ \n]*([a-z_]+) ([^ \n]+)$")
-      message(FATAL_ERROR "${name}: parameter ${number} needs a name and a type")
-    endif()
-    string(REGEX REPLACE "[$]${CMAKE_MATCH_1}([^a-z_]|$)" "$${number}::${CMAKE_MATCH_2}\\1"
-           text "${text}")
-  endforeach()
-  if(text MATCHES "[$][a-z_]+")
-    message(FATAL_ERROR "${name}: ${CMAKE_MATCH_0} is not in its PARAMETERS")
-  endif()
-  set(text "${text}" PARENT_SCOPE)
-endfunction()
-
-# Keeps a statement or a piece as text_of_<name>. <heading> is what follows `-- name:` or `-- piece:`.
-function(add_section file kind heading text)
-  set(name "${heading}")
-  if(kind STREQUAL "piece")
-    string(REPLACE " " ";" arguments "${heading}")
-    list(POP_FRONT arguments name)
-  endif()
+# Keeps a statement or a piece as text_of_<name>.
+function(add_section file kind name text)
   if(NOT name MATCHES "^[a-z][a-z0-9_]*$")
     message(FATAL_ERROR "${file}: statement name '${name}' is not snake_case")
   endif()
@@ -125,7 +80,6 @@ function(add_section file kind heading text)
     message(FATAL_ERROR "${file}: statement '${name}' is empty")
   endif()
   set(text_of_${name} "${text}" PARENT_SCOPE)
-  set(arguments_of_${name} "${arguments}" PARENT_SCOPE)
   set(${kind}s ${${kind}s} ${name} PARENT_SCOPE)
 endfunction()
 
@@ -163,7 +117,6 @@ set(statement_rows "")
 foreach(name IN LISTS names)
   set(text "${text_of_${name}}")
   expand_pieces(${name})
-  number_parameters(${name})
   raw_literal(literal "${text}")
   string(APPEND constants "inline constexpr std::string_view ${name} = ${literal};\n\n")
   string(APPEND statement_rows "    {\"${name}\", ${name}},\n")

@@ -37,6 +37,65 @@ TEST_P(JobStoreConformance, A_locked_row_keeps_only_its_own_result_from_being_re
   EXPECT_EQ(row(tasks[1].job.delivery_id).finished_at, now());
 }
 
+TEST_P(JobStoreConformance, Locked_jobs_at_the_front_hide_none_behind_them) {
+  if (harness_ == nullptr) return;
+  for (const std::string queue : {"plain", "keyed"}) {
+    const auto kind = with({in_queue(queue), queue == "keyed" ? serial("all", 500) : with({})});
+    const auto first = plant(with({kind, with_priority(-1)}));
+    const auto transaction = begin_change(*harness_, first);
+    const auto table = dynamic_cast<RowLocks&>(*harness_).deliveries_table();
+    for (const auto& id : plant_many(80, kind))
+      transaction("SELECT id FROM " + table + " WHERE id = '" + id.value().to_string() +
+                  "' FOR UPDATE");
+    const auto free = plant(kind);
+    auto request = take_request(1);
+    request.queues = {{queue, 1}};
+
+    auto batch = take(request);
+    for (int tries = 0; tries < 10 && batch.tasks.empty() && batch.next_in; ++tries)
+      batch = take(request);
+
+    EXPECT_THAT(ids_of(batch), ElementsAre(free)) << queue;
+    transaction("ROLLBACK");
+  }
+}
+
+TEST_P(JobStoreConformance, A_fetch_needs_no_lock_that_a_fetch_from_another_queue_holds) {
+  if (harness_ == nullptr) return;
+  harness_->rule_queue({"print", false, 5, std::chrono::seconds(1)}, now());
+  const auto transaction = begin_change(*harness_, plant(in_queue("print")));
+  const auto table = dynamic_cast<RowLocks&>(*harness_).deliveries_table();
+  const auto prefix = table.substr(0, table.find("outbox_deliveries"));
+  transaction("SELECT 1 FROM " + prefix + "outbox_queues WHERE queue = 'print' FOR UPDATE");
+  // Version 0.3.0 fetches under this lock on MySQL and MariaDB.
+  transaction("SELECT 1 FROM " + prefix + "postrider_schema WHERE number = 4 FOR UPDATE");
+  const auto keyed = plant(serial("a", 2));
+  const auto plain = plant();
+
+  EXPECT_THAT(ids_of(take()), ElementsAre(keyed, plain));
+  transaction("ROLLBACK");
+}
+
+TEST_P(JobStoreConformance, The_hooks_of_a_batch_wait_for_no_writer_of_their_aggregates) {
+  if (harness_ == nullptr) return;
+  plant_many(2);
+  RecordRequest request{{}, now(), true};
+  for (const auto& task : take().tasks) {
+    auto& event = request.updates.emplace_back(failed(task)).events.emplace_back();
+    event.type = "ship.failed";
+    event.aggregate = Aggregate{"order", std::to_string(request.updates.size())};
+  }
+  auto& locks = dynamic_cast<RowLocks&>(*harness_);
+  const auto table = locks.deliveries_table();
+  const auto transaction = locks.begin_transaction();
+  transaction("INSERT INTO " + table.substr(0, table.find("deliveries")) +
+              "events (aggregate_type, aggregate_id, type) VALUES ('order', '1', 'order.paid')");
+
+  EXPECT_THAT(value_of(jobs_->record(request, soon())),
+              ElementsAre(RecordAnswer::recorded, RecordAnswer::recorded));
+  transaction("ROLLBACK");
+}
+
 TEST_P(JobStoreConformance, An_update_of_a_locked_row_says_what_it_would_do) {
   if (harness_ == nullptr) return;
   const auto id = plant();

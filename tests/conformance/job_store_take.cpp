@@ -142,6 +142,14 @@ TEST_P(JobStoreConformance, Jobs_are_taken_by_priority_then_due_time_then_id) {
   EXPECT_THAT(ids_of(take()), ElementsAre(urgent, first, second, late, lazy));
 }
 
+TEST_P(JobStoreConformance, One_fetch_finds_jobs_of_many_priorities_in_order) {
+  std::vector<DeliveryId> ids;
+  for (int priority = 100; priority >= -100; priority -= 20)
+    ids.insert(ids.begin(), plant(with_priority(priority)));
+
+  EXPECT_EQ(ids_of(take()), ids);
+}
+
 TEST_P(JobStoreConformance, A_limit_takes_from_the_front) {
   const auto third = plant(with_priority(3));
   const auto second = plant(with_priority(2));

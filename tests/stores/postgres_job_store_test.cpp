@@ -10,6 +10,7 @@
 #include <postrider/testing/job_store_conformance.hpp>
 
 #include "conformance/job_store_builders.hpp"
+#include "store/sql/jobs/fetch_session.hpp"
 #include "store_postgres_sql.hpp"
 #include "stores/postgres_job_harness.hpp"
 #include "support/servers/chaos_proxy.hpp"
@@ -444,13 +445,32 @@ TEST_P(PostgresJobs, Whoever_lost_the_connection_that_listens_looks_again_and_go
 
 // Plans
 
-/// The plan of `statement` for `arguments`, or for nulls, as a worker's session has it.
+/// Parameters by their names, each with its type and its value.
+using NamedArguments = std::map<std::string, std::pair<std::string, std::string>>;
+
+/// Gives the parameters in `text` numbers, and returns the list of their values.
+std::string number_parameters(std::string& text, const NamedArguments& named) {
+  std::string values;
+  int number = 0;
+  for (const auto& [name, argument] : named) {
+    if (text.find(name) == std::string::npos) continue;
+    const auto numbered = "$" + std::to_string(++number) + "::" + argument.first;
+    for (auto at = text.find(name); at != std::string::npos; at = text.find(name))
+      text.replace(at, name.size(), numbered);
+    values.append(values.empty() ? "('" : ", '").append(argument.second).append("'");
+  }
+  return values.empty() ? values : values + ")";
+}
+
+/// The plan of `statement` for these arguments, or for nulls, as a worker's session has it.
 std::string plan_of(PostgresSession& session, const std::string& statement,
-                    std::string arguments = "", const std::string& how = "EXPLAIN") {
+                    const NamedArguments& by_name = {}, const std::string& how = "EXPLAIN") {
   std::string text;
   for (const auto& row : sql::store_postgres::statements) {
     if (row.name == statement) text = row.text;
   }
+  text = store::fill_words(text, store::Dialect::postgres, store::jobs::fetch_words(false, true));
+  auto arguments = number_parameters(text, by_name);
   for (const auto* placeholder : {"{schema}", "{prefix}"}) {
     for (auto at = text.find(placeholder); at != std::string::npos; at = text.find(placeholder))
       text.erase(at, 8);
@@ -531,14 +551,29 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   for (int i = 1; i < 10; ++i)
     ten_ids += "," + fresh_uuid().to_string();
   const auto pages_of_a_take = [&](bool simple) {
-    const auto first = "(null, '" + some_id + "', '{mail}', '{10}', ";
-    const auto limits = "10, '{" + ten_ids + "}', 0";
-    const std::string backlogs = ", '{}', '{}', '{}', '{}', '{}', 10000, '{}', '{}', '{}'";
-    const auto arguments =
-        first + (simple ? limits : "0, " + limits + backlogs) + ", '{}', '{}', '{}', '{}')";
+    const NamedArguments arguments{{":now", {"timestamptz", "now"}},
+                                   {":worker", {"uuid", some_id}},
+                                   {":names", {"text[]", "{mail}"}},
+                                   {":shares", {"bigint[]", "{10}"}},
+                                   {":max_jobs", {"bigint", "10"}},
+                                   {":max_bytes", {"bigint", "0"}},
+                                   {":ageing_ms", {"bigint", "0"}},
+                                   {":dispatch_ids", {"uuid[]", "{" + ten_ids + "}"}},
+                                   {":finds_keys", {"bigint", "1"}},
+                                   {":finds_priorities", {"bigint", "1"}},
+                                   {":lane_names", {"text[]", "{mail}"}},
+                                   {":lane_priorities", {"bigint[]", simple ? "{101}" : "{5}"}},
+                                   {":lane_times", {"text[]", "{-infinity}"}},
+                                   {":lane_ids", {"uuid[]", "{" + some_id + "}"}},
+                                   {":ranges", {"bigint[]", "{144}"}},
+                                   {":chosen_ids", {"uuid[]", "{}"}},
+                                   {":key_queues", {"text[]", "{}"}},
+                                   {":key_names", {"text[]", "{}"}},
+                                   {":key_limits", {"bigint[]", "{}"}}};
     own->run("BEGIN");
-    const auto plan = plan_of(*own, simple ? "jobs_take_simple" : "jobs_take", arguments,
-                              "EXPLAIN (ANALYZE, BUFFERS)");
+    const auto plan = plan_of(*own, simple ? "jobs_take_simple_postgres" : "jobs_dispatch_postgres",
+                              arguments, "EXPLAIN (ANALYZE, BUFFERS)");
+    EXPECT_EQ(own->run("SELECT count(*) FROM outbox_deliveries WHERE worker IS NOT NULL"), "10");
     own->run("ROLLBACK");
     return pages_of(plan);
   };
@@ -555,6 +590,7 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   write_jobs(*own, 10'000, "pending", "now() + interval '1 day'", -5);
   own->run("VACUUM ANALYZE");
   EXPECT_LT(pages_of_a_take(false), 2 * alone + 100);
+  EXPECT_LT(pages_of_a_take(true), 2 * alone + 100);
 }
 
 // The store has just used the simple statement when each of these features appears.
@@ -594,7 +630,6 @@ TEST_P(PostgresJobs, A_take_does_not_read_a_backlog_of_one_key_again) {
   EXPECT_THAT(take().tasks, SizeIs(1));
 }
 
-// A fetch steps over 10,000 blocked jobs, and a scan does not get past a job that may run.
 TEST_P(PostgresJobs, A_locked_job_before_a_long_backlog_hides_nothing_behind_it) {
   NEEDS_HARNESS();
   const auto application = postgres_->database().open_session();

@@ -370,7 +370,7 @@ TEST_F(PostgresReads, Jobs_cost_their_batch_on_tables_that_were_analysed_empty) 
   write({.count = 1000});
   write({.count = 1000, .transport = "broker"});
   EXPECT_EQ(run_everything(100), 200U);
-  write({.priority = 1});  // This needs the general statement.
+  write({.priority = 1, .serial_key = "'a'"});  // This needs the finder.
   for (int call = 0; call < 4; ++call)
     EXPECT_EQ(run_everything(100), 200U);
   jobs_.reset();

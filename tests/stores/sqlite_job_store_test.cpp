@@ -13,6 +13,7 @@
 #include "base/timestamp_text.hpp"
 #include "conformance/job_store_builders.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/sql/jobs/fetch_session.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
 #include "stores/sqlite_faulty_files.hpp"
 #include "stores/sqlite_job_database.hpp"
@@ -31,8 +32,10 @@ INSTANTIATE_TEST_SUITE_P(
 
 namespace {
 
-std::string_view sql_of(std::string_view name) {
-  return store::sqlite::all_statements().at(name, store::Dialect::sqlite);
+std::string sql_of(std::string_view name, bool for_broker = false) {
+  constexpr auto sqlite = store::Dialect::sqlite;
+  return store::fill_words(store::sqlite::all_statements().at(name, sqlite), sqlite,
+                           store::jobs::fetch_words(for_broker, true));
 }
 
 using std::chrono::hours;
@@ -158,22 +161,19 @@ std::string plan_of(RawConnection& raw, std::string_view statement) {
 TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
   const SqliteDatabase database;
   RawConnection raw(database.path());
-  const std::map<std::string_view, std::string> expected = {
-      {"jobs_next_priority", "outbox_jobs_take (queue=? AND priority>?)"},
-      {"jobs_due",
+  const std::multimap<std::string_view, std::string> expected = {
+      {"fetch_survey", "outbox_jobs_take (queue=? AND priority>?)"},
+      {"fetch_survey", "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
+      {"fetch_lock_range",
        "outbox_jobs_take (queue=? AND priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
-      {"jobs_next_due", "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
-      {"jobs_due_by_route",
-       "outbox_jobs_hand_out (route=? AND (available_at,id)>(?,?) AND available_at<?)"},
-      {"jobs_next_due_by_route", "outbox_jobs_hand_out (route=? AND available_at>?)"},
-      {"jobs_serial_first", "outbox_jobs_serial (queue=? AND serial_key=?)"},
-      {"jobs_serial_slots", "COVERING INDEX outbox_jobs_serial_slot"},
-      {"turns_place_in_queue", "priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
-      {"turns_serial_keys", "outbox_jobs_serial (queue=? AND serial_key>?)"},
-      {"turns_fairness_keys", "outbox_jobs_fairness (queue=? AND fairness_key>?)"},
-      {"turns_fairness_jobs", "AND transport=? AND priority=? AND available_at<?)"},
+      {"fetch_serial_line", "outbox_jobs_serial (queue=? AND serial_key=?)"},
+      {"fetch_serial_line", "outbox_jobs_serial_slot (queue=? AND serial_key=?"},
+      {"fetch_place_after", "priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
+      {"fetch_serial_keys", "outbox_jobs_serial (queue=? AND serial_key>?)"},
+      {"fetch_fairness_keys", "outbox_jobs_fairness (queue=? AND fairness_key>?)"},
+      {"fetch_fairness_jobs", "AND transport=? AND priority=? AND available_at<?)"},
       {"jobs_expired", "outbox_jobs_expiry (expires_at"},
-      {"jobs_dispatch", "(id=?)"},
+      {"fetch_dispatch", "(id=?)"},
       {"jobs_get_dispatched", "(id=?)"},
       {"jobs_start", "(id=?)"},
       {"jobs_record", "(id=?)"},
@@ -191,6 +191,10 @@ TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
     EXPECT_THAT(plan, HasSubstr(part)) << statement;
     EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << statement;
   }
+  EXPECT_THAT(plan_of(raw, sql_of("fetch_survey", true)),
+              HasSubstr("outbox_jobs_hand_out (route=? AND available_at>?)"));
+  EXPECT_THAT(plan_of(raw, sql_of("fetch_lock_range", true)),
+              HasSubstr("outbox_jobs_hand_out (route=? AND (available_at,id)>(?,?)"));
 }
 
 TEST(SqliteJobs, Thousands_that_wait_for_their_key_do_not_hide_a_job_behind_them) {

@@ -9,6 +9,7 @@
 
 #include "conformance/store_builders.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/sql/jobs/fetch_session.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
 #include "store_sqlite_sql.hpp"
 #include "stores/sqlite_database.hpp"
@@ -363,7 +364,8 @@ TEST(SqliteSchema, Every_statement_can_be_prepared_on_it) {
   SqliteDatabase database;
   RawConnection raw(database.path());
   for (const auto name : store::sqlite::all_statements().names(store::Dialect::sqlite)) {
-    const auto sql = fill_names(sql_of(name));
+    const auto sql = fill_names(store::fill_words(sql_of(name), store::Dialect::sqlite,
+                                                  store::jobs::fetch_words(false, true)));
     sqlite3_stmt* prepared = nullptr;
     const char* rest = nullptr;
     EXPECT_EQ(sqlite3_prepare_v2(raw.handle(), sql.c_str(), -1, &prepared, &rest), SQLITE_OK)

@@ -27,6 +27,7 @@ postrider_library(store_common
     finders/route_lines.hpp finders/route_lines.cpp
     schema_change.hpp schema_change.cpp
     finders/serial_backlog.hpp
+    shrinking_batch.hpp
     sql_names.cpp
     storable_text.hpp
     strings_codec.hpp strings_codec.cpp

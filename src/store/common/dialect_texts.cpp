@@ -58,6 +58,8 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{by_primary_key}", "", "", "FORCE INDEX (PRIMARY)"},
     // The primary key of events. SQLite would scan another index if the table was analysed small.
     {"{by_seq}", "NOT INDEXED", "", "{by_primary_key}"},
+    // The same for deliveries.
+    {"{by_id}", "INDEXED BY sqlite_autoindex_{prefix}outbox_deliveries_1", "", "{by_primary_key}"},
     {"{by_index}", "", "", "FORCE INDEX ({prefix}@)"},
     // The argument is the name that the index has on SQLite.
     {"{only_by_index}", "INDEXED BY {prefix}@", "", "FORCE INDEX ({prefix}@_idx)"},
@@ -66,10 +68,6 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      "LATERAL (SELECT * FROM {schema}{prefix}outbox_events WHERE seq = d.event_seq OFFSET 0)",
      "{prefix}outbox_events"},
     // In MariaDB a comparison of rows is not a range of the index.
-    // The first page binds an empty time, which MySQL refuses to compare.
-    {"{behind_place}", "(d.available_at, d.id) > (:after_time, :after_id)", "",
-     "(:after_id = '' OR d.available_at > nullif(:after_time, '')"
-     " OR (d.available_at = nullif(:after_time, '') AND d.id > :after_id))"},
     {"{from_place}", from_place, from_place,
      "(d.available_at > :from_time OR (d.available_at = :from_time AND d.id >= :from_id))"},
 

@@ -42,6 +42,10 @@ class TokenBucket {
     return milliseconds(std::max(static_cast<milliseconds::rep>(wait), most_once));
   }
 
+  /// How often `take` would succeed.
+  [[nodiscard]] std::size_t available() const noexcept {
+    return static_cast<std::size_t>(std::max(tokens_ + rounding, 0.0));
+  }
   [[nodiscard]] double tokens() const noexcept { return tokens_; }
 
  private:

@@ -51,7 +51,7 @@ std::shared_ptr<MariadbConnection> connection_to(MariadbOptions options) {
 
 std::shared_ptr<MariadbConnection> job_connection_to(MariadbOptions options) {
   auto connection = connection_to(std::move(options));
-  // A frozen worker must not keep the lock under which jobs are fetched.
+  // A frozen worker must not keep the locks of the jobs that it is fetching.
   connection->limit_silence_in_transactions(5);
   return connection;
 }

@@ -12,8 +12,13 @@ postrider_library(store_sql
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
     inbox/inbox_traces.hpp inbox/inbox_traces.cpp
-    jobs/due_jobs.hpp jobs/due_jobs.cpp
+    jobs/backlog_search.hpp jobs/backlog_search.cpp
+    jobs/fetch_plan.hpp
+    jobs/fetch_session.hpp jobs/fetch_session.cpp
+    jobs/job_dispatch.hpp jobs/job_dispatch.cpp
+    jobs/job_ends.hpp jobs/job_ends.cpp
     jobs/job_expiry.hpp jobs/job_expiry.cpp
+    jobs/job_finder.hpp jobs/job_finder.cpp
     jobs/job_operations.cpp
     jobs/job_recording.hpp jobs/job_recording.cpp
     jobs/job_rerouting.hpp jobs/job_rerouting.cpp
@@ -21,8 +26,10 @@ postrider_library(store_sql
     jobs/job_store.cpp
     jobs/job_taking.hpp jobs/job_taking.cpp
     jobs/lane_queries.hpp jobs/lane_queries.cpp
+    jobs/lane_survey.hpp jobs/lane_survey.cpp
     jobs/late_options.hpp jobs/late_options.cpp
     jobs/schedule_store.cpp
+    jobs/serial_slots.hpp jobs/serial_slots.cpp
     migrator.hpp migrator.cpp
     outbox/counts.hpp outbox/counts.cpp
     outbox/listing.hpp outbox/listing.cpp
@@ -45,10 +52,10 @@ postrider_embed_sql(store_sql
   FILES
     inbox/inbox_messages.sql
     jobs/expiry.sql
+    jobs/fetch.sql
     jobs/job_operations.sql
     jobs/jobs.sql
     jobs/schedules.sql
-    jobs/turns.sql
     outbox/counts.sql
     outbox/deliveries.sql
     outbox/events.sql

@@ -55,7 +55,4 @@ struct SerialBacklog {
   }
 };
 
-/// One range of an index of due jobs: a queue and a priority, or a broker route and 0.
-using DueRangeId = std::pair<std::string, int>;
-
 }  // namespace postrider::store

@@ -117,12 +117,14 @@ Result<WaitingJobs> LaneTurns::choose(LaneReads& reads, std::size_t wanted, Time
   offered_.clear();
   for (auto& walk : walks_)
     walk.keys.reset();
+  choice_ = Choice::none;
   if (has_room) return WaitingJobs();
   had_room_at_.reset();
   wanted_ = wanted;
   const auto count = wanted + margin;
   offered_ = POSTRIDER_TRY(reads.front(count));
   const bool in_order = POSTRIDER_TRY(is_in_order(reads, offered_, wanted));
+  choice_ = in_order ? Choice::oldest : Choice::dealt;
   if (in_order) return WaitingJobs();
 
   sees_every_key_ = true;

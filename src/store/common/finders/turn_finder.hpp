@@ -40,6 +40,13 @@ class LaneTurns {
   /// Returns the jobs to fetch first, in order, with a few to spare. None means that the order of
   /// due times is right. Cost: follows `wanted`, apart from the `KeylessSearch`.
   Result<WaitingJobs> choose(LaneReads& reads, std::size_t wanted, Timestamp now);
+  /// What the last `choose` did.
+  enum class Choice : std::uint8_t {
+    none,    ///< It read nothing, because the fetches of the last moment had room for every job.
+    oldest,  ///< It found that the order of due times is right.
+    dealt,   ///< It returned the jobs that it found, if any.
+  };
+  [[nodiscard]] Choice last_choice() const { return choice_; }
   /// Says which jobs the fetch has dispatched. Those of other lanes are ignored.
   void on_fetched(const std::set<Uuid>& ids);
 
@@ -75,6 +82,7 @@ class LaneTurns {
   void advance(Walk& walk) const;
 
   Timestamp now_;
+  Choice choice_ = Choice::none;
   std::size_t wanted_ = 0;
   bool sees_every_key_ = false;  ///< in the open fetch
   /// When a fetch last took every job that could start and still had room. Order does not matter

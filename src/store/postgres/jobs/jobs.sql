@@ -95,8 +95,8 @@ WITH started AS (
         AND w.state IN ('running', 'quiet', 'stopping'))
   RETURNING {{job_columns}}, c.now, d.delivery_timeout_at, d.checkpoint)
 SELECT {{task_columns}}
-FROM started AS t
-  {{join_event t}};
+FROM started AS d
+  {{join_event}};
 
 -- name: jobs_get
 -- What became of these deliveries: who has what. Primary key.
@@ -317,7 +317,7 @@ SELECT
   d.worker, l.worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers
 FROM lost AS l
   INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.id = ANY (ARRAY[l.id])
-  {{join_event d}}
+  {{join_event}}
 ORDER BY l.worker_died DESC, d.delivery_timeout_at, d.id;
 
 -- name: jobs_need_reaper
@@ -401,7 +401,7 @@ SELECT
   {{job_columns}},
   d.worker, false AS worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers
 FROM {schema}{prefix}outbox_deliveries AS d
-  {{join_event d}}
+  {{join_event}}
 WHERE d.worker = $1::uuid
   AND d.delivery_timeout_at IS NOT NULL
   AND d.dispatch_id = ANY ($2::uuid[]);

@@ -1,238 +1,302 @@
 #include "store/postgres/jobs/postgres_job_fetcher.hpp"
 
+#include <functional>
 #include <limits>
-#include <string>
+#include <tuple>
 #include <utility>
 
+#include "base/timestamp_text.hpp"
 #include "base/try.hpp"
 #include "store/postgres/connection/postgres_rows.hpp"
+#include "store/postgres/connection/postgres_session.hpp"
 #include "store/postgres/jobs/postgres_job_rows.hpp"
+#include "store/sql/jobs/lane_survey.hpp"
+#include "store_postgres_sql.hpp"
 
 namespace postrider::store::postgres {
 namespace {
 
-constexpr std::size_t max_batch_bytes = std::numeric_limits<std::int64_t>::max();
-/// After `jobs_take_simple` has declined, this many takes do not try it.
-constexpr int takes_between_simple_tries = 100;
+/// After a queue was seen with a key or a rate, this many fetches do not try `jobs_take_simple`.
+constexpr int fetches_between_simple_tries = 100;
 constexpr std::string_view slot_is_taken = "23505";
 
-std::vector<std::string> queues_of(const TakeRequest& request) {
+/// The columns that follow a task in `jobs_take_simple` and `jobs_dispatch`.
+enum FetchedColumn : std::uint8_t {
+  fetched_cut = task_columns,
+  fetched_pick,
+  fetched_simple = fetched_pick,
+  fetched_now,
+  fetched_next_at
+};
+
+std::string_view fetch_text(std::string_view name, bool for_broker) {
+  namespace own = sql::store_postgres;
+  static constexpr auto all =
+      std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
+                                     {"jobs_survey", own::jobs_survey_postgres},
+                                     {"jobs_dispatch", own::jobs_dispatch_postgres}});
+  static const DialectTexts of_queues(all, jobs::fetch_words(false, true));
+  static const DialectTexts of_routes(all, jobs::fetch_words(true, true));
+  return (for_broker ? of_routes : of_queues).at(name, Dialect::postgres);
+}
+
+/// A statement with named parameters, which the caller sends in a round trip of its own making.
+class FetchStatement final : private CallSender {
+ public:
+  using Send = std::function<Result<Rows>(const Call&)>;
+
+  FetchStatement(std::string_view name, const jobs::FetchRequest& request, Send send)
+      : send_(std::move(send)),
+        query_(make_query(name, fetch_text(name, request.is_for_broker()))) {
+    query_->bind_if(":now", request.now);
+    if (request.worker) query_->bind_id(":worker", request.worker->value());
+  }
+
+  [[nodiscard]] Query& query() { return *query_; }
+  Result<Rows> run() {
+    POSTRIDER_TRY(query_->run());
+    return rows_;
+  }
+
+ private:
+  Result<Rows> send(const Call& call) override {
+    rows_ = POSTRIDER_TRY(send_(call));
+    return rows_;
+  }
+
+  Send send_;
+  std::unique_ptr<Query> query_;
+  Rows rows_;
+};
+
+/// Places in lanes, as the four arrays that the statements take.
+class LaneArrays {
+ public:
+  /// `Rows` reads a time that it cannot represent as 1970, so that stands for the front.
+  void add(const std::string& name, int priority, const JobPlace& place) {
+    names_.push_back(name);
+    priorities_.push_back(priority);
+    const auto time = place.available_at;
+    times_.push_back(time > Timestamp() ? timestamp_text(time) : "-infinity");
+    ids_.push_back(place.id);
+  }
+  void bind(Query& query) const {
+    query.bind_list(":lane_names", names_).bind_list(":lane_priorities", priorities_);
+    query.bind_list(":lane_times", times_).bind_ids(":lane_ids", ids_);
+  }
+
+ private:
+  std::vector<std::string> names_;
+  std::vector<std::int64_t> priorities_;
+  std::vector<std::string> times_;
+  std::vector<Uuid> ids_;
+};
+
+void bind_picks(Query& query, const std::vector<jobs::Pick>& picks) {
+  LaneArrays places;
+  std::vector<std::int64_t> ranges;
+  std::vector<Uuid> chosen;
+  for (const auto& pick : picks) {
+    places.add(pick.lane.name, pick.lane.priority, pick.job.place);
+    ranges.push_back(jobs::as_limit(pick.range));
+    if (pick.range == 0) chosen.push_back(pick.job.place.id);
+  }
+  places.bind(query);
+  query.bind_list(":ranges", ranges).bind_ids(":chosen_ids", chosen);
+}
+
+/// Binds the serial keys with a limit above 1, and returns their queues.
+std::vector<std::string> bind_wide_keys(Query& query, const std::vector<jobs::Pick>& picks) {
+  std::set<std::tuple<std::string, std::string, std::int64_t>> seen;
   std::vector<std::string> queues;
-  for (const auto& share : request.queues)
-    queues.push_back(share.queue);
+  std::vector<std::string> names;
+  std::vector<std::int64_t> limits;
+  for (const auto& [lane, job, range] : picks) {
+    if (!job.serial_key || job.serial_limit == 1) continue;
+    if (!seen.emplace(job.queue, *job.serial_key, job.serial_limit).second) continue;
+    queues.push_back(job.queue);
+    names.push_back(*job.serial_key);
+    limits.push_back(job.serial_limit);
+  }
+  query.bind_list(":key_queues", queues).bind_list(":key_names", names);
+  query.bind_list(":key_limits", limits);
   return queues;
 }
 
-Call turns_call(const TakeRequest& request) {
-  Call call{"jobs_take_turns"};
-  call.parameters.texts(queues_of(request));
-  return call;
-}
-
-Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches, bool simple) {
-  std::vector<std::int64_t> shares;
-  for (const auto& share : request.queues)
-    shares.push_back(bounded(share.at_most, most_tasks));
-  Call call{simple ? "jobs_take_simple" : "jobs_take"};
-  call.parameters.time_if(request.now).uuid(request.worker.value());
-  call.parameters.texts(queues_of(request)).integers(shares);
-  if (!simple) call.parameters.integer(request.ageing.count());
-  call.parameters.integer(bounded(request.limit, most_tasks)).uuids(dispatches);
-  call.parameters.integer(bounded(request.max_bytes, max_batch_bytes));
-  return call;
-}
-
-Call next_due_call(const TakeRequest& request) {
-  Call call{"jobs_next_due"};
-  call.parameters.time_if(request.now).texts(queues_of(request));
-  return call;
-}
-
-/// The time now and the next due time are in the first row of `next`, from `column` on.
-TaskBatch read_batch(const Rows& rows, const Rows& next, int column = 0) {
-  TaskBatch batch;
-  batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
-  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
-    batch.tasks.push_back(read_task(rows, row));
-  if (const auto at = next.time_if(0, column + 1)) batch.next_in = until(*at, next.time(0, column));
-  batch.more = cut_by_bytes(rows);
-  return batch;
-}
-
-/// Whether the caller's own limits were reached. A rate that was reached does not count: asking
-/// again at once would be of no use.
-bool reached_a_limit(const TaskBatch& batch, const TakeRequest& request) {
-  if (batch.tasks.size() >= std::min(request.limit, most_tasks)) return true;
-  return std::any_of(request.queues.begin(), request.queues.end(), [&](const auto& share) {
-    const auto taken = std::count_if(batch.tasks.begin(), batch.tasks.end(), [&](const auto& task) {
-      return task.job.queue == share.queue;
-    });
-    return share.at_most > 0 && taken >= bounded(share.at_most, most_tasks);
-  });
-}
-
-/// Whether `jobs_take_simple` can read these lanes.
-bool are_simple(const DueLanes& due) {
-  return std::ranges::none_of(
-      due.lanes, [&](const auto& lane) { return lane.has_serial_key || due.count(lane.name) > 1; });
-}
-
-JobTurns::Fetch turn_fetch_of(const TakeRequest& request) {
-  JobTurns::Fetch fetch{{}, request.ageing.count() > 0, request.now};
-  for (const auto& share : request.queues)
-    fetch.wanted[share.queue] = std::min({share.at_most, request.limit, most_tasks});
-  return fetch;
-}
-
-/// `next` is the answer to `jobs_next_due` or `jobs_next_hand_out`.
-void note_turns(JobTurns& turns, const TaskBatch& batch, const Rows& next) {
-  turns.on_fetched(batch.tasks);
-  if (next.boolean(0, 2)) turns.on_keys_seen();
-}
-
-/// The statements know only of the lanes that they were given.
-TaskBatch with_other_lanes(TaskBatch batch, const std::optional<DueLanes>& due) {
-  if (due && due->next_in)
-    batch.next_in = std::min(*due->next_in, batch.next_in.value_or(*due->next_in));
-  return batch;
+bool reached_a_limit(const std::vector<Task>& tasks, const jobs::FetchRequest& request) {
+  return tasks.size() >= request.limit || std::ranges::any_of(request.sources, [&](const auto& of) {
+           const auto is_own = [&](const Task& task) { return task.job.queue == of.name; };
+           return of.at_most > 0 &&
+                  std::cmp_greater_equal(std::ranges::count_if(tasks, is_own), of.at_most);
+         });
 }
 
 }  // namespace
 
-void JobFetcher::Plan::add_lanes(Call& call) const {
-  due ? due->append_to(call.parameters) : DueLanes().append_to(call.parameters);
-}
+struct JobFetcher::Fetch {
+  const jobs::FetchRequest& request;
+  const std::vector<Uuid>& dispatches;
+  Deadline deadline;
+  JobPositions::Fetch positions;
+  std::optional<DueLanes> due = {};  ///< Without it, lanes are read from their fronts.
+  std::optional<Call> meter = {};    ///< if it is time to measure these reads
 
-Result<TaskBatch> JobFetcher::take(TakeRequest request, const std::vector<Uuid>& dispatches,
-                                   Deadline deadline) {
-  Plan plan{queues_, {queues_of(request), request.max_delay, request.now}};
-  if (auto found = find_lanes(plan, deadline); !found) return found.error();
-  if (const auto& due = plan.due) {
-    if (due->lanes.empty()) return with_other_lanes({}, due);
-    std::erase_if(request.queues, [&](const auto& share) { return due->count(share.queue) == 0; });
-  }
-  auto batch = take_due(plan, request, dispatches, deadline);
-  if (!batch) return batch;
-  batch->more = batch->more || reached_a_limit(*batch, request);
-  return with_other_lanes(std::move(batch).value(), plan.due);
-}
+  /// Under an old snapshot, looking for keys reads dead entries, so it is done only with a scan.
+  [[nodiscard]] bool finds_keys() const { return !due || due->scanned; }
 
-Result<TaskBatch> JobFetcher::take_due(const Plan& plan, const TakeRequest& request,
-                                       const std::vector<Uuid>& dispatches, Deadline deadline) {
-  auto& turns = queues_.turns;
-  if (general_takes_left_ == 0 && !turns.is_needed(plan.due) &&
-      (!plan.due || are_simple(*plan.due))) {
-    std::vector<Call> calls;
-    plan.add_lanes(calls.emplace_back(take_call(request, dispatches, true)));
-    const auto results = run(plan, std::move(calls), deadline);
-    if (!results) return results.error();
-    const auto& rows = results->at(0);
-    if (rows.boolean(0, take_columns + 2)) {
-      turns.on_no_keys();
-      return read_batch(rows, rows, take_columns);
+  void bind_lanes(Query& query) const {
+    const bool finds_priorities = !due && !request.is_for_broker();
+    LaneArrays lanes;
+    if (due) {
+      for (const auto& [name, priority, first, has_serial_key] : due->lanes)
+        lanes.add(name, priority, {first.available_at.value_or(Timestamp()), first.id});
+    } else {
+      for (const auto& name : positions.names)
+        lanes.add(name, finds_priorities ? JobPolicy::most_priority + 1 : 0, {});
     }
-    turns.on_keys_possible();
-    general_takes_left_ = takes_between_simple_tries;
+    lanes.bind(query);
+    query.bind(":finds_priorities", std::int64_t{finds_priorities});
+    query.bind(":finds_keys", std::int64_t{finds_keys()});
   }
-  general_takes_left_ = std::max(general_takes_left_ - 1, 0);
-  std::vector<Call> calls = {turns_call(request), take_call(request, dispatches, false),
-                             next_due_call(request)};
-  POSTRIDER_TRY(
-      complete_fetch_call(plan, turn_fetch_of(request), "jobs_take_in_turn", calls[1], deadline));
-  const auto [results, has_read_on] =
-      POSTRIDER_TRY(run_with_backlogs(plan, std::move(calls), deadline));
-  auto batch = read_batch(results.at(1), results.at(2));
-  batch.holds_slots = holds_slots(results.at(1));
-  batch.more = batch.more || has_read_on;
-  note_turns(turns, batch, results.at(2));
+
+  void bind_limits(Query& query, const std::vector<jobs::FetchRequest::Source>& sources) const {
+    std::vector<std::string> names;
+    std::vector<std::int64_t> shares;
+    for (const auto& [name, at_most] : sources) {
+      names.push_back(name);
+      shares.push_back(jobs::as_limit(at_most));
+    }
+    query.bind_list(":names", names).bind_list(":shares", shares);
+    query.bind(":max_jobs", jobs::as_limit(request.limit)).bind_ids(":dispatch_ids", dispatches);
+    query.bind(":max_bytes", bounded(request.max_bytes, std::numeric_limits<std::int64_t>::max()));
+  }
+};
+
+Result<TaskBatch> JobFetcher::fetch(const jobs::FetchRequest& request,
+                                    const std::vector<Uuid>& dispatches, Deadline deadline) {
+  Fetch open{request, dispatches, deadline, {{}, request.max_delay, request.now}};
+  for (const auto& source : request.sources)
+    open.positions.names.push_back(source.name);
+  // A fetch that comes earlier than the next poll was woken, and will probably find a job.
+  const auto now = request.now.value_or(system_clock().wall());
+  const auto idle_for = now - std::exchange(idle_since_, std::nullopt).value_or(now);
+  const bool is_idle_poll = request.max_delay.count() > 0 && idle_for > request.max_delay * 9 / 10;
+
+  open.due = POSTRIDER_TRY(positions_.find_lanes(connection_, open.positions, deadline));
+  if (!open.due && !is_idle_poll) open.meter = positions_.meter(open.positions);
+  auto batch = POSTRIDER_TRY(fetch_due(open, is_idle_poll));
+  if (batch.tasks.empty()) idle_since_ = now;
+  if (const auto wait = open.due ? open.due->next_in : std::nullopt)
+    batch.next_in = std::min(*wait, batch.next_in.value_or(*wait));
   return batch;
 }
 
-Result<TaskBatch> JobFetcher::hand_out(HandOutRequest request, Deadline deadline) {
-  Plan plan{routes_, {std::move(request.routes), request.max_delay, request.now}};
-  if (auto found = find_lanes(plan, deadline); !found) return found.error();
-  if (plan.due && plan.due->lanes.empty()) return with_other_lanes({}, plan.due);
-  std::vector<Call> calls = {{"jobs_hand_out"}, {"jobs_next_hand_out"}};
-  for (auto& call : calls)
-    call.parameters.time_if(request.now).texts(plan.fetch.names);
-  calls[0].parameters.integer(bounded(request.limit, most_tasks));
-  calls[0].parameters.integer(bounded(request.max_bytes, max_batch_bytes));
-  JobTurns::Fetch fetch{{}, false, request.now};
-  for (const auto& route : plan.fetch.names)
-    fetch.wanted[route] = std::min(request.limit, most_tasks);
-  POSTRIDER_TRY(complete_fetch_call(plan, fetch, "jobs_hand_out_in_turn", calls[0], deadline));
-  const auto [results, has_read_on] =
-      POSTRIDER_TRY(run_with_backlogs(plan, std::move(calls), deadline));
-  auto batch = read_batch(results.at(0), results.at(1));
-  note_turns(routes_.turns, batch, results.at(1));
-  const bool is_full = batch.tasks.size() >= std::min(request.limit, most_tasks);
-  batch.more = batch.more || has_read_on || is_full;
-  return with_other_lanes(std::move(batch), plan.due);
+Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
+  const auto& due = fetch.due;
+  if (due && due->lanes.empty()) return TaskBatch();
+  const bool sees_keys = due && std::ranges::any_of(due->lanes, &DueLanes::Lane::has_serial_key);
+  if (finder_fetches_left_ > 0) {
+    --finder_fetches_left_;
+  } else if (!fetch.request.is_for_broker() && !is_idle_poll && !sees_keys) {
+    auto batch = POSTRIDER_TRY(take_simply(fetch));
+    if (batch) return std::move(*batch);
+  }
+  for (int tries = 0; tries < jobs::max_fetch_tries; ++tries) {
+    auto batch = find_and_dispatch(fetch);
+    if (batch) return batch;
+    const auto& code = batch.error().native_code;
+    if (code == slot_is_taken || code == deadlock_detected) continue;
+    late_options_.forget();
+    return batch;
+  }
+  return TaskBatch{{}, true, milliseconds(0)};
 }
 
-/// With lanes, only the names that have one remain in the plan.
-Result<void> JobFetcher::find_lanes(Plan& plan, Deadline deadline) {
-  auto due = plan.hints.positions.find_lanes(connection_, plan.fetch, deadline);
-  if (!due) return due.error();
-  plan.due = std::move(due).value();
-  if (plan.due)
-    std::erase_if(plan.fetch.names, [&](const auto& name) { return plan.due->count(name) == 0; });
-  return {};
+Result<std::optional<TaskBatch>> JobFetcher::take_simply(const Fetch& fetch) {
+  const auto& request = fetch.request;
+  FetchStatement statement("jobs_take_simple", request,
+                           [&](const Call& call) { return write_metered(fetch, call); });
+  fetch.bind_lanes(statement.query().bind(":ageing_ms", request.ageing.count()));
+  fetch.bind_limits(statement.query(), request.sources);
+  const auto rows = POSTRIDER_TRY(statement.run());
+  if (!rows.boolean(0, fetched_simple)) return std::optional<TaskBatch>();
+  TaskBatch batch;
+  batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
+  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
+    batch.tasks.push_back(read_task(rows, row));
+  if (const auto at = rows.time_if(0, fetched_next_at))
+    batch.next_in = until(*at, rows.time(0, fetched_now));
+  batch.more = rows.boolean(0, fetched_cut) || reached_a_limit(batch.tasks, request);
+  return std::optional(std::move(batch));
 }
 
-/// Adds the backlogs. If there are jobs whose turn it is, the statement becomes `in_turn`.
-Result<void> JobFetcher::complete_fetch_call(const Plan& plan, const JobTurns::Fetch& fetch,
-                                             std::string_view in_turn, Call& call,
-                                             Deadline deadline) {
-  plan.hints.backlogs.add_parameters(plan.fetch.names, call.parameters);
-  const auto chosen =
-      POSTRIDER_TRY(plan.hints.turns.choose(connection_, fetch, plan.due, deadline));
-  if (chosen.ids.empty()) return {};
-  call.statement = in_turn;
-  chosen.append_to(call.parameters);
-  return {};
+Result<TaskBatch> JobFetcher::find_and_dispatch(const Fetch& fetch) {
+  const auto found = POSTRIDER_TRY(survey(fetch));
+  PostgresSession session(connection_);
+  POSTRIDER_TRY(session.ready(fetch.deadline));
+  bool has_late_options = false;
+  if (std::ranges::any_of(found.lanes,
+                          [](const auto& lane) { return lane.has_keys && lane.due > 1; }))
+    has_late_options = POSTRIDER_TRY(late_options_.exist(session));
+  jobs::FetchSession reads(session, fetch.request.is_for_broker(), has_late_options);
+  const auto plan = POSTRIDER_TRY(finder_.choose(reads, fetch.request, found));
+  auto dispatched = POSTRIDER_TRY(dispatch(fetch, plan));
+  return finder_.conclude(fetch.request, plan, std::move(dispatched));
 }
 
-/// Completes the calls with the lanes, and runs a scan of the backlogs after them if one is due.
-/// With positions it starts only after their own scan, so that it misses no job behind them.
-Result<JobFetcher::Fetched> JobFetcher::run_with_backlogs(const Plan& plan, std::vector<Call> calls,
-                                                          Deadline deadline) {
-  auto& backlogs = plan.hints.backlogs;
-  const auto& names = plan.fetch.names;
-  const bool was_unfinished = backlogs.is_unfinished(names);
-  const bool may_scan = !plan.due || plan.due->scanned || was_unfinished;
-  const auto scan = may_scan ? backlogs.scan(names, plan.fetch.now) : std::nullopt;
-  if (scan) calls.push_back(*scan);
-  for (auto& call : calls)
-    plan.add_lanes(call);
-  auto results = run(plan, std::move(calls), deadline);
-  if (!results) {
-    backlogs.on_failed();
-    return results.error();
+Result<jobs::LaneSurvey> JobFetcher::survey(const Fetch& fetch) {
+  FetchStatement statement("jobs_survey", fetch.request, [&](const Call& call) -> Result<Rows> {
+    if (fetch.meter) return write_metered(fetch, call);
+    const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
+    return results.front();
+  });
+  auto found = jobs::begin_survey(fetch.request);
+  auto& rows = statement.query();
+  fetch.bind_lanes(rows.bind(":limit", jobs::as_limit(found.max_counted)));
+  while (rows.next())
+    jobs::add_to_survey(rows, fetch.request, found);
+  POSTRIDER_TRY(rows.result());
+  for (auto& lane : found.lanes) {
+    if (lane.has_keys) {
+      keyed_queues_.insert(lane.first.queue);
+    } else if (fetch.finds_keys()) {
+      keyed_queues_.erase(lane.first.queue);
+    }
+    lane.has_keys = keyed_queues_.contains(lane.first.queue);
+    if (!lane.limits.is_paused && (lane.has_keys || lane.limits.bucket))
+      finder_fetches_left_ = fetches_between_simple_tries;
   }
-  if (scan) backlogs.on_scanned(results->back());
-  return Fetched{std::move(results).value(), was_unfinished || backlogs.is_unfinished(names)};
+  return found;
 }
 
-Result<std::vector<Rows>> JobFetcher::run(const Plan& plan, std::vector<Call> calls,
-                                          Deadline deadline) {
-  const auto meter = plan.due ? std::nullopt : plan.hints.positions.meter(plan.fetch);
-  if (meter) {
-    calls.insert(calls.begin(), *meter);
-    calls.push_back(*meter);
+Result<jobs::Dispatched> JobFetcher::dispatch(const Fetch& fetch, const jobs::FetchPlan& plan) {
+  jobs::Dispatched dispatched;
+  if (plan.picks.empty()) return dispatched;
+  std::vector<Call> calls;
+  FetchStatement statement("jobs_dispatch", fetch.request, [&](const Call& call) -> Result<Rows> {
+    calls.push_back(call);
+    const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
+    return results.back();
+  });
+  fetch.bind_limits(statement.query(), plan.sources);
+  bind_picks(statement.query(), plan.picks);
+  if (const auto queues = bind_wide_keys(statement.query(), plan.picks); !queues.empty())
+    calls.emplace_back(Call{"jobs_lock_wide_keys"}).parameters.texts(queues);
+  const auto rows = POSTRIDER_TRY(statement.run());
+  for (int row = 0; row < rows.size(); ++row) {
+    dispatched.tasks.push_back(read_task(rows, row));
+    dispatched.picks.push_back(static_cast<std::size_t>(rows.integer(row, fetched_pick) - 1));
+    dispatched.is_cut_by_bytes = rows.boolean(row, fetched_cut);
   }
-  auto results = connection_.write(calls, deadline);
-  for (int tries = 1; !results && tries < max_tries; ++tries) {
-    const auto& code = results.error().native_code;
-    if (code != slot_is_taken && code != deadlock_detected) break;
-    results = connection_.write(calls, deadline);
-  }
-  if (results && meter) {
-    plan.hints.positions.on_metered(plan.fetch, results->front(), results->back());
-    results->pop_back();
-    results->erase(results->begin());
-  }
-  return results;
+  return dispatched;
+}
+
+Result<Rows> JobFetcher::write_metered(const Fetch& fetch, const Call& call) {
+  const auto& meter = fetch.meter;
+  const auto calls = meter ? std::vector{*meter, call, *meter} : std::vector{call};
+  const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
+  if (meter) positions_.on_metered(fetch.positions, results.front(), results.back());
+  return results.at(meter ? 1 : 0);
 }
 
 }  // namespace postrider::store::postgres

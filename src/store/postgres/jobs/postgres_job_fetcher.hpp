@@ -1,78 +1,62 @@
 #pragma once
 /// \file
-/// Chooses and runs the statements of `JobStore::take` and `JobStore::hand_out`.
+/// The two paths of a fetch on PostgreSQL.
+///
+/// `jobs_take_simple` serves queues without keys or rates in one statement. Everything else takes
+/// the three steps of fetch_plan.hpp, with `jobs_survey` and `jobs_dispatch`. So does the poll of
+/// an idle worker, because a survey needs no transaction.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
-#include <postrider/job_store_values.hpp>
-
 #include "store/postgres/connection/postgres_connection.hpp"
-#include "store/postgres/jobs/postgres_job_backlogs.hpp"
 #include "store/postgres/jobs/postgres_job_positions.hpp"
-#include "store/postgres/jobs/postgres_job_turns.hpp"
+#include "store/sql/jobs/job_finder.hpp"
+#include "store/sql/jobs/late_options.hpp"
 
 namespace postrider::store::postgres {
 
-/// Of one take. The statements hold the number, too.
-inline constexpr std::size_t most_tasks = 1000;
-/// Takers that want one slot of a serial key at the same moment: one goes on, and the others look
-/// again. Each look sees one slot more taken, so a few are enough; a caller may repeat the call.
-inline constexpr int max_tries = 5;
 inline constexpr std::string_view deadlock_detected = "40P01";
 
 [[nodiscard]] inline std::int64_t bounded(std::size_t count, std::size_t most) {
   return static_cast<std::int64_t>(std::min(count, most));
 }
 
+/// Fetches from all queues, or from all broker routes.
 /// Ownership: borrows the connection. Thread safety: one thread at a time.
 class JobFetcher {
  public:
-  explicit JobFetcher(PostgresConnection& connection) : connection_(connection) {}
+  JobFetcher(PostgresConnection& connection, JobTransport transport)
+      : connection_(connection), positions_(transport) {}
 
   /// `dispatches` has one new id for each job that may be taken.
-  Result<TaskBatch> take(TakeRequest request, const std::vector<Uuid>& dispatches,
-                         Deadline deadline);
-  Result<TaskBatch> hand_out(HandOutRequest request, Deadline deadline);
+  Result<TaskBatch> fetch(const jobs::FetchRequest& request, const std::vector<Uuid>& dispatches,
+                          Deadline deadline);
 
  private:
-  /// What is remembered of the queues, or of the broker routes.
-  struct Hints {
-    explicit Hints(JobTransport transport)
-        : backlogs(transport), positions(transport), turns(transport) {}
-    JobBacklogs backlogs;
-    JobPositions positions;
-    JobTurns turns;
-  };
-  /// One fetch. Without lanes it reads from the front.
-  struct Plan {
-    Hints& hints;
-    JobPositions::Fetch fetch;
-    std::optional<DueLanes> due = {};
+  struct Fetch;
 
-    void add_lanes(Call& call) const;
-  };
-  struct Fetched {
-    std::vector<Rows> results;
-    bool has_read_on = false;  ///< in a long backlog, so that the next fetch gets further
-  };
-
-  Result<void> find_lanes(Plan& plan, Deadline deadline);
-  Result<TaskBatch> take_due(const Plan& plan, const TakeRequest& request,
-                             const std::vector<Uuid>& dispatches, Deadline deadline);
-  Result<void> complete_fetch_call(const Plan& plan, const JobTurns::Fetch& fetch,
-                                   std::string_view in_turn, Call& call, Deadline deadline);
-  Result<Fetched> run_with_backlogs(const Plan& plan, std::vector<Call> calls, Deadline deadline);
-  Result<std::vector<Rows>> run(const Plan& plan, std::vector<Call> calls, Deadline deadline);
+  Result<TaskBatch> fetch_due(const Fetch& fetch, bool is_idle_poll);
+  /// Returns nothing if a queue needs the finder.
+  Result<std::optional<TaskBatch>> take_simply(const Fetch& fetch);
+  Result<TaskBatch> find_and_dispatch(const Fetch& fetch);
+  Result<jobs::LaneSurvey> survey(const Fetch& fetch);
+  Result<jobs::Dispatched> dispatch(const Fetch& fetch, const jobs::FetchPlan& plan);
+  Result<Rows> write_metered(const Fetch& fetch, const Call& call);
 
   PostgresConnection& connection_;
-  int general_takes_left_ = 0;
-  Hints queues_{JobTransport::database};
-  Hints routes_{JobTransport::broker};
+  JobPositions positions_;
+  jobs::JobFinder finder_;
+  jobs::LateOptionColumns late_options_;
+  int finder_fetches_left_ = 0;
+  std::set<std::string> keyed_queues_;   // as of the last survey that looked for keys
+  std::optional<Timestamp> idle_since_;  // the last fetch, if it found nothing
 };
 
 }  // namespace postrider::store::postgres

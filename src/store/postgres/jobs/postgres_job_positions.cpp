@@ -55,17 +55,6 @@ struct PositionArrays {
 
 }  // namespace
 
-std::ptrdiff_t DueLanes::count(const std::string& name) const {
-  return std::ranges::count(lanes, name, &Lane::name);
-}
-
-void DueLanes::append_to(Parameters& parameters) const {
-  PositionArrays arrays;
-  for (const auto& lane : lanes)
-    arrays.add(lane.name, lane.priority, lane.first);
-  arrays.append_to(parameters);
-}
-
 /// The ranges of the index that one statement probes.
 struct JobPositions::Ranges {
   PositionArrays starts;

@@ -38,10 +38,6 @@ struct DueLanes {
   std::vector<Lane> lanes;
   std::optional<milliseconds> next_in;  ///< until another lane or the next scan is due
   bool scanned = false;                 ///< a lane was read from its front
-
-  [[nodiscard]] std::ptrdiff_t count(const std::string& name) const;
-  /// Appends the four arrays that end the parameters of the statements which read lanes.
-  void append_to(Parameters& parameters) const;
 };
 
 /// The positions in all queues, or in all broker routes. Thread safety: one thread at a time.

@@ -17,7 +17,6 @@ constexpr int task_now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
 constexpr int checkpoint_column = job_columns + 2;
 constexpr int task_event_column = job_columns + 3;
-constexpr int serial_column = take_columns - 2;
 
 void read_hooks(std::string_view text, JobColumns& read) {
   auto hooks = decode_hooks(text);
@@ -87,16 +86,6 @@ Task read_task(const Rows& rows, int row) {
   task.expired = expires_at && *expires_at <= rows.time(row, task_now_column);
   task.malformed = columns.malformed.empty() ? std::move(event.malformed) : columns.malformed;
   return task;
-}
-
-bool cut_by_bytes(const Rows& taken) {
-  return !taken.empty() && taken.boolean(0, serial_column + 1);
-}
-
-bool holds_slots(const Rows& taken) {
-  for (int row = 0; row < taken.size(); ++row)
-    if (taken.boolean(row, serial_column)) return true;
-  return false;
 }
 
 }  // namespace postrider::store::postgres

@@ -16,8 +16,8 @@ namespace postrider::store::postgres {
 
 /// Columns of a job, from id to expires_at, as all statements that return one give them.
 inline constexpr int job_columns = 22;
-/// The number of columns of `jobs_take`: a job, the rest of its task, its event and two flags.
-inline constexpr int take_columns = job_columns + 3 + event_columns + 2;
+/// The length of the piece `task_columns`: a job, the rest of its task, and its event.
+inline constexpr int task_columns = job_columns + 3 + event_columns;
 
 struct JobColumns {
   Job job;
@@ -34,11 +34,5 @@ void set_hooks(JobColumns& columns, const Event& event);
 
 /// Reads a job with the time, its deadline, its checkpoint and its event.
 [[nodiscard]] Task read_task(const Rows& rows, int row);
-
-/// Whether one of the rows of `jobs_take` got a serial slot.
-[[nodiscard]] bool holds_slots(const Rows& taken);
-
-/// Whether `jobs_take` or `jobs_hand_out` left jobs behind because of the byte limit.
-[[nodiscard]] bool cut_by_bytes(const Rows& taken);
 
 }  // namespace postrider::store::postgres

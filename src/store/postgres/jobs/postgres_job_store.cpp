@@ -12,6 +12,7 @@
 #include "store/common/attempt_check.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/headers_codec.hpp"
+#include "store/common/shrinking_batch.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/postgres/connection/postgres_connection.hpp"
 #include "store/postgres/connection/postgres_rows.hpp"
@@ -31,6 +32,7 @@ namespace {
 
 /// No caller asks for more; a bound for the parameter.
 constexpr std::size_t most_lost = 1'000'000;
+constexpr int max_record_tries = 5;
 
 Call start_call(const StartRequest& request) {
   Call call{"jobs_start"};
@@ -203,10 +205,10 @@ class PostgresJobStore final : public JobStore {
       auto found = find_taken(request, deadline);
       if (!found || !found->tasks.empty()) return found;
     }
-    std::vector<Uuid> dispatches;
-    for (auto left = bounded(request.limit, most_tasks); left > 0; --left)
-      dispatches.push_back(ids_.next());
-    auto batch = fetcher_.take(request, dispatches, deadline);
+    auto dispatches = new_dispatch_ids(request.limit);
+    auto batch = fetches_.fetch(request, [&](const TakeRequest& part) {
+      return queues_.fetch(jobs::FetchRequest(part), dispatches, deadline);
+    });
     if (!batch && batch.error().disposition == Disposition::in_doubt) {
       doubtful_ = std::move(dispatches);
       doubtful_taker_ = request.worker;
@@ -236,7 +238,9 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
-    return fetcher_.hand_out(request, deadline);
+    return fetches_.fetch(request, [&](const HandOutRequest& part) {
+      return routes_.fetch(jobs::FetchRequest(part), new_dispatch_ids(part.limit), deadline);
+    });
   }
 
   Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
@@ -267,8 +271,10 @@ class PostgresJobStore final : public JobStore {
     for (int tries = 1;; ++tries) {
       const bool is_brief = request.skip_locked && tries == 1;
       const BriefLockWaits waits(connection_, is_brief);
-      auto answers = record_ends(connection_, ids_, request, deadline);
-      if (answers || tries == max_tries) return answers;
+      auto answers = records_.record(request, [&](const RecordRequest& part) {
+        return record_ends(connection_, ids_, part, deadline);
+      });
+      if (answers || tries == max_record_tries) return answers;
       const bool met_lock = is_brief && answers.error().code == ErrorCode::busy;
       if (!met_lock && answers.error().native_code != deadlock_detected) return answers;
     }
@@ -380,13 +386,22 @@ class PostgresJobStore final : public JobStore {
     return batch;
   }
 
+  std::vector<Uuid> new_dispatch_ids(std::size_t limit) {
+    std::vector<Uuid> ids(std::clamp<std::size_t>(limit, 1, jobs::max_fetched_jobs));
+    std::ranges::generate(ids, [this] { return ids_.next(); });
+    return ids;
+  }
+
   PostgresConnection connection_;
   PostgresJobListener listener_;
   std::unique_ptr<Random> random_ = system_random();
   IdGenerator ids_{system_clock(), *random_};
   std::vector<Uuid> doubtful_;  // dispatches that a take may have made
   WorkerId doubtful_taker_;
-  JobFetcher fetcher_{connection_};
+  JobFetcher queues_{connection_, JobTransport::database};
+  JobFetcher routes_{connection_, JobTransport::broker};
+  ShrinkingBatch fetches_;
+  ShrinkingBatch records_;
   jobs::DeferredJobs deferred_;
   jobs::LateOptionColumns late_options_;
   bool has_beaten_ = false;   // The last heartbeat has succeeded.

@@ -1,4 +1,4 @@
--- The columns fairness_key and expires_at. Only these statements and those of turns.sql name them,
+-- The columns fairness_key and expires_at. Only these statements and those of fetch.sql name them,
 -- so that all others work on a database that has not been migrated.
 
 -- name: jobs_have_late_options

@@ -5,9 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "base/assert.hpp"
-#include "store/common/brief_lock_waits.hpp"
-#include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 
@@ -16,32 +13,10 @@ namespace {
 
 /// Longer than any limit of a route, and short enough for arithmetic in microseconds.
 constexpr milliseconds most_extension = std::chrono::hours(24 * 365);
-/// Each try of a result that meets a locked gap costs all others a second.
-constexpr milliseconds gap_retry_interval{5000};
 
-template <class Update>
-void bind_attempt(Query& row, const Update& update) {
+void bind_attempt(Query& row, const AttemptUpdate& update) {
   row.bind(":id", update.delivery_id.value().to_string());
   row.bind(":dispatch_id", update.dispatch_id.value().to_string());
-}
-
-/// Why a row could not be recorded, or what it says if it was skipped.
-Result<RecordAnswer> answer_late(Connection& connection, const JobUpdate& update, bool skipped) {
-  auto row = connection.named("jobs_recorded");
-  row.bind(":id", update.delivery_id.value().to_string());
-  if (!row.next()) {
-    if (auto read = row.result(); !read) return read.error();
-    return RecordAnswer::stale;
-  }
-  const bool same_dispatch = row.text(0) == update.dispatch_id.value().to_string();
-  if (!same_dispatch) return RecordAnswer::stale;
-  const bool running = row.integer(2) != 0;
-  const bool waits = update.status == DeliveryStatus::pending;
-  if (running && waits && row.integer(3) != 0) return RecordAnswer::cancel_requested;
-  if (running && skipped) return RecordAnswer::locked;
-  if (running || row.is_null(1)) return RecordAnswer::stale;
-  return row.text(1) == storable_text(update.result) ? RecordAnswer::repeated
-                                                     : RecordAnswer::conflict;
 }
 
 /// The deadline after an extension, which never shortens.
@@ -50,59 +25,6 @@ Timestamp extended(milliseconds extend, Timestamp deadline, Timestamp latest, Ti
   const auto left = std::max(latest - now, Timestamp::duration::zero());
   return std::max(deadline,
                   now + std::min<Timestamp::duration>(std::min(extend, most_extension), left));
-}
-
-Result<void> keep_failure(Connection& connection, const JobUpdate& update, Timestamp now) {
-  auto row = connection.named("jobs_keep_failures");
-  row.bind(":delivery_id", update.delivery_id.value().to_string())
-      .bind(":dispatch_id", update.dispatch_id.value().to_string())
-      .bind(":attempt", std::int64_t{update.attempts})
-      .bind(":now", now)
-      .bind(":code", storable_text(update.failure_code))
-      .bind(":detail", storable_text(update.failure_detail));
-  if (update.worker) row.bind(":worker", update.worker->value().to_string());
-  if (auto done = row.run(); !done) return done;
-  const auto dropped = update.attempts - JobFailure::most_kept;
-  if (dropped < 1) return {};
-  auto old = connection.named("jobs_drop_failures");
-  old.bind(":delivery_id", update.delivery_id.value().to_string());
-  old.bind(":attempt", std::int64_t{dropped});
-  return old.run();
-}
-
-Result<void> keep_error(Connection& connection, const JobUpdate& update) {
-  auto row = connection.named("jobs_keep_errors");
-  bind_attempt(row, update);
-  return row.bind(":type", storable_text(update.error.type))
-      .bind(":message", storable_text(update.error.message))
-      .bind(":stack", storable_text(update.error.stack))
-      .run();
-}
-
-/// What an end that was applied brings along.
-Result<void> write_more(Connection& connection, const JobUpdate& update, IdGenerator& ids,
-                        Timestamp now) {
-  if (update.keeps_failure) {
-    if (auto kept = keep_failure(connection, update, now); !kept) return kept;
-  }
-  if (update.keeps_place) {
-    auto row = connection.named("queues_return_token");
-    if (auto done = row.bind(":id", update.delivery_id.value().to_string()).run(); !done)
-      return done;
-  }
-  if (stores_error(update)) {
-    if (auto kept = keep_error(connection, update); !kept) return kept;
-  }
-  if (!update.result_json.empty()) {
-    auto row = connection.named("jobs_keep_results");
-    row.bind(":delivery_id", update.delivery_id.value().to_string());
-    if (auto kept = row.bind(":result", update.result_json).run(); !kept) return kept;
-  }
-  for (const auto& event : update.events) {
-    const auto id = event.id ? *event.id : EventId(ids.next());
-    if (auto done = connection.insert_event(event, id); !done) return done;
-  }
-  return {};
 }
 
 class LostReader {
@@ -190,78 +112,6 @@ class LostReader {
 };
 
 }  // namespace
-
-Result<RecordAnswer> record_end(Connection& connection, const JobUpdate& update, IdGenerator& ids,
-                                Timestamp now) {
-  POSTRIDER_ASSERT(update.status != DeliveryStatus::dispatched &&
-                   update.status != DeliveryStatus::held);
-  const bool pending = update.status == DeliveryStatus::pending;
-  auto row = connection.named("jobs_record");
-  bind_attempt(row, update);
-  row.bind(":status", to_string(update.status))
-      .bind(":attempts", std::int64_t{update.attempts})
-      .bind(":deaths", std::int64_t{update.deaths})
-      .bind(":snoozes", std::int64_t{update.snoozes})
-      .bind(":interruptions", std::int64_t{update.interruptions})
-      .bind(":failure_code", storable_text(update.failure_code))
-      .bind(":failure_detail", storable_text(update.failure_detail))
-      .bind(":result", storable_text(update.result))
-      .bind(":unless_started", std::int64_t{update.unless_started ? 1 : 0});
-  if (pending) {
-    if (!update.keeps_place) row.bind(":available_at", now + update.available_in);
-  } else {
-    row.bind(":finished_at", now);
-  }
-  if (auto done = row.run(); !done) return done.error();
-  if (connection.changes() == 0) return answer_late(connection, update, false);
-  if (auto done = write_more(connection, update, ids, now); !done) return done.error();
-  return RecordAnswer::recorded;
-}
-
-Result<std::vector<RecordAnswer>> SkippingRecorder::record(Connection& connection,
-                                                           const RecordRequest& request,
-                                                           IdGenerator& ids, Deadline deadline) {
-  std::erase_if(passed_over_, [](const auto& entry) { return entry.second.passed(); });
-  const BriefLockWaits waits(connection);
-  for (;;) {
-    const auto known = passed_over_.size();
-    auto answers =
-        connection.write(deadline, [&] { return record_free(connection, request, ids); });
-    if (answers || passed_over_.size() == known) return answers;
-  }
-}
-
-Result<std::vector<RecordAnswer>> SkippingRecorder::record_free(Connection& connection,
-                                                                const RecordRequest& request,
-                                                                IdGenerator& ids) {
-  std::vector<std::string> wanted;
-  wanted.reserve(request.updates.size());
-  for (const auto& update : request.updates)
-    wanted.push_back(update.delivery_id.value().to_string());
-  std::map<std::string, std::string> names_by_id;  // the keys for `passed_over_`
-  auto now = request.now;
-  auto rows = connection.named("jobs_lock_all_free");
-  rows.bind_list(":ids", wanted);
-  while (rows.next()) {
-    names_by_id.emplace(rows.text(0), rows.text(rows.integer(2) != 0 ? 1 : 0));
-    if (!now) now = rows.time(3);
-  }
-  if (auto read = rows.result(); !read) return read.error();
-
-  std::vector<RecordAnswer> answers;
-  answers.reserve(wanted.size());
-  for (const auto& update : request.updates) {
-    const auto locked = names_by_id.find(wanted[answers.size()]);
-    const bool skips = locked == names_by_id.end() || passed_over_.contains(locked->second);
-    const auto answer = skips ? answer_late(connection, update, true)
-                              : record_end(connection, update, ids, now.value_or(Timestamp()));
-    if (!answer && !skips && answer.error().code == ErrorCode::busy)
-      passed_over_.emplace(locked->second, Deadline::after(gap_retry_interval));
-    if (!answer) return answer.error();
-    answers.push_back(*answer);
-  }
-  return answers;
-}
 
 bool writes(const AttemptUpdate& update) noexcept {
   return update.extend || update.percent || update.note || update.checkpoint;

@@ -91,15 +91,20 @@ Result<std::size_t> reroute_jobs(Connection& connection, const RerouteRequest& r
   const auto ids = find_misrouted(connection, request);
   if (!ids) return ids.error();
   std::size_t moved = 0;
-  for (const auto& id : *ids) {
-    const auto is_free = lock_if_free(connection, id);
-    if (!is_free) return is_free.error();
-    if (!*is_free) continue;
-    auto row = connection.named("jobs_reroute");
-    row.bind(":id", id).bind(":transport", to_string(request.transport));
-    if (auto done = row.run(); !done) return done.error();
-    moved += static_cast<std::size_t>(connection.changes());
-  }
+  if (ids->empty()) return moved;
+  const auto free = texts_of(connection.named("jobs_lock_free_ends").bind_list(":ids", *ids));
+  if (!free) return free.error();
+  const auto done = connection.run_each(
+      "jobs_reroute", free->size(),
+      [&](AnyQuery& row, std::size_t i) {
+        row.bind(":id", free->at(i)).bind(":transport", to_string(request.transport));
+      },
+      [&](Query& row, std::size_t) {
+        auto changed = row.run();
+        moved += static_cast<std::size_t>(connection.changes());
+        return changed;
+      });
+  if (!done) return done.error();
   return moved;
 }
 

@@ -65,6 +65,28 @@ class JobReader {
   std::string fault_;
 };
 
+/// After a restore or a manual delete, the `seq` may be unused or belong to another event.
+ReadEvent own_event(const Job& job, ReadEvent read) {
+  if (read.event && (read.event->id == job.event_id || !read.malformed.empty())) return read;
+  ReadEvent missing;
+  missing.event = std::make_shared<Event>();
+  missing.malformed = job_event_is_missing;
+  return missing;
+}
+
+Task task_with_event(DispatchedJob dispatched, const ReadEvent& event, Timestamp now) {
+  dispatched.job.hooks = hook_context(std::move(dispatched.hooks), *event.event);
+  Task task;
+  task.until_timeout = until(dispatched.delivery_timeout_at, now);
+  task.job = std::move(dispatched.job);
+  task.dispatch_id = dispatched.dispatch_id;
+  task.event = event.event;
+  task.expired = dispatched.expires_at && *dispatched.expires_at <= now;
+  task.checkpoint = std::move(dispatched.checkpoint);
+  task.malformed = dispatched.malformed.empty() ? event.malformed : std::move(dispatched.malformed);
+  return task;
+}
+
 }  // namespace
 
 DispatchedJob read_dispatched_job(const Query& row) {
@@ -100,20 +122,19 @@ DispatchedJob read_dispatched_job(const Query& row) {
   return read;
 }
 
+Task read_fetched_task(const Query& row, Timestamp now) {
+  constexpr int event_column = dispatched_job_columns + 1;
+  auto dispatched = read_dispatched_job(row);
+  dispatched.expires_at = row.time(dispatched_job_columns);
+  auto event = row.is_null(event_column) ? ReadEvent() : event_in(row, event_column);
+  event = own_event(dispatched.job, std::move(event));
+  return task_with_event(std::move(dispatched), event, now);
+}
+
 Result<Task> TaskReader::read(DispatchedJob dispatched) {
   auto event = event_of(dispatched.job);
   if (!event) return event.error();
-  dispatched.job.hooks = hook_context(std::move(dispatched.hooks), *event->event);
-  Task task;
-  task.until_timeout = until(dispatched.delivery_timeout_at, now_);
-  task.job = std::move(dispatched.job);
-  task.dispatch_id = dispatched.dispatch_id;
-  task.event = event->event;
-  task.expired = dispatched.expires_at && *dispatched.expires_at <= now_;
-  task.checkpoint = std::move(dispatched.checkpoint);
-  task.malformed =
-      dispatched.malformed.empty() ? event->malformed : std::move(dispatched.malformed);
-  return task;
+  return task_with_event(std::move(dispatched), *event, now_);
 }
 
 Result<void> TaskReader::set_hooks(DispatchedJob& dispatched) {
@@ -124,15 +145,10 @@ Result<void> TaskReader::set_hooks(DispatchedJob& dispatched) {
   return {};
 }
 
-/// After a restore or a manual delete, the `seq` may be unused or belong to another event.
 Result<ReadEvent> TaskReader::event_of(const Job& job) {
   auto read = event_by_seq(connection_, job.event_seq);
   if (!read) return read;
-  if (read->event && (read->event->id == job.event_id || !read->malformed.empty())) return read;
-  ReadEvent missing;
-  missing.event = std::make_shared<Event>();
-  missing.malformed = job_event_is_missing;
-  return missing;
+  return own_event(job, std::move(read).value());
 }
 
 Result<DeliveryId> latest_row(Session& session, const DeliveryId& id) {

@@ -28,6 +28,8 @@ struct DispatchedJob {
 inline constexpr int dispatched_job_columns = 24;
 /// Reads the piece `dispatched_job_columns` of jobs.sql.
 [[nodiscard]] DispatchedJob read_dispatched_job(const Query& row);
+/// Reads a row of `fetch_tasks`.
+[[nodiscard]] Task read_fetched_task(const Query& row, Timestamp now);
 
 /// Returns the row that stands for the job now, or `id` itself if there is no such job.
 [[nodiscard]] Result<DeliveryId> latest_row(Session& session, const DeliveryId& id);

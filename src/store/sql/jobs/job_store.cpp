@@ -6,9 +6,11 @@
 #include "base/urgent_scope.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/job_results.hpp"
+#include "store/common/shrinking_batch.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/jobs/job_ends.hpp"
 #include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
@@ -32,11 +34,6 @@ Result<std::optional<milliseconds>> server_uptime(Session& session) {
   return session.named("jobs_server_uptime").first([](const Query& row) {
     return milliseconds(std::chrono::seconds(row.integer(1)));
   });
-}
-
-/// Keeps other fetches out until the transaction ends. SQLite has one writer at a time.
-Result<void> lock_takes(Session& session) {
-  return has_server(session) ? session.named("jobs_lock_takes").run() : Result<void>();
 }
 
 bool lives(std::string_view state) {
@@ -80,13 +77,9 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
-    return as_only_taker(request.now, deadline, skipped_by_queue_,
-                         [&](Timestamp now, FetchHints hints) -> Result<TaskBatch> {
-                           const auto may = is_alive(request.worker);
-                           if (!may) return may.error();
-                           if (!*may) return TaskBatch{};
-                           return take_jobs(*connection_, request, ids_, now, hints);
-                         });
+    return fetches_.fetch(request, [&](const auto& part) {
+      return queues_.fetch(*connection_, FetchRequest(part), ids_, deadline);
+    });
   }
 
   Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
@@ -100,10 +93,9 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
-    return as_only_taker(request.now, deadline, skipped_by_route_,
-                         [&](Timestamp now, FetchHints hints) {
-                           return hand_out_jobs(*connection_, request, ids_, now, hints);
-                         });
+    return fetches_.fetch(request, [&](const auto& part) {
+      return routes_.fetch(*connection_, FetchRequest(part), ids_, deadline);
+    });
   }
 
   Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
@@ -167,42 +159,9 @@ class SqlJobStore final : public JobStore {
 
  private:
   Result<std::vector<RecordAnswer>> record_all(const RecordRequest& request, Deadline deadline) {
-    using Answers = std::vector<RecordAnswer>;
-    if (request.skip_locked && has_server(*connection_))
-      return recorder_.record(*connection_, request, ids_, deadline);
-    return connection_->write_at(request.now, deadline, [&](Timestamp now) -> Result<Answers> {
-      Answers answers;
-      answers.reserve(request.updates.size());
-      for (const auto& update : request.updates) {
-        const auto answer = record_end(*connection_, update, ids_, now);
-        if (!answer) return answer.error();
-        answers.push_back(*answer);
-      }
-      return answers;
+    return records_.record(request, [&](const RecordRequest& part) {
+      return recorder_.record(*connection_, part, ids_, deadline);
     });
-  }
-
-  /// The clock is read behind the lock, so that it never goes back from one take to the next.
-  /// `skipped` changes only with a commit, because a rollback puts jobs back inside the backlog.
-  template <class Body>
-  Result<TaskBatch> as_only_taker(std::optional<Timestamp> given, Deadline deadline,
-                                  SkippedRanges& skipped, Body body) {
-    SkippedRanges updated;
-    auto batch = connection_->write(deadline, [&]() -> Result<TaskBatch> {
-      if (auto locked = lock_takes(*connection_); !locked) return locked.error();
-      const auto now = connection_->now(given);
-      if (!now) return now.error();
-      updated = skipped;
-      const bool has_late_options = POSTRIDER_TRY(late_options_.exist(*connection_));
-      return body(*now, FetchHints{updated, turns_, has_late_options});
-    });
-    if (!batch) {
-      late_options_.forget();
-      return batch;
-    }
-    skipped = std::move(updated);
-    turns_.on_fetched(batch->tasks);
-    return batch;
   }
 
   Result<HeartbeatAnswer> beat(const HeartbeatRequest& request);
@@ -217,11 +176,12 @@ class SqlJobStore final : public JobStore {
   std::unique_ptr<WorkSignal> signal_;
   std::unique_ptr<Random> random_;
   IdGenerator ids_{system_clock(), *random_};
-  SkippedRanges skipped_by_queue_;
-  SkippedRanges skipped_by_route_;
-  TurnFinder turns_;
+  SqlJobFetcher queues_;
+  SqlJobFetcher routes_;
+  ShrinkingBatch fetches_;
+  ShrinkingBatch records_;
   LateOptionColumns late_options_;
-  SkippingRecorder recorder_;
+  EndRecorder recorder_;
   DeferredJobs deferred_;
 };
 

@@ -1,27 +1,31 @@
 #pragma once
 /// \file
-/// Beginning attempts: for workers that take them, and for brokers that are handed them.
-///
-/// The caller holds a writing transaction, and for the first two the lock of takes.
+/// Begins attempts on SQLite, MySQL and MariaDB: for workers, and for brokers.
 
 #include <postrider/job_store.hpp>
 
-#include "store/sql/factories.hpp"
-#include "store/sql/jobs/due_jobs.hpp"
-#include "store/sql/rows.hpp"
+#include "store/sql/jobs/job_finder.hpp"
+#include "store/sql/jobs/lane_survey.hpp"
+#include "store/sql/jobs/late_options.hpp"
 
 namespace postrider::store::jobs {
 
-/// Requires: the worker lives.
-/// Cost: one index entry per row that is returned and per row that waits behind a serial key before
-///   it, one probe per priority in use and per serial key met.
-[[nodiscard]] Result<TaskBatch> take_jobs(Connection& connection, const TakeRequest& request,
-                                          IdGenerator& ids, Timestamp now, FetchHints hints);
+/// Runs the steps of fetch_plan.hpp for all queues, or for all broker routes.
+class SqlJobFetcher {
+ public:
+  Result<TaskBatch> fetch(Connection& connection, const FetchRequest& request, IdGenerator& ids,
+                          Deadline deadline);
 
-[[nodiscard]] Result<TaskBatch> hand_out_jobs(Connection& connection, const HandOutRequest& request,
-                                              IdGenerator& ids, Timestamp now, FetchHints hints);
+ private:
+  Result<TaskBatch> try_fetch(Connection& connection, FetchRequest request, IdGenerator& ids,
+                              Deadline deadline);
 
-/// Requires: the worker lives.
+  LateOptionColumns late_options_;
+  LaneSurveyor surveyor_;
+  JobFinder finder_;
+};
+
+/// Requires: a writing transaction is open, and the worker lives.
 [[nodiscard]] Result<StartAnswer> start_job(Connection& connection, const StartRequest& request,
                                             Timestamp now, bool has_late_options);
 

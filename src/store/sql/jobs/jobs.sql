@@ -1,6 +1,6 @@
 -- Jobs: deliveries that complete when a worker reports, the workers, and the queues.
--- For SQLite and MariaDB. PostgreSQL works on sets, and shares only the release of deferred jobs
--- and the purge of workers.
+-- Fetching is in fetch.sql. PostgreSQL shares only the release of deferred jobs and the purge of
+-- workers.
 
 -- piece: dispatched_job_columns
 -- In the order of `read_dispatched_job`. A dispatch counts as a death until its end is recorded.
@@ -17,104 +17,12 @@ WHERE d.id = :id
   AND d.kind = 'job'
 {skip_locked}
 
--- name: jobs_next_priority
--- The next less urgent priority that has pending rows in a queue. Index: outbox_jobs_take.
-SELECT min(d.priority)
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.transport = 'database'
-  AND d.queue = :queue
-  AND d.priority > :after;
-
--- name: jobs_due
--- Due rows of one queue and priority behind a place, in their order. Index: outbox_jobs_take, and
--- none of its entries that are not due. The caller decides from it what is taken.
-SELECT d.id, d.available_at, d.queue, d.serial_key, d.serial_limit, d.timeout_ms
-FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_take_idx}
-WHERE d.status = 'pending'
-  AND d.transport = 'database'
-  AND d.queue = :queue
-  AND d.priority = :priority
-  AND d.available_at <= :now
-  AND {behind_place}
-ORDER BY d.available_at, d.id
-LIMIT :limit;
-
--- name: jobs_next_due
--- When the first delayed row of one queue and priority becomes due. Index: outbox_jobs_take.
-SELECT min(d.available_at)
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.transport = 'database'
-  AND d.queue = :queue
-  AND d.priority = :priority
-  AND d.available_at > :now;
-
--- name: jobs_due_by_route
--- Due rows of one broker route behind a place, in their order. Index: outbox_jobs_hand_out.
-SELECT d.id, d.available_at, d.queue, d.serial_key, d.serial_limit, d.timeout_ms
-FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
-WHERE d.status = 'pending'
-  AND d.transport = 'broker'
-  AND d.route = :route
-  AND d.available_at <= :now
-  AND {behind_place}
-ORDER BY d.available_at, d.id
-LIMIT :limit;
-
--- name: jobs_last_due_by_route
--- The queue of the last due row of one broker route. Index: outbox_jobs_hand_out.
-SELECT d.queue
-FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
-WHERE d.status = 'pending'
-  AND d.transport = 'broker'
-  AND d.route = :route
-  AND d.available_at <= :now
-ORDER BY d.available_at DESC, d.id DESC
-LIMIT 1;
-
--- name: jobs_next_due_by_route
--- When the first delayed row of one broker route becomes due. Index: outbox_jobs_hand_out.
-SELECT min(d.available_at)
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.transport = 'broker'
-  AND d.route = :route
-  AND d.available_at > :now;
-
--- name: jobs_serial_first
--- The first open rows of a serial key in the order of their events: none but these may run. Index:
--- outbox_jobs_serial.
-SELECT d.id
-FROM {prefix}outbox_deliveries AS d
-WHERE d.serial_key IS NOT NULL
-  AND d.status IN ('pending', 'dispatched')
-  AND d.queue = :queue
-  AND d.{open_serial_key} = :serial_key
-ORDER BY d.event_seq, d.id
-LIMIT :limit;
-
--- name: jobs_serial_front
--- The same rows with the columns of jobs_due, and what tells whether they belong to a backlog that
--- a take skips. Index: outbox_jobs_serial.
-SELECT d.id, d.available_at, d.queue, d.serial_key, d.serial_limit, d.timeout_ms, d.status,
-  d.transport, d.priority, d.route
-FROM {prefix}outbox_deliveries AS d
-WHERE d.serial_key IS NOT NULL
-  AND d.status IN ('pending', 'dispatched')
-  AND d.queue = :queue
-  AND d.{open_serial_key} = :serial_key
-ORDER BY d.event_seq, d.id
-LIMIT :limit;
-
--- name: jobs_serial_slots
--- Slots of a serial key in which something runs. Covering index: outbox_jobs_serial_slot.
-SELECT d.serial_slot
-FROM {prefix}outbox_deliveries AS d
-WHERE d.serial_slot IS NOT NULL
-  AND d.queue = :queue
-  AND d.serial_key = :serial_key
-ORDER BY d.serial_slot;
+-- piece: last_dispatch
+SELECT d.id, d.dispatch_id, d.result, d.status, d.worker, d.cancel_requested_at,
+  CASE WHEN d.unique_key IS NOT NULL THEN d.job END, {now}
+FROM {prefix}outbox_deliveries AS d {by_id}
+WHERE d.id {in :ids}
+  AND d.job IS NOT NULL
 
 -- name: jobs_lock
 -- Waits for the row. Primary key.
@@ -129,24 +37,6 @@ SELECT d.id
 FROM {prefix}outbox_deliveries AS d
 WHERE d.id = :id
 {skip_locked};
-
--- name: jobs_dispatch
--- Begins an attempt of a pending row, for a worker or, with none, for whoever a broker gives it to.
--- What the attempt before has said of its progress goes, its checkpoint stays. Primary key.
-UPDATE {prefix}outbox_deliveries
-SET status = 'dispatched',
-  dispatch_id = :dispatch_id,
-  dispatched_at = :now,
-  delivery_timeout_at = :delivery_timeout_at,
-  worker = :worker,
-  serial_slot = :serial_slot,
-  deaths = deaths + 1,
-  result = NULL,
-  percent = NULL,
-  note = NULL
-WHERE id = :id
-  AND status = 'pending'
-  AND available_at <= :now;
 
 -- name: jobs_get_dispatched
 -- A job while this dispatch of it is current, unless its row is locked. Primary key.
@@ -163,9 +53,9 @@ WHERE id = :id
   AND worker IS NULL;
 
 -- name: jobs_record
--- Applies the end of an attempt while it is current (compare-and-set). Pending again, a row keeps
--- which dispatch it had and what came of it, so that a repeated report is known. Primary key.
-UPDATE {prefix}outbox_deliveries
+-- Applies equal ends to jobs that are locked. A job that is pending again keeps its dispatch id and
+-- its result, so that a repeated report is recognised. Primary key.
+UPDATE {prefix}outbox_deliveries {by_id}
 SET status = :status,
   attempts = :attempts,
   deaths = :deaths,
@@ -180,26 +70,27 @@ SET status = :status,
   worker = CASE WHEN :status = 'pending' THEN NULL ELSE worker END,
   serial_slot = NULL,
   result = :result
-WHERE id = :id
-  AND status = 'dispatched'
-  AND dispatch_id = :dispatch_id
-  AND kind = 'job'
-  AND (worker IS NULL OR NOT :unless_started)
-  AND (cancel_requested_at IS NULL OR :status <> 'pending');
+WHERE id {in :ids};
 
 -- name: jobs_recorded
--- The last dispatch of a job and what was recorded of it. Primary key.
-SELECT d.dispatch_id, d.result, d.status = 'dispatched' AS running,
-  d.cancel_requested_at IS NOT NULL AS cancel_requested
-FROM {prefix}outbox_deliveries AS d
-WHERE d.id = :id
-  AND d.kind = 'job';
+-- The last dispatches of jobs, what was recorded of them, and the time. Primary key.
+{{last_dispatch}};
+
+-- name: jobs_lock_ends
+-- The same, and locks them. Primary key.
+{{last_dispatch}}
+{for_update};
+
+-- name: jobs_lock_free_ends
+-- The same for those that nobody else has locked. Primary key.
+{{last_dispatch}}
+{skip_locked};
 
 -- name: jobs_keep_failures
 -- Joins a failure to the history of its job, in the transaction that applies that end. Primary key.
 INSERT INTO {prefix}outbox_job_failures (
   delivery_id, dispatch_id, attempt, failed_at, code, detail, worker)
-VALUES (:delivery_id, :dispatch_id, :attempt, :now, :code, :detail, :worker);
+VALUES (:id, :dispatch_id, :attempt, :now, :code, :detail, :worker);
 
 -- name: jobs_keep_errors
 -- The text of a failure that jobs_keep_failures has just stored. Primary key.
@@ -209,12 +100,12 @@ VALUES (:id, :dispatch_id, :type, :message, :stack);
 -- name: jobs_keep_results
 -- In the transaction that completes the job. Primary key.
 INSERT INTO {prefix}outbox_job_results (delivery_id, result)
-VALUES (:delivery_id, :result);
+VALUES (:id, :result);
 
 -- name: jobs_drop_failures
 -- Takes the oldest failures out of the history of a job. Primary key.
 DELETE FROM {prefix}outbox_job_failures
-WHERE delivery_id = :delivery_id
+WHERE delivery_id = :id
   AND attempt <= :attempt;
 
 -- name: jobs_attempt
@@ -464,20 +355,6 @@ WHERE id IN (
     ORDER BY w.last_seen_at
     LIMIT :limit
     {skip_locked}) AS oldest);
-
--- name: queues_get
--- What was said of a queue. Primary key.
-SELECT q.paused_at, q.rate_limit, q.rate_period_ms, q.tokens, q.refilled_at
-FROM {prefix}outbox_queues AS q
-WHERE q.queue = :queue
-{for_update};
-
--- name: queues_store_tokens
--- Keeps what a take has left of a queue's tokens. Primary key.
-UPDATE {prefix}outbox_queues
-SET tokens = :tokens,
-  refilled_at = :now
-WHERE queue = :queue;
 
 -- name: queues_return_token
 -- Gives back the token of a job that was fetched and has not started. Primary keys.

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/try.hpp"
+#include "store/sql/rows.hpp"
 
 namespace postrider::store::jobs {
 namespace {
@@ -19,10 +20,9 @@ enum LaneColumn : std::uint8_t {
 /// A serial key's running jobs stand before those that may start, so a read takes some more.
 constexpr std::size_t running_allowance = 4;
 constexpr std::size_t serial_read_growth = 8;
+constexpr std::size_t jump_growth = 4;
 
-std::int64_t as_limit(std::size_t count) {
-  return static_cast<std::int64_t>(count);
-}
+}  // namespace
 
 JobPlace read_job_place(const Query& row) {
   const auto id = Uuid::parse(row.text(1));
@@ -34,71 +34,101 @@ WaitingJob read_waiting_job(const Query& row) {
           row.integer(4),      row.optional_text(5), milliseconds(row.integer(6))};
 }
 
-}  // namespace
+bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now) {
+  if (row.text(status_column) != "pending" || row.time(0) > now) return false;
+  if (lane.is_route)
+    return row.text(transport_column) == "broker" && row.text(route_column) == lane.name;
+  return row.text(transport_column) == "database" && row.text(2) == lane.name &&
+         row.integer(priority_column) == lane.priority;
+}
 
-AnyQuery LaneQueries::in_lane(std::string_view of_queue, std::string_view of_route,
-                              const JobPlace& from) {
-  auto rows = session_.named(lane_.is_route ? of_route : of_queue);
-  rows.bind(":name", lane_.name);
-  if (!lane_.is_route) rows.bind(":priority", std::int64_t{lane_.priority});
-  const auto place = std::max(from, start_);
-  rows.bind(":from_time", place.available_at).bind_id(":from_id", place.id);
+AnyQuery LaneQueries::in_lane(std::string_view statement, const JobPlace& from) {
+  auto rows = session_.named(statement);
+  session_.bind_lane(rows, lane_, std::max(from, start_), now_);
   return rows;
 }
 
 Result<WaitingJobs> LaneQueries::front(std::size_t limit) {
-  auto rows = in_lane("turns_front_of_queue", "turns_front_of_route", start_);
-  rows.bind(":now", now_).bind(":limit", as_limit(limit));
-  return rows.all([this](const Query& row) {
-    if (queue_.empty()) {
-      queue_ = row.text(2);
-      priority_ = row.integer(priority_column);
-    }
+  bool is_first = true;
+  return in_lane("fetch_front", start_).bind(":jobs", as_limit(limit)).all([&](const Query& row) {
+    if (std::exchange(is_first, false)) priority_ = row.integer(priority_column);
     return read_waiting_job(row);
   });
 }
 
 Result<std::optional<JobPlace>> LaneQueries::place_after(const JobPlace& from, std::size_t jobs) {
-  auto row = in_lane("turns_place_in_queue", "turns_place_in_route", from);
-  return row.bind(":now", now_).bind(":jobs", as_limit(jobs)).first(read_job_place);
+  return in_lane("fetch_place_after", from).bind(":jobs", as_limit(jobs)).first(read_job_place);
 }
 
 Result<WaitingJobs> LaneQueries::keyless(const JobPlace& from, std::size_t jobs,
                                          std::size_t limit) {
-  auto rows = in_lane("turns_keyless_in_queue", "turns_keyless_in_route", from);
-  rows.bind(":now", now_).bind(":jobs", as_limit(jobs));
+  auto rows = in_lane("fetch_keyless", from);
+  return rows.bind(":jobs", as_limit(jobs)).bind(":limit", as_limit(limit)).all(read_waiting_job);
+}
+
+Result<WaitingJobs> LaneQueries::without_keys(const std::vector<std::string>& keys,
+                                              const JobPlace& from, std::size_t jobs,
+                                              std::size_t limit) {
+  auto rows = in_lane("fetch_without_keys", from);
+  rows.bind(":queue", queue_).bind_list(":keys", keys).bind(":jobs", as_limit(jobs));
   return rows.bind(":limit", as_limit(limit)).all(read_waiting_job);
 }
 
-// PostgreSQL jumps from key to key by itself. Elsewhere a page has a row for each job, so it grows
-// only while it finds many keys.
+Result<std::optional<WaitingJob>> LaneQueries::first_of_other_queue() {
+  return in_lane("fetch_first_of_other_queue", start_)
+      .bind(":queue", queue_)
+      .first(read_waiting_job);
+}
+
+// PostgreSQL returns each key once, so the first statement is enough there. Elsewhere it is enough
+// if keys have one job each.
 Result<std::vector<std::string>> LaneQueries::keys_after(KeyKind kind, const std::string& after,
                                                          std::size_t limit) {
+  auto keys = POSTRIDER_TRY(key_entries(kind, after, limit));
+  bool has_more = keys.size() == limit;
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  const bool is_local = session_.dialect() == Dialect::sqlite;
+  while (has_more && keys.size() < limit) {
+    const auto jumps = is_local ? 1 : std::min(jump_growth * keys.size(), limit - keys.size());
+    const auto next = POSTRIDER_TRY(is_local ? key_entries(kind, keys.back(), jumps)
+                                             : jump_over_keys(kind, keys.back(), jumps));
+    keys.insert(keys.end(), next.begin(), next.end());
+    has_more = next.size() == jumps;
+  }
+  return keys;
+}
+
+Result<std::vector<std::string>> LaneQueries::key_entries(KeyKind kind, const std::string& after,
+                                                          std::size_t limit) {
+  auto rows = session_.named(kind == KeyKind::serial ? "fetch_serial_keys" : "fetch_fairness_keys");
+  rows.bind(":queue", queue_).bind(":after", after).bind(":limit", as_limit(limit));
+  return texts_of(rows);
+}
+
+// For DISTINCT, GROUP BY and recursive queries, MySQL and MariaDB read every job of each key. So
+// each jump is a statement, and a variable links those of one round trip.
+Result<std::vector<std::string>> LaneQueries::jump_over_keys(KeyKind kind, const std::string& after,
+                                                             std::size_t jumps) {
+  std::vector<AnyQuery> reached;
+  while (reached.size() < jumps) {
+    auto jump = session_.named(kind == KeyKind::serial ? "fetch_jump_to_serial_key"
+                                                       : "fetch_jump_to_fairness_key");
+    if (reached.empty()) jump.bind(":after", after);
+    POSTRIDER_TRY(jump.bind(":queue", queue_).run_queued());
+    reached.emplace_back(session_.named("fetch_reached_key")).queue(Then::more);
+  }
   std::vector<std::string> keys;
-  auto page = session_.dialect() == Dialect::postgres ? limit : 2;
-  while (keys.size() < limit) {
-    page = std::min(page, limit - keys.size());
-    const auto last = keys.empty() ? after : keys.back();
-    auto rows =
-        session_.named(kind == KeyKind::serial ? "turns_serial_keys" : "turns_fairness_keys");
-    rows.bind(":queue", queue_).bind(":after", last).bind(":limit", as_limit(page));
-    const auto known = keys.size();
-    std::size_t read = 0;
-    for (; rows.next(); ++read) {
-      if (auto key = rows.text(0); keys.empty() || key != keys.back())
-        keys.push_back(std::move(key));
-    }
-    POSTRIDER_TRY(rows.result());
-    if (read < page || keys.size() == known) break;
-    page = 4 * (keys.size() - known);
+  for (auto& row : reached) {
+    if (row.next() && !row.is_null(0)) keys.push_back(row.text(0));
+    POSTRIDER_TRY(row.result());
   }
   return keys;
 }
 
 Result<WaitingJobs> LaneQueries::first_jobs(KeyKind kind, const std::vector<std::string>& keys,
                                             std::size_t per_key) {
-  if (kind == KeyKind::serial) return first_serial_jobs(keys, per_key);
-  auto rows = POSTRIDER_TRY(rows_of_keys(kind, keys, per_key));
+  if (kind == KeyKind::serial) return first_serial_jobs(queue_, keys, per_key);
+  auto rows = POSTRIDER_TRY(rows_of_keys(kind, queue_, keys, per_key));
   WaitingJobs jobs;
   for (auto& row : rows) {
     if (row.is_due_in_lane) jobs.push_back(std::move(row.job));
@@ -108,7 +138,8 @@ Result<WaitingJobs> LaneQueries::first_jobs(KeyKind kind, const std::vector<std:
 
 // Only the first `serial_limit` open jobs of a key may start. A key is read again, and further, if
 // too many of those that were read are running or are not due.
-Result<WaitingJobs> LaneQueries::first_serial_jobs(std::vector<std::string> keys,
+Result<WaitingJobs> LaneQueries::first_serial_jobs(const std::string& queue,
+                                                   std::vector<std::string> keys,
                                                    std::size_t per_key) {
   struct Line {
     std::size_t read = 0;
@@ -117,11 +148,11 @@ Result<WaitingJobs> LaneQueries::first_serial_jobs(std::vector<std::string> keys
   };
   WaitingJobs jobs;
   for (auto limit = per_key + running_allowance; !keys.empty(); limit *= serial_read_growth) {
-    auto rows = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, keys, limit));
+    auto rows = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, queue, keys, limit));
     std::map<std::string, Line> lines;
     for (auto& row : rows) {
       auto& line = lines[row.job.serial_key.value_or("")];
-      if (line.is_complete) continue;
+      if (line.ready.size() == per_key) continue;
       const auto serial_limit = row.job.serial_limit;
       const bool is_admitted = std::cmp_less_equal(++line.read, serial_limit);
       if (is_admitted && row.is_due_in_lane) line.ready.push_back(std::move(row.job));
@@ -142,36 +173,24 @@ Result<WaitingJobs> LaneQueries::first_serial_jobs(std::vector<std::string> keys
 
 // One statement reads all keys on PostgreSQL, and one key elsewhere.
 Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
-    KeyKind kind, const std::vector<std::string>& keys, std::size_t limit) {
-  const std::string_view transport = lane_.is_route ? "broker" : "database";
+    KeyKind kind, const std::string& queue, const std::vector<std::string>& keys,
+    std::size_t limit) {
   const bool at_once = session_.dialect() == Dialect::postgres;
   std::vector<Row> found;
-  for (const auto& key : keys) {
-    auto rows =
-        session_.named(kind == KeyKind::serial ? "turns_serial_jobs" : "turns_fairness_jobs");
-    at_once ? rows.bind_list(":keys", keys) : rows.bind(":key", key);
-    rows.bind(":queue", queue_).bind(":limit", as_limit(limit));
-    if (kind == KeyKind::fairness)
-      rows.bind(":transport", transport).bind(":priority", priority_).bind(":now", now_);
-    while (rows.next()) {
-      auto& row = found.emplace_back(Row{read_waiting_job(rows)});
-      const bool is_in_lane = lane_.is_route ? rows.text(route_column) == lane_.name
-                                             : rows.integer(priority_column) == lane_.priority;
-      row.is_due_in_lane = is_in_lane && rows.text(transport_column) == transport &&
-                           rows.text(status_column) == "pending" &&
-                           row.job.place.available_at <= now_;
-    }
-    POSTRIDER_TRY(rows.result());
-    if (at_once) break;
-  }
+  const auto bind = [&](AnyQuery& rows, std::size_t i) {
+    at_once ? rows.bind_list(":keys", keys) : rows.bind(":key", keys[i]);
+    rows.bind(":queue", queue).bind(":limit", as_limit(limit));
+    if (kind == KeyKind::fairness) rows.bind(":priority", priority_).bind(":now", now_);
+  };
+  const auto read = [&](Query& rows, std::size_t) {
+    while (rows.next())
+      found.push_back({read_waiting_job(rows), is_due_in_lane(rows, lane_, now_)});
+    return rows.result();
+  };
+  POSTRIDER_TRY(
+      session_.run_each(kind == KeyKind::serial ? "fetch_serial_jobs" : "fetch_fairness_jobs",
+                        at_once ? 1 : keys.size(), bind, read));
   return found;
-}
-
-Result<bool> queue_has_keys(Session& session, const std::string& queue) {
-  auto row = session.named("turns_queue_has_keys");
-  const bool has_keys = row.bind(":queue", queue).next() && row.integer(0) != 0;
-  POSTRIDER_TRY(row.result());
-  return has_keys;
 }
 
 }  // namespace postrider::store::jobs

@@ -7,17 +7,32 @@
 #include <utility>
 #include <vector>
 
-#include "store/common/finders/lane_reads.hpp"
-#include "store/sql/connection.hpp"
+#include "store/sql/jobs/fetch_plan.hpp"
+#include "store/sql/jobs/fetch_session.hpp"
 
 namespace postrider::store::jobs {
 
-/// Requires: `LateOptionColumns::exist`. Ownership: borrows the session.
+/// The length of the piece `waiting_job_columns`, which the next three functions read.
+inline constexpr int waiting_job_columns = 11;
+[[nodiscard]] JobPlace read_job_place(const Query& row);
+[[nodiscard]] WaitingJob read_waiting_job(const Query& row);
+[[nodiscard]] bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now);
+
+/// Ownership: borrows the session.
 class LaneQueries final : public LaneReads {
  public:
-  /// Nothing before `start` is read.
-  LaneQueries(Session& session, JobLane lane, Timestamp now, JobPlace start = {})
-      : session_(session), lane_(std::move(lane)), now_(now), start_(start) {}
+  /// Nothing before the first job of `state` is read.
+  LaneQueries(FetchSession& session, const LaneState& state, Timestamp now)
+      : session_(session),
+        lane_(state.lane),
+        now_(now),
+        start_(state.first.place),
+        queue_(state.first.queue),
+        priority_(state.lane.priority) {}
+
+  [[nodiscard]] Timestamp now() const { return now_; }
+  /// The queue of the lane's first job.
+  [[nodiscard]] const std::string& queue() const { return queue_; }
 
   Result<WaitingJobs> front(std::size_t limit) override;
   Result<std::vector<std::string>> keys_after(KeyKind kind, const std::string& after,
@@ -27,18 +42,30 @@ class LaneQueries final : public LaneReads {
   Result<std::optional<JobPlace>> place_after(const JobPlace& from, std::size_t jobs) override;
   Result<WaitingJobs> keyless(const JobPlace& from, std::size_t jobs, std::size_t limit) override;
 
+  /// Like `keyless`, but leaves out only the jobs with these serial keys of `queue()`.
+  Result<WaitingJobs> without_keys(const std::vector<std::string>& keys, const JobPlace& from,
+                                   std::size_t jobs, std::size_t limit);
+  /// Like `first_jobs`, for the serial keys of any queue.
+  Result<WaitingJobs> first_serial_jobs(const std::string& queue, std::vector<std::string> keys,
+                                        std::size_t per_key);
+  /// The first job that is neither in `queue()` nor in a paused queue.
+  Result<std::optional<WaitingJob>> first_of_other_queue();
+
  private:
   struct Row {
     WaitingJob job;
     bool is_due_in_lane = false;
   };
 
-  AnyQuery in_lane(std::string_view of_queue, std::string_view of_route, const JobPlace& from);
-  Result<std::vector<Row>> rows_of_keys(KeyKind kind, const std::vector<std::string>& keys,
-                                        std::size_t limit);
-  Result<WaitingJobs> first_serial_jobs(std::vector<std::string> keys, std::size_t per_key);
+  AnyQuery in_lane(std::string_view statement, const JobPlace& from);
+  Result<std::vector<std::string>> key_entries(KeyKind kind, const std::string& after,
+                                               std::size_t limit);
+  Result<std::vector<std::string>> jump_over_keys(KeyKind kind, const std::string& after,
+                                                  std::size_t jumps);
+  Result<std::vector<Row>> rows_of_keys(KeyKind kind, const std::string& queue,
+                                        const std::vector<std::string>& keys, std::size_t limit);
 
-  Session& session_;
+  FetchSession& session_;
   JobLane lane_;
   Timestamp now_;
   JobPlace start_;
@@ -46,8 +73,5 @@ class LaneQueries final : public LaneReads {
   std::string queue_;
   std::int64_t priority_ = 0;
 };
-
-/// Whether any open job of the queue has a key. Requires: `LateOptionColumns::exist`.
-[[nodiscard]] Result<bool> queue_has_keys(Session& session, const std::string& queue);
 
 }  // namespace postrider::store::jobs

@@ -20,7 +20,7 @@ Result<void> write_late_options(Session& session, const DeliveryId& id, const Ne
   auto row = session.named("jobs_set_late_options");
   row.bind_id(":id", id.value()).bind_if(":expires_at", job.expires_at);
   if (!job.policy.fairness_key.empty()) row.bind(":fairness_key", job.policy.fairness_key);
-  return row.run();
+  return row.run_queued();
 }
 
 Result<void> inherit_late_options(Session& session, const std::vector<DeliveryId>& ids) {

@@ -1,0 +1,110 @@
+#pragma once
+/// \file
+/// What the three steps of a job fetch tell each other.
+///
+///     survey    one read          the state of each lane           LaneSurvey
+///     choose    reads, no locks   what to try, in order            FetchPlan (job_finder.hpp)
+///     dispatch  one transaction   locks, checks again, dispatches  Dispatched
+///
+/// Only the last step keeps order, limits and rates, so a stale plan can cost nothing but time.
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <postrider/job_store_values.hpp>
+
+#include "store/common/finders/lane_reads.hpp"
+#include "store/common/token_bucket.hpp"
+
+namespace postrider::store::jobs {
+
+/// PostgreSQL's statements have this number too.
+inline constexpr std::size_t max_fetched_jobs = 1000;
+/// When two fetches want one slot of a serial key, the unique index ends one, which tries again.
+inline constexpr int max_fetch_tries = 5;
+
+/// A `TakeRequest` or a `HandOutRequest`.
+struct FetchRequest {
+  explicit FetchRequest(const TakeRequest& request)
+      : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
+    worker = request.worker;
+    ageing = request.ageing;
+    for (const auto& [queue, at_most] : request.queues)
+      sources.push_back({queue, std::min(at_most, limit)});
+  }
+  explicit FetchRequest(const HandOutRequest& request)
+      : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
+    for (const auto& route : request.routes)
+      sources.push_back({route, limit});
+  }
+
+  [[nodiscard]] bool is_for_broker() const { return !worker; }
+
+  struct Source {
+    std::string name;  ///< of a queue or a broker route
+    std::size_t at_most = 0;
+  };
+  std::optional<WorkerId> worker;
+  std::vector<Source> sources;
+  milliseconds ageing{0};
+  std::size_t limit;
+  std::optional<Timestamp> now;
+  std::size_t max_bytes;
+  milliseconds max_delay;
+
+ private:
+  FetchRequest(std::size_t jobs, std::optional<Timestamp> at, std::size_t bytes, milliseconds delay)
+      : limit(std::clamp<std::size_t>(jobs, 1, max_fetched_jobs)),
+        now(at),
+        max_bytes(bytes),
+        max_delay(delay) {}
+};
+
+/// A row of outbox_queues.
+struct QueueLimits {
+  bool is_paused = false;
+  std::optional<TokenBucket> bucket;
+  Timestamp refilled_at;
+};
+
+/// A lane that has pending jobs.
+struct LaneState {
+  JobLane lane;
+  WaitingJob first;     ///< without its fairness key
+  std::size_t due = 0;  ///< counted up to `LaneSurvey::max_counted`
+  Timestamp last_due_at;
+  std::string last_due_queue;  ///< A route has several queues after its configuration has changed.
+  std::optional<Timestamp> next_due_at;
+  bool has_keys = false;  ///< in the queue of `first`
+  QueueLimits limits;     ///< of the queue of `first`
+};
+
+struct LaneSurvey {
+  Timestamp now;
+  std::size_t max_counted = 0;
+  std::vector<LaneState> lanes;  ///< none if the worker is dead
+};
+
+/// One chosen job, or whatever may start among the due jobs from there on.
+struct Pick {
+  JobLane lane;
+  WaitingJob job;
+  std::size_t range = 0;  ///< how many jobs to look at; 0 for a chosen job
+};
+
+struct FetchPlan {
+  Timestamp now;
+  std::vector<FetchRequest::Source> sources;
+  std::vector<Pick> picks;  ///< in the order of their sources
+};
+
+struct Dispatched {
+  std::vector<Task> tasks;
+  std::vector<std::size_t> picks;  ///< for each task, its index in `FetchPlan::picks`
+  bool is_cut_by_bytes = false;
+};
+
+}  // namespace postrider::store::jobs

@@ -1,0 +1,51 @@
+#pragma once
+/// \file
+/// Runs the statements of fetch.sql, which are written once for queues and broker routes, and for
+/// schemas with and without the columns of late_options.hpp.
+
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "store/common/finders/lane_reads.hpp"
+#include "store/sql/connection.hpp"
+
+namespace postrider::store::jobs {
+
+[[nodiscard]] std::vector<Placeholder> fetch_words(bool for_broker, bool has_late_options);
+
+/// Ownership: borrows the session.
+class FetchSession final : public Session {
+ public:
+  FetchSession(Session& session, bool for_broker, bool has_late_options)
+      : session_(session), for_broker_(for_broker), has_late_options_(has_late_options) {}
+
+  [[nodiscard]] bool has_late_options() const { return has_late_options_; }
+  /// Binds the parameters of the piece `due_from_place`.
+  void bind_lane(Query& rows, const JobLane& lane, const JobPlace& from, Timestamp now) const;
+
+  [[nodiscard]] Dialect dialect() const override { return session_.dialect(); }
+  [[nodiscard]] const SchemaNames& names() const override { return session_.names(); }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return session_.prepare(name, sql);
+  }
+  [[nodiscard]] std::int64_t changes() const override { return session_.changes(); }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return session_.insert_events(events, ids);
+  }
+
+ private:
+  [[nodiscard]] const DialectTexts& statements() const override;
+
+  Session& session_;
+  bool for_broker_;
+  bool has_late_options_;
+};
+
+[[nodiscard]] inline std::int64_t as_limit(std::size_t count) {
+  return static_cast<std::int64_t>(count);
+}
+
+}  // namespace postrider::store::jobs
