@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <postrider/clock.hpp>
+#include <postrider/receiver_values.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
@@ -61,6 +62,11 @@ class WebhookKeys {
   [[nodiscard]] Result<void> verify(const WebhookHeaders& headers, std::string_view body,
                                     Timestamp now,
                                     std::chrono::seconds tolerance = default_tolerance) const;
+
+  /// Verifies a request of an HTTP route, and returns its event for `claim`. The names of the
+  /// headers may have any case. Only the id and the body are signed. Errors: those of `verify`.
+  [[nodiscard]] Result<ReceivedEvent> receive(const Headers& headers, std::string body,
+                                              Timestamp now = system_clock().wall()) const;
 
  private:
   std::vector<std::string> keys_;  // bytes

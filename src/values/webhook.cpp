@@ -9,6 +9,7 @@
 
 #include "base/base64.hpp"
 #include "base/digest.hpp"
+#include "base/text.hpp"
 
 namespace postrider {
 namespace {
@@ -111,6 +112,31 @@ Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view
         "the body is verified exactly as it was received.");
   }
   return {};
+}
+
+Result<ReceivedEvent> WebhookKeys::receive(const Headers& headers, std::string body,
+                                           Timestamp now) const {
+  ReceivedEvent event;
+  for (const auto& [name, value] : headers) {
+    const auto plain = lower_case(name);
+    const bool is_verbatim =
+        plain.starts_with("webhook-") || plain == "baggage" || plain == "tracestate";
+    event.headers[plain] = is_verbatim ? value : percent_decoded(value).value_or(value);
+  }
+  const auto header = [&](std::string_view name) {
+    const auto found = event.headers.find(name);
+    return found == event.headers.end() ? std::string() : found->second;
+  };
+  event.id = header("webhook-id");
+  const WebhookHeaders signed_with{event.id, header("webhook-timestamp"),
+                                   header("webhook-signature")};
+  if (auto verified = verify(signed_with, body, now); !verified) return verified.error();
+  event.type = header("postrider-type");
+  const Aggregate aggregate{header("postrider-aggregate-type"), header("postrider-aggregate-id")};
+  if (!aggregate.type.empty() && !aggregate.id.empty()) event.aggregate = aggregate;
+  event.content_type = header("content-type");
+  event.payload = std::move(body);
+  return event;
 }
 
 }  // namespace postrider
