@@ -67,7 +67,8 @@ list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
 list(APPEND postrider_folders ${found})
 list(REMOVE_DUPLICATES postrider_folders)
 if(POSTRIDER_HAS_APP)
-  list(APPEND postrider_folders src/config/spec src/registry src/config src/observe src/runtime)
+  list(APPEND postrider_folders
+       src/config/spec src/registry src/config src/observe src/runtime src/application)
 endif()
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders

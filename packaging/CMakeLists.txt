@@ -37,6 +37,18 @@ postrider_component(runners
   DESCRIPTION "Jobs in threads, child processes, commands of any language, and as HTTP requests"
   LIBRARIES runner_exec runner_stdio runner_process runner_thread runner_common ${http_jobs})
 
+# A configuration may name any backend, so this stands on all components above.
+get_property(backends GLOBAL PROPERTY POSTRIDER_BUILT_COMPONENTS)
+list(REMOVE_ITEM backends outbox)
+set(adoption "")
+if(NOT TARGET postrider_store_postgres)
+  set(adoption store_adoption)
+endif()
+postrider_component(app
+  DESCRIPTION "One object that runs the relay, jobs, the inbox and sagas, with its configuration"
+  LIBRARIES application runtime observe config registry config_spec ${adoption}
+  REQUIRES ${backends})
+
 postrider_component(memory
   DESCRIPTION "Postrider's store and destination in memory, for tests of applications"
   LIBRARIES store_memory publisher_memory)

@@ -50,12 +50,13 @@ std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,
 
 }  // namespace
 
-Destinations open_destinations(const Session& session, bool stdout_is_taken) {
+Destinations open_destinations(const Session& session, bool stdout_is_taken, OwnPublishers own) {
   Destinations destinations;
   for (const auto& route_settings : session.settings().routes) {
     const auto& route = route_settings.route;
-    if (route.job && route.destination.empty()) {  // Workers fetch its jobs from the database.
-      destinations.bindings.push_back({route, nullptr});
+    // A job route without a destination has no publisher, because workers fetch from the database.
+    if (own.contains(route.name) || (route.job && route.destination.empty())) {
+      destinations.bindings.push_back({route, std::move(own[route.name])});
       destinations.recorded.push_back({route, shown_destination(route)});
       continue;
     }

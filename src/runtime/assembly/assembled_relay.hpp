@@ -2,6 +2,7 @@
 /// \file
 /// A relay as its configuration describes it, for single passes and for a loop.
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <postrider/relay.hpp>
@@ -24,8 +25,12 @@ struct Destinations {
   std::vector<config::Problem> problems;  ///< With any of these, the rest cannot be used.
 };
 
+/// The publishers that an application has made itself, by the names of their routes.
+using OwnPublishers = std::map<std::string, std::unique_ptr<Publisher>>;
+
 /// These two connect nothing.
-[[nodiscard]] Destinations open_destinations(const Session& session, bool stdout_is_taken);
+[[nodiscard]] Destinations open_destinations(const Session& session, bool stdout_is_taken,
+                                             OwnPublishers own = {});
 [[nodiscard]] RelayStore open_relay_store(const Session& session);
 
 /// Ownership: a relay borrows all of these.

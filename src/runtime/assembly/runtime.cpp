@@ -66,7 +66,7 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
 void Runtime::add_receiver(ReceiverParts parts) {
   if (parts.options.queue.empty()) parts.options.queue = name_for(parts.consumer->traits().queue);
   receiver_ = std::move(parts);
-  // A receiver makes no regular calls by which it could be judged, and its caller has just made one.
+  // A receiver makes no regular calls by which it could be judged.
   monitoring_.health.call_finished(true);
 }
 

@@ -132,6 +132,10 @@ Result<void> MariadbConnection::ready(Deadline deadline) {
   return {};
 }
 
+st_mysql* MariadbConnection::handle() const noexcept {
+  return link_->handle;
+}
+
 Result<void> MariadbConnection::acquire() {
   auto* const borrowed = POSTRIDER_TRY(borrower_.borrow(open_link_, deadline_));
   link_ = static_cast<MariadbLink*>(borrowed);

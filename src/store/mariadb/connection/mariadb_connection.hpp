@@ -72,6 +72,8 @@ class MariadbConnection final : public Connection, private Executor, private Tex
 
   /// See `Borrower::keep_session`.
   void keep_session() noexcept { borrower_.keep_session(); }
+  /// Requires: the connection is ready, and keeps its session.
+  [[nodiscard]] st_mysql* handle() const noexcept;
   /// Another number for each session that is kept, and else for each server, from 1 on.
   /// Requires: the connection is ready.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }

@@ -1,0 +1,19 @@
+# Copy this folder to start a project of your own.
+cmake_minimum_required(VERSION 3.25)
+project(orders LANGUAGES CXX)
+
+set(POSTRIDER_GIT_URL "" CACHE STRING "Build Postrider from here, instead of using its package")
+set(POSTRIDER_GIT_TAG main CACHE STRING "The tag or commit to build")
+if(POSTRIDER_GIT_URL)
+  include(FetchContent)
+  FetchContent_Declare(postrider GIT_REPOSITORY ${POSTRIDER_GIT_URL} GIT_TAG ${POSTRIDER_GIT_TAG})
+  FetchContent_MakeAvailable(postrider)
+else()
+  find_package(postrider 0.4 REQUIRED COMPONENTS app)
+endif()
+
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx)
+
+add_executable(orders main.cpp schema.sql)
+target_link_libraries(orders PRIVATE postrider::app PkgConfig::PQXX)

@@ -1,0 +1,187 @@
+#pragma once
+/// \file
+/// Runs Postrider inside a service: the relay, jobs, schedules, the inbox, sagas, the recovery of
+/// crashed jobs and retention. Link the component `app`.
+///
+///     postrider::App app(postrider::load_config());
+///     app.job(send_mail, [](const Mail& mail) { … });
+///     app.message([](pqxx::work& tx, const OrderPlaced& order) { … });
+///     app.saga(fulfil);
+///     app.run(stop_token);
+///
+/// A handler's first parameter may be a transaction: `PGconn*`, `sqlite3*`, `MYSQL*`,
+/// `const Transaction&`, or `pqxx::work&` with postrider/app/pqxx.hpp. The app opens it, and commits
+/// it with a receipt if the handler succeeds, so what the handler writes takes effect once.
+///
+/// Handlers run on several threads at once. One that throws is retried, unless it throws an
+/// `Exception` that no retry can mend. It can also return a `JobOutcome`, such as `fail`. A
+/// transaction that loses its database uses no attempt.
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <postrider/app/binding.hpp>
+#include <postrider/client.hpp>
+#include <postrider/notice.hpp>
+#include <postrider/publisher.hpp>
+#include <postrider/route.hpp>
+#include <postrider/saga.hpp>
+#include <postrider/transaction.hpp>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace postrider {
+
+struct AppOptions {
+  std::string store = {};  ///< the URL of the database, such as "sqlite:app.db"
+  /// Any keys of postrider.toml outside its arrays, such as `{{"worker.concurrency", "20"}}`. These
+  /// and `store` take precedence over the file and the environment.
+  std::map<std::string, std::string> settings = {};
+  /// The configuration file; see `load_config`. If this is not set, neither a file nor the
+  /// environment is read.
+  std::optional<std::string> config = {};
+  /// Switch it off if another process relays this database. That process then needs `App::routes`.
+  bool relay = true;
+  /// Gets each line of the log, one at a time, instead of standard error. It must not block.
+  std::function<void(Severity, std::string_view line)> log = {};
+};
+
+/// Returns options with which an app reads `file` and the environment as the program does. The
+/// default is the file that POSTRIDER_CONFIG names, or else postrider.toml if that exists.
+[[nodiscard]] AppOptions load_config(std::string file = {});
+
+struct AppHealth {
+  bool live = true;     ///< False means that the work has stalled, and a restart would help.
+  bool ready = false;   ///< It runs, and reaches its database and the broker of its inbox.
+  std::string problem;  ///< why it is not ready
+};
+
+/// It installs no signal handler, opens no port and shares nothing with other apps in the process.
+///
+/// Errors: every function may throw an `Exception`, with `config_invalid` if it is used wrongly.
+/// Thread safety: register everything on one thread before `run`. Any thread may call `transact`,
+/// `metrics` and `health`. Requires: `run` has returned before the app is destroyed.
+class App {
+ public:
+  /// Connects nothing. Errors: every problem of the configuration at once.
+  explicit App(AppOptions options);
+  ~App();
+  App(App&& other) noexcept;
+  App& operator=(App&& other) noexcept;
+
+  /// Runs the jobs of `type`, and serves its queue unless `worker.queues` is set. Apart from the
+  /// transaction, the handler takes and returns what postrider/handlers.hpp lists.
+  template <class Payload, handler_parts::HasSignature Function>
+  App& job(const JobType<Payload>& type, Function handler) {
+    using Taken = app_parts::Taken<Function>;
+    if constexpr (app_parts::is_transactional<Taken>) {
+      handlers_for(type, app_parts::DriverOf<Function>::connector)
+          .bind(type, app_parts::in_transaction(*state_, std::move(handler), Taken()));
+    } else {
+      handlers_for(type, {}).bind(type, std::move(handler));
+    }
+    return *this;
+  }
+
+  /// Enqueues the job once at each time of `cron`, however many replicas run. The schedule has the
+  /// job's name, and ends when no replica declares it any more.
+  template <class Payload>
+  App& schedule(const JobType<Payload>& type, const Cron& cron,
+                const std::type_identity_t<Payload>& payload = {}) {
+    return schedule(scheduled_job(type.name(), cron, type, payload));
+  }
+  App& schedule(ScheduledJob definition);
+
+  /// Handles the events of one type once, in the order of each aggregate. The handler takes
+  /// `(transaction, const T&)`, and then the `const Event&` if it needs the id or the headers.
+  /// The events come from the broker of [receive], or without one from this database's outbox.
+  template <handler_parts::HasSignature Function>
+  App& message(Function handler) {
+    return message(type_of<Function>(), std::move(handler));
+  }
+  /// The same for a named type, or with "*" for all others. `T` may also be `Event` or `JsonText`.
+  template <handler_parts::HasSignature Function>
+  App& message(const std::string& type, Function handler) {
+    return add_message(type, app_parts::message_effect(std::move(handler)));
+  }
+
+  /// Orchestrates one version of a saga. Its local steps get a connection of the C library.
+  App& saga(SagaDefinition definition);
+
+  /// Answers a command of a saga once; see postrider/saga/participant.hpp. The handler takes what
+  /// that of a message takes, and returns a `StepAnswer`, or nothing for a success.
+  template <handler_parts::HasSignature Function>
+  App& command(Function handler) {
+    return add_command(type_of<Function>(),
+                       app_parts::command_effect(CommandKind::action, std::move(handler)));
+  }
+  /// The same for a compensation, whose handler runs only if the step's command took effect.
+  template <handler_parts::HasSignature Function>
+  App& undo(Function handler) {
+    return add_command(type_of<Function>(),
+                       app_parts::command_effect(CommandKind::undo, std::move(handler)));
+  }
+  /// Answers the question that a step declares with `ask`.
+  template <IntegrationEvent Question>
+  App& answers() {
+    return add_command(
+        std::string(event_name<Question>()),
+        app_parts::command_effect(CommandKind::question, [](const Transaction&, const Event&) {}));
+  }
+
+  /// Adds a route to those of the configuration. It leads to `publisher`, or else to its URL.
+  App& route(Route definition, std::unique_ptr<Publisher> publisher = nullptr);
+  /// Returns all routes, with the job routes "app.message" and "app.saga" that feed the handlers.
+  /// A configured route with one of these names takes its place. Destinations may hold secrets.
+  [[nodiscard]] std::vector<Route> routes() const;
+
+  /// Creates or upgrades Postrider's tables, as `postrider migrate` does. Replicas may all call it.
+  void migrate();
+
+  /// Calls `work(transaction)` on one of the handlers' connections, commits, and returns its value.
+  /// An exception or a failed `Result` rolls back, and is thrown.
+  template <handler_parts::HasSignature Work>
+  auto transact(Work work) {
+    using Driver = app_parts::DriverOf<Work>;
+    std::optional<typename AsResult<app_parts::Returned<Work>>::type> result;
+    transact_with(Driver::connector, [&](void* open, const Transaction& tx) {
+      return result.emplace(call_work(work, Driver::handle(open, tx))).ok();
+    });
+    return std::move(*result).value();
+  }
+
+  /// Works until `stop` is requested, and waits out outages. Running jobs then get `worker.grace`,
+  /// before their own stop tokens are set. It returns when all handlers have. Call it once.
+  ///
+  /// Errors: only what an operator must fix, such as a missing migration or a wrong password.
+  void run(const std::stop_token& stop = {});
+
+  /// Returns the body for /metrics, in Prometheus' text format. Blocking: for at most 2 seconds.
+  [[nodiscard]] std::string metrics() const;
+  /// Blocking: never.
+  [[nodiscard]] AppHealth health() const;
+
+ private:
+  friend class app_parts::State;
+
+  template <class Function>
+  static std::string type_of() {
+    static_assert(IntegrationEvent<app_parts::PayloadOf<Function>>,
+                  "POSTRIDER: the second parameter is a type described by POSTRIDER_EVENT.");
+    return std::string(event_name<app_parts::PayloadOf<Function>>());
+  }
+
+  Handlers& handlers_for(const JobDefinition& type, const AppConnector& connector);
+  App& add_message(const std::string& type, app_parts::Effect effect);
+  App& add_command(const std::string& type, app_parts::Effect effect);
+  void transact_with(const AppConnector& connector, const AppConnection::Work& work);
+
+  std::unique_ptr<app_parts::State> state_;
+};
+
+}  // namespace postrider

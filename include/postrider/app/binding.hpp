@@ -1,0 +1,128 @@
+#pragma once
+/// \file
+/// How `App` reads the parameters of a handler and erases their types. Applications need none of it.
+
+#include <concepts>
+#include <functional>
+#include <memory>
+#include <postrider/app/driver.hpp>
+#include <postrider/handlers.hpp>
+#include <postrider/saga/participant.hpp>
+#include <type_traits>
+#include <utility>
+
+namespace postrider::app_parts {
+
+class State;
+
+using handler_parts::Parameters;
+
+template <class Function>
+using Taken = typename handler_parts::Signature<Function>::Taken;
+template <class Function>
+using Returned = typename handler_parts::Signature<Function>::Returned;
+
+template <class Handle>
+concept HasDriver = requires {
+  AppDriver<Handle>::connector;
+};
+
+/// Whether the first parameter is a transaction.
+template <class Given>
+inline constexpr bool is_transactional = false;
+template <class First, class... Rest>
+inline constexpr bool is_transactional<Parameters<First, Rest...>> = HasDriver<First>;
+
+template <class Function>
+constexpr Taken<Function> transactional_parameters() {
+  static_assert(is_transactional<Taken<Function>>,
+                "POSTRIDER: the first parameter is the transaction: PGconn*, sqlite3*, MYSQL*, "
+                "const postrider::Transaction&, or pqxx::work& with <postrider/app/pqxx.hpp>.");
+  return {};
+}
+
+template <class Handle, class... Rest>
+AppDriver<Handle> driver_in(Parameters<Handle, Rest...>);
+template <class Function>
+using DriverOf = decltype(driver_in(transactional_parameters<Function>()));
+
+template <class Handle, class Payload, class... Rest>
+std::remove_cvref_t<Payload> payload_in(Parameters<Handle, Payload, Rest...>);
+template <class Function>
+using PayloadOf = decltype(payload_in(transactional_parameters<Function>()));
+
+/// What an event causes in a transaction, which commits if the outcome is `done`.
+struct Effect {
+  AppConnector connector;
+  std::function<JobOutcome(void* handle, const Transaction& tx, const Event& event)> apply;
+};
+
+/// Applies `effect` together with the job's receipt, unless that exists.
+[[nodiscard]] JobOutcome apply_once(State& state, const Attempt& attempt, const Event& event,
+                                    const Effect& effect);
+
+/// Returns a function for `Handlers`, which supplies the parameters after the transaction.
+template <class Function, class Handle, class... Rest>
+auto in_transaction(State& state, Function function, Parameters<Handle, Rest...> /*taken*/) {
+  return [&state, handler = std::move(function)](Attempt& attempt, const Event& event,
+                                                 Rest... rest) -> JobOutcome {
+    const auto apply = [&](void* open, const Transaction& tx, const Event&) {
+      return handler_parts::outcome_of_call<Returned<Function>>(
+          [&] { return handler(AppDriver<Handle>::handle(open, tx), rest...); });
+    };
+    return apply_once(state, attempt, event, {AppDriver<Handle>::connector, apply});
+  };
+}
+
+/// Decodes the payload and gives `finish` the call of the handler, which it need not make.
+template <class Function, class Finish>
+Effect effect_of(Function function, Finish finish) {
+  using Driver = DriverOf<Function>;
+  using Payload = PayloadOf<Function>;
+  auto apply = [handler = std::make_shared<const Function>(std::move(function)), finish](
+                   void* open, const Transaction& tx, const Event& event) -> JobOutcome {
+    const auto call_with = [&](const auto&... arguments) {
+      return finish(tx, event, [&] { return (*handler)(Driver::handle(open, tx), arguments...); });
+    };
+    if constexpr (std::same_as<Payload, Event>) {
+      return call_with(event);
+    } else {
+      const auto payload = decode_payload<Payload>(event.payload);
+      if (!payload) return handler_parts::undecodable(payload.error());
+      if constexpr (Taken<Function>::count == 2) {
+        return call_with(*payload);
+      } else {
+        return call_with(*payload, event);
+      }
+    }
+  };
+  return {Driver::connector, std::move(apply)};
+}
+
+template <class Function>
+Effect message_effect(Function function) {
+  return effect_of(std::move(function), [](const Transaction&, const Event&, const auto& call) {
+    return handler_parts::outcome_of_call<Returned<Function>>(call);
+  });
+}
+
+template <class Call>
+Result<SagaReply> reply_of(const Call& call) {
+  if constexpr (std::is_void_v<decltype(call())>) {
+    call();
+    return SagaReply{AnswerKind::ok};
+  } else {
+    return call().reply();
+  }
+}
+
+template <class Function>
+Effect command_effect(CommandKind kind, Function function) {
+  return effect_of(std::move(function),
+                   [kind](const Transaction& tx, const Event& event, const auto& call) {
+                     answer_command(tx, event, kind, [&] { return reply_of(call); }).value();
+                     return JobOutcome::done();
+                   });
+}
+
+}  // namespace postrider::app_parts

@@ -1,0 +1,94 @@
+#include <postrider/app.hpp>
+
+#include <utility>
+#include "application/state.hpp"
+#include "store/common/schema_change.hpp"
+
+namespace postrider {
+
+using app_parts::State;
+
+JobOutcome app_parts::apply_once(State& state, const Attempt& attempt, const Event& event,
+                                 const Effect& effect) {
+  return state.connections.apply(
+      effect, event, [&](const Transaction& tx) { return claim(tx, attempt.job(), event); });
+}
+
+AppOptions load_config(std::string file) {
+  return {.config = std::move(file)};
+}
+
+App::App(AppOptions options) : state_(std::make_unique<State>(std::move(options))) {}
+App::~App() = default;
+App::App(App&& other) noexcept = default;
+App& App::operator=(App&& other) noexcept = default;
+
+App& App::schedule(ScheduledJob definition) {
+  State::before_run(*this).schedules.push_back(std::move(definition));
+  return *this;
+}
+
+App& App::saga(SagaDefinition definition) {
+  State::before_run(*this).subscriptions.add_saga(std::move(definition));
+  return *this;
+}
+
+App& App::route(Route definition, std::unique_ptr<Publisher> publisher) {
+  auto& state = State::before_run(*this);
+  if (publisher) {
+    definition.destination = "app:" + definition.name;  // A replay must not go to any URL instead.
+    state.publishers[definition.name] = std::move(publisher);
+  }
+  state.routes.push_back(std::move(definition));
+  return *this;
+}
+
+std::vector<Route> App::routes() const {
+  std::vector<Route> all;
+  for (auto& each : state_->all_routes(state_->has_broker()))
+    all.push_back(std::move(each.route));
+  return all;
+}
+
+void App::migrate() {
+  const auto migrator = state_->session.backend().migrator();
+  const auto attempt = [&]() -> Result<void> {
+    POSTRIDER_TRY(migrator->up(std::nullopt, Deadline::after(store::max_schema_change_time)));
+    return {};
+  };
+  store::retry_schema_change(attempt, {}).value();
+}
+
+std::string App::metrics() const {
+  auto text = state_->metrics.text();
+  if (state_->is_sampling) text += observe::metrics_text(state_->sampler->snapshot().sample);
+  return text;
+}
+
+AppHealth App::health() const {
+  const auto problem = state_->health.not_ready();
+  return {state_->health.live(), !problem, std::string(problem.value_or(""))};
+}
+
+Handlers& App::handlers_for(const JobDefinition& type, const AppConnector& connector) {
+  auto& state = State::before_run(*this);
+  state.connections.check(connector);
+  state.queues.insert(type.queue());
+  return state.handlers;
+}
+
+App& App::add_message(const std::string& type, app_parts::Effect effect) {
+  State::before_run(*this).subscriptions.add_message(type, std::move(effect));
+  return *this;
+}
+
+App& App::add_command(const std::string& type, app_parts::Effect effect) {
+  State::before_run(*this).subscriptions.add_command(type, std::move(effect));
+  return *this;
+}
+
+void App::transact_with(const AppConnector& connector, const AppConnection::Work& work) {
+  state_->connections.transact(connector, work);
+}
+
+}  // namespace postrider

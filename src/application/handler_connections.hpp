@@ -1,0 +1,54 @@
+#pragma once
+/// \file
+/// The connections on which handlers have their transactions. For each driver, there are at most as
+/// many as handlers have run at once.
+
+#include <exception>
+#include <functional>
+#include <map>
+#include <memory>
+#include <postrider/app/binding.hpp>
+#include <vector>
+#include "base/mutex.hpp"
+#include "registry/rds_login.hpp"
+#include "runtime/session/session.hpp"
+
+namespace postrider::app_parts {
+
+/// Thread safety: any thread.
+class HandlerConnections {
+ public:
+  /// Writes a receipt, and returns false if it existed.
+  using Claim = std::function<bool(const Transaction&)>;
+
+  explicit HandlerConnections(const runtime::Session& session);
+
+  /// Throws if the connector belongs to another database.
+  void check(const AppConnector& connector) const;
+  void transact(const AppConnector& connector, const AppConnection::Work& work);
+  /// Throws nothing. If the database was lost, the outcome is a snooze with database_failed.
+  /// `claim` is empty for an effect that recognises duplicates by itself.
+  [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event, const Claim& claim = {});
+  void close_idle();
+
+ private:
+  using Driver = decltype(AppConnector::connect);
+
+  /// `is_lost` says whether the database is the cause of what it throws.
+  void run(Driver driver, const AppConnection::Work& work, bool& is_lost);
+  std::unique_ptr<AppConnection> connect(Driver driver) const;
+  std::unique_ptr<AppConnection> take_idle(Driver driver);
+  void keep(Driver driver, std::unique_ptr<AppConnection> connection);
+
+  const SqlDialect dialect_;
+  const SchemaNames names_;
+  const milliseconds timeout_;
+  const registry::StoreLogin login_;
+  Mutex mutex_;
+  std::map<Driver, std::vector<std::unique_ptr<AppConnection>>> idle_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+/// Returns what a handler's exception means: a retry, unless it is an `Exception` that is final.
+[[nodiscard]] JobOutcome outcome_of_thrown(const std::exception_ptr& thrown);
+
+}  // namespace postrider::app_parts

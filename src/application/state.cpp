@@ -1,0 +1,146 @@
+#include "application/state.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include "config/suggestion.hpp"
+#include "runtime/monitoring/telemetry.hpp"
+
+namespace postrider::app_parts {
+namespace {
+
+/// The loader trusts the keys of its overrides, which the program takes from its flags.
+void check_setting(const std::string& name) {
+  std::vector<std::string> known;
+  for (const auto& key : config::all_keys()) {
+    auto full = config::full_name(key);
+    if (!full.starts_with("routes.") && !full.starts_with("schedules."))
+      known.push_back(std::move(full));
+  }
+  if (std::ranges::count(known, name) > 0) return;
+  const auto near = config::nearest(name, known);
+  throw Exception(runtime::config_error(fmt::format(
+      "AppOptions::settings has no key '{}'. {}", name,
+      near ? "Did you mean " + *near + "?" : "Name a key of postrider.toml outside its arrays.")));
+}
+
+runtime::Session open_session(const AppOptions& options) {
+  config::LoadRequest request;
+  request.worker = request.receiver = true;
+  for (const auto& [key, value] : options.settings) {
+    check_setting(key);
+    request.overrides.push_back({key, value, "AppOptions::settings"});
+  }
+  if (!options.store.empty())
+    request.overrides.push_back({"store", options.store, "AppOptions::store"});
+  runtime::Session session;
+  if (options.config) {
+    session.read(*options.config, std::move(request));
+  } else {
+    request.environment = [](std::string_view) { return std::optional<std::string>(); };
+    session.use(config::load(request), std::nullopt);
+  }
+  throw_faults(session.loaded().problems);
+  if (session.settings().store.empty()) {
+    throw Exception(
+        runtime::config_error("no database is specified. Set AppOptions::store, or use "
+                              "load_config() with DATABASE_URL or a postrider.toml."));
+  }
+  session.open_backend().value();
+  session.check_backend().value();
+  runtime::check_telemetry(session.settings()).value();
+  return session;
+}
+
+std::shared_ptr<observe::Sampler> make_sampler(const runtime::Session& session,
+                                               const observe::Metrics& metrics) {
+  const auto& settings = session.settings();
+  const auto& backend = session.backend();
+  const observe::SamplerOptions options{settings.metrics.sample_interval,
+                                        settings.relay.store_timeout, nullptr,
+                                        backend.table_reader(), &metrics};
+  return std::make_shared<observe::Sampler>(backend.operations(), backend.job_operations(), options,
+                                            system_clock());
+}
+
+void append_route(std::vector<config::RouteSettings>& all, const Route& route) {
+  auto faults = validate(route);
+  for (const auto& other : all) {
+    if (conflict(route, other.route))
+      faults.push_back(fmt::format(
+          "the routes '{}' and '{}' have the same name or create the same job. Remove one.",
+          other.route.name, route.name));
+  }
+  throw_faults(faults);
+  all.emplace_back().route = route;
+}
+
+}  // namespace
+
+void throw_faults(const std::vector<std::string>& faults) {
+  if (!faults.empty())
+    throw Exception(runtime::config_error(fmt::format("{}", fmt::join(faults, "\n"))));
+}
+
+void throw_faults(const std::vector<config::Problem>& problems) {
+  std::vector<std::string> faults;
+  faults.reserve(problems.size());
+  for (const auto& problem : problems)
+    faults.push_back(problem.origin + ": " + problem.message);
+  throw_faults(faults);
+}
+
+State::State(AppOptions given)
+    : options(std::move(given)),
+      session(open_session(options)),
+      sampler(make_sampler(session, metrics)) {
+  handlers.classify(outcome_of_thrown);
+}
+
+State& State::before_run(App& app) {
+  if (!app.state_->has_started) return *app.state_;
+  throw Exception(
+      runtime::config_error("this app has been started. Register everything before run(), and make "
+                            "a new app to run again."));
+}
+
+std::vector<config::RouteSettings> State::all_routes(bool with_broker) const {
+  auto all = session.settings().routes;
+  for (const auto& route : routes)
+    append_route(all, route);
+  for (const auto& route : subscriptions.routes(with_broker)) {
+    const auto replaces = [&](const auto& each) { return each.route.name == route.name; };
+    if (std::ranges::none_of(all, replaces)) append_route(all, route);
+  }
+  return all;
+}
+
+Handlers State::all_handlers() const {
+  auto all = handlers;
+  subscriptions.bind(all);
+  throw_faults(all.validate());
+  return all;
+}
+
+WorkerOptions State::worker_options() const {
+  auto worker = session.settings().worker;
+  // The configured queues may be meant for another process with the same file.
+  if (queues.empty()) worker.queues.clear();
+  auto wanted = session.settings().worker_queues.empty() ? queues : std::set<std::string>();
+  if (!subscriptions.empty() || (queues.empty() && !schedules.empty()))
+    wanted.insert(Subscriptions::queue);
+  for (const auto& queue : wanted) {
+    if (std::ranges::count(worker.queues, queue, &QueueShare::queue) > 0) continue;
+    worker.queues.push_back({queue});
+    for (const auto& limit : session.settings().worker_queue_concurrency) {
+      if (limit.starts_with(queue + "="))
+        worker.queues.back().concurrency = std::stoul(limit.substr(queue.size() + 1));
+    }
+  }
+  return worker;
+}
+
+}  // namespace postrider::app_parts

@@ -1,0 +1,137 @@
+#include "application/subscriptions.hpp"
+
+#include <algorithm>
+#include <postrider/saga/received.hpp>
+#include <string_view>
+#include <utility>
+
+namespace postrider::app_parts {
+namespace {
+
+constexpr const char* message_job = "app.message";
+constexpr const char* saga_job = "app.saga";
+
+/// A newer replica may have the handler.
+JobOutcome await_handler() {
+  auto outcome = JobOutcome::snooze(Handlers::no_handler_delay);
+  outcome.code = job_code::no_handler;
+  outcome.detail = "this app has no handler for the event's type";
+  return outcome;
+}
+
+std::set<std::string> types_in(const std::map<std::string, Effect>& effects) {
+  std::set<std::string> types;
+  for (const auto& [type, effect] : effects)
+    types.insert(type);
+  return types;
+}
+
+}  // namespace
+
+Subscriptions::Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings)
+    : connections_(connections), settings_(std::move(settings)) {
+  orchestrator_.apply = [this](void*, const Transaction& tx, const Event& event) {
+    static_cast<void>(sagas_.handle(tx, event).value());
+    return JobOutcome::done();
+  };
+}
+
+void Subscriptions::add_message(const std::string& type, Effect effect) {
+  add(messages_, type, std::move(effect));
+}
+
+void Subscriptions::add_command(const std::string& type, Effect effect) {
+  add(commands_, type, std::move(effect));
+}
+
+void Subscriptions::add_saga(SagaDefinition definition) {
+  const auto graph = definition.graph;
+  sagas_.add(std::move(definition)).value();
+  saga_events_.insert({saga_event_type(graph.name, "*"), graph.started_by});
+  for (const auto& step : graph.steps)
+    saga_events_.insert(step.signal);
+  if (graph.process)
+    saga_events_.insert(graph.process->events.begin(), graph.process->events.end());
+  saga_events_.erase("");
+}
+
+std::vector<Route> Subscriptions::routes(bool has_broker) const {
+  std::vector<Route> all;
+  if (!has_broker && !messages_.empty()) all.push_back(route_for(message_job, types_in(messages_)));
+  auto types = saga_events_;
+  if (!has_broker || !types.empty()) types.merge(types_in(commands_));
+  if (!types.empty()) all.push_back(route_for(saga_job, types));
+  return all;
+}
+
+void Subscriptions::bind(Handlers& handlers) const {
+  handlers.bind(message_job, [this](const Event& event) {
+    const auto* const effect = message_handler(event.type);
+    if (effect == nullptr) return await_handler();
+    return connections_.apply(*effect, event, [&](const Transaction& tx) {
+      return claim(tx, settings_.consumer.empty() ? message_job : settings_.consumer, event,
+                   settings_.source);
+    });
+  });
+  handlers.bind(saga_job, [this](const Event& event) {
+    const auto* const effect = saga_handler(event.type);
+    return effect == nullptr ? await_handler() : connections_.apply(*effect, event);
+  });
+}
+
+// The receipt ends all attempts, so the sagas come first. They recognise a repetition themselves.
+Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) const {
+  auto event = saga_message(delivery.event);
+  event.aggregate_version = delivery.event.aggregate_version;
+  const auto* const for_saga = saga_handler(event.type);
+  const auto* const for_message = message_handler(event.type);
+  if (for_saga == nullptr && for_message == nullptr) return JobOutcome::fail(job_code::no_handler);
+  const TraceScope trace(event.headers);
+  auto outcome = for_saga != nullptr ? connections_.apply(*for_saga, event) : JobOutcome::done();
+  if (for_message != nullptr && outcome.kind == JobOutcome::Kind::done) {
+    outcome = connections_.apply(
+        *for_message, event, [&](const Transaction& tx) { return claim(tx, delivery.identity); });
+  }
+  if (outcome.code == job_code::database_failed) return receive::try_again();
+  if (outcome.kind == JobOutcome::Kind::snooze) outcome.kind = JobOutcome::Kind::retry;
+  return outcome;
+}
+
+void Subscriptions::add(Effects& effects, const std::string& type, Effect effect) const {
+  connections_.check(effect.connector);
+  if (type != "*" && type.ends_with('*'))
+    throw Exception(runtime::config_error("a handler cannot have the pattern '" + type +
+                                          "'. Name one type, or '*' for all."));
+  if (!effects.emplace(type, std::move(effect)).second)
+    throw Exception(runtime::config_error("the type '" + type +
+                                          "' has two handlers. Call one from the other."));
+}
+
+Route Subscriptions::route_for(const char* job, const std::set<std::string>& types) const {
+  JobPolicy policy;
+  policy.job = job;
+  policy.queue = queue;
+  policy.on_worker_death = OnWorkerDeath::retry;
+  // A saga may wait for a later event of the same aggregate, so only messages keep their order.
+  if (policy.job == message_job) policy.serial_key = "{aggregate_type}/{aggregate_id}";
+  auto route = job_route(job, {types.begin(), types.end()}, policy);
+  route.retry_delays = settings_.retry_delays;
+  route.timeout = settings_.timeout;
+  return route;
+}
+
+const Effect* Subscriptions::message_handler(const std::string& type) const {
+  auto found = messages_.find(type);
+  if (found == messages_.end()) found = messages_.find("*");
+  return found == messages_.end() ? nullptr : &found->second;
+}
+
+const Effect* Subscriptions::saga_handler(const std::string& type) const {
+  if (const auto found = commands_.find(type); found != commands_.end()) return &found->second;
+  const bool is_known = std::ranges::any_of(saga_events_, [&](std::string_view each) {
+    return each.ends_with('*') ? type.starts_with(each.substr(0, each.size() - 1)) : each == type;
+  });
+  return is_known ? &orchestrator_ : nullptr;
+}
+
+}  // namespace postrider::app_parts

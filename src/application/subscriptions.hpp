@@ -1,0 +1,56 @@
+#pragma once
+/// \file
+/// The handlers of events: those of messages and commands, and the orchestrator of sagas.
+///
+/// Events of the app's own outbox reach them as jobs. All replicas thereby share the work, and a
+/// slow handler does not delay the relay. Events of a broker reach them through a receiver.
+
+#include <map>
+#include <postrider/saga.hpp>
+#include <set>
+#include <string>
+#include <vector>
+#include "application/handler_connections.hpp"
+#include "runtime/receiver/detached_inbox.hpp"
+
+namespace postrider::app_parts {
+
+/// Thread safety: the const functions from any thread, after the last change.
+class Subscriptions {
+ public:
+  static constexpr const char* queue = "app";
+
+  /// Ownership: borrows `connections`.
+  Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings);
+
+  void add_message(const std::string& type, Effect effect);
+  void add_command(const std::string& type, Effect effect);
+  void add_saga(SagaDefinition definition);
+
+  [[nodiscard]] bool empty() const {
+    return messages_.empty() && commands_.empty() && saga_events_.empty();
+  }
+  /// With a broker, only what the app's own sagas need is taken from the outbox.
+  [[nodiscard]] std::vector<Route> routes(bool has_broker) const;
+  /// Binds the jobs of these routes. Ownership: `handlers` borrows this object.
+  void bind(Handlers& handlers) const;
+  [[nodiscard]] Result<JobOutcome> receive(const receive::Delivery& delivery) const;
+
+ private:
+  using Effects = std::map<std::string, Effect>;
+
+  void add(Effects& effects, const std::string& type, Effect effect) const;
+  [[nodiscard]] Route route_for(const char* job, const std::set<std::string>& types) const;
+  [[nodiscard]] const Effect* message_handler(const std::string& type) const;
+  [[nodiscard]] const Effect* saga_handler(const std::string& type) const;
+
+  HandlerConnections& connections_;
+  const config::ReceiveSettings settings_;
+  Effects messages_;
+  Effects commands_;
+  Sagas sagas_;
+  Effect orchestrator_;
+  std::set<std::string> saga_events_;  ///< types, and prefixes that end in "*"
+};
+
+}  // namespace postrider::app_parts
