@@ -297,6 +297,15 @@ TEST(MariadbUrl, S16_TLS_is_verified_unless_the_server_is_this_machine_or_it_is_
   EXPECT_EQ(parse_url("mariadb://u@/d?socket=/run/my.sock")->socket, "/run/my.sock");
 }
 
+TEST(MariadbUrl, Each_of_several_hosts_has_its_own_port_and_default_for_tls) {
+  const auto hosts = parse_hosts("mysql://u:a,b@db.example,[::1]:4000/d?tls_ca=/a,b@c").value();
+  ASSERT_EQ(hosts.size(), 2U);
+  EXPECT_EQ(hosts[0], parse_url("mysql://u:a,b@db.example/d?tls_ca=/a,b@c").value());
+  EXPECT_EQ(hosts[1], parse_url("mysql://u:a,b@[::1]:4000/d?tls_ca=/a,b@c").value());
+  for (const auto* url : {"", "mysql://a,b/d", "mysql://u@a,/d", "mysql://u@a,b:x/d"})
+    EXPECT_FALSE(parse_hosts(url).ok()) << url;
+}
+
 TEST(MariadbUrl, One_that_cannot_be_used_is_refused_without_being_shown) {
   for (const auto* url :
        {"mariadb://", "postgresql://u@h/d", "mariadb://h/d", "mariadb://@h/d",

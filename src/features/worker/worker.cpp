@@ -23,6 +23,7 @@
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/monitoring/logging.hpp"
 #include "runtime/monitoring/telemetry.hpp"
+#include "values/server_full.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -97,8 +98,9 @@ class WorkerRun {
     auto source = runtime::open_task_source(session_.settings());
     if (!source) return console_.fail("worker", source.error());
     source_ = std::move(source).value();
+    // At a full server, the engine waits for a connection and then checks the schema itself.
     if (const auto usable = session_.backend().job_store()->check_schema(session_.deadline());
-        !usable) {
+        !usable && !is_server_full(usable.error())) {
       return console_.fail("worker", usable.error());
     }
     auto choice = choose_handler(command_, session_, attempts_, log_, signals_);

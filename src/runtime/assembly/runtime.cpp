@@ -9,6 +9,7 @@
 #include "runtime/housekeeping/housekeeping.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "runtime/monitoring/failure_recorder.hpp"
+#include "runtime/monitoring/pool_service.hpp"
 #include "runtime/monitoring/pooler_warning.hpp"
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/receiver/receiver_watch.hpp"
@@ -143,6 +144,7 @@ void Runtime::add_housekeeping() {
   std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health),
                     std::back_inserter(services_));
   add_service(failure_recorder(session_, process_name()));
+  add_service(pool_service(session_, log));
   if (relay_ || worker_) add_service(pooler_warning_service(session_, log));
 }
 

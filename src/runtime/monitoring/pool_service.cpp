@@ -51,7 +51,7 @@ std::shared_ptr<service::Service> pool_service(const Session& session, observe::
     for (const auto& change : report.changes)
       log_server_change(change, tables, log);
     for (const auto& error : report.warnings) {
-      log.write(Severity::warning, "database_connect_failed",
+      log.write(Severity::warning, "pool_limited",
                 {{"code", std::string(to_string(error.code))},
                  {"detail",
                   "this process continues with the connections that it has: " + error.message}});

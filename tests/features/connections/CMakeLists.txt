@@ -4,6 +4,17 @@ postrider_test_folder()
 if(POSTRIDER_HAS_POSTGRES)
   postrider_database_test(pooler_test.OnPostgres)
   postrider_database_test(managed_server_test.OnPostgres)
+  postrider_database_test(full_server_test.OnPostgres)
+  postrider_python_test(full_server_test.FortyWorkersOnPostgres PART stores)
+  postrider_database_test(moved_address_test.OnPostgres)
+endif()
+
+if(POSTRIDER_HAS_POSTGRES AND POSTRIDER_HAS_MARIADB)
+  postrider_test(pool_test
+    SOURCES pool_test.cpp
+    DEPENDS test_postgres_database test_mariadb_database
+    ONE_PROCESS ON)
+  postrider_use_servers(pool_test postgres mariadb)
 endif()
 
 postrider_python_test(failover_test.Postgres)
@@ -11,6 +22,8 @@ postrider_python_test(idle_test.Postgres)
 postrider_python_test(rotation_test.Postgres)
 if(POSTRIDER_HAS_MARIADB)
   postrider_python_test(failover_test.Mysql PART stores)
+  postrider_database_test(moved_address_test.OnMariadb PART mariadb)
+  postrider_database_test(moved_address_test.OnMysql PART stores)
   postrider_python_test(mysql_production_test FIXTURES mariadb)
   postrider_python_test(rotation_test.Mysql FIXTURES mysql PART stores)
 endif()

@@ -47,6 +47,13 @@ Error reached_only_replica() {
           "pool", ""};
 }
 
+Error server_is_crowded() {
+  return {ErrorCode::limit_exceeded, Disposition::retry,
+          "the server has few connections left, so the pool does not grow. Raise the server's "
+          "max_connections, or use a pooler.",
+          "pool", ""};
+}
+
 Error out_of_descriptors() {
   return {ErrorCode::unavailable, Disposition::retry,
           "cannot keep another connection to the database. Raise the limit on open files.", "pool",
@@ -175,7 +182,10 @@ void LinkPool::end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened,
   if (!server.is_replica && !server_.shares_commits_with(server)) return;
   const bool is_optional =
       (loan == Loan::ordinary || loan == Loan::urgent) && shared() > 0 && now < waiter.overdue_at;
-  if (is_optional && server.is_crowded()) return pause_growth();
+  if (is_optional && server.is_crowded()) {
+    warn(server_is_crowded());
+    return pause_growth();
+  }
   growth_pause_ = {};
   refusal_.reset();
   const bool is_lent = leaves_reserve(loan);
@@ -256,7 +266,7 @@ bool LinkPool::is_connected() const {
 
 void LinkPool::follow(const ServerFacts& server) {
   checked_at_ = pool_time();
-  warned_of_.reset();
+  if (!server.is_crowded()) warned_of_.reset();
   auto change = server_.reach(server, is_connected(), system_clock().wall());
   if (change && report_.changes.size() < max_reported)
     report_.changes.push_back(std::move(*change));
