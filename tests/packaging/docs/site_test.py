@@ -90,9 +90,9 @@ class Site(Browser):
             self.assertEqual(set(names.split()) - headings, set(), client)
 
     def test_examples_have_a_tab_for_each_language(self):
-        for page in "events/write", "jobs/run", "jobs/retry", "jobs/cancel", "jobs/unique":
-            tabs = re.findall(r'<label for="__tabbed_1_\d">(\w+)', (SITE / f"docs/{page}/index.html").read_text())
-            self.assertEqual(tabs, ["Python", "TypeScript", "Go", "SQL"], page)
+        for page in "events/write", "jobs/run", "jobs/retry", "jobs/cancel", "jobs/timeout":
+            tabs = re.findall(r'<label for="__tabbed_1_\d">([\w+]+)', (SITE / f"docs/{page}/index.html").read_text())
+            self.assertEqual(tabs, ["C++", "Python", "TypeScript", "Go", "SQL"], page)
 
     def test_pages_fit_a_wide_and_a_narrow_screen(self):
         for width, height, scheme in (1440, 900, "light"), (390, 844, "dark"):
