@@ -56,7 +56,7 @@ void Driver::run() {
 }
 
 void Driver::open_link() {
-  // Asked for although one is open: its answers stay away, so it is replaced.
+  // Asked for although one is open: its answers stay away or are refusals, so it is replaced.
   if (channel_open_) lose_connection("Earlier messages were never answered on this connection.");
   mailbox_.link_opening();
   if (!connection_) {

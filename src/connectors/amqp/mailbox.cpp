@@ -44,10 +44,25 @@ bool Mailbox::link_is_doubtful() const {
   return nothing_else || window_.forgotten() >= limits_.window;
 }
 
+// A channel that first used a quorum queue during an election can refuse its messages for ever. A
+// full queue gives the same answer, so replacements are some seconds apart.
+bool Mailbox::drained_after_refusal(Deadline deadline) {
+  constexpr milliseconds replacement_interval{3'000};
+  constexpr milliseconds drain_timeout{500};
+  if (!has_refused_ || blocked_ || now() < next_replacement_) return false;
+  next_replacement_ = now() + replacement_interval;
+  const auto limit = Deadline::after(std::min(deadline.remaining() / 2, drain_timeout));
+  while (window_.live() > 0 || !queue_.empty()) {
+    if (limit.passed()) return false;
+    changed_.wait_for(mutex_, limit.remaining());
+  }
+  return true;
+}
+
 Result<void> Mailbox::await_link(Deadline deadline) {
   const MutexLock lock(mutex_);
   cut_what_is_stuck(now());
-  if (link_ == Link::up && !link_is_doubtful()) return {};
+  if (link_ == Link::up && !link_is_doubtful() && !drained_after_refusal(deadline)) return {};
   if (link_ != Link::opening) {
     link_ = Link::opening;
     link_wanted_ = true;
@@ -222,6 +237,7 @@ bool Mailbox::link_opened(DriverNumber number, std::size_t frame_max) {
   turn_began_ = now();
   link_ = Link::up;
   frame_max_ = frame_max;
+  has_refused_ = false;
   blocked_ = false;
   changed_.notify_all();
   return true;
@@ -262,6 +278,7 @@ bool Mailbox::settle(std::uint64_t tag, bool multiple, bool acknowledged) {
   auto settlement = window_.settle(tag, multiple);
   for (const auto& [attempt, returned] : settlement.settled) {
     if (!acknowledged) {
+      has_refused_ = true;
       push(attempt, Outcome::refused("nacked",
                                      "RabbitMQ refused the message (basic.nack); a queue "
                                      "may be full or unavailable."));

@@ -108,6 +108,9 @@ class Mailbox {
   [[nodiscard]] milliseconds time_to_next_expiry(Instant now) const POSTRIDER_REQUIRES(mutex_);
   /// Tells whether answers are missing and none can be expected any more.
   [[nodiscard]] bool link_is_doubtful() const POSTRIDER_REQUIRES(mutex_);
+  /// Tells whether the link has refused a message and can be replaced now. It waits briefly for
+  /// the messages in flight, which a replacement would turn into duplicates.
+  [[nodiscard]] bool drained_after_refusal(Deadline deadline) POSTRIDER_REQUIRES(mutex_);
 
   const Limits limits_;
   Bell bell_;  ///< wakes the driver
@@ -127,6 +130,8 @@ class Mailbox {
   std::optional<Error> link_error_ POSTRIDER_GUARDED_BY(mutex_);
   std::size_t frame_max_ POSTRIDER_GUARDED_BY(mutex_) = 0;
   bool blocked_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  bool has_refused_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  Instant next_replacement_ POSTRIDER_GUARDED_BY(mutex_) = Instant::min();
 
   std::deque<OutgoingMessage> queue_ POSTRIDER_GUARDED_BY(mutex_);
   /// A lower bound, as the window has one: the queue is searched only when something may be due.

@@ -121,6 +121,24 @@ TEST(AmqpFaults, F73_a_refused_first_message_says_nothing_of_those_behind_it) {
   EXPECT_EQ(sender.of(3), Outcome::confirmed());
 }
 
+TEST(AmqpFaults, A_channel_that_refuses_everything_is_replaced) {
+  ScriptedAmqpServer server(
+      [](int connection, std::uint64_t tag) { return connection == 1 ? nack(tag) : ack(tag); });
+  AmqpSender sender(options_for(server.url()));
+  EXPECT_EQ(sender.send(make_event(1)).code, "nacked");
+  EXPECT_EQ(sender.send(make_event(1)), Outcome::confirmed());
+  EXPECT_EQ(sender.send(make_event(2)), Outcome::confirmed());
+  EXPECT_EQ(server.connections(), 2);
+}
+
+TEST(AmqpFaults, A_full_queue_does_not_cost_a_connection_for_each_message) {
+  ScriptedAmqpServer server([](int, std::uint64_t tag) { return nack(tag); });
+  AmqpSender sender(options_for(server.url()));
+  for (int sent = 0; sent < 30; ++sent)
+    EXPECT_EQ(sender.send(make_event(1)).code, "nacked");
+  EXPECT_LT(server.connections(), 10);
+}
+
 TEST(AmqpFaults, F79_multiple_settles_all_up_to_the_tag_and_none_beyond) {
   ScriptedAmqpServer server([](int, std::uint64_t tag) {
     if (tag == 5) return ack(2, true) + nack(4, true);
