@@ -21,6 +21,7 @@ class PortableSession : public SqlSession {
  public:
   explicit PortableSession(Session& session) : session_(session) {}
 
+  [[nodiscard]] Session& behind() const { return session_; }
   [[nodiscard]] SqlDialect dialect() const final {
     return session_.dialect() == Dialect::mysql ? SqlDialect::mariadb
                                                 : static_cast<SqlDialect>(session_.dialect());
@@ -154,6 +155,11 @@ class SqlTableReader final : public TableReader {
 
 std::unique_ptr<SqlSession> make_sql_session(std::unique_ptr<Borrowed> connection) {
   return std::make_unique<BorrowedSession>(std::move(connection));
+}
+
+Session* session_behind(SqlSession& session) {
+  const auto* const portable = dynamic_cast<PortableSession*>(&session);
+  return portable == nullptr ? nullptr : &portable->behind();
 }
 
 std::unique_ptr<SagaStore> make_saga_store(SharedConnection connection) {
