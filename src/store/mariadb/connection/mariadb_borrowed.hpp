@@ -40,7 +40,7 @@ class BorrowedMariadb final : public Borrowed, private Executor {
   [[nodiscard]] std::int64_t changes() const override { return changes_; }
   Result<void> insert_events(std::span<const NewEvent> events,
                              std::span<const EventId> ids) override {
-    return insert_tuples(*this, dialect() == Dialect::mysql, events, ids);
+    return insert_tuples(*this, /*ordered=*/true, events, ids);
   }
 
  private:

@@ -62,7 +62,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   [[nodiscard]] std::int64_t changes() const override { return changes_; }
   Result<void> insert_events(std::span<const NewEvent> events,
                              std::span<const EventId> ids) override {
-    return insert_tuples(*this, mysql_ && orders_events_, events, ids);
+    return insert_tuples(*this, orders_events_, events, ids);
   }
 
   /// `statement` is a constant of store_mariadb_sql.hpp.

@@ -114,7 +114,7 @@ MariadbQuery Executor::make_query(const Session& session, std::string_view name,
 
 /// The aggregates are locked in one order, so that two writers never wait for each other. A single
 /// aggregate is left to the insert trigger where there is one.
-Result<void> Executor::insert_tuples(const Session& session, bool direct,
+Result<void> Executor::insert_tuples(const Session& session, bool ordered,
                                      std::span<const NewEvent> events,
                                      std::span<const EventId> ids) {
   namespace own = sql::store_mariadb;
@@ -122,7 +122,8 @@ Result<void> Executor::insert_tuples(const Session& session, bool direct,
   for (const auto& event : events) {
     if (event.aggregate) aggregates.insert(event.aggregate->type + "/" + event.aggregate->id);
   }
-  if (aggregates.size() >= (direct ? 1U : 2U)) {
+  const bool direct = session.dialect() == Dialect::mysql;
+  if (ordered && aggregates.size() >= (direct ? 1U : 2U)) {
     auto locks =
         make_query(session, "events_lock_aggregates",
                    direct ? own::events_lock_aggregates_direct : own::events_lock_aggregates);

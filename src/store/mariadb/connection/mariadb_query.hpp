@@ -89,8 +89,8 @@ class Executor {
 
   /// Fills in the words and names of `sql`, once for each address of a text.
   MariadbQuery make_query(const Session& session, std::string_view name, std::string_view sql);
-  /// Implements `Session::insert_events`. With `direct`, no trigger locks the aggregates.
-  Result<void> insert_tuples(const Session& session, bool direct, std::span<const NewEvent> events,
+  /// Implements `Session::insert_events`. Unless `ordered`, it locks no aggregates.
+  Result<void> insert_tuples(const Session& session, bool ordered, std::span<const NewEvent> events,
                              std::span<const EventId> ids);
 
  private:
