@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "cli/session.hpp"
 #include "features/jobs/job_search.hpp"
 
 namespace postrider::cli {

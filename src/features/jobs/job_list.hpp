@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/session.hpp"
 #include "features/common/fields.hpp"
 #include "features/jobs/job_search.hpp"
 

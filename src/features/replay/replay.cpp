@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "cli/given.hpp"
+#include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/common/time_window.hpp"
 #include "features/replay/commands.hpp"
