@@ -40,8 +40,8 @@ DialectTexts shared_statements() {
           "sum(d.deaths - CASE d.status WHEN 'dispatched' THEN 1 ELSE 0 END), sum(d.snoozes), "
           "sum(d.interruptions)"),
       columns("{counted_columns}",
-              "route, queue, job, status, current, available_at, dispatched_at, "
-              "delivery_timeout_at, attempts, deaths, snoozes, interruptions"),
+              "d.route, d.queue, d.job, d.status, d.current, d.available_at, d.dispatched_at, "
+              "d.delivery_timeout_at, d.attempts, d.deaths, d.snoozes, d.interruptions"),
       columns("{inbox_entry}",
               "m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key, m.version, "
               "m.status, m.attempts, m.failure_code, m.available_at, m.received_at")};

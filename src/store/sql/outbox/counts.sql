@@ -12,27 +12,27 @@ GROUP BY d.route, d.queue, d.job;
 SELECT {status_counts}
 FROM (
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_deliveries_held}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_deliveries_held}
   WHERE status = 'held'
   UNION ALL
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_deliveries_pending}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_deliveries_pending}
   WHERE status = 'pending' AND kind = 'publish' AND current = {true}
   UNION ALL
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_jobs_take}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_jobs_take}
   WHERE status = 'pending' AND transport = 'database'
   UNION ALL
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_jobs_hand_out}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_jobs_hand_out}
   WHERE status = 'pending' AND transport = 'broker'
   UNION ALL
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_deliveries_dispatched}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_deliveries_dispatched}
   WHERE status = 'dispatched'
   UNION ALL
   SELECT {counted_columns}
-  FROM {schema}{prefix}outbox_deliveries {only_by_index outbox_deliveries_dead}
+  FROM {schema}{prefix}outbox_deliveries AS d {only_by_index outbox_deliveries_dead}
   WHERE status = 'failed' AND current = {true}) AS d
 GROUP BY d.route, d.queue, d.job;
 
