@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 )
@@ -57,11 +58,14 @@ type Client[Tx any] struct {
 	slots     *slots
 	groups    *groupLine[Tx]
 	functions *emitFunctions
+	// marksReceipts is true if the last receipt could be updated, so that the next is inserted with its mark.
+	marksReceipts *atomic.Bool
 }
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}, functions: &emitFunctions{}}
+	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}, functions: &emitFunctions{},
+		marksReceipts: &atomic.Bool{}}
 }
 
 // Driver returns the driver that NewClient was given.

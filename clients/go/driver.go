@@ -66,7 +66,7 @@ func SQLLibrary[Tx any](db *sql.DB, dialect Dialect, unwrap func(Tx) SQLTx,
 		},
 		InTransaction: func(ctx context.Context, body func(Tx) error) error {
 			wrapped := func(tx *sql.Tx) error { return body(wrap(ctx, tx)) }
-			if dialect == MySQL {
+			if dialect == MySQL && ctx.Value(withoutUserCode{}) == nil {
 				return withoutAutocommit(ctx, db, wrapped)
 			}
 			return transact(ctx, db.BeginTx, wrapped)
@@ -93,6 +93,9 @@ func transact(ctx context.Context, begin func(context.Context, *sql.TxOptions) (
 	}
 	return tx.Commit()
 }
+
+// withoutUserCode marks the context of a transaction that has only the client's own statements.
+type withoutUserCode struct{}
 
 // withoutAutocommit keeps a handler that ignores a deadlock from committing each later statement.
 func withoutAutocommit(ctx context.Context, db *sql.DB, body func(*sql.Tx) error) error {

@@ -12,6 +12,11 @@ const maxReplaceTries = 10
 // openJobInSnapshot finds a unique key on MySQL without locking a gap of its index.
 const openJobInSnapshot = "id = (SELECT id FROM @outbox_deliveries WHERE job = ? AND open_unique_key = ?) AND " + isOpen
 
+// selectFirstID selects the ID under which a job was enqueued. An operator's retry gives it a new row.
+const selectFirstID = "SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r JOIN @outbox_deliveries AS g" +
+	" ON g.event_seq = r.event_seq AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id)" +
+	" FROM @outbox_deliveries AS d WHERE "
+
 func (s *statements) hasUniqueKey() string {
 	return "job = ? AND " + s.pick("", "open_unique_key = ?", "unique_key = ? AND "+isOpen)
 }
@@ -22,7 +27,7 @@ func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
 		return Enqueued{ID: job.event.ID}
 	} else if job.UniqueKey != "" && s.dialect == MySQL {
 		// An insert that meets the key would lock the end of the table.
-		if rows := s.query("SELECT id FROM @outbox_deliveries WHERE "+openJobInSnapshot+" LOCK IN SHARE MODE",
+		if rows := s.query(selectFirstID+openJobInSnapshot+" LOCK IN SHARE MODE",
 			job.Name, job.UniqueKey); len(rows) > 0 {
 			return Enqueued{rows[0][0], true}
 		}
@@ -32,7 +37,7 @@ func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
 		return Enqueued{ID: job.event.ID}
 	}
 	s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
-	return Enqueued{s.selectLatest("SELECT id FROM @outbox_deliveries WHERE "+s.hasUniqueKey(), job.Name, job.UniqueKey)[0], true}
+	return Enqueued{s.selectLatest(selectFirstID+s.hasUniqueKey(), job.Name, job.UniqueKey)[0], true}
 }
 
 // replace writes a job that takes its unique key from the open job.

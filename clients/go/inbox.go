@@ -48,17 +48,20 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 	request := &merging.Request{}
 	beginning := c.withMerging(ctx, request, attempt, receipts)
 	err := c.inWatchedTransaction(beginning, attempt, func(tx Tx, watch *outageWatch) error {
-		sql, isMarked := c.statements(ctx, tx), false
+		sql, isMarked, storedHash := c.statements(ctx, tx), c.marksReceipts.Load(), own.contentHash
+		if isMarked {
+			storedHash = unfinishedHash
+		}
 		if !request.HasBegun {
 			if len(members) > 1 {
 				sql.claimAll(receipts)
-			} else if !sql.claim(own) {
+			} else if !sql.claimWith(own, storedHash) {
 				if sql.err == nil && attempt.JobID != "" { // The earlier attempt has lost its result.
 					attempt.result.CompareAndSwap(nil, &jobResult{code: "result_not_json"})
 				}
 				return sql.err
 			}
-			isMarked = sql.dialect != Postgres && sql.markReceipt(own)
+			isMarked = isMarked || sql.dialect != Postgres && sql.markReceipt(own)
 			if sql.guard("postrider_inbox"); sql.err != nil {
 				return sql.err
 			}
@@ -76,8 +79,9 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 		if !request.Commits {
 			sql.unguard("postrider_inbox")
 		}
-		if isMarked {
+		if isMarked && sql.err == nil {
 			sql.storeHash(own, own.contentHash)
+			c.marksReceipts.Store(sql.err == nil)
 		}
 		hasSucceeded = sql.err == nil
 		mayLookFinished = sql.err != nil && sql.dialect != Postgres && !isMarked

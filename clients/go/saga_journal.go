@@ -32,10 +32,15 @@ type journal struct {
 	*statements
 	tx     any
 	traced func(headers map[string]string) map[string]string
+	// owesFence is true while the transaction has left its fence to writeFenced.
+	owesFence bool
 }
 
+// isCancelled depends on the instance i, so that MySQL takes its snapshot only when that is locked.
+const isCancelled = "EXISTS (SELECT 1 FROM @saga_barrier WHERE saga_id = i.id AND step IN ('" + cancelRow + "', '" + undoRow + "'))"
+
 func (c *Client[Tx]) journal(ctx context.Context, tx Tx) *journal {
-	return &journal{c.statements(ctx, tx), tx, func(headers map[string]string) map[string]string {
+	return &journal{statements: c.statements(ctx, tx), tx: tx, traced: func(headers map[string]string) map[string]string {
 		return c.traced(ctx, causeOf(ctx), headers)
 	}}
 }
@@ -227,20 +232,13 @@ func (j *journal) row(id, step string) *journalRow {
 
 // fence locks the instance. The row's version is 0 if there is no instance.
 func (j *journal) fence(id string) (rowVersion int64, mustTurnBack bool) {
-	const cancel = "SELECT 1 FROM @saga_barrier WHERE saga_id = ? AND step IN ('" + cancelRow + "', '" + undoRow + "')"
-	var rows [][]string
-	if j.dialect == Postgres {
-		rows = j.query("SELECT row_version, CAST(EXISTS ("+cancel+") AS integer) FROM @saga_instances WHERE id = ? FOR UPDATE", id, id)
-		mustTurnBack = len(rows) > 0 && rows[0][1] == "1"
-	} else {
-		j.lockSQLite(id)
-		rows = j.query("SELECT row_version FROM @saga_instances WHERE id = ?"+j.forUpdate(), id)
-		mustTurnBack = len(j.query(cancel, id)) > 0
-	}
+	j.lockSQLite(id)
+	rows := j.query("SELECT row_version, CASE WHEN "+isCancelled+" THEN 1 ELSE 0 END FROM @saga_instances AS i WHERE id = ?"+
+		j.forUpdate(), id)
 	if len(rows) == 0 {
 		return 0, false
 	}
-	return j.number(rows[0][0]), mustTurnBack
+	return j.number(rows[0][0]), rows[0][1] == "1"
 }
 
 func (j *journal) isDue(id string, wait *sagaWait) bool {
@@ -386,6 +384,31 @@ func (j *journal) write(instance *sagaInstance, change sagaWrite) {
 		texts, values = append(texts, text), append(values, args)
 	}
 	j.execAll(texts, values)
+}
+
+// writeFenced is write for a saga that does not wait, on PostgreSQL. It returns false, and writes
+// nothing, if fence would find another row version or a new request to turn back.
+func (j *journal) writeFenced(instance *sagaInstance, change sagaWrite) bool {
+	text := "WITH fenced AS (UPDATE @saga_instances AS i SET version = ?, state = ?, progress = ?, stuck_reason = ?," +
+		" row_version = row_version + 1, updated_at = clock_timestamp(), next_timer_at = NULL WHERE id = ? AND row_version = ?"
+	if !instance.progress.TurnedBack {
+		text += " AND NOT " + isCancelled
+	}
+	text += " RETURNING id)"
+	args := []any{instance.version, string(instance.state), j.encodeProgress(instance.progress), instance.stuckReason,
+		instance.id, instance.rowVersion - 1}
+	for i, row := range change.rows {
+		text += fmt.Sprintf(", row%d AS (INSERT INTO @%s SELECT id, ?, ?, 0, ?, ?, clock_timestamp() FROM fenced"+
+			" ON CONFLICT (saga_id, step) DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply)",
+			i, barrierColumns)
+		args = append(args, row.step, row.state, row.code, row.reply)
+	}
+	for i, line := range change.history {
+		text += fmt.Sprintf(", line%d AS (INSERT INTO @saga_history (instance_id, seq, what, step, note, actor, recorded_at)"+
+			" SELECT id, ?, ?, ?, ?, '', statement_timestamp() FROM fenced)", i)
+		args = append(args, instance.progress.HistorySize-len(change.history)+1+i, line.what, line.step, line.note)
+	}
+	return len(j.query(text+" SELECT 1 FROM fenced", args...)) > 0
 }
 
 func (j *journal) historyInsert(instance *sagaInstance, lines []historyLine) (statement string, args []any) {

@@ -310,7 +310,7 @@ func (u *userCode) key() string { return derive(u.turn.instance.id, u.name, "act
 
 func (u *userCode) runOutside(entry stepEntry, isUndo bool) error {
 	t, history := u.turn, u.begin(&entry, isUndo)
-	if err := t.fenced(workOf(isUndo), func(j *journal) error { return t.save(j, &entry, history...) }); err != nil {
+	if err := t.fenced(workOf(isUndo)|onlySaves, func(j *journal) error { return t.save(j, &entry, history...) }); err != nil {
 		return err
 	}
 	late := entry
@@ -320,7 +320,7 @@ func (u *userCode) runOutside(entry stepEntry, isUndo bool) error {
 		return err
 	}
 	late.result = result
-	return t.fenced(oldWork, func(j *journal) error { return u.succeed(j, entry, isUndo, result) })
+	return t.fenced(onlySaves, func(j *journal) error { return u.succeed(j, entry, isUndo, result) })
 }
 
 func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error {

@@ -15,6 +15,8 @@ const (
 	newWork workKind = 1
 	// userWork has the user's code, whose errors and whose failed commit are the step's.
 	userWork workKind = 2
+	// onlySaves is a single call of save. On PostgreSQL its statement includes the fence.
+	onlySaves workKind = 4
 )
 
 func workOf(isUndo bool) workKind {
@@ -38,6 +40,7 @@ func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
 	if work&userWork == 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = afterGrace(ctx)
+		ctx = context.WithValue(ctx, withoutUserCode{}, true)
 		defer cancel()
 	}
 	var failure error
@@ -81,6 +84,14 @@ func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
 		}
 	}()
 	if err := t.unfenced(work, func(j *journal) error {
+		if work&onlySaves != 0 && j.dialect == Postgres {
+			t.instance, t.written, t.writtenValues, t.isCancelled = before, nil, map[string]string{}, false
+			j.owesFence = true
+			if err := body(j); err != nil || !j.owesFence {
+				return err
+			}
+			j.owesFence = false // Nothing was written, and the fence finds out why.
+		}
 		t.instance, t.written, t.writtenValues = before, nil, map[string]string{} // An application's own driver may repeat the body.
 		rowVersion, mustTurnBack := j.fence(before.id)
 		if j.err != nil || rowVersion != before.rowVersion {
@@ -224,7 +235,9 @@ func (t *sagaTurn) write(j *journal, change sagaWrite) {
 	instance.progress.Announce = instance.progress.Announce || t.handler.Announce
 	instance.progress.HistorySize += len(lines)
 	instance.rowVersion++
-	if j.write(instance, change); isNewlyStuck {
+	if j.owesFence {
+		j.owesFence = isNewlyStuck || !j.writeFenced(instance, change)
+	} else if j.write(instance, change); isNewlyStuck {
 		j.announce(instance, "stuck", change.reason, "")
 	}
 }

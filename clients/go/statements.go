@@ -271,10 +271,12 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 }
 
 // claim returns true if it has stored the receipt.
-func (s *statements) claim(r receipt) bool {
+func (s *statements) claim(r receipt) bool { return s.claimWith(r, r.contentHash) }
+
+func (s *statements) claimWith(r receipt, storedHash []byte) bool {
 	s.fail(checkNames("the consumer", r.consumer, "the source", r.source, "the message ID", r.messageID))
 	if s.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
-		r.consumer, r.source, r.messageID, r.contentHash) {
+		r.consumer, r.source, r.messageID, storedHash) {
 		return true
 	}
 	row := s.selectLatest("SELECT content_hash FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",

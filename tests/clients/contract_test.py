@@ -132,8 +132,8 @@ class Refusal(Exception):
 
 
 class Actor:
-    def __init__(self, driver):
-        self.process = start_actor("requests", driver, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    def __init__(self, driver, **variables):
+        self.process = start_actor("requests", driver, variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
     def close(self):
         self.process.kill()

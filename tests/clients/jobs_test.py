@@ -150,6 +150,10 @@ class EveryDriver(Jobs):
         self.assertEqual(self.listed(status="failed"), [job])
         db.cli("job", "retry", job)
         db.sql("UPDATE @outbox_deliveries SET percent = 40, note = 'page 2' WHERE generation = 2")
+        again = json.loads(db.cli("job", "enqueue", JOB, "--unique-key=k", "--format=json"))["id"]
+        self.assertEqual([again, self.enqueue(unique_key="k")], [job, job])
+        if KIND == "postgres":
+            self.assertEqual(db.sql(f"SELECT @postrider_enqueue('default', '{JOB}', '1', unique_key => 'k')"), [(job,)])
 
         self.assertEqual(self.job(job, "id", "status", "percent", "note", "errors"),
                          [job, "pending", 40, "page 2", [[1, "exit_1", "", "boom", "é\nboom"]]])

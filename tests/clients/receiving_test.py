@@ -16,7 +16,7 @@ import urllib.parse
 import contract_test
 from contract_test import DRIVERS, LANGUAGE, SOURCE, Fixture, eventually, start_actor
 from harness import need
-from postgres_wire import Wire
+from round_trips import Wire
 
 FULL = bool(os.environ.get("POSTRIDER_TEST_FULL"))
 MERGING_DRIVERS = {"psycopg", "psycopg_async", "pg", "pgx"}

@@ -137,6 +137,19 @@ class AsyncPsycopg:
         return aunsuppressed(self.connection.transaction())
 
     @asynccontextmanager
+    async def single_statement(self) -> AsyncIterator[None]:
+        require_idle(await self.in_transaction())
+        autocommit = self.connection.autocommit
+        await self.connection.set_autocommit(True)
+        try:
+            yield
+        finally:
+            if self.connection.pgconn.transaction_status == PSYCOPG_IDLE:
+                await self.connection.set_autocommit(autocommit)
+            else:
+                await self.connection.close()
+
+    @asynccontextmanager
     async def rolling_back(self) -> AsyncIterator[None]:
         try:
             yield
@@ -167,6 +180,11 @@ class Asyncpg(AsyncPsycopg):
 
     def begin(self) -> AbstractAsyncContextManager[object]:
         return cast(AbstractAsyncContextManager[object], self.connection.transaction())
+
+    @asynccontextmanager
+    async def single_statement(self) -> AsyncIterator[None]:
+        require_idle(await self.in_transaction())
+        yield
 
     @asynccontextmanager
     async def savepoint(self) -> AsyncIterator[object]:

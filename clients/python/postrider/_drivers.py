@@ -6,7 +6,7 @@ import itertools
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
-from typing import Any, TypeVar, cast
+from typing import Any, ClassVar, TypeVar, cast
 from weakref import WeakKeyDictionary
 
 from . import _django
@@ -174,7 +174,8 @@ class Driver:
 
     @contextmanager
     def bracket(self, begin: str, commit: str, rollback: str) -> Iterator[None]:
-        self.execute(begin)
+        if begin:
+            self.execute(begin)
         try:
             yield
             self.execute(commit)
@@ -212,22 +213,60 @@ class Sqlite(Driver):
 class PyMysql(Driver):
     dialect = "mysql"
     advice = "Call connection.begin() first."
+    _is_unchecked = False
+    _in_handlers: ClassVar[set[int]] = set()
+    """The connections whose transaction the client has begun, and checks before it commits."""
 
     def in_transaction(self) -> bool:
         # The status that PyMySQL keeps is out of date after a SELECT and after an error.
         self.execute("DO 0")
         return bool(self.connection.server_status & MYSQL_IN_TRANSACTION)
 
+    def run(self, operation: Operation[T]) -> T:
+        if id(self.connection) in self._in_handlers:
+            return self.drive(operation)
+        if not self.connection.server_status & MYSQL_IN_TRANSACTION:
+            return super().run(operation)
+        self._is_unchecked = True
+        try:
+            return self.drive(operation)
+        finally:
+            self._is_unchecked = False
+
+    def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
+        """A write's savepoint changes nothing, and brings the status up to date as well as `in_transaction` does."""
+        if self._is_unchecked:
+            is_probe = sql.startswith("SAVEPOINT")
+            super().execute(sql if is_probe else "DO 0")
+            if not self.connection.server_status & MYSQL_IN_TRANSACTION:
+                raise no_transaction(self.advice)
+            self._is_unchecked = False
+            if is_probe:
+                return []
+        return super().execute(sql, values)
+
     @contextmanager
-    def begin(self) -> Iterator[None]:
+    def with_commit_hooks(self, joins: bool) -> Iterator[None]:
+        with self.savepoint() if joins else self.begin(""):  # Without autocommit, the first statement begins it.
+            if not joins:
+                self._in_handlers.add(id(self.connection))
+            try:
+                yield
+            finally:
+                self._in_handlers.discard(id(self.connection))
+
+    @contextmanager
+    def begin(self, statement: str = "BEGIN") -> Iterator[None]:
         # In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
         autocommit = self.connection.get_autocommit()
         self.connection.autocommit(False)
+        has_committed = False
         try:
-            with super().begin():
+            with self.bracket(statement, "COMMIT", "ROLLBACK"):
                 yield
+            has_committed = True
         finally:
-            if autocommit and self.connection.open and not self.in_transaction():
+            if autocommit and self.connection.open and (has_committed or not self.in_transaction()):
                 self.connection.autocommit(True)
 
     @contextmanager
@@ -259,6 +298,19 @@ class Psycopg(Driver):
         return unsuppressed(self.connection.transaction())  # It swallows psycopg.Rollback.
 
     savepoint = begin
+
+    @contextmanager
+    def single_statement(self) -> Iterator[None]:
+        """Takes the place of `transaction` for one statement, which needs no BEGIN and no COMMIT."""
+        require_idle(self.in_transaction())
+        autocommit, self.connection.autocommit = self.connection.autocommit, True
+        try:
+            yield
+        finally:
+            if self.connection.pgconn.transaction_status == PSYCOPG_IDLE:
+                self.connection.autocommit = autocommit
+            else:
+                self.connection.close()
 
     @contextmanager
     def rolling_back(self) -> Iterator[None]:

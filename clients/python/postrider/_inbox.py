@@ -37,11 +37,12 @@ class Inbox:
             raise Error("One of the messages already has a receipt.")
 
     def enter(self, sql: Statements) -> Steps[bool]:
+        self.is_marked = sql.dialect == "mysql" and sql.emit_functions().pop(f"{sql.tables}inbox_receipts", False)
         if self.is_shared:
             self.require_all((yield from sql.claim_all(self.receipts)))
-        elif not (yield from sql.claim(self.receipt)):
+        elif not (yield from sql.claim(self.receipt, self.is_marked)):
             return False
-        if sql.dialect != "postgres":
+        if sql.dialect != "postgres" and not self.is_marked:
             try:
                 yield from sql.store_hash(self.receipt, UNFINISHED_HASH)
                 self.is_marked = True
@@ -55,6 +56,7 @@ class Inbox:
         yield from sql.unguard("postrider_inbox")
         if self.is_marked:
             yield from sql.store_hash(self.receipt, self.receipt.content_hash)
+            sql.emit_functions()[f"{sql.tables}inbox_receipts"] = True  # The next receipt is inserted with its mark.
 
     def after_failure(self, sql: Statements) -> Steps[None]:
         """Prevents a retry if the handler has committed a receipt without the mark, which would look finished."""

@@ -130,7 +130,8 @@ class Statements:
     tables: str
     """The schema and the prefix that precede each table's name."""
     emit_functions: Callable[[], dict[str, bool]] = dict
-    """Returns what the connection has learned: by `tables`, whether it can call postrider_emit."""
+    """Returns what the connection has learned: by `tables`, whether it can call postrider_emit, and by the name of
+    the table of receipts, whether it may update them."""
 
     def cast(self, postgres_type: str) -> str:
         """A placeholder for a string. Some drivers would otherwise demand an object of the column's type."""
@@ -233,7 +234,8 @@ class Statements:
                 yield f"ROLLBACK TO SAVEPOINT {savepoint}", ()
                 yield f"RELEASE SAVEPOINT {savepoint}", ()
             raise
-        yield f"RELEASE SAVEPOINT {savepoint}", ()
+        if self.dialect != "mysql":  # There the next savepoint of this name replaces it.
+            yield f"RELEASE SAVEPOINT {savepoint}", ()
         return result
 
     def emit(self, event: Event, version: int | None = None, due: Due | None = None,
@@ -310,31 +312,38 @@ class Statements:
             return (yield from self.earlier_job(key))
         if job.unique_key is not None and self.dialect == "mysql":
             # An insert that meets the key would lock the end of the table.
-            if earlier := (yield from self.visible_open_job(job, "LOCK IN SHARE MODE")):
+            if earlier := (yield from self.visible_open_job(job, "LOCK IN SHARE MODE", self.first_id)):
                 return earlier
         yield self.events_insert([event], "routed_at", Due())
         target, values = self.jobs_target(job, [event.id])
         if job.unique_key is None:
             yield f"INSERT INTO {self.tables}{target}", values
         elif not (yield from self.insert_if_absent(target, values)):
-            earlier = yield from self.open_job(job)
+            earlier = yield from self.open_job(job, self.first_id)
             yield "ROLLBACK TO SAVEPOINT postrider_write", ()
             return earlier
         return event.id
 
-    def visible_open_job(self, job: NewJob, lock: str) -> Steps[str | None]:
+    @property
+    def first_id(self) -> str:
+        """The id under which the job `d` was enqueued. An operator's retry gives it a new row."""
+        jobs = f"{self.tables}outbox_deliveries"
+        return (f"coalesce((SELECT g.id FROM {jobs} AS r JOIN {jobs} AS g ON g.event_seq = r.event_seq"
+                " AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id)")
+
+    def visible_open_job(self, job: NewJob, lock: str, column: str = "id") -> Steps[str | None]:
         """On MySQL, locks the open job with the unique key if the snapshot has one. The subquery locks no gap."""
-        rows = yield (f"SELECT id FROM {self.tables}outbox_deliveries WHERE id = (SELECT id FROM"
+        rows = yield (f"SELECT {column} FROM {self.tables}outbox_deliveries AS d WHERE id = (SELECT id FROM"
                       f" {self.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)"
                       f" AND status IN ('pending', 'dispatched') {lock}", (job.event.type, job.unique_key))
         return text_of(rows[0][0]) if rows else None
 
-    def open_job(self, job: NewJob) -> Steps[str]:
+    def open_job(self, job: NewJob, column: str = "id") -> Steps[str]:
         """Returns the job whose unique key has prevented an insert."""
         is_open = ("open_unique_key = ?" if self.dialect == "mysql"
                    else "unique_key = ? AND status IN ('pending', 'dispatched')")
         job_id, = yield from self.select_latest(
-            f"SELECT id FROM {self.tables}outbox_deliveries WHERE job = ? AND {is_open}",
+            f"SELECT {column} FROM {self.tables}outbox_deliveries AS d WHERE job = ? AND {is_open}",
             (job.event.type, job.unique_key))
         return text_of(job_id)
 
@@ -372,10 +381,11 @@ class Statements:
                  policy.timeout_ms, policy.timeout_limit_ms, policy.on_worker_death, policy.max_deaths,
                  policy.serial_limit, policy.hooks and to_json(policy.hooks), *time_values, *event_ids))
 
-    def claim(self, receipt: Receipt) -> Steps[bool]:
+    def claim(self, receipt: Receipt, as_unfinished: bool = False) -> Steps[bool]:
         check_names(consumer=receipt.consumer, source=receipt.source, message_id=receipt.message_id)
         if (yield from self.insert_if_absent(
-                "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)", receipt)):
+                "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
+                receipt._replace(content_hash=UNFINISHED_HASH) if as_unfinished else receipt)):
             return True
         yield from self.require_duplicate(receipt)
         return False

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Attempt, Handler } from "./attempt.js";
 import { Barrier, type Reply, type StepKind } from "./barrier.js";
 import { batchOf, emitMany, enqueueEach, enqueueMany } from "./batches.js";
+import { Mysql } from "./connections.js";
 import { deferringCommits } from "./deferral.js";
 import {
   connectionOf, emitFunctionsOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere,
@@ -341,8 +342,10 @@ export class Client {
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
+    const previous = {};
     const alone = this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
-      (merging?.isOn ? this.#onceMerged(tx, attempt, call) : this.#once(tx, attempt, call, proof)), true);
+      (merging?.isOn ? this.#onceMerged(tx, attempt, call)
+        : this.#once(tx, attempt, call, proof, new Inbox(attempt.receipt, previous), merging)), true);
     const wrapped: Handler<Payload> = (attempt) => {
       if (!attempt.mayShare || !attempt.isRecallable) return alone(attempt);
       const line = this.#lines.get(database) ?? new Line();
@@ -466,10 +469,12 @@ export class Client {
   }
 
   /** Returns the handler's result, or nothing for a duplicate. */
-  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown, proof: Proof): Flow<unknown> {
+  *#once<Tx extends Transaction>(
+    tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown, proof: Proof, inbox: Inbox, merging?: Merging,
+  ): Flow<unknown> {
     const connection = connectionOf(tx);
+    if (connection instanceof Mysql) connection.isOwnTransaction = merging?.isPooled === true;
     const sql = new Statements(connection.dialect, this.#tables);
-    const inbox = new Inbox(attempt.receipt);
     attempt.wasDuplicate = !(yield* perform(connection, inbox.enter(sql)));
     if (attempt.wasDuplicate) return;
     try {

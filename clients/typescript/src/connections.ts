@@ -195,6 +195,8 @@ export class Mysql extends Connection {
   readonly dialect = "mysql";
   private probe = BY_SAVEPOINT;
   private isMariadb = false;
+  /** The caller has begun the transaction without autocommit, and nobody else uses it yet. */
+  isOwnTransaction = false;
 
   /** `isMysql2` is true for a connection of that driver. Anything else may be a pool, or have its own shapes. */
   constructor(query: Query, private readonly isMysql2 = false) {
@@ -237,6 +239,11 @@ export class Mysql extends Connection {
   }
 
   *write(write: Write): Flow<Rows> {
+    const [only, second] = write.statements;
+    if (this.isOwnTransaction && this.isMysql2 && only && !second && !write.unless && !write.lock) {
+      const [result] = yield* this.sendTogether([when("1", only)]);
+      return yield* this.conclude(write, [this.counted(result, undefined)]);
+    }
     const [found] = this.isMysql2 && !write.unless ? [] : yield* this.checkAndRead(write.unless);
     if (found) return [[], found];
     const batch: Statement[] = [...this.probe.statements];
@@ -245,7 +252,8 @@ export class Mysql extends Connection {
       const isLast = at === write.statements.length - 1;
       if (write.lock && isLast && !this.isMariadb) lockAt = batch.push(...this.locking(write.lock)) - 2;
       const position = batch.push(when("@postrider_proceed", statement)) - 1;
-      if (!isLast || !this.isMysql2) batch.push(COUNT);
+      const isCopied = write.endsWithCopy && at === write.statements.length - 2;
+      if (!(isLast || isCopied) || !this.isMysql2) batch.push(COUNT);
       if (!this.isMysql2) batch.push(READ_COUNT);
       return position;
     });

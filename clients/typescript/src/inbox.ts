@@ -10,11 +10,13 @@ export class Inbox {
   private isMarked = false;
   private isGuarded = false;
 
-  constructor(private readonly receipt: Receipt) {}
+  /** If the handler's previous receipt could be updated, this one is inserted with its mark. */
+  constructor(private readonly receipt: Receipt, private readonly previous: { wasUpdated?: boolean }) {}
 
   *enter(sql: Statements): Steps<boolean> {
-    if (!(yield* sql.claim(this.receipt))) return false;
-    if (sql.dialect !== "postgres") {
+    this.isMarked = this.previous.wasUpdated === true;
+    if (!(yield* sql.claim(this.receipt, this.isMarked ? UNFINISHED_HASH : undefined))) return false;
+    if (sql.dialect !== "postgres" && !this.isMarked) {
       try {
         yield* sql.storeHash(this.receipt, UNFINISHED_HASH);
         this.isMarked = true;
@@ -33,7 +35,14 @@ export class Inbox {
 
   *leave(sql: Statements): Steps<void> {
     yield* this.isGuarded ? sql.unguard("postrider_inbox") : sql.requireMark(this.receipt);
-    if (this.isMarked) yield* sql.storeHash(this.receipt, this.receipt[3]);
+    if (!this.isMarked) return;
+    try {
+      yield* sql.storeHash(this.receipt, this.receipt[3]);
+      this.previous.wasUpdated = true;
+    } catch (error) {
+      this.previous.wasUpdated = false;
+      throw error;
+    }
   }
 
   /** Prevents a retry if the handler has committed a receipt without the mark, which would look finished. */

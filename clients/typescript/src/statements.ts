@@ -169,12 +169,13 @@ export class Statements {
       return key && id === null ? yield* this.earlierJob(key) : textOf(id);
     }
     // On MySQL an insert that meets the key would lock the end of the table. The subquery locks no gap.
-    const findOpen = `SELECT id FROM ${this.tables}outbox_deliveries
+    const findOpen = `${this.selectFirstId}
       WHERE id = (SELECT id FROM ${this.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)
         AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE`;
     const [counts = [], open] = yield {
       unless: this.dialect === "mysql" && job.uniqueKey !== null ? [findOpen, [event.type, job.uniqueKey]] : undefined,
       statements: [...statements, ...this.jobInserts(job)],
+      endsWithCopy: true,
       undo: [...undo, [`DELETE FROM ${this.tables}outbox_events WHERE id = ?`, [event.id]]],
     };
     if (open) return textOf(open[0]);
@@ -184,7 +185,7 @@ export class Statements {
     const isOpen =
       this.dialect === "mysql" ? "open_unique_key = ?" : "unique_key = ? AND status IN ('pending', 'dispatched')";
     const [id] = yield* this.selectLatest(
-      `SELECT id FROM ${this.tables}outbox_deliveries WHERE job = ? AND ${isOpen}`, [event.type, job.uniqueKey]);
+      `${this.selectFirstId} WHERE job = ? AND ${isOpen}`, [event.type, job.uniqueKey]);
     return textOf(id);
   }
 
@@ -231,11 +232,11 @@ export class Statements {
     return true;
   }
 
-  *claim(receipt: Receipt): Steps<boolean> {
+  *claim(receipt: Receipt, hash = receipt[3]): Steps<boolean> {
     checkNames({ consumer: receipt[0], source: receipt[1], "The message id": receipt[2] });
     const insert = this.insertIfAbsent(
       `inbox_receipts (consumer, source, message_id, content_hash)
-       SELECT ?, ?, ?, ? ${this.noTable} WHERE ${PROCEED}`, receipt);
+       SELECT ?, ?, ?, ? ${this.noTable} WHERE ${PROCEED}`, [...receipt.slice(0, 3), hash]);
     const [[count] = []] = yield this.dialect === "postgres"
       ? oneStatement(undefined, returningOne(insert), "count(*)")
       : { statements: [insert] };
@@ -419,6 +420,13 @@ export class Statements {
   private insertIfAbsent(target: string, values: unknown[]): Statement {
     if (this.dialect === "mysql") return [`INSERT IGNORE INTO ${this.tables}${target}`, values];
     return [`INSERT INTO ${this.tables}${target} ON CONFLICT DO NOTHING`, values];
+  }
+
+  /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
+  private get selectFirstId(): string {
+    const jobs = `${this.tables}outbox_deliveries`;
+    return `SELECT coalesce((SELECT g.id FROM ${jobs} AS r JOIN ${jobs} AS g ON g.event_seq = r.event_seq
+      AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id) AS first_id FROM ${jobs} AS d`;
   }
 
   private get keyColumn(): string {

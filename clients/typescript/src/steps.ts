@@ -21,6 +21,8 @@ export interface Write {
   unless?: Statement;
   /** On MySQL, a statement that takes a lock before the last one runs. Its value has only hexadecimal digits. */
   lock?: [sql: string, values: [string]];
+  /** The last statement selects the new row of the one before it, and so inserts nothing without that row. */
+  endsWithCopy?: boolean;
   /** Removes the rows of the statement at the same position, if a later one fails or inserts nothing. */
   undo?: Statement[];
 }

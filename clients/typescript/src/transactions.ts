@@ -27,7 +27,12 @@ export interface Proof {
 /** `inbox` passes this. If `isOn` is set when the body starts, the body must call `beginMerged`. */
 export interface Merging {
   isOn?: boolean;
+  /** Is set if the client itself has begun the transaction, on a connection of a pool. */
+  isPooled?: boolean;
 }
+
+/** What a transaction holds. The less that is, the fewer statements have to surround it. */
+export type Content = "user_code" | "own_statements" | "one_statement";
 
 /** The transactions of one client's handlers. */
 export class Transactions {
@@ -43,6 +48,7 @@ export class Transactions {
     body: (tx: Tx) => Flow<T>,
     proof: Proof = {},
     merging?: Merging,
+    content: Content = "user_code",
   ): Promise<T> {
     let held: HeldProgress | undefined;
     let result: T | undefined;
@@ -69,7 +75,7 @@ export class Transactions {
           await withTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
         } else if (typeof database === "function") await inFunction(database, attempt, start, proof);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
-        else await inPooledTransaction(database, start, merging);
+        else await inPooledTransaction(database, start, merging, content);
       } finally {
         slots.give();
       }
@@ -222,6 +228,7 @@ async function inPooledTransaction<Tx>(
   pool: { connect(): Promise<Tx> } | { getConnection(): Promise<Tx> },
   body: (tx: Tx) => Promise<void>,
   merging: Merging | undefined,
+  content: Content,
 ): Promise<void> {
   const isMysql = "getConnection" in pool;
   const tx = await (isMysql ? pool.getConnection() : pool.connect());
@@ -230,14 +237,17 @@ async function inPooledTransaction<Tx>(
   const ignore = () => undefined;
   connection.on("error", ignore);
   let broken = false;
+  // In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
+  const stopsAutocommit = isMysql && content === "user_code";
   try {
+    if (content === "one_statement" && !isMysql) return await body(tx);
+    if (merging) merging.isPooled = true;
     if (merging && !isMysql) {
       merging.isOn = true;
       await body(tx);
       return await commitMerged(connection);
     }
-    // In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
-    if (isMysql) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
+    if (stopsAutocommit) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
     await connection.query("BEGIN");
     await body(tx);
     // PostgreSQL answers the COMMIT of a failed transaction without an error.
@@ -247,7 +257,7 @@ async function inPooledTransaction<Tx>(
     await connection.query("ROLLBACK").catch(() => (broken = true));
     throw error;
   } finally {
-    if (isMysql && !broken) {
+    if (stopsAutocommit && !broken) {
       await connection.query("SET autocommit = @postrider_autocommit").catch(() => (broken = true));
     }
     if (!broken) connection.removeListener("error", ignore);

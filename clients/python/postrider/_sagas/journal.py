@@ -38,6 +38,9 @@ class Journal:
         self.client, self.sql, self.tables = client, sql, sql.tables
         self.now, self.now_values = sql.time(Due())
         self.for_update = "" if sql.dialect == "sqlite" else " FOR UPDATE"
+        # As it depends on the instance `i`, MySQL takes its snapshot only when that is locked.
+        self.is_cancelled = (f"EXISTS (SELECT 1 FROM {self.tables}saga_barrier WHERE saga_id = i.id"
+                             f" AND step IN ('{CANCEL}', '{UNDO}'))")
 
     # What senders write.
 
@@ -150,15 +153,12 @@ class Journal:
 
     def fence(self, id: str) -> Steps[tuple[int | None, bool]]:
         """Locks the instance. Returns its `row_version`, and whether it has been asked to turn back."""
-        cancel = f"SELECT 1 FROM {self.tables}saga_barrier WHERE saga_id = ? AND step IN ('{CANCEL}', '{UNDO}')"
         instance = f"{self.tables}saga_instances"
-        if self.sql.dialect == "postgres":
-            rows = yield f"SELECT row_version, EXISTS ({cancel}) FROM {instance} WHERE id = ? FOR UPDATE", (id, id)
-            return (rows[0][0], rows[0][1]) if rows else (None, False)
         if self.sql.dialect == "sqlite":  # Django begins without the write lock, and a reader cannot wait for that.
             yield f"UPDATE {instance} SET row_version = row_version WHERE id = ?", (id,)
-        rows = yield f"SELECT row_version FROM {instance} WHERE id = ?{self.for_update}", (id,)
-        return rows[0][0] if rows else None, bool((yield cancel, (id,)))
+        rows = yield (f"SELECT row_version, {self.is_cancelled} FROM {instance} AS i WHERE id = ?{self.for_update}",
+                      (id,))
+        return (rows[0][0], bool(rows[0][1])) if rows else (None, False)
 
     def is_due(self, id: str) -> Steps[bool]:
         return bool((yield f"SELECT 1 FROM {self.tables}saga_instances WHERE id = ? AND next_timer_at <= {self.now}",
@@ -252,6 +252,28 @@ class Journal:
                            tuple(value for _, values in statements for value in values))]
         for statement in statements:  # `yield from` would send the rows to the list.
             yield statement
+
+    def write_fenced(self, instance: Instance, rows: Sequence[Row], history: Sequence[Line]) -> Steps[bool]:
+        """On PostgreSQL, `write` for a saga that does not wait. Returns False, and writes nothing, if `fence` would
+        find another `row_version` or a new request to turn back."""
+        progress = instance.progress
+        condition = "" if progress["turned_back"] else f" AND NOT {self.is_cancelled}"
+        parts = [f"UPDATE {self.tables}saga_instances AS i SET version = ?, state = ?, progress = ?, stuck_reason = ?,"
+                 " row_version = row_version + 1, updated_at = clock_timestamp(), next_timer_at = NULL"
+                 f" WHERE id = ? AND row_version = ?{condition} RETURNING id"]
+        values = [instance.version, instance.state, to_json(progress), instance.stuck_reason, instance.id,
+                  instance.row_version - 1]
+        for row in rows:
+            parts.append(f"INSERT INTO {self.tables}{BARRIER_COLUMNS} SELECT id, ?, ?, 0, ?, ?, clock_timestamp()"
+                         " FROM part0 ON CONFLICT (saga_id, step) DO UPDATE"
+                         " SET state = excluded.state, code = excluded.code, reply = excluded.reply")
+            values += row
+        for seq, line in enumerate(history, progress["history_size"] - len(history) + 1):
+            parts.append(f"INSERT INTO {self.tables}saga_history (instance_id, seq, what, step, note, actor,"
+                         " recorded_at) SELECT id, ?, ?, ?, ?, '', statement_timestamp() FROM part0")
+            values += (seq, *line)
+        named = ", ".join(f"part{number} AS ({sql})" for number, sql in enumerate(parts))
+        return bool((yield f"WITH {named} SELECT 1 FROM part0", tuple(values)))
 
     def write_error(self, id: str, step: str, text: dict[str, str]) -> Steps[None]:
         replace = ("ON DUPLICATE KEY UPDATE reply = VALUES(reply), created_at = VALUES(created_at)"

@@ -1,8 +1,8 @@
 """What a turn knows of its saga, and its writes behind the fence."""
 
 import dataclasses
-from collections.abc import AsyncIterator, Callable, Sequence
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from contextlib import asynccontextmanager, suppress
 from typing import Any, Protocol, TypeVar
 
 from .._calls import log
@@ -35,6 +35,10 @@ class Owner(Protocol):
     _intercept: Any
 
 
+class NeedsFence(BaseException):
+    """A single statement has stored nothing. A transaction finds out why."""
+
+
 def database_trouble(error: Exception) -> Interrupted:
     if isinstance(error, NotStarted):
         return Interrupted(error)
@@ -54,7 +58,7 @@ class Ledger:
         """The inputs, refusals and failures of the steps, by the names of their rows."""
         self.step: str | None = None
         """The step that runs now."""
-        self.is_cancelled = False
+        self.is_cancelled = self._is_postgres = self._is_single = False
         self.result_bytes = self.input_bytes = 0
         self._written_values: dict[str, str] = {}
         self._written: Entry | None = None
@@ -84,7 +88,7 @@ class Ledger:
             instance = await self.sql(lambda journal: journal.instance(id))
             if instance is None:
                 return False
-            self.instance = instance
+            self.instance, self._is_postgres = instance, self.runtime.driver.dialect == "postgres"
             self._found = instance.stuck_reason, instance.progress.get("stuck", {})
             if instance.state in FINISHED and not await self._must_reopen(dry):
                 return False
@@ -113,11 +117,11 @@ class Ledger:
             raise database_trouble(error) from None
 
     @asynccontextmanager
-    async def plain_transaction(self, *, has_user_code: bool = False) -> AsyncIterator[None]:
+    async def plain_transaction(self, *, has_user_code: bool = False, is_single: bool = False) -> AsyncIterator[None]:
         """Only the user's code and its commit can raise an Exception here. Any other error interrupts the turn."""
         has_begun = is_broken = False
         try:
-            async with self.runtime.transaction():
+            async with self.runtime.transaction(is_single):
                 watch = await self.runtime.watch() if has_user_code else None
                 has_begun = True
                 try:
@@ -136,14 +140,26 @@ class Ledger:
                             " Django's atomic(). Open transactions only inside of steps.", error) from None
             raise database_trouble(error) from None
 
+    async def record(self, save: Callable[[], Awaitable[None]], *, new_work: bool = False) -> None:
+        """A transaction that only saves an entry. On PostgreSQL that is one statement, which includes the fence."""
+        if self._is_postgres:
+            with suppress(NeedsFence):
+                async with self.transaction(is_single=True):
+                    await save()
+                return
+        async with self.transaction(new_work=new_work):
+            await save()
+
     @asynccontextmanager
-    async def transaction(self, *, new_work: bool = False, has_user_code: bool = False) -> AsyncIterator[None]:
+    async def transaction(self, *, new_work: bool = False, has_user_code: bool = False,
+                          is_single: bool = False) -> AsyncIterator[None]:
         """A transaction behind the fence. If it rolls back, so does what the turn remembers."""
         before = dataclasses.replace(self.instance, progress=dict(self.progress))
-        self._written, self._written_values = None, {}
+        self._written, self._written_values, self._is_single = None, {}, is_single
         try:
-            async with self.plain_transaction(has_user_code=has_user_code):
-                row_version, is_cancelled = await self.sql(lambda journal: journal.fence(before.id))
+            async with self.plain_transaction(has_user_code=has_user_code, is_single=is_single):
+                row_version, is_cancelled = ((before.row_version, False) if is_single
+                                             else await self.sql(lambda journal: journal.fence(before.id)))
                 if row_version != before.row_version:
                     raise Interrupted(Postponed("saga_changed", 0.1))
                 self.is_cancelled = is_cancelled and not self.past_pivot
@@ -281,6 +297,10 @@ class Ledger:
         instance.progress.pop("stuck", None)
         if stuck:
             instance.progress["stuck"] = stuck
+        if self._is_single:
+            if is_newly_stuck or not await self.sql(lambda journal: journal.write_fenced(instance, rows, lines)):
+                raise NeedsFence
+            return
         await self.sql(lambda journal: journal.write(instance, timer, keep_timer, rows, lines))
         if is_newly_stuck:
             await self.sql(lambda journal: journal.announce(instance, "stuck", reason))

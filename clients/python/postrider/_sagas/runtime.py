@@ -61,7 +61,7 @@ class Runtime:
         self._stack = ExitStack()
 
     @asynccontextmanager
-    async def transaction(self) -> AsyncIterator[None]:
+    async def transaction(self, is_single: bool = False) -> AsyncIterator[None]:
         if self.driver is None:
             self._stack.enter_context(slot(slots_of_method(self.connect), self.attempt))
             self.connection = self._stack.enter_context(unsuppressed(connection_for(self.attempt, self.connect, SYNC)))
@@ -71,10 +71,14 @@ class Runtime:
         with ExitStack() as stack:
             stack.enter_context(slot(turn_of(self.driver.dialect), self.attempt))
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
-            stack.enter_context(self.driver.transaction(self.attempt._joins_transaction))
+            stack.enter_context(self.driver.single_statement() if self._skips_begin(is_single)
+                                else self.driver.transaction(self.attempt._joins_transaction))
             if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
                 raise no_transaction(NO_AUTOCOMMIT)
             yield
+
+    def _skips_begin(self, is_single: bool) -> bool:
+        return is_single and hasattr(self.driver, "single_statement") and not self.attempt._joins_transaction
 
     async def release(self) -> None:
         """Everything is committed or rolled back by now, so an error of a broken connection changes nothing."""
@@ -138,7 +142,7 @@ class AsyncRuntime(Runtime):
         self._async_stack = AsyncExitStack()
 
     @asynccontextmanager
-    async def transaction(self) -> AsyncIterator[None]:
+    async def transaction(self, is_single: bool = False) -> AsyncIterator[None]:
         if self.driver is None:
             await self._async_stack.enter_async_context(aslot(slots_of_method(self.connect), self.attempt))
             self.connection = await self._async_stack.enter_async_context(
@@ -148,8 +152,9 @@ class AsyncRuntime(Runtime):
                 await self._async_stack.enter_async_context(aslot(slots_of(self.driver.pool()), self.attempt))
         async with aslot(turn_of(self.driver.dialect), self.attempt):
             with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
-                async with self.driver.transaction(self.attempt._joins_transaction):
-                    if not await self.driver.in_transaction():
+                async with (self.driver.single_statement() if (skips := self._skips_begin(is_single))
+                            else self.driver.transaction(self.attempt._joins_transaction)):
+                    if not skips and not await self.driver.in_transaction():
                         raise no_transaction(NO_AUTOCOMMIT)
                     yield
 

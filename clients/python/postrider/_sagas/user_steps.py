@@ -312,16 +312,14 @@ class Outside(UserCode):
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
         ledger = self.ledger
-        async with ledger.transaction(new_work=not undoing):
-            entry, history = self.begin(entry, undoing)
-            await self.save(entry, *history)
+        entry, history = self.begin(entry, undoing)
+        await ledger.record(lambda: self.save(entry, *history), new_work=not undoing)
         await ledger.runtime.release()
         function, arguments = self.function_for(entry, undoing)
         self.has_run = True
         result = self.result_of(await self.call(functools.partial(function, self.key, *arguments), undoing), undoing)
         self.late_entry = entry._replace(result=result)
-        async with ledger.transaction():
-            await self.succeed(entry, undoing, result)
+        await ledger.record(lambda: self.succeed(entry, undoing, result))
 
     async def call(self, function: Callable[[], object], undoing: bool) -> object:
         runtime = self.ledger.runtime

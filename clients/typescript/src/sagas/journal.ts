@@ -217,19 +217,19 @@ export class Journal {
   /** Locks the instance. Returns its `row_version`, or NaN if it is gone, and whether it was asked to turn back. */
   *fence(id: string): Steps<[rowVersion: number, isCancelled: boolean]> {
     const { dialect, forUpdate } = this.sql;
-    const cancel = `SELECT 1 AS one FROM ${this.barrier} WHERE saga_id = ? AND step IN ('${CANCEL}', '${UNDO}')`;
-    if (dialect === "postgres") {
-      const [row] = yield [
-        `SELECT row_version, CAST(EXISTS (${cancel}) AS integer) AS is_cancelled FROM ${this.instances}
-         WHERE id = ? FOR UPDATE`,
-        [id, id],
-      ];
-      return [Number(row?.[0]), Number(row?.[1]) === 1];
-    }
     // An ORM begins without SQLite's write lock, and a reader cannot wait for that.
     if (dialect === "sqlite") yield [`UPDATE ${this.instances} SET row_version = row_version WHERE id = ?`, [id]];
-    const [row] = yield [`SELECT row_version FROM ${this.instances} WHERE id = ? ${forUpdate}`, [id]];
-    return [Number(row?.[0]), (yield [cancel, [id]]).length > 0];
+    const [row] = yield [
+      `SELECT row_version, CASE WHEN ${this.isCancelled} THEN 1 ELSE 0 END AS is_cancelled FROM ${this.instances} AS i
+       WHERE id = ? ${forUpdate}`,
+      [id],
+    ];
+    return [Number(row?.[0]), Number(row?.[1]) === 1];
+  }
+
+  /** As it depends on the instance `i`, MySQL takes its snapshot only when that is locked. */
+  private get isCancelled(): string {
+    return `EXISTS (SELECT 1 FROM ${this.barrier} WHERE saga_id = i.id AND step IN ('${CANCEL}', '${UNDO}'))`;
   }
 
   *isDue(id: string): Steps<boolean> {
@@ -334,6 +334,30 @@ export class Journal {
     } else {
       for (const statement of statements) yield statement;
     }
+  }
+
+  /**
+   * On PostgreSQL, `write` for a saga that does not wait. It returns false, and writes nothing, if `fence` would find
+   * another row version or a new request to turn back.
+   */
+  *writeFenced(instance: Instance, rows: readonly Row[], history: readonly Line[]): Steps<boolean> {
+    const { id, version, state, progress, stuckReason, rowVersion } = instance;
+    const statements: Statement[] = [
+      [`UPDATE ${this.instances} AS i SET version = ?, state = ?, progress = ?, stuck_reason = ?,
+          row_version = row_version + 1, updated_at = clock_timestamp(), next_timer_at = NULL
+        WHERE id = ? AND row_version = ? ${progress.turned_back ? "" : `AND NOT ${this.isCancelled}`} RETURNING id`,
+      [version, state, JSON.stringify(progress), stuckReason, id, rowVersion - 1]],
+      ...rows.map((row): Statement => [
+        `INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) SELECT id, ?, ?, 0, ?, ?, clock_timestamp() FROM part0
+         ON CONFLICT (saga_id, step)
+         DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply`, [...row]]),
+      ...history.map((line, at): Statement => [
+        `INSERT INTO ${this.sql.tables}saga_history (instance_id, seq, what, step, note, actor, recorded_at)
+         SELECT id, ?, ?, ?, ?, '', statement_timestamp() FROM part0`,
+        [progress.history_size - history.length + 1 + at, ...line]]),
+    ];
+    const parts = statements.map(([sql], at) => `part${at} AS (${sql})`).join(", ");
+    return (yield [`WITH ${parts} SELECT 1 AS one FROM part0`, statements.flatMap(([, each = []]) => each)]).length > 0;
   }
 
   *writeError(id: string, step: string, text: object): Steps<void> {

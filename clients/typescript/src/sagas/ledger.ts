@@ -7,7 +7,7 @@ import {
   CANCEL, type Change, DEADLINE_TIMER, INPUT, type Journal, RESULT, type Row, rowOf, type StoredSteps,
 } from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
-import { Interrupted, Stuck, TurnBack } from "./stops.js";
+import { Interrupted, Stop, Stuck, TurnBack } from "./stops.js";
 import {
   type Entry, type Instance, isFinished, isUntouched, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState,
   type WaitsFor,
@@ -27,6 +27,9 @@ interface Saving {
   values?: Record<string, string | undefined>;
 }
 
+/** A single statement has stored nothing. A transaction finds out why. */
+class NeedsFence extends Stop {}
+
 export class Ledger {
   /** In the order of the steps. */
   readonly entries: Map<string, Entry>;
@@ -38,6 +41,7 @@ export class Ledger {
   isCancelled = false;
   private resultBytes: number;
   private inputBytes = 0;
+  private isSingle = false;
   private written: Entry | undefined;
   private readonly writtenValues = new Map<string, string>();
   /** How the turn has found the saga. An outside step clears that mark when it begins, even if it gets stuck again. */
@@ -89,13 +93,26 @@ export class Ledger {
     return this.fenced((open) => open.run(body(open.journal)), { isNewWork, hasUserCode: false });
   }
 
+  /** A transaction that only saves an entry. On PostgreSQL that is one statement, which includes the fence. */
+  async record(save: (journal: Journal) => Steps<void>, options: { isNewWork?: boolean } = {}): Promise<void> {
+    try {
+      this.isSingle = this.runtime.isOnPostgres;
+      return await this.transaction(save, options);
+    } catch (error) {
+      if (!(error instanceof NeedsFence)) throw error;
+    } finally {
+      this.isSingle = false;
+    }
+    await this.transaction(save, options);
+  }
+
   /** If the transaction rolls back, so does what the turn remembers. */
   async fenced<T>(body: (open: Open) => Flow<T>, options: { isNewWork: boolean; hasUserCode: boolean }): Promise<T> {
     const before = this.instance;
     let result: T;
     try {
-      result = await this.runtime.transaction(
-        (open) => this.behindFence(open, before, body, options.isNewWork), options.hasUserCode);
+      result = await this.runtime.transaction((open) => this.behindFence(open, before, body, options.isNewWork),
+        options.hasUserCode ? "user_code" : this.isSingle ? "one_statement" : "own_statements");
     } catch (error) {
       this.instance = before;
       throw error;
@@ -116,7 +133,8 @@ export class Ledger {
     this.writtenValues.clear();
     const { signal } = this.runtime.attempt;
     if (isNewWork && signal.aborted) throw new Interrupted(signal.reason);
-    const [rowVersion, isCancelled] = yield* open.run(open.journal.fence(before.id));
+    const [rowVersion, isCancelled] =
+      this.isSingle ? [before.rowVersion, false] : yield* open.run(open.journal.fence(before.id));
     if (rowVersion !== before.rowVersion) throw new Interrupted(new Postponed("saga_changed", 100));
     this.isCancelled = isCancelled && !this.isPastPivot;
     if (isNewWork && this.isCancelled) throw new TurnBack();
@@ -228,6 +246,10 @@ export class Ledger {
     instance.rowVersion++;
     progress.history_size += history.length;
     progress.stuck = stuck;
+    if (this.isSingle) {
+      if (isNewlyStuck || !(yield* journal.writeFenced(instance, change.rows ?? [], history))) throw new NeedsFence();
+      return;
+    }
     yield* journal.write(instance, { ...change, history });
     if (isNewlyStuck) yield* journal.announce(instance, "stuck", reason);
   }

@@ -13,7 +13,7 @@ import { ping } from "../outages.js";
 import { NotStarted, Postponed } from "../postponed.js";
 import type { Logger } from "../results.js";
 import type { Flow, Steps } from "../steps.js";
-import type { Database } from "../transactions.js";
+import type { Content, Database } from "../transactions.js";
 import type { Journal } from "./journal.js";
 import { Interrupted, Stop } from "./stops.js";
 
@@ -64,6 +64,9 @@ class StallWatch {
 }
 
 export class Runtime {
+  /** It is known after the first transaction. */
+  isOnPostgres = false;
+
   constructor(
     private readonly client: Client,
     private readonly database: AnyDatabase,
@@ -75,7 +78,7 @@ export class Runtime {
   }
 
   /** Only the user's code and its commit can throw anything but a Stop. */
-  async transaction<T>(body: (open: Open) => Flow<T>, hasUserCode = false): Promise<T> {
+  async transaction<T>(body: (open: Open) => Flow<T>, content: Content = "own_statements"): Promise<T> {
     // An ORM may replace the body's error.
     const seen: { ending?: "failed" | "succeeded"; error?: unknown } = {};
     const open = (tx: Transaction) => this.open(tx);
@@ -92,11 +95,12 @@ export class Runtime {
           [seen.ending, seen.error] = ["failed", error];
           throw error;
         }
-      });
+      }, {}, undefined, content);
     } catch (thrown) {
       const error = seen.ending === "failed" ? seen.error : thrown;
       if (error instanceof Stop) throw error;
       const isLost = isOutage(error) || (seen.ending === "succeeded" && isSocketError(error));
+      const hasUserCode = content === "user_code";
       throw hasUserCode && seen.ending && !isLost && !isConflict(error) ? error : this.interruption(error);
     } finally {
       endWait();
@@ -111,6 +115,7 @@ export class Runtime {
   private *open(tx: Transaction): Flow<Open> {
     const { database } = this;
     const connection = connectionOf(tx);
+    this.isOnPostgres = connection.dialect === "postgres";
     if (typeof database === "function" || isAdapter(tx)) yield* connection.check();
     const interruption = (error: unknown) => (error instanceof Stop ? error : this.interruption(error));
     function* run<T>(steps: Steps<T>): Flow<T> {

@@ -239,11 +239,11 @@ export class OutsideStep extends UserStep {
   protected async perform(given: Entry, isUndo: boolean): Promise<void> {
     const info = this.describe(given, isUndo);
     const [entry, history] = this.begin(given, isUndo);
-    await this.ledger.transaction((journal) => this.save(journal, entry, history), { isNewWork: !isUndo });
+    await this.ledger.record((journal) => this.save(journal, entry, history), { isNewWork: !isUndo });
     this.ran = entry;
     const result = this.resultOf(await this.callInTime(entry, isUndo, info), isUndo);
     this.ran = { ...entry, status: "ok", result };
-    await this.ledger.transaction((journal) => this.succeed(journal, entry, isUndo, result));
+    await this.ledger.record((journal) => this.succeed(journal, entry, isUndo, result));
   }
 
   /** A promise cannot be stopped, so an action that ends after its timeout may need to be undone again. */

@@ -51,6 +51,13 @@ foreach(cell IN ITEMS
   code_saga_test(${name}.operators ${pair} "" PART "${part}" operators_test)
 endforeach()
 
+foreach(cell IN ITEMS python.postgres python.mysql:sagas typescript.postgres:sagas
+                      typescript.mysql:sagas go.postgres:sagas go.mysql)
+  postrider_split_part(${cell} name part)
+  string(REPLACE "." ";" pair ${name})
+  code_saga_test(${name}.trips ${pair} "" PART "${part}" trips_test)
+endforeach()
+
 # With a pool, PostgreSQL does not start a process for each turn.
 code_saga_test(python.postgres.psycopg_pool python postgres psycopg_pool ${basics})
 

@@ -211,10 +211,13 @@ def disturb_commits():
             raise OperationalError("the connection is lost")
 
     @contextlib.asynccontextmanager
-    async def transaction(self):
-        async with real(self):
+    async def transaction(self, is_single=False):
+        async with real(self, is_single):
+            if is_single:  # The statement is its own commit.
+                disturb(fault := await ask(ask="commit"), "before")
             yield
-            disturb(fault := await ask(ask="commit"), "before")
+            if not is_single:
+                disturb(fault := await ask(ask="commit"), "before")
         disturb(fault, "after")
 
     kind.transaction = transaction

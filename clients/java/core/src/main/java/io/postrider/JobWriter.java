@@ -15,6 +15,10 @@ record JobWriter(Sql sql) {
   /** Finds a unique key on MySQL without locking a gap of its index. */
   private static final String HAS_KEY_IN_SNAPSHOT =
       "id = (SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY + ") AND status IN ('pending', 'dispatched')";
+  /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
+  private static final String SELECT_FIRST_ID = "SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r"
+      + " JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route"
+      + " WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ";
 
   record Row(Event event, Options options) {}
 
@@ -96,8 +100,7 @@ record JobWriter(Sql sql) {
   private Enqueued insertUnlessOpen(Row job) throws SQLException {
     Object[] key = {job.event().type(), job.options().uniqueKey()};
     // An insert that meets the key would lock the end of the table.
-    List<String> open =
-        sql.strings("SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY_IN_SNAPSHOT + " LOCK IN SHARE MODE", key);
+    List<String> open = sql.strings(SELECT_FIRST_ID + HAS_KEY_IN_SNAPSHOT + " LOCK IN SHARE MODE", key);
     if (!open.isEmpty()) {
       return new Enqueued(open.get(0), true);
     }
@@ -106,8 +109,7 @@ record JobWriter(Sql sql) {
       return insertJobs(List.of(job), job.options().serialKey()) ? new Enqueued(job.event().id(), false) : null;
     });
     return inserted != null ? inserted
-        : sql.latest(row -> new Enqueued(row.getString(1), true), "SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY,
-            key);
+        : sql.latest(row -> new Enqueued(row.getString(1), true), SELECT_FIRST_ID + HAS_KEY, key);
   }
 
   private Enqueued replace(Row job) throws SQLException {

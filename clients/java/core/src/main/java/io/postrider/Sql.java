@@ -155,8 +155,14 @@ final class Sql {
         error.addSuppressed(afterDeadlock);
       }
       throw error;
+    } finally {
+      savepoints--;
     }
-    execute((result == null ? "ROLLBACK TO " : "RELEASE ") + savepoint);
+    if (result == null) {
+      execute("ROLLBACK TO " + savepoint);
+    } else if (isPostgres) { // On MySQL, the next savepoint at this depth replaces it.
+      execute("RELEASE " + savepoint);
+    }
     return result;
   }
 
