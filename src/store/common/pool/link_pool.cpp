@@ -198,7 +198,10 @@ void LinkPool::end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened,
 void LinkPool::fail(Waiter& waiter, const Error& error, Instant begun_at) {
   if (waiter.request.loan == Loan::listener) {
     waiter.answer.emplace(error);
-    return;
+    if (!is_server_full(error)) return;
+    refusal_ = error;
+    warn(error);
+    return pause_growth();
   }
   pause_growth();
   bool may_wait = shared() > 0;
@@ -207,7 +210,7 @@ void LinkPool::fail(Waiter& waiter, const Error& error, Instant begun_at) {
   if (is_server_full(error) && (!may_wait || is_pressing)) {
     refusal_ = error;
     for (auto& entry : entries_) {
-      if (entry.loan != Loan::listener || entry.is_retired) continue;
+      if (entry.loan != Loan::listener) continue;
       entry.cut();
       may_wait = true;
     }
@@ -242,13 +245,15 @@ Result<std::unique_ptr<Link>> LinkPool::connect(const OpenLink& open, bool prefe
   }
   const auto at_first = deadline.remaining();
   for (int tries = 1;; ++tries) {
+    const auto begun_at = pool_time();
     auto opened = open(host, deadline);
     if (!opened) return opened;
     const auto& server = (*opened)->server;
     const MutexLock lock(mutex_);
     const bool fits = prefers_node ? server_.is(server) : server_.shares_commits_with(server);
     const bool may_retry = tries < misses_before_leaving && deadline.remaining() > at_first * 2 / 3;
-    if (!fits && may_retry && is_connected()) continue;
+    // A connection that was opened meanwhile may have seen a later state of the address.
+    if (!fits && may_retry && (is_connected() || checked_at_ > begun_at)) continue;
     if (server.is_replica && !server_.is(server) && is_connected()) return reached_only_replica();
     host_ = (*opened)->host;
     follow(server);
