@@ -28,7 +28,7 @@ set(folders support conformance unit unit/core unit/engine stores)
 if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
   list(APPEND folders
     stores/cost
-    features/adoption features/cli features/dashboard features/inbox
+    features/adoption features/app features/cli features/dashboard features/inbox
     features/jobs features/jobs/engine features/jobs/runners
     features/monitoring features/outbox features/relay features/relay/scale features/replay
     features/retention features/sagas features/sagas/code features/schema features/security

@@ -89,7 +89,8 @@ def held_snapshot(bench: Bench, name: str) -> Figures:
             "batched_per_s": count * 1e6 / (max(times) - min(times))}
 
 
-DEFAULTS_WITHOUT_GOALS = ["River", "graphile-worker", "Procrastinate", "Postrider, Python", "Postrider, HTTP"]
+DEFAULTS_WITHOUT_GOALS = ["River", "graphile-worker", "Procrastinate", "Postrider, Python", "Postrider, HTTP",
+                          "Postrider, C++"]
 BLOCKS = [
     Block("jobs", list(WORKERS), jobs, once=DEFAULTS_WITHOUT_GOALS, goals=[
         Goal("jobs", "per_s", "Postrider, Go, tuned", ["graphile-worker, tuned"]),
@@ -99,7 +100,7 @@ BLOCKS = [
         Goal("jobs", "per_s", "Postrider, Python, tuned", ["Procrastinate, tuned"], "5 or more"),
         Goal("jobs", "per_s", "Postrider, HTTP, tuned", ["River, tuned"]),
         Goal("jobs", "per_s", "Postrider, Go, tuned", ["River, tuned"], "1.05 or more")]),
-    Block("job_latency", ["Postrider, TypeScript", "graphile-worker"], job_latency, goals=[
+    Block("job_latency", ["Postrider, C++", "Postrider, TypeScript", "graphile-worker"], job_latency, goals=[
         Goal("median job latency", "p50_ms", "Postrider, TypeScript", ["graphile-worker"], "1 or less")]),
     Block("held_snapshot", list(ONE_AT_A_TIME), held_snapshot, once=list(ONE_AT_A_TIME), goals=[
         Goal("time per job under a held snapshot", "slowdown", "Postrider, Python", [], "1.5 or less")]),

@@ -184,6 +184,13 @@ class PostriderWorker(Worker):
         return f"postrider_enqueue('bench', 'noop', {payload(a, n)})"
 
 
+class EmbeddedCpp(PostriderWorker):
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        settings = [word for setting in self.settings.items() for word in setting]
+        program = POSTRIDER.parents[1] / "bench/bench-worker"
+        return [stack.enter_context(Process("worker", program, db, count, *settings))]
+
+
 class GoClient(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         return [stack.enter_context(Process("worker", BIN / "client", *flags(db=db, expect=count, **self.settings)))]
@@ -213,6 +220,8 @@ class OverHttp(PostriderWorker):
 
 
 WORKERS: dict[str, Worker] = {
+    "Postrider, C++": EmbeddedCpp(),
+    "Postrider, C++, tuned": EmbeddedCpp({"worker.concurrency": 500}),
     "Postrider, Go": GoClient(),
     "Postrider, Go, tuned": GoClient({"concurrency": 1000}),
     "Postrider, TypeScript": TypeScriptClient(),

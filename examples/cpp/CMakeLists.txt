@@ -12,22 +12,29 @@ function(postrider_example name)
   add_executable(example_${name} ${arg_SOURCES})
   postrider_compile_flags(example_${name})
   postrider_resolve_targets(targets ${arg_DEPENDS})
-  target_link_libraries(example_${name} PRIVATE postrider_examples_common ${targets})
+  target_link_libraries(example_${name} PRIVATE postrider_examples_database ${targets})
   set_target_properties(example_${name} PROPERTIES
     OUTPUT_NAME ${name}
     RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples")
 endfunction()
 
-add_library(postrider_examples_common STATIC
+add_library(postrider_examples_database STATIC
   common/database.hpp common/database.cpp
-  common/http.hpp common/http.cpp
-  common/http_publisher.hpp common/http_publisher.cpp
   common/shop_scene.hpp common/shop_scene.cpp)
-postrider_compile_flags(postrider_examples_common)
-target_include_directories(postrider_examples_common PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(postrider_examples_common
+postrider_compile_flags(postrider_examples_database)
+target_include_directories(postrider_examples_database PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
+target_link_libraries(postrider_examples_database
   PUBLIC postrider::engine postrider::store_sqlite
-  PRIVATE postrider_dep_boost postrider_dep_sqlite3 Threads::Threads)
+  PRIVATE postrider_dep_sqlite3)
+
+# This adds HTTP, which is slow to compile, so the demo does without it.
+add_library(postrider_examples_common STATIC
+  common/http.hpp common/http.cpp
+  common/http_publisher.hpp common/http_publisher.cpp)
+postrider_compile_flags(postrider_examples_common)
+target_link_libraries(postrider_examples_common
+  PUBLIC postrider_examples_database
+  PRIVATE postrider_dep_boost Threads::Threads)
 
 postrider_example(dual_write SOURCES dual_write/dual_write.cpp)
 postrider_example(outbox SOURCES outbox/outbox.cpp DEPENDS publisher_file)
@@ -58,30 +65,18 @@ if(TARGET postrider_store_postgres AND TARGET postrider_publisher_http AND POSTR
       order_service/databases.hpp order_service/databases.cpp
       order_service/main.cpp
       order_service/network.hpp order_service/network.cpp
-    DEPENDS saga store_postgres consumer_amqp publisher_amqp publisher_http postrider_dep_libpq)
+    DEPENDS saga store_postgres consumer_amqp publisher_amqp publisher_http postrider_dep_libpq
+            postrider_examples_common)
 endif()
 
-postrider_example(embedded_worker
-  SOURCES jobs/embedded_worker.cpp
-  DEPENDS runner_thread postrider_dep_json)
-
-add_library(postrider_examples_delivery STATIC
-  delivery/packing_desk.hpp delivery/packing_desk.cpp)
-postrider_compile_flags(postrider_examples_delivery)
-target_link_libraries(postrider_examples_delivery PUBLIC postrider_examples_common)
-postrider_example(delivery SOURCES delivery/main.cpp DEPENDS postrider_examples_delivery)
-if(POSTRIDER_HAS_RABBITMQ)
-  target_link_libraries(example_delivery PRIVATE postrider::consumer_amqp)
-  target_compile_definitions(example_delivery PRIVATE EXAMPLES_WITH_RABBITMQ=1)
+if(NOT TARGET postrider_application)
+  return()
 endif()
 
-postrider_example(demo
-  SOURCES
-    demo/books.hpp demo/books.cpp
-    demo/demo.cpp
-    demo/relay_pass.hpp demo/relay_pass.cpp
-    demo/service.hpp demo/service.cpp
-    demo/story.hpp demo/story.cpp
-  DEPENDS postrider_examples_delivery publisher_memory)
-# It starts them.
-add_dependencies(example_demo example_shop example_delivery)
+postrider_example(delivery SOURCES delivery/main.cpp DEPENDS application)
+postrider_example(demo SOURCES demo/demo.cpp demo/services.hpp DEPENDS application)
+if(TARGET postrider_store_postgres AND TARGET postrider_dep_pqxx)
+  postrider_example(orders SOURCES orders/main.cpp DEPENDS application postrider_dep_pqxx)
+  # It uses what every version of libpqxx has, and version 7.10 deprecates that.
+  target_compile_options(example_orders PRIVATE -Wno-deprecated-declarations)
+endif()

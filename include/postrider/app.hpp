@@ -10,8 +10,8 @@
 ///     app.run(stop_token);
 ///
 /// A handler's first parameter may be a transaction: `PGconn*`, `sqlite3*`, `MYSQL*`,
-/// `const Transaction&`, or `pqxx::work&` with postrider/app/pqxx.hpp. The app opens it, and commits
-/// it with a receipt if the handler succeeds, so what the handler writes takes effect once.
+/// `const Transaction&`, or `pqxx::work&` with postrider/app/pqxx.hpp. The app opens it, and
+/// commits it with a receipt if the handler succeeds, so what the handler writes takes effect once.
 ///
 /// Handlers run on several threads at once. One that throws is retried, unless it throws an
 /// `Exception` that no retry can mend. It can also return a `JobOutcome`, such as `fail`. A

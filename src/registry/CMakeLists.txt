@@ -18,9 +18,12 @@ endmacro()
 postrider_register_backend(store_sqlite POSTRIDER_REGISTRY_SQLITE)
 postrider_register_backend(store_postgres POSTRIDER_REGISTRY_POSTGRES)
 postrider_register_backend(store_mariadb POSTRIDER_REGISTRY_MARIADB)
-postrider_register_backend(runner_exec POSTRIDER_REGISTRY_EXEC)
-postrider_register_backend(runner_stdio POSTRIDER_REGISTRY_EXEC)
-postrider_register_backend(runner_http POSTRIDER_REGISTRY_HTTP)
+# Only the program runs handlers in other processes.
+if(POSTRIDER_BUILD_PROGRAM)
+  postrider_register_backend(runner_exec POSTRIDER_REGISTRY_EXEC)
+  postrider_register_backend(runner_stdio POSTRIDER_REGISTRY_EXEC)
+  postrider_register_backend(runner_http POSTRIDER_REGISTRY_HTTP)
+endif()
 
 # For the IAM tokens of Amazon RDS.
 if(TARGET postrider_broker_aws)

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A destination of one's own: events as HTTP requests to a service on this machine. An example of
-/// the seam in postrider/publisher.hpp, and what `make demo` delivers with.
+/// the seam in postrider/publisher.hpp.
 ///
 /// An event is `POST <target>` with the payload as body and the rest in headers, percent-encoded:
 ///     Content-Type, Postrider-Id, Postrider-Seq, Postrider-Type,

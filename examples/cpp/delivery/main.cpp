@@ -1,104 +1,69 @@
-// A delivery service with a database of its own. It takes the shop's events over HTTP or from a
-// queue of RabbitMQ, each once in effect, however often it comes:
+// A delivery service with a database of its own. It takes the shop's events from a broker, and each
+// has its effect once, however often it arrives:
 //
-//     delivery --database delivery.db --port 8081
 //     delivery --database delivery.db --from amqp://localhost
 
-#include <chrono>
-#include <future>
 #include <iostream>
+#include <string>
+#include <thread>
 
-#include <postrider/consumer/amqp.hpp>
-#include <postrider/receiver.hpp>
+#include <postrider/app.hpp>
 
-#include "common/http.hpp"
-#include "common/http_publisher.hpp"
+#include "common/database.hpp"
 #include "common/options.hpp"
+#include "common/order_events.hpp"
 #include "common/stop_request.hpp"
-#include "delivery/packing_desk.hpp"
 
+namespace examples {
 namespace {
 
-using examples::delivery::PackingDesk;
+constexpr const char* delivery_tables =
+    "CREATE TABLE IF NOT EXISTS parcels (order_id INTEGER, item TEXT, status TEXT);"
+    "CREATE TABLE IF NOT EXISTS effects (n INTEGER PRIMARY KEY, order_id INTEGER, type TEXT)";
 
-int status_of(const postrider::Error& error) {
-  std::cerr << "delivery: " << describe(error) << std::endl;
-  return error.disposition == postrider::Disposition::reject ? 422 : 503;
+template <class OrderEvent>
+void move_parcel(sqlite3* db, const OrderEvent& event, const std::string& status) {
+  run_statement(db, "UPDATE parcels SET status = ? WHERE order_id = ?", {status, event.orderId});
+  run_statement(db, "INSERT INTO effects (order_id, type) VALUES (?, ?)",
+                {event.orderId, std::string(postrider::event_name<OrderEvent>())});
 }
 
-examples::HttpResponse take(PackingDesk& desk, const examples::HttpRequest& request) {
-  if (request.method != "POST" || request.target != "/events") return {404, "{}\n", {}};
-  const auto event = examples::event_of(request);
-  if (!event) return {status_of(event.error()), "{}\n", {}};
-  const auto received = desk.receive(event.value());
-  if (!received) return {status_of(received.error()), "{}\n", {}};
-  return {200, "{\"result\":\"" + std::string(to_string(received.value())) + "\"}\n", {}};
-}
+void deliver(const Options& given) {
+  const auto path = given.required("--database");
+  const auto broker = given.required("--from");
+  const auto queue = given.text("--queue", "delivery");
+  // [receive]
+  postrider::App app({.store = "sqlite:" + path,
+                      .settings = {{"receive.from", broker},
+                                   {"receive.from_queue", queue},
+                                   {"receive.consumer", "packing-desk"}}});
+  app.message([](sqlite3* db, const OrderPlaced& order) {
+    run_statement(db, "INSERT INTO parcels VALUES (?, ?, 'new')", {order.orderId, order.item});
+    move_parcel(db, order, "packed");
+  });
+  app.message([](sqlite3* db, const OrderPaid& order) { move_parcel(db, order, "ready"); });
+  // [receive]
+  app.message(
+      [](sqlite3* db, const OrderShipped& order) { move_parcel(db, order, "handed over"); });
+  app.migrate();
+  Database(path).script(delivery_tables);
 
-void serve(PackingDesk& desk, int port) {
-  examples::HttpServerOptions options;
-  options.port = port;
-  options.most_body_bytes = examples::most_http_payload_bytes;
-  examples::HttpServer server(options, [&](const auto& request) { return take(desk, request); });
-  std::cout << "delivery: listening on http://127.0.0.1:" << server.port() << std::endl;
-  server.run();
+  StopRequest signal;
+  const std::jthread background([&](const std::stop_token& stop) { app.run(stop); });
+  std::cout << "delivery: reading the queue " << queue << std::endl;
+  signal.wait();
 }
-
-#if EXAMPLES_WITH_RABBITMQ
-class ErrorLog final : public postrider::Observer {
-  void notice(const postrider::Notice& notice) override {
-    std::cerr << "delivery: " << to_string(notice.kind) << ' ' << notice.code << std::endl;
-  }
-};
-
-void run_until_signal(postrider::Receiver& receiver) {
-  examples::StopRequest signal;
-  std::stop_source stop;
-  auto running = std::async(std::launch::async, [&] { return receiver.run(stop.get_token()); });
-  while (running.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
-    if (signal.came()) stop.request_stop();
-  }
-  if (const auto ran = running.get(); !ran) throw std::runtime_error(describe(ran.error()));
-}
-
-void consume(PackingDesk& desk, const examples::Options& given) {
-  if (given.has("--without-inbox")) throw examples::UsageError("--from always uses the inbox");
-  postrider::AmqpSourceOptions queue;
-  queue.url = given.required("--from");
-  queue.queue = given.text("--queue", "delivery");
-  postrider::ReceiverOptions options;
-  options.consumer = "packing-desk";
-  options.source = "shop";
-  ErrorLog log;
-  postrider::Receiver receiver(options, postrider::make_amqp_consumer(queue), desk.inbox(), log);
-  std::cout << "delivery: reading the queue " << queue.queue << std::endl;
-  run_until_signal(receiver);
-}
-#else
-void consume(PackingDesk& /*desk*/, const examples::Options& /*given*/) {
-  throw examples::UsageError("--from: this build has no RabbitMQ");
-}
-#endif
 
 }  // namespace
+}  // namespace examples
 
 int main(int argc, char** argv) {
   try {
-    const examples::Options options(argc, argv, {"--database", "--port", "--from", "--queue"},
-                                    {"--without-inbox"});
-    const auto trust =
-        options.has("--without-inbox") ? PackingDesk::Trust::luck : PackingDesk::Trust::inbox;
-    PackingDesk desk(options.required("--database"), trust);
-    if (options.has("--from")) {
-      consume(desk, options);
-    } else {
-      serve(desk, options.port("--port"));
-    }
+    examples::deliver({argc, argv, {"--database", "--from", "--queue"}, {}});
     return 0;
   } catch (const examples::UsageError& error) {
     std::cerr << "delivery: " << error.what()
-              << ". Usage: delivery --database FILE [--port PORT | --from amqp://… "
-                 "[--queue NAME]] [--without-inbox]\n";
+              << ". Usage: delivery --database FILE --from URL [--queue NAME]\n";
     return 64;
   } catch (const std::exception& error) {
     std::cerr << "delivery: " << error.what() << '\n';

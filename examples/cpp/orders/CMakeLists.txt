@@ -17,3 +17,5 @@ pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx)
 
 add_executable(orders main.cpp schema.sql)
 target_link_libraries(orders PRIVATE postrider::app PkgConfig::PQXX)
+# main.cpp uses what every version of libpqxx has, and version 7.10 deprecates that.
+target_compile_options(orders PRIVATE -Wno-deprecated-declarations)

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// How `App` reads the parameters of a handler and erases their types. Applications need none of it.
+/// How `App` reads the parameters of a handler and erases their types. It is for `App` only.
 
 #include <concepts>
 #include <functional>

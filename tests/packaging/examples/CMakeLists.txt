@@ -21,13 +21,6 @@ postrider_test(shop_example_test
   DEPENDS postrider_examples_common test_servers)
 add_dependencies(shop_example_test example_shop)
 
-postrider_test(embedded_worker_test
-  SOURCES
-    example_service.hpp example_service.cpp
-    embedded_worker_test.cpp
-  DEPENDS postrider_examples_common test_servers)
-add_dependencies(embedded_worker_test example_embedded_worker)
-
 if(TARGET postrider_publisher_conformance)
   postrider_test(http_publisher_test
     SOURCES http_publisher_test.cpp

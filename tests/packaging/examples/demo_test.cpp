@@ -33,17 +33,17 @@ class Demo : public ::testing::Test {
  protected:
   Demo() {
     std::filesystem::create_directory(temporary_);
+    std::filesystem::create_symlink(example("demo"), program_);
     shop_.variables["TMPDIR"] = temporary_;
   }
 
   [[nodiscard]] Finished run(std::vector<std::string> words = {}) {
-    words.insert(words.begin(), example("demo"));
+    words.insert(words.begin(), program_);
     return shop_.run_program(words);
   }
   [[nodiscard]] Finished interrupt_by(int number) {
-    Running demo(shop_.path(""), {example("demo")}, shop_.variables, {},
+    Running demo(shop_.path(""), {program_}, shop_.variables, {},
                  shop_.path(".run-interrupted-" + std::to_string(++interruptions_)));
-    // One service runs by then, and the other one starts.
     EXPECT_TRUE(demo.prints("3. The delivery service starts"));
     demo.signal(number);
     return demo.finish();
@@ -55,6 +55,8 @@ class Demo : public ::testing::Test {
 
   Workshop shop_;
   const std::filesystem::path temporary_ = shop_.path("tmp");
+  // The demo forks, so all its processes have this name, which contains that of the folder.
+  const std::string program_ = temporary_.string() + "-demo";
   int interruptions_ = 0;
 };
 
@@ -69,8 +71,8 @@ TEST_F(Demo, ends_by_itself_with_every_promise_kept_and_reads_as_its_golden_tran
 TEST_F(Demo, tells_of_a_broken_promise_in_words_and_by_its_exit_code) {
   const auto demo = run({"--without-inbox"});
   EXPECT_EQ(demo.code, 1) << demo.err;
-  EXPECT_THAT(demo.out, HasSubstr("BROKEN: a copy had its effect again"));
-  EXPECT_THAT(demo.out, HasSubstr("BROKEN: an order has several"));
+  EXPECT_THAT(demo.out, HasSubstr("BROKEN  One event arrived twice, and each took effect once."));
+  EXPECT_THAT(demo.out, HasSubstr("held    Every committed event arrived."));
   expect_nothing_is_left();
 }
 

@@ -128,8 +128,8 @@ TEST_F(ShopWithRabbitmq, A_message_that_can_never_be_taken_is_set_aside_and_hold
   EXPECT_EQ(workshop_.run({"relay"}).code, 0);
 
   ASSERT_TRUE(eventually([&] { return effects() >= 1; }));
-  EXPECT_TRUE(eventually(
-      [&] { return delivery_->output().find("invalid_argument") != std::string::npos; }));
+  EXPECT_TRUE(
+      eventually([&] { return delivery_->output().find("invalid_payload") != std::string::npos; }));
   EXPECT_THAT(delivery_->output(), ::testing::Not(::testing::HasSubstr("4711")))
       << "a payload stands in no log";
   EXPECT_EQ(effects_by_order().size(), 1U);

@@ -77,6 +77,25 @@ package_project(an_application_by_fetch_content fetched PART library
 set_tests_properties(package.an_application_by_fetch_content
                      PROPERTIES FIXTURES_REQUIRED "package;repository")
 
+# The order service, with each way to get the library. What was built then places some orders.
+if(TARGET example_orders)
+  set(orders ../../../examples/cpp/orders PART library)
+  set(place_orders
+    TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
+    ORDERS=orders /usr/bin/python3 -B -m unittest orders_test.OnPostgres.test_it_runs_until_sigterm)
+  set(without_others SQLITE MARIADB KAFKA NATS REDIS RABBITMQ HTTP)
+  list(TRANSFORM without_others REPLACE ".+" "-DPOSTRIDER_WITH_\\0=OFF")
+  package_project(the_order_service_by_find_package ${orders} ${place_orders})
+  package_project(the_order_service_by_fetch_content ${orders}
+    "-DPOSTRIDER_GIT_URL=file://${work}/repository" ${without_others} ${place_orders})
+  set_property(TEST package.the_order_service_by_fetch_content
+               APPEND PROPERTY FIXTURES_REQUIRED repository)
+  foreach(way IN ITEMS find_package fetch_content)
+    postrider_use_servers(package.the_order_service_by_${way} postgres)
+  endforeach()
+endif()
+
 # An optional library that is only half installed switches its feature off.
 package_test(a_half_installed_library_switches_its_feature_off PART library
   "${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${CMAKE_CURRENT_SOURCE_DIR}/half_installed"

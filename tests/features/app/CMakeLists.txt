@@ -1,0 +1,29 @@
+# Postrider inside a C++ service.
+postrider_test_folder()
+
+postrider_test(app_test
+  ONE_PROCESS ON
+  SOURCES app_test.cpp
+  DEPENDS application test_servers)
+if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
+  target_sources(app_test PRIVATE app_guide_test.cpp)
+  target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx)
+  target_compile_definitions(app_test PRIVATE APP_TEST_POSTGRES)
+  target_compile_options(app_test PRIVATE -Wno-deprecated-declarations)
+  postrider_use_servers(app_test postgres)
+endif()
+if(TARGET postrider_test_mariadb_database)
+  target_link_libraries(app_test PRIVATE postrider::test_mariadb_database)
+  target_compile_definitions(app_test PRIVATE APP_TEST_MARIADB)
+  postrider_test_on_mysql(app_test "*/mariadb")
+  set_property(TEST app_test APPEND PROPERTY ENVIRONMENT "GTEST_FILTER=-*/mariadb")
+  add_test(NAME mariadb/app_test COMMAND app_test --gtest_filter=*/mariadb)
+  postrider_part(mariadb mariadb/app_test)
+  postrider_use_servers(mariadb/app_test mariadb)
+endif()
+
+if(TARGET example_orders)
+  postrider_database_test(orders_test.OnPostgres.test_it_runs_until_sigterm)
+  postrider_database_test(orders_test.OnPostgres.test_each_effect_happens_once_under_kills PART faults)
+  postrider_label_needs(app example_orders)
+endif()

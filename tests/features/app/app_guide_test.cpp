@@ -1,0 +1,133 @@
+// The C++ code of the README and the guides, on libpqxx.
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include <gtest/gtest.h>
+
+#include <postrider/app/pqxx.hpp>
+#include <postrider/testing/app.hpp>
+
+#include "stores/postgres_database.hpp"
+#include "support/patience.hpp"
+#include "support/servers/loopback.hpp"
+
+namespace guide {
+namespace {
+
+using namespace std::chrono_literals;
+
+// [event-type]
+struct OrderPlaced {
+  std::int64_t id = 0;
+};
+POSTRIDER_EVENT(OrderPlaced, "order.placed", id)
+// [event-type]
+
+// [job-type]
+struct Mail {
+  std::string to;
+};
+POSTRIDER_STRUCT(Mail, to)
+inline const postrider::JobType<Mail> send_mail{"mail:send", {.queue = "mail"}};
+// [job-type]
+
+// [retries]
+inline const postrider::JobType<> build_report{
+    "report:build",
+    {.max_attempts = 10, .backoff = postrider::RetryBackoff{.initial = 5s}, .timeout = 2min}};
+// [retries]
+
+void place_order(pqxx::connection& db) {
+  // [place-order]
+  pqxx::work tx(db);
+  tx.exec("INSERT INTO orders VALUES (17)");
+  postrider::add(tx, OrderPlaced{17}, {.aggregate = {"order", "17"}});
+  postrider::enqueue(tx, send_mail, {"ada@example.org"});
+  tx.commit();  // The order, its event and its job are stored together, or not at all.
+  // [place-order]
+}
+
+struct Mailer {
+  void send(const std::string& to) { sent += to == "ada@example.org" ? 1 : 0; }
+  std::atomic<int> sent = 0;
+};
+
+void serve(const std::string& config_file, Mailer& mailer, const std::stop_token& stop) {
+  // [app]
+  postrider::App app(postrider::load_config(config_file));
+  app.job(send_mail, [&](const Mail& mail) { mailer.send(mail.to); });
+  // [app]
+  // [message]
+  app.message([](pqxx::work& tx, const OrderPlaced& order) {  // It takes effect once.
+    tx.exec_params("INSERT INTO invoices VALUES ($1)", order.id);
+  });
+  // [message]
+  // [schedule]
+  app.schedule(send_mail, {"0 8 * * MON", "Europe/Berlin"}, {"team@example.org"});
+  // [schedule]
+  // [app]
+  app.run(stop);
+  // [app]
+}
+
+class AppGuide : public ::testing::Test {
+ public:
+  void SetUp() override {
+    POSTRIDER_NEEDS_POSTGRES();
+    database.emplace();
+    url = "postgresql://postgres@127.0.0.1:" + std::to_string(database->server().port()) + "/" +
+          database->name();
+    sql = database->open_session();
+    sql->run("CREATE TABLE orders (id bigint); CREATE TABLE invoices (id bigint)");
+  }
+
+  std::optional<postrider::testing::PostgresDatabase> database;
+  std::unique_ptr<postrider::testing::PostgresSession> sql;
+  std::string url;
+  Mailer mailer;
+};
+
+TEST_F(AppGuide, An_order_gets_its_mail_and_its_invoice) {
+  const postrider::testing::TemporaryFolder folder("guide");
+  const auto file = folder.write("postrider.toml", "store = '" + url + "'\nlog.level = 'error'");
+  pqxx::connection db(url);
+  place_order(db);
+  const std::jthread running([&](const std::stop_token& stop) { serve(file, mailer, stop); });
+  EXPECT_TRUE(postrider::testing::comes_true(
+      [&] { return mailer.sent == 1 && sql->run("SELECT sum(id) FROM invoices") == "17"; }));
+  EXPECT_EQ(sql->run("SELECT time_zone FROM outbox_job_schedules"), "Europe/Berlin");
+}
+
+TEST_F(AppGuide, A_handler_is_tested_in_three_lines) {
+  postrider::App app({.store = url});
+  app.message([](pqxx::work& tx, const OrderPlaced&) {
+    // [enqueue]
+    postrider::enqueue(tx, send_mail, {"ada@example.org"}, {.delay = 1h});
+    // [enqueue]
+  });
+  // [test]
+  app.transact([](pqxx::work& tx) { postrider::add(tx, OrderPlaced{17}); });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(postrider::testing::enqueued(app, send_mail).at(0).to, "ada@example.org");
+  // [test]
+
+  pqxx::connection db(url);
+  pqxx::work tx(db);
+  // [unique]
+  const auto first = postrider::enqueue(tx, build_report, {.unique_key = "sales"});
+  const auto second = postrider::enqueue(tx, build_report, {.unique_key = "sales"});  // skipped
+  // [unique]
+  // [cancel]
+  const bool was_open = postrider::cancel_job(tx, first.id);
+  // [cancel]
+  EXPECT_TRUE(second.skipped && was_open);
+  EXPECT_EQ(postrider::testing::emitted<OrderPlaced>(tx).at(0).id, 17);
+}
+
+}  // namespace
+}  // namespace guide

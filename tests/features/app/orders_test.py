@@ -1,0 +1,56 @@
+"""The order service of examples/cpp/orders, with no `postrider` process beside it."""
+
+import collections
+import os
+import random
+import time
+from pathlib import Path
+
+import administered
+from own_servers import BUILD, eventually
+
+SOURCE = Path(__file__).parents[3] / "examples/cpp/orders"
+ORDERS = Path(os.environ.get("ORDERS", BUILD / "examples/orders")).resolve()
+
+
+class OnPostgres(administered.OnPostgres):
+    def use(self, database):
+        """The replicas create Postrider's tables themselves."""
+        self.sql = self.enterContext(database.session())
+        self.sql.run((SOURCE / "schema.sql").read_text())
+        self.configure(f'store = "{database.url()}"')
+
+    def await_entries(self, wanted):
+        while (seen := self.sql.count("ledger")) < wanted:  # Each wait ends at the next progress.
+            eventually(lambda seen=seen: self.sql.count("ledger") > seen, 0.1)
+
+    def assert_each_effect_once(self, orders, replicas):
+        self.await_entries(4 * orders)
+        eventually(lambda: self.sql.count("saga_instances WHERE state IN ('completed', 'compensated')") == orders, 0.2)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'dispatched'") == 0, 0.2)
+        for replica in replicas:
+            eventually(lambda replica=replica: "app_started" in replica.log())
+            self.stop(replica)
+        expected = [(order, entry) for order in range(1, orders + 1)
+                    for entry in ("invoiced", "counted", "reserved", "charged" if order % 10 else "released")]
+        self.assertEqual(collections.Counter(self.sql.run("SELECT * FROM ledger")), collections.Counter(expected))
+        self.assertEqual(self.sql.count("outbox_deliveries WHERE status IN ('failed', 'held')"), 0)
+
+    def test_it_runs_until_sigterm(self):
+        self.assertLessEqual(len((SOURCE / "main.cpp").read_text().splitlines()), 80)
+        self.assert_each_effect_once(10, [self.start("10", program=ORDERS) for _ in range(2)])
+
+    def test_each_effect_happens_once_under_kills(self):
+        orders, kills, seed = 1000, 20, random.randrange(10**6)
+        print(f"seed {seed}")
+        chance = random.Random(seed)
+        replicas = [self.start(str(orders), program=ORDERS) for _ in range(2)]
+        for kill in range(1, kills + 1):
+            self.await_entries(4 * orders * kill // (kills + 1))
+            time.sleep(chance.uniform(0, 0.05))
+            victim = replicas.pop(chance.randrange(2))
+            self.assertIsNone(victim.poll(), victim.log())
+            victim.kill()
+            victim.wait()
+            replicas.append(self.start(str(orders), program=ORDERS))
+        self.assert_each_effect_once(orders, replicas)
