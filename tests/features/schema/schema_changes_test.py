@@ -106,7 +106,13 @@ class Postgres(EveryServer, administered.OnPostgres):
 
 
 class Mariadb(EveryServer, administered.OnMariadb):
-    pass
+    def test_the_rebuild_of_a_table_with_jobs_is_announced(self):
+        self.cli("migrate", "--down-to", "21")
+        self.cli("job", "enqueue", "ship")
+        for is_pending in (True, False):
+            change = self.start("migrate")
+            self.assertEqual(change.wait(PATIENCE), 0, change.log())
+            self.assertEqual("step 022 rebuilds" in change.log(), is_pending)
 
 
 class Mysql(EveryServer, administered.OnMysql):

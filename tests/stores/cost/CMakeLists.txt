@@ -10,6 +10,7 @@ postrider_suite(cost_suite
     job_costs.cpp
     relay_costs.cpp
     schedule_costs.cpp
+    status_costs.cpp
     ../../conformance/store_builders.cpp
   DEPENDS base core features store_adoption store_sql values)
 
@@ -45,3 +46,8 @@ if(TARGET postrider_store_mariadb)
   postrider_test_on_mysql(mariadb_cost_test "*-Large/*:*_without_statistics/*")
   set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()
+
+postrider_database_test(trips_test.OnPostgres)
+postrider_database_test(trips_test.OnMysql)
+postrider_database_test(trips_test.OnMariadb PART mariadb)
+postrider_python_test(estimates_test)
