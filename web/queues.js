@@ -25,7 +25,7 @@ export function queuesOf(status) {
   for (const work of status?.backlogs.filter(({ feature }) => feature === 'jobs') ?? []) {
     Object.assign(entry(work.name), { workers: work.workers, unattended: work.unattended, wait_ms: work.oldest_age_ms });
   }
-  return [...queues.values()].map((queue) => ({ ...queue, ...sumsOf(queue.names) }))
+  return [...queues.values()].map((queue) => ({ ...queue, ...sumsOf(queue.names), estimated: status.estimated }))
     .sort((a, b) => a.queue.localeCompare(b.queue));
 }
 
@@ -69,11 +69,12 @@ export function queueTiles(queues) {
   const wait = Math.max(0, ...queues.map((each) => each.wait_ms ?? 0));
   const served = queues.filter((each) => each.workers).length;
   const workers = queues.length === 1 ? counted(queues[0].workers, 'worker') : `${served} of ${queues.length} queues served`;
+  const about = queues.some((each) => each.estimated) ? 'about ' : '';
   return h('div', { class: 'tiles' },
     tile('Due jobs', number(due), `${number(delayed)} more delayed`),
     tile('Longest wait', duration(wait), 'of a job that is due', queues.some(isBehind)),
     tile('Running', number(dispatched), workers, queues.some((each) => each.unattended)),
-    tile('Failed jobs', number(failed), `${number(completed)} completed`, failed > 0));
+    tile('Failed jobs', number(failed), `${about}${number(completed)} completed`, failed > 0));
 }
 
 /** The server leaves out the intervals in which nothing has happened. */
