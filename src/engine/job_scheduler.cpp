@@ -48,10 +48,12 @@ Error with_scheduler_advice(Error error) {
 }  // namespace
 
 JobScheduler::JobScheduler(std::function<std::unique_ptr<Database>()> connect,
-                           milliseconds heartbeat, Observer& observer)
+                           milliseconds heartbeat, Observer& observer,
+                           std::shared_ptr<TableReader> reader)
     : Service("job_schedules"),
       connect_(std::move(connect)),
       observer_(observer),
+      reader_(std::move(reader)),
       interval_(std::clamp(2 * heartbeat, milliseconds(250), milliseconds(10'000))) {}
 
 void JobScheduler::declare(std::string_view json) {
@@ -135,6 +137,14 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
     done = renew(*database);  // If an application holds one row, the others still fire.
     renew_at_ = context.now() + interval_ / 2;
   }
+  if (std::exchange(is_idle_, false) && reader_ && done) {
+    const auto any = Tables(reader_, scheduler_timeout)
+                         .values<std::int64_t>("job_schedules_any_upcoming",
+                                               {{":within_ms", std::int64_t{interval_.count()}}});
+    if (!any && !is_table_unavailable(any.error())) return any.error();
+    is_idle_ = any && any->empty();
+    if (is_idle_) return interval_;
+  }
   auto upcoming = transact(*database, Deadline::after(scheduler_timeout),
                            [&](Tables& tables) { return read_upcoming(tables); });
   // A role that was granted before the upgrade cannot read the table. If there are schedules,
@@ -142,6 +152,7 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
   if (!upcoming && declared_.empty() && is_table_unavailable(upcoming.error()))
     return problem_retry_interval;
   if (!upcoming) return upcoming.error();
+  is_idle_ = upcoming->is_idle;
   auto wait = upcoming->wait;
   const auto stop_at = context.now() + interval_;
   auto& due = upcoming->due;
@@ -170,6 +181,8 @@ Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(Tables& tables) const
   const auto now = POSTRIDER_TRY(tables.now());
   const auto found = POSTRIDER_TRY(tables.select<std::string, Timestamp, std::optional<Timestamp>>(
       "job_schedules_upcoming", {{":before", now + interval_}}));
+  // Only there does a transaction cost more statements than a read.
+  upcoming.is_idle = found.empty() && tables.dialect() == SqlDialect::postgres;
   for (const auto& [name, next_at, declared_until] : found) {
     if (declared_until &&
         !std::ranges::binary_search(declared_, name, {}, &tables::JobSchedule::name)) {

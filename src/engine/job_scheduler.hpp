@@ -27,9 +27,10 @@ namespace postrider::engine {
 /// It holds no connection between its steps.
 class JobScheduler final : public service::Service {
  public:
+  /// With `reader`, a poll that finds nothing needs no transaction.
   /// Ownership: borrows `observer`.
   JobScheduler(std::function<std::unique_ptr<Database>()> connect, milliseconds heartbeat,
-               Observer& observer);
+               Observer& observer, std::shared_ptr<TableReader> reader = nullptr);
 
   /// Takes the `schedules` of a handler's `hello`. Thread safety: any thread. Blocking: never.
   void declare(std::string_view json);
@@ -45,6 +46,7 @@ class JobScheduler final : public service::Service {
   struct Upcoming {
     std::vector<std::string> due;
     milliseconds wait{0};  ///< until the next one is due
+    bool is_idle = false;
   };
 
   Result<void> take_declarations();
@@ -58,6 +60,8 @@ class JobScheduler final : public service::Service {
 
   const std::function<std::unique_ptr<Database>()> connect_;
   Observer& observer_;
+  const std::shared_ptr<TableReader> reader_;
+  bool is_idle_ = false;  // The last poll has found no schedule that is due soon.
   const milliseconds interval_;
   const std::unique_ptr<Random> random_ = system_random();
   IdGenerator ids_{system_clock(), *random_};

@@ -34,10 +34,13 @@ void WaitLane::stop() {
 
 void WaitLane::run() {
   while (!stopping()) {
-    if (!store_.await_work(queues_, Deadline::after(longest_wait))) {
+    const auto deadline = Deadline::after(longest_wait);
+    if (!store_.await_work(queues_, deadline)) {
       pause();
       continue;
     }
+    // A fetch after a wake-up costs more than a poll, and the worker has polled meanwhile.
+    if (deadline.passed() && pause_ < longest_wait) continue;
     woken_ = true;
     tell_();
   }

@@ -52,6 +52,12 @@ WHERE s.next_at <= :before
 ORDER BY s.next_at, s.name
 LIMIT 10000;
 
+-- name: job_schedules_any_upcoming
+-- A row if any is due within :within_ms. Index: outbox_job_schedules_next.
+SELECT 1
+WHERE (SELECT min(s.next_at) FROM {schema}{prefix}outbox_job_schedules AS s)
+  <= {now_plus_ms :within_ms};
+
 -- name: job_schedules_get
 -- Primary key.
 SELECT s.name, s.cron, s.time_zone, s.job, s.queue, s.options, s.payload

@@ -25,7 +25,8 @@ Runtime::Runtime(const Session& session, const Monitoring& monitoring)
       telemetry_(session.settings(), monitoring.log, session.failures()),
       observer_(telemetry_, monitoring.metrics, monitoring.health),
       scheduler_(std::make_shared<engine::JobScheduler>(
-          session.backend().saga_store, session.settings().worker.heartbeat, observer_)) {}
+          session.backend().saga_store, session.settings().worker.heartbeat, observer_,
+          session.backend().table_reader())) {}
 
 void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler) {
   add_service(backlog_watch_service(session_.settings(), sampler, telemetry_));

@@ -134,8 +134,18 @@ class SqlTableReader final : public TableReader {
 
   [[nodiscard]] SqlDialect dialect() const override { return session_.dialect(); }
   Result<SqlAnswer> select(const SqlCall& call, Deadline deadline) override {
-    auto answers = POSTRIDER_TRY(select_all({&call, 1}, deadline));
-    return std::move(answers.front());
+    // A poll that has just found nothing in a read-only transaction is repeated without one.
+    const bool is_poll = std::exchange(found_nothing_, {}) == call.text;
+    SqlAnswer answer;
+    if (is_poll && dialect() == SqlDialect::postgres) {
+      POSTRIDER_TRY(connection_->ready(deadline));
+      answer = POSTRIDER_TRY(session_.run(call));
+    } else {
+      auto answers = POSTRIDER_TRY(select_all({&call, 1}, deadline));
+      answer = std::move(answers.front());
+    }
+    if (answer.rows.empty()) found_nothing_ = call.text;
+    return answer;
   }
   Result<std::vector<SqlAnswer>> select_all(std::span<const SqlCall> calls,
                                             Deadline deadline) override {
@@ -148,6 +158,7 @@ class SqlTableReader final : public TableReader {
  private:
   SharedConnection connection_;
   DecodeProgress decode_;
+  std::string found_nothing_;  // the text of the last statement, if it returned no row
   PortableSession session_{*connection_};
 };
 

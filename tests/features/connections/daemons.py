@@ -4,8 +4,14 @@ import base64
 import contextlib
 import hmac
 import http.client
+import os
+import pathlib
+import shutil
+import signal
 import socket
 import socketserver
+import subprocess
+import tempfile
 import threading
 import time
 
@@ -14,6 +20,29 @@ from administered import Administered
 from own_servers import PATIENCE, eventually
 
 KEY = b"a key that only these tests use."
+
+
+@contextlib.contextmanager
+def postgres_server(primary=None):
+    """Yields the port of a new server or replica. Unlike the shared one, it lets relays use notifications."""
+    installed = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"))
+    programs = pathlib.Path(servers.need(installed[-1] if installed else "initdb")).parent
+    options = {"user": "postgres" if os.geteuid() == 0 else None, "cwd": "/", "stdout": subprocess.DEVNULL}
+    with tempfile.TemporaryDirectory() as folder, servers.free_port() as port:
+        if options["user"]:
+            shutil.chown(folder, options["user"])
+        create = [programs / "initdb", "-A", "trust", "-E", "UTF8", "--locale=C"] if primary is None else [
+            programs / "pg_basebackup", "-h", "127.0.0.1", "-p", str(primary), "-R", "--checkpoint=fast"]
+        subprocess.run([*create, "-U", "postgres", "--no-sync", "-D", folder], check=True, **options)
+        address = "-h", "127.0.0.1", "-p", str(port)
+        with servers.running(programs / "postgres", "-D", folder, *address, "-k", "", "-F", "--autovacuum=off",
+                             stderr=subprocess.DEVNULL, **options) as server:
+            try:
+                eventually(lambda: subprocess.call([programs / "pg_isready", "-q", *address]) == 0, 0.2)
+                yield port
+            finally:
+                server.send_signal(signal.SIGQUIT)
+                server.wait(PATIENCE)
 
 
 class Address(socketserver.ThreadingTCPServer):

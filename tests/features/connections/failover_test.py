@@ -1,30 +1,22 @@
 """A failover to an asynchronous replica that lacks the last commits, with a ledger of all that was handled."""
 
 import collections
+import copy
 import datetime
 import json
 import os
-import pathlib
-import shutil
-import signal
-import subprocess
-import tempfile
 from unittest import mock
 
 import own_servers as servers
-from daemons import Address, Daemons
+from daemons import Address, Daemons, postgres_server
 from own_servers import PATIENCE, eventually
 
-# Each handler notes its payload. The job 100 then waits for a file.
-HANDLER = 'n=$(cat); echo "$n" >> "$0"; while [ "$n" = 100 ] && [ ! -e may_end ]; do sleep 0.1; done'
+# Each handler notes its event. It then waits for as long as the file `hold` exists.
+HANDLER = 'printf "%s\\n" "$(cat)" >> "$0"; while [ -e hold ]; do sleep 0.1; done'
 REPLICATED, LOST, LATER = range(6), range(6, 12), range(12, 18)
 
 
 class Failover:
-    def handled(self, name):
-        path = self.folder / name
-        return [int(line) for line in path.read_text().split()] if path.exists() else []
-
     def enqueue(self, number):
         self.cli("job", "enqueue", "sync", "--payload", str(number), "--serial-key", "customer-7",
                  "--store", self.database.url())
@@ -34,39 +26,40 @@ class Failover:
             self.write(number)
             self.enqueue(number)
             eventually(lambda number=number: self.post(number), 0.1)
-        eventually(lambda: set(numbers) <= set(self.delivered()) & set(self.handled("messages")), 0.1)
+        eventually(lambda: set(numbers) <= set(self.delivered()) & set(self.delivered("messages")), 0.1)
         eventually(lambda: self.sql.count("outbox_deliveries WHERE status <> 'completed'") == 0, 0.1)
         eventually(lambda: self.sql.count("inbox_messages") + self.sql.count(self.UNROUTED) == 0, 0.1)
 
     def test_all_daemons_follow_and_only_the_job_whose_result_was_lost_runs_again(self):
-        primary = self.enterContext(servers.database_server(self.KIND))
-        replica = self.start_replica(primary)
-        self.use(self.DATABASE(primary).__enter__())  # It ends with its servers.
+        primary, replica = self.start_servers()
+        self.use(self.enterContext(self.DATABASE(primary)))
         self.enterContext(mock.patch.dict(os.environ, POSTRIDER_WORKER_HEARTBEAT="1s"))
         address = self.enterContext(Address(primary))
         relay = self.start_daemon("relay", address, "--loop")
         worker = self.start_daemon("worker", address, "--queue", "default", "--exec", "sh", "-c", HANDLER, "jobs")
         receiver = self.start_daemon("receive", address, "--exec", "sh", "-c", HANDLER, "messages")
-        self.addCleanup((self.folder / "may_end").touch)
         self.work_off(REPLICATED)
+        (self.folder / "hold").touch()
         self.enqueue(100)
-        eventually(lambda: 100 in self.handled("jobs"))
+        eventually(lambda: 100 in self.delivered("jobs"))
 
         standby = self.enterContext(servers.Session(self.DATABASE(replica).connect(None)))
         self.catch_up_and_detach(standby)
         detached_at = datetime.datetime.now(datetime.UTC)
-        (self.folder / "may_end").touch()
+        (self.folder / "hold").unlink()
         self.work_off(LOST)
         address.move(None)
         standby.run(self.PROMOTE)
+        self.database = copy.copy(self.database)
         self.database.port = replica
+        self.addCleanup(self.database.__exit__)
         self.sql = self.enterContext(self.database.session())
         self.assertEqual(self.sql.count("outbox_deliveries WHERE status = 'dispatched'"), 1)
         address.move(replica)
         self.work_off(LATER)
 
         self.assert_all_arrive_in_order(LATER.stop)
-        self.assertEqual(self.handled("jobs"), [*REPLICATED, 100, *LOST, 100, *LATER])
+        self.assertEqual(self.delivered("jobs"), [*REPLICATED, 100, *LOST, 100, *LATER])
         self.assertEqual(self.sql.count("outbox_deliveries WHERE attempts + deaths > 0"), 0)
         for daemon in (relay, worker, receiver):
             line = eventually(lambda daemon=daemon: next(
@@ -79,28 +72,16 @@ class Failover:
         eventually(lambda: self.sql.count("inbox_receipts") == LATER.stop, 0.1)
         for daemon in (relay, worker, receiver):
             self.stop(daemon)
-        self.assertEqual(collections.Counter(self.handled("messages")),
+        self.assertEqual(collections.Counter(self.delivered("messages")),
                          collections.Counter([*REPLICATED, *LOST, *LOST, *LATER]))
 
 
 class Postgres(Failover, Daemons):
-    KIND, DATABASE, UNROUTED, PROMOTE = "postgres", servers.Postgres, "outbox_unrouted", "SELECT pg_promote()"
+    DATABASE, UNROUTED, PROMOTE = servers.Postgres, "outbox_unrouted", "SELECT pg_promote()"
 
-    def start_replica(self, primary):
-        with servers.Session(servers.Postgres(primary).connect(None)) as session:
-            programs = pathlib.Path(session.run("SELECT setting FROM pg_config WHERE name = 'BINDIR'")[0][0])
-        folder, port = self.enterContext(tempfile.TemporaryDirectory()), self.enterContext(servers.free_port())
-        user = "postgres" if os.geteuid() == 0 else None
-        if user:
-            shutil.chown(folder, user)
-        subprocess.run([programs / "pg_basebackup", "-d", f"postgresql://postgres@127.0.0.1:{primary}", "-D", folder,
-                        "--write-recovery-conf", "--no-sync", "--checkpoint=fast"], user=user, cwd="/", check=True)
-        server = self.enterContext(servers.running(
-            programs / "postgres", "-D", folder, "-p", str(port), "-k", "", "-h", "127.0.0.1", "-F",
-            "--max_prepared_transactions=20", user=user, cwd="/", stderr=subprocess.DEVNULL))
-        self.addCleanup(server.wait, PATIENCE)
-        self.addCleanup(server.send_signal, signal.SIGQUIT)
-        return port
+    def start_servers(self):
+        primary = self.enterContext(postgres_server())
+        return primary, self.enterContext(postgres_server(primary))
 
     def catch_up_and_detach(self, standby):
         [(position,)] = self.sql.run("SELECT pg_current_wal_lsn()")
@@ -111,19 +92,19 @@ class Postgres(Failover, Daemons):
 
 
 class Mysql(Failover, Daemons):
-    KIND, DATABASE, UNROUTED = "mysql", servers.Mysql, "outbox_events WHERE routed_at IS NULL"
+    DATABASE, UNROUTED = servers.Mysql, "outbox_events WHERE routed_at IS NULL"
     PROMOTE = "SET GLOBAL read_only = OFF"
 
-    def start_replica(self, primary):
-        port = self.enterContext(servers.database_server("mysql"))
+    def start_servers(self):
+        primary, replica = (self.enterContext(servers.database_server("mysql")) for _ in range(2))
         with servers.Session(servers.Mysql(primary).connect(None)) as session:
             file, position, *_ = session.run("SHOW BINARY LOGS")[-1]
-        with servers.Session(servers.Mysql(port).connect(None)) as session:
+        with servers.Session(servers.Mysql(replica).connect(None)) as session:
             session.run("SET GLOBAL server_id = 2, read_only = ON")
             session.run(f"CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {primary}, "
                         f"SOURCE_USER = 'tester', SOURCE_LOG_FILE = '{file}', SOURCE_LOG_POS = {position}")
             session.run("START REPLICA")
-        return port
+        return primary, replica
 
     def catch_up_and_detach(self, standby):
         file, position, *_ = self.sql.run("SHOW BINARY LOGS")[-1]

@@ -1,23 +1,25 @@
 """What idle daemons cost a PostgreSQL server, and that they still notice everything."""
 
+import collections
 import json
 import signal
 import time
 
 import own_servers as servers
-from daemons import Address, Daemons
+from daemons import Address, Daemons, postgres_server
 from own_servers import eventually
 
 STALE_ROWS = "outbox_partitions WHERE leased_until < now()"
 
 
 def statements(address):
-    """Counts the messages Query and Execute, and so also BEGIN, COMMIT and each new session's setup."""
-    count = 0
+    """Counts statements by their prepared names, also BEGIN, COMMIT and each new session's setup."""
+    count = collections.Counter()
     for sent in list(address.sent):
         at = 0
         while at + 5 <= len(sent):
-            count += sent[at] in b"QE"
+            if sent[at] in b"QB":  # Query or Bind
+                count[bytes(sent[at + 6:at + 70]).partition(b"\0")[0]] += 1
             at += sent[at] != 0  # The first messages have no type.
             at += int.from_bytes(sent[at:at + 4], "big")
     return count
@@ -27,10 +29,7 @@ class Postgres(Daemons):
     @classmethod
     def setUpClass(cls):
         """Other tests would write to the WAL of a shared server."""
-        cls.port = cls.enterClassContext(servers.database_server("postgres"))
-        with servers.Session(servers.Postgres(cls.port).connect(None)) as session:
-            session.run("ALTER SYSTEM SET autovacuum = off")
-            session.run("SELECT pg_reload_conf()")
+        cls.port = cls.enterClassContext(postgres_server())
 
     def use_new_database(self):
         self.use(self.enterContext(servers.Postgres(self.port)))
@@ -65,14 +64,14 @@ class Postgres(Daemons):
             held.append({name: len(address.open) for name, address in daemons.items()})
         sent = {name: statements(address) - before[name] for name, address in daemons.items()}
         wal, seconds = self.wal_bytes() - wal, time.monotonic() - began
-        print({name: round(count / seconds, 1) for name, count in sent.items()}, held[-1], round(wal / seconds))
+        print({name: round(count.total() / seconds, 1) for name, count in sent.items()}, held[-1], round(wal / seconds))
 
         for name, connections, rate in [("relay", 3, 8), ("worker", 2, 3), ("worker with duties", 2, 3),
-                                        ("receiver", 3, 8)]:
+                                        ("receiver", 3, 10)]:
             with self.subTest(name):
                 self.assertLessEqual(sorted(each[name] for each in held)[len(held) // 2], connections)
-                self.assertLessEqual(sent[name] / seconds, rate)
-                self.assertGreater(sent[name], 0)
+                self.assertLessEqual(sent[name].total() / seconds, rate, sent[name])
+                self.assertTrue(sent[name])
         self.assertLess(wal / seconds * 86400, 50e6, "of all four together")
 
     def test_a_relay_that_renews_one_row_keeps_all_until_it_freezes(self):

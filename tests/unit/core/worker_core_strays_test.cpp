@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "worker_script.hpp"
+#include "unit/core/worker_script.hpp"
 
 namespace postrider::core {
 namespace {

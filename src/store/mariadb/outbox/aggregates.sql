@@ -38,7 +38,7 @@ WHERE a.aggregate_hash IN (:hashes)
 FOR UPDATE SKIP LOCKED;
 
 -- name: aggregates_delete
--- Deletes rows that aggregates_unlocked has locked. A scan would wait for the others. Primary key.
-DELETE a
-FROM {prefix}outbox_aggregates AS a FORCE INDEX (PRIMARY)
-WHERE a.aggregate_hash IN (:hashes);
+-- Deletes a row that aggregates_unlocked has locked. For a list, the optimizer may scan the index,
+-- and so wait for the writers of other rows. Primary key.
+DELETE FROM {prefix}outbox_aggregates
+WHERE aggregate_hash = unhex(:hash);

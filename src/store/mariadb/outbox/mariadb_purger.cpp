@@ -84,16 +84,13 @@ class MariadbPurger final : public Purger {
     if (surplus <= 0) return {};
     sample.hashes.resize(static_cast<std::size_t>(surplus));
 
-    auto unlocked = on_hashes(sql::store_mariadb::aggregates_unlocked, sample.hashes);
+    auto unlocked = connection_->query(sql::store_mariadb::aggregates_unlocked);
+    unlocked.bind_sql(":hashes", fmt::format("x'{}'", fmt::join(sample.hashes, "',x'")));
     const auto hashes = POSTRIDER_TRY(texts_of(unlocked));
-    if (hashes.empty()) return {};
-    return on_hashes(sql::store_mariadb::aggregates_delete, hashes).run();
-  }
-
-  MariadbQuery on_hashes(std::string_view statement, const std::vector<std::string>& hashes) {
-    auto query = connection_->query(statement);
-    query.bind_sql(":hashes", fmt::format("x'{}'", fmt::join(hashes, "',x'")));
-    return query;
+    return connection_->run_each(
+        "aggregates_delete", hashes.size(),
+        [&](Query& row, std::size_t index) { row.bind(":hash", hashes[index]); },
+        [](Query& row, std::size_t /*index*/) { return row.run(); });
   }
 
   const std::shared_ptr<MariadbConnection> connection_;
