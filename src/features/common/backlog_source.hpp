@@ -20,8 +20,8 @@ using Backlogs = std::vector<observe::Backlog>;
 struct BacklogSource {
   const config::Settings& settings;
   const registry::Backend& backend;
-  /// Use this and no connection from `backend`. A feature is asked several times for one report, and
-  /// the queries that it tries before it returns an error share a round trip; see `gather_reads`.
+  /// Use this and no connection from `backend`. A feature is asked several times for one report.
+  /// The queries that it tries before it returns an error share a round trip; see `gather_reads`.
   Tables& tables;
   Timestamp now;  ///< It is the database's time.
   /// Counting jobs reads a whole table, so this is null where nobody has needed the counts.

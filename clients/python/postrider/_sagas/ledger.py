@@ -158,10 +158,11 @@ class Ledger:
         self._written, self._written_values, self._is_single = None, {}, is_single
         try:
             async with self.plain_transaction(has_user_code=has_user_code, is_single=is_single):
-                row_version, is_cancelled = ((before.row_version, False) if is_single
-                                             else await self.sql(lambda journal: journal.fence(before.id)))
-                if row_version != before.row_version:
-                    raise Interrupted(Postponed("saga_changed", 0.1))
+                is_cancelled = False
+                if not is_single:
+                    row_version, is_cancelled = await self.sql(lambda journal: journal.fence(before.id))
+                    if row_version != before.row_version:
+                        raise Interrupted(Postponed("saga_changed", 0.1))
                 self.is_cancelled = is_cancelled and not self.past_pivot
                 if new_work and self.is_cancelled:
                     raise TurnBack

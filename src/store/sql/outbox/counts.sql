@@ -86,5 +86,9 @@ LIMIT 1 OFFSET :newest;
 -- outbox_events_unrouted.
 SELECT
   (SELECT count(*) FROM {schema}{prefix}outbox_events {by_seq} WHERE seq {in :seqs}),
-  (SELECT count(*) FROM {unrouted_events}),
-  (SELECT created_at FROM {unrouted_events} ORDER BY seq LIMIT 1);
+  u.number,
+  (SELECT created_at FROM {schema}{prefix}outbox_events {by_seq} WHERE seq = u.oldest)
+FROM (
+  SELECT count(*) AS number, min(seq) AS oldest
+  FROM {schema}{prefix}outbox_events {only_by_index outbox_events_unrouted}
+  WHERE routed_at IS NULL) AS u;
