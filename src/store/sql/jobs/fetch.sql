@@ -38,7 +38,8 @@ ORDER BY d.available_at, d.id
 LIMIT :jobs
 
 -- piece: first_of_fairness_key
-AND d.transport = {lane_transport} AND d.priority = :priority AND d.available_at <= :now
+-- With a constant for the transport, PostgreSQL may read the whole lane in place of the key.
+AND d.transport = :transport AND d.priority = :priority AND d.available_at <= :now
 ORDER BY d.available_at, d.id
 LIMIT :limit
 

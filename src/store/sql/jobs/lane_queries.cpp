@@ -180,7 +180,9 @@ Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
   const auto bind = [&](AnyQuery& rows, std::size_t i) {
     at_once ? rows.bind_list(":keys", keys) : rows.bind(":key", keys[i]);
     rows.bind(":queue", queue).bind(":limit", as_limit(limit));
-    if (kind == KeyKind::fairness) rows.bind(":priority", priority_).bind(":now", now_);
+    if (kind == KeyKind::serial) return;
+    rows.bind(":transport", lane_.is_route ? "broker" : "database");
+    rows.bind(":priority", priority_).bind(":now", now_);
   };
   const auto read = [&](Query& rows, std::size_t) {
     while (rows.next())
