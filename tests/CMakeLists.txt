@@ -37,7 +37,7 @@ if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
     connectors/local connectors/mail connectors/telegram
     faults faults/fuzz faults/models faults/scenarios faults/simulation
     packaging packaging/compile_fail packaging/docs packaging/examples packaging/library
-    clients clients/protocol released)
+    clients/cpp clients clients/protocol released)
 endif()
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})

@@ -24,13 +24,18 @@ namespace client_parts {
 /// `sqlite3_session_backend`.
 template <class Backend, class SociSession>
 [[nodiscard]] auto* soci_handle(SociSession& session) {
-  auto* const backend = dynamic_cast<Backend*>(session.get_backend());
-  if (backend == nullptr) client_parts::refuse_handle();
-  if constexpr (requires { sqlite3_get_autocommit(backend->conn_); }) {
-    // SOCI declares SQLite's types in a namespace of its own.
-    return reinterpret_cast<sqlite3*>(backend->conn_);
+  // SOCI exports no type information for a dynamic_cast.
+  using Native = decltype(Backend::conn_);
+  constexpr std::string_view name = std::same_as<Native, pg_conn*>    ? "postgresql"
+                                    : std::same_as<Native, st_mysql*> ? "mysql"
+                                                                      : "sqlite3";
+  if (session.get_backend() == nullptr || session.get_backend_name() != name)
+    client_parts::refuse_handle();
+  const Native native = static_cast<Backend*>(session.get_backend())->conn_;
+  if constexpr (name == "sqlite3") {
+    return reinterpret_cast<sqlite3*>(native);  // SOCI declares it in a namespace of its own.
   } else {
-    return backend->conn_;
+    return native;
   }
 }
 

@@ -175,7 +175,9 @@ class Sagas::Impl {
     }
     SagaTables tables(transaction, clock_);
     auto id = next_id();
-    const auto created = create(tables, *registered, {id, saga_data});
+    Headers trace;
+    TraceScope::inject(trace);
+    const auto created = create(tables, *registered, {id, saga_data}, trace);
     if (!created) return created.error();
     if (*created == SagaResult::applied) return id;
     return Error{ErrorCode::already_exists, Disposition::reject,

@@ -21,6 +21,7 @@ from contract_test import (
     PREFIX,
     Actor,
     Fixture,
+    except_in_cpp,
     except_in_java,
     seconds_ahead,
 )
@@ -196,6 +197,7 @@ class EveryDriver(Jobs):
         self.assertEqual(stored(), [])
 
     @except_in_java
+    @except_in_cpp
     def test_run_jobs_runs_due_jobs_and_moves_time_on_inside_the_transaction(self):
         with self.actor.transaction("rollback"):
             job = self.actor("enqueue", JOB, payload={"fail_until": 3, "result": [1]},
@@ -230,6 +232,7 @@ class FirstDriver(EveryDriver):
         self.assertEqual((self.started(), self.job(stale, "error_code")), (["fresh"], ["expired"]))
 
     @except_in_java
+    @except_in_cpp
     def test_G26_a_handler_gets_the_id_from_enqueue_after_an_operators_retry(self):
         job = self.enqueue({"own_id": True})
         db.sql("UPDATE @outbox_deliveries SET finished_at = available_at, failure_code = 'refused', status = 'failed'")
@@ -242,6 +245,7 @@ class FirstDriver(EveryDriver):
         self.assertEqual(self.job(job, "result"), [job])
 
     @except_in_java
+    @except_in_cpp
     def test_run_jobs_lets_a_job_expire_between_its_retries(self):
         with self.actor.transaction("rollback"):
             job = self.actor("enqueue", JOB, payload={"fail_until": 9}, retry_delays_ms=[2 * HOUR_MS] * 3,

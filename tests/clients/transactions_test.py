@@ -28,6 +28,7 @@ from contract_test import (
     Actor,
     Fixture,
     Refusal,
+    except_in_cpp,
     except_in_java,
 )
 
@@ -58,6 +59,7 @@ class WithActor(Fixture):
 
 
 class Transactions(WithActor):
+    @except_in_cpp
     def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
         # A case is its steps, and then the job's state and its effects. The first effect is written as "".
         completed, failed = "completed", THROWN
@@ -101,6 +103,7 @@ class Transactions(WithActor):
             self.assertEqual(percent, 50)
 
     @except_in_java
+    @except_in_cpp
     def test_an_attempt_fails_even_if_the_code_around_its_transaction_swallows_the_error(self):
         cases = {"again": (["once retry"], "completed", 1), "undone": (["sql ROLLBACK -- hidden"], "exception", 0)}
         if self.driver.startswith("psycopg"):
@@ -134,7 +137,7 @@ class Transactions(WithActor):
             db.sql(f"ALTER FUNCTION @{old} RENAME TO {prefix}{new}" if DIALECT == "postgres"
                    else f"ALTER TABLE @{old} RENAME TO {prefix}{new}")
 
-        function = "postrider_enqueue_jobs" if LANGUAGE == "java" else "postrider_enqueue"
+        function = "postrider_enqueue_jobs" if LANGUAGE in ("java", "cpp") else "postrider_enqueue"
         name = function if DIALECT == "postgres" else "outbox_keys"
         rename(name, "absent")
         self.addCleanup(rename, "absent", name)
@@ -142,6 +145,7 @@ class Transactions(WithActor):
             self.actor.write("enqueue", "a", idempotency_key="k")
 
     if DIALECT == "postgres":
+        @except_in_cpp
         def test_emit_calls_its_function_only_where_the_schema_has_it(self):
             def rename(old, new):
                 db.sql(f"ALTER FUNCTION @{old} RENAME TO {contract_test.PREFIX}{new}")
@@ -162,6 +166,7 @@ class Transactions(WithActor):
             self.assertEqual(len(set(self.events("type, aggregate_id, payload, headers, content_type, slot"))), 1)
 
     @except_in_java
+    @except_in_cpp
     def test_a_write_beside_other_queries_follows_the_transaction(self):
         """`beside` writes while as many other statements run on the connection, and then ends the transaction."""
         if LANGUAGE == "python" and self.driver != "psycopg_async" or LANGUAGE == "go" and KIND != "sqlite":
@@ -192,6 +197,7 @@ class FirstDriver(Transactions):
             rival.write("enqueue", "a", unique_key="m")
 
     @except_in_java
+    @except_in_cpp
     def test_handlers_that_also_query_their_pool_do_not_wait_for_each_other(self):
         with self.actor.transaction():
             jobs = [self.enqueue("effect", "a", ["pool"], max_attempts=1) for _ in range(12)]
@@ -204,6 +210,7 @@ class WithoutUpdate(WithActor, unittest.TestCase):
     driver = DRIVERS[0]
 
     @except_in_java
+    @except_in_cpp
     def test_the_inbox_works_with_the_privileges_of_its_role_and_reports_a_commit(self):
         user = f"inbox_{os.getpid()}"
         account = f"{user}@'127.0.0.1'"

@@ -1,0 +1,137 @@
+// The C++ client behind the requests and handlers of contract_test.py and jobs_test.py.
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <thread>
+
+#include <nlohmann/json.hpp>
+
+#include <postrider/app/pqxx.hpp>
+
+#include "clients/cpp/requests.hpp"
+
+namespace actor {
+namespace {
+
+using namespace postrider;
+using namespace std::chrono_literals;
+using nlohmann::json;
+
+struct EffectDone {
+  std::string name;
+};
+POSTRIDER_EVENT(EffectDone, "effect.done", name)
+
+struct Order {
+  std::string name;
+  std::optional<std::string> then;
+};
+POSTRIDER_STRUCT(Order, name, then)
+
+SagaReply take_effect(const Transaction& tx, const Order& order) {
+  auto& sql = tx.session();
+  static_cast<void>(*sql.run(
+      {"effect", "INSERT INTO effects (name) VALUES (:name)", {{":name", order.name}}, {}}));
+  add(tx, EffectDone{order.name});
+  if (order.then == "refuse") return {AnswerKind::refused, "sold_out"};
+  if (order.then == "throw") throw std::runtime_error("thrown on purpose");
+  if (order.then == "swallow")
+    static_cast<void>(sql.run(
+        {"end", sql.dialect() == SqlDialect::postgres ? "SELECT 1 / 0" : "ROLLBACK", {}, {}}));
+  return {AnswerKind::ok, "", json{{"did", order.name}}.dump()};
+}
+
+JobOutcome value(const JsonText& given, Attempt& attempt) {
+  const auto payload = json::parse(given.text);
+  if (payload.contains("log"))
+    std::ofstream(payload.value("log", ""), std::ios::app) << payload.value("name", "") << '\n';
+  while (payload.contains("gate") && !std::filesystem::exists(payload.value("gate", ""))) {
+    if (attempt.stop_requested()) return JobOutcome::cancelled();
+    std::this_thread::sleep_for(10ms);
+  }
+  if (attempt.number() < payload.value("fail_until", 0)) throw RetryableError("later");
+  if (payload.contains("fail")) return JobOutcome::fail("refused");
+  if (payload.contains("not_json")) return JobOutcome::done_with("{");
+  if (payload.contains("size"))
+    return JobOutcome::done_with(json(std::string(payload.value("size", 0U), 'x')).dump());
+  return payload.contains("result") ? JobOutcome::done_with(payload["result"].dump())
+                                    : JobOutcome::done();
+}
+
+void transact(App& app, bool on_pqxx, const std::function<void(const Transaction&)>& work) {
+  if (!on_pqxx) return app.transact([&](const Transaction& tx) { work(tx); });
+  app.transact([&](pqxx::work& tx) { work({tx, outbox_options()}); });
+}
+
+void add_jobs(App& app, bool on_pqxx) {
+  app.job(JobType<Order>("effect"), [&app, on_pqxx](const Order& order, const Event& event,
+                                                    Attempt& attempt) {
+    try {
+      transact(app, on_pqxx, [&](const Transaction& tx) {
+        if (claim(tx, "effect", event)) take_effect(tx, order);
+      });
+    } catch (const std::exception& failure) {
+      std::cerr << failure.what() << '\n';
+      return JobOutcome::retry("exception");
+    }
+    return order.then == "again" && attempt.number() == 1 ? JobOutcome::retry_in(10ms, "lost")
+                                                          : JobOutcome::done();
+  });
+  using enum CommandKind;
+  for (const auto& each :
+       {std::pair("action", action), std::pair("undo", undo), std::pair("question", question)}) {
+    app.job(JobType<Order>(each.first), [&app, on_pqxx, each](const Order& order,
+                                                              const Event& command) {
+      transact(app, on_pqxx, [&](const Transaction& tx) {
+        answer_command(tx, command, each.second, [&] { return take_effect(tx, order); }).value();
+      });
+    });
+  }
+  const JobType<JsonText> valued("app.tasks:value");
+  app.job(valued, value);
+  if (const auto cron = variable("ACTOR_CRON"); !cron.empty()) {
+    app.schedule(scheduled_job("tick", {cron, "Europe/Berlin"}, valued, {R"({"result":"tick"})"},
+                               {.queue = "ticks"}));
+    app.job(JobType<JsonText>("mail", {.queue = "mail"}), value);
+  }
+}
+
+void serve_handlers(const std::string& mode, const std::string& driver) {
+  sigset_t ending;
+  sigemptyset(&ending);
+  sigaddset(&ending, SIGTERM);
+  pthread_sigmask(SIG_BLOCK, &ending, nullptr);
+
+  auto options = load_config();
+  options.store = variable("ACTOR_STORE");
+  options.relay = !variable("ACTOR_RELAY").empty();
+  options.settings = {{"store.schema", variable("ACTOR_SCHEMA")},
+                      {"store.prefix", variable("ACTOR_PREFIX")},
+                      {"receive.from", variable("ACTOR_BROKER")},
+                      {"receive.from_queue", variable("ACTOR_QUEUE")},
+                      {"receive.consumer", mode == "receive" ? "billing" : ""}};
+  std::erase_if(options.settings, [](const auto& setting) { return setting.second.empty(); });
+  App app(options);
+  if (mode == "receive") {
+    app.message("*", [](const Transaction& tx, const Order& order) { take_effect(tx, order); });
+  } else {
+    add_jobs(app, driver == "pqxx");
+  }
+  const std::jthread running([&](const std::stop_token& stop) { app.run(stop); });
+  int number = 0;
+  sigwait(&ending, &number);
+}
+
+}  // namespace
+}  // namespace actor
+
+int main(int argc, char** argv) {
+  const std::vector<std::string> words(argv, argv + argc);
+  if (words.at(1) == "requests") {
+    actor::serve_requests(*actor::connect(words.at(2)));
+  } else {
+    actor::serve_handlers(words.at(1), words.at(2));
+  }
+}
