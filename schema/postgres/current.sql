@@ -530,7 +530,13 @@ BEGIN
             WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
       END IF;
     ELSE
-      SELECT d.id INTO earlier
+      SELECT coalesce(
+        (
+          SELECT g.id
+          FROM "public".outbox_deliveries AS g
+          WHERE d.generation > 1
+            AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
+        d.id) INTO earlier
       FROM "public".outbox_deliveries AS d
       WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched');
       IF FOUND THEN
@@ -549,6 +555,32 @@ BEGIN
       END IF;
     END;
   END LOOP;
+END
+$$;
+
+CREATE FUNCTION public.outbox_keep_lease() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  IF pg_catalog.pg_try_advisory_xact_lock_shared(1349743990, OLD.session_lock) THEN
+    RETURN NEW; -- The owner's session is gone.
+  END IF;
+  PERFORM
+  FROM pg_catalog.generate_series(0, OLD.partition - 1) AS n (partition)
+    CROSS JOIN LATERAL (
+      SELECT p.owner, p.leased_until
+      FROM "public".outbox_partitions AS p
+      WHERE p.partition BETWEEN n.partition AND n.partition
+      ORDER BY p.partition DESC
+      LIMIT 1) AS l
+  WHERE l.owner = OLD.owner
+    AND l.leased_until > pg_catalog.clock_timestamp()
+    AND l.leased_until <= pg_catalog.clock_timestamp() + interval '10 min'
+  LIMIT 1;
+  IF FOUND THEN
+    RETURN NULL;
+  END IF;
+  RETURN NEW;
 END
 $$;
 
@@ -862,7 +894,13 @@ BEGIN
     -- Callers with the same key take turns, so the second one sees the job of the first.
     PERFORM pg_catalog.pg_advisory_xact_lock(
       1349743999, pg_catalog.hashtext(given_type || ' ' || given_key));
-    SELECT d.id INTO job_id
+    SELECT coalesce(
+      (
+        SELECT g.id
+        FROM "public".outbox_deliveries AS g
+        WHERE d.generation > 1
+          AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
+      d.id) INTO job_id
     FROM "public".outbox_deliveries AS d
     WHERE d.job = given_type AND d.unique_key = given_key AND d.status IN ('pending', 'dispatched');
     IF FOUND THEN
@@ -881,7 +919,7 @@ BEGIN
       FROM "public".outbox_events AS e
         INNER JOIN "public".outbox_deliveries AS d ON d.event_seq = e.seq
       WHERE e.id = new_event AND d.kind = 'job'
-      ORDER BY d.id DESC
+      ORDER BY d.generation, d.id DESC
       LIMIT 1);
   END IF;
 
@@ -1237,6 +1275,8 @@ CREATE SEQUENCE public.outbox_events_seq
     NO MAXVALUE
     CACHE 1;
 
+ALTER SEQUENCE public.outbox_events_seq OWNED BY public.outbox_events.seq;
+
 CREATE TABLE public.outbox_excerpts (
     event_seq bigint NOT NULL,
     route text NOT NULL,
@@ -1359,6 +1399,7 @@ CREATE TABLE public.outbox_partitions (
 WITH (fillfactor='10', autovacuum_vacuum_threshold='500');
 ALTER TABLE ONLY public.outbox_partitions
     ADD CONSTRAINT outbox_partitions_pkey PRIMARY KEY (partition) WITH (deduplicate_items=off);
+CREATE TRIGGER outbox_partitions_keep_lease BEFORE UPDATE OF owner ON public.outbox_partitions FOR EACH ROW WHEN (((new.owner <> old.owner) AND (old.leased_until <= clock_timestamp()))) EXECUTE FUNCTION public.outbox_keep_lease();
 CREATE TRIGGER outbox_partitions_token_ascends AFTER UPDATE OF token, generation ON public.outbox_partitions FOR EACH ROW WHEN (((new.token < old.token) OR (new.generation < old.generation))) EXECUTE FUNCTION public.outbox_refuse_change('the token and the generation of a partition never go back');
 
 CREATE TABLE public.outbox_queues (
