@@ -55,8 +55,9 @@ LIMIT 10000;
 -- name: job_schedules_any_upcoming
 -- A row if any is due within :within_ms. Index: outbox_job_schedules_next.
 SELECT 1
+FROM (SELECT CAST(:within_ms AS {integer}) AS ms) AS w
 WHERE (SELECT min(s.next_at) FROM {schema}{prefix}outbox_job_schedules AS s)
-  <= {now_plus_ms :within_ms};
+  <= {now_plus_ms w.ms};
 
 -- name: job_schedules_get
 -- Primary key.

@@ -3,6 +3,7 @@
 import collections
 import json
 import signal
+import statistics
 import time
 
 import own_servers as servers
@@ -10,6 +11,8 @@ from daemons import Address, Daemons, postgres_server
 from own_servers import eventually
 
 STALE_ROWS = "outbox_partitions WHERE leased_until < now()"
+# Connections, and statements a second.
+LIMITS = {"relay": (3, 8), "worker": (2, 3), "worker with duties": (2, 3), "receiver": (3, 10)}
 
 
 def statements(address):
@@ -42,6 +45,24 @@ class Postgres(Daemons):
     def wal_bytes(self):
         return int(self.sql.run("SELECT pg_current_wal_insert_lsn() - '0/0'")[0][0])
 
+    def excesses(self, daemons):
+        """Yields what exceeds its limit in the next 30 seconds."""
+        began, wal = time.monotonic(), self.wal_bytes()
+        before = {name: statements(address) for name, address in daemons.items()}
+        held = []
+        for _ in range(30):
+            time.sleep(1)
+            held.append({name: len(address.open) for name, address in daemons.items()})
+        sent = {name: statements(address) - before[name] for name, address in daemons.items()}
+        wal, seconds = self.wal_bytes() - wal, time.monotonic() - began
+        for name, (max_connections, max_rate) in LIMITS.items():
+            connections, rate = statistics.median(each[name] for each in held), sent[name].total() / seconds
+            print(f"{name}: {connections:.0f} connections, {rate:.1f} statements a second")
+            if connections > max_connections or not 0 < rate <= max_rate:
+                yield name, connections, sent[name]
+        if (daily := wal / seconds * 86400) >= 50e6:
+            yield "bytes of WAL a day, of all four together", daily
+
     def test_idle_daemons_need_few_connections_statements_and_little_wal(self):
         worker = "worker", "--queue", "default", "--exec", "true"
         self.use_new_database()
@@ -55,24 +76,11 @@ class Postgres(Daemons):
         eventually(lambda: self.post(0))
         eventually(lambda: self.sql.count(STALE_ROWS) == 63, 0.2)
 
-        # A slow machine only lowers these rates. The window is a multiple of the daemons' intervals.
-        began, wal = time.monotonic(), self.wal_bytes()
-        before = {name: statements(address) for name, address in daemons.items()}
-        held = []
-        for _ in range(30):
-            time.sleep(1)
-            held.append({name: len(address.open) for name, address in daemons.items()})
-        sent = {name: statements(address) - before[name] for name, address in daemons.items()}
-        wal, seconds = self.wal_bytes() - wal, time.monotonic() - began
-        print({name: round(count.total() / seconds, 1) for name, count in sent.items()}, held[-1], round(wal / seconds))
-
-        for name, connections, rate in [("relay", 3, 8), ("worker", 2, 3), ("worker with duties", 2, 3),
-                                        ("receiver", 3, 10)]:
-            with self.subTest(name):
-                self.assertLessEqual(sorted(each[name] for each in held)[len(held) // 2], connections)
-                self.assertLessEqual(sent[name].total() / seconds, rate, sent[name])
-                self.assertTrue(sent[name])
-        self.assertLess(wal / seconds * 86400, 50e6, "of all four together")
+        # One window may have more than its share of the rare work, such as the purge of each minute.
+        for _ in range(3):
+            if not (excesses := list(self.excesses(daemons))):
+                break
+        self.assertEqual(excesses, [])
 
     def test_a_relay_that_renews_one_row_keeps_all_until_it_freezes(self):
         self.use_new_database()

@@ -28,7 +28,7 @@ FROM (
   SELECT e.seq, concat(cast(e.aggregate_type AS BINARY), '/', cast(e.aggregate_id AS BINARY)) AS name
   FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
   ORDER BY e.seq DESC
-  LIMIT 1000) AS n;
+  LIMIT :limit) AS n;
 
 -- name: aggregates_unlocked
 -- Locks those of these rows that no writer holds. Primary key.

@@ -40,13 +40,13 @@ class MariadbPurger final : public Purger {
     if (!slice || slice->rows == 0 || request.kept != Kept::events || request.dry_run) return slice;
     // A role from before the upgrade lacks the privilege, which `doctor --grants` reports. After any
     // other failure, the next slices catch up.
-    static_cast<void>(connection_->write(deadline, [&] { return purge_aggregates(*slice); }));
+    static_cast<void>(connection_->write(deadline, [&] {
+      return purge_aggregates(*slice, static_cast<std::int64_t>(request.rows));
+    }));
     return slice;
   }
 
  private:
-  static constexpr std::int64_t min_sample_rows = 1000;
-
   struct Sample {
     std::vector<std::string> hashes;  ///< in hexadecimal digits
     std::int64_t table_rows = 0;
@@ -69,11 +69,12 @@ class MariadbPurger final : public Purger {
     return sample;
   }
 
-  Result<void> purge_aggregates(const PurgeSlice& slice) {
-    auto sample = POSTRIDER_TRY(take_sample(std::max(2 * slice.rows, min_sample_rows)));
+  Result<void> purge_aggregates(const PurgeSlice& slice, std::int64_t batch) {
+    auto sample = POSTRIDER_TRY(take_sample(std::max(2 * slice.rows, batch)));
     std::set<std::string> recent;
     std::int64_t later_events = 0;
     auto newest = connection_->query(sql::store_mariadb::aggregates_recent);
+    newest.bind(":limit", batch);
     while (newest.next()) {
       recent.insert(newest.text(0));
       later_events = std::max(later_events, newest.integer(1) - slice.last.value());
