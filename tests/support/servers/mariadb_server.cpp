@@ -191,6 +191,7 @@ void MariadbServer::init_data() const {
   if (runs_on_mysql()) {
     std::filesystem::copy(mysql_folder() + "/empty-data", file("data"),
                           std::filesystem::copy_options::recursive);
+    std::filesystem::remove(file("data/auto.cnf"));  // A replica needs a UUID of its own.
     return;
   }
   const auto log = file("install.log");
