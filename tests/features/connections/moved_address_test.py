@@ -64,9 +64,9 @@ class Moves:
         self.other_sql = self.enterContext(self.enterContext(self.other).session())
         self.cli("migrate", "--store", self.other.url())
 
-    def use_hosts(self, *ports):
+    def use_hosts(self, *ports, relay=""):
         hosts = ",".join(f"127.0.0.1:{port}" for port in ports)
-        self.set_up(self.database.url().replace(f"127.0.0.1:{self.database.port}", hosts), QUICK_POOL)
+        self.set_up(self.database.url().replace(f"127.0.0.1:{self.database.port}", hosts), QUICK_POOL, relay)
 
     def test_daemons_stay_behind_a_balancer_and_follow_a_move(self):
         address = self.enterContext(Address(self.database.port))
@@ -104,6 +104,16 @@ class Moves:
         self.write(1, 2)
         eventually(lambda: set(self.delivered()) == {0, 1, 2})
         self.assertEqual(len(eventually(lambda: changes(relay))), 1)
+
+    def test_a_host_that_falls_silent_is_left_before_any_statement_times_out(self):
+        proxy = self.enterContext(servers.Proxy(self.other.port))
+        self.use_hosts(proxy.port, self.database.port, relay='store_timeout = "4m"\nlease_time = "10m"')
+        self.start("relay", "--loop")
+        self.write(0, session=self.other_sql)
+        eventually(lambda: self.delivered() == [0])
+        proxy.tell("both black-hole")
+        self.write(1, 2)
+        eventually(lambda: set(self.delivered()) == {0, 1, 2})
 
 
 class OnPostgres(Moves, administered.OnPostgres):
