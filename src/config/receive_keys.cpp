@@ -52,7 +52,7 @@ std::vector<Key> receive_keys() {
           key(receive("webhook_secrets", "The secrets (whsec_…) that may have signed a webhook."),
               K::texts, 1, 8, MEMBER(settings->receive.webhook_secrets))),
       key(receive("concurrency",
-                  "The number of concurrent messages. Each needs a database connection. The "
+                  "The number of concurrent messages. The "
                   "default is 8, or a lower number that a --stdio handler asks for."),
           K::integer, 1, 64, MEMBER(settings->receive.concurrency)),
       key(receive("timeout", "The timeout of one attempt."), K::duration, 10 * ms, day,
