@@ -148,7 +148,8 @@ TEST_F(PostgresPool, The_last_good_host_is_tried_first) {
   ASSERT_TRUE(pid().ok());
   first.tell("return");
   database_->end_sessions();
-  EXPECT_TRUE(pid().ok() || pid().ok());
+  static_cast<void>(pid());  // It may still get the connection that is ending.
+  EXPECT_TRUE(pid().ok());
   EXPECT_EQ(first.tell("connections"), "0");
 }
 

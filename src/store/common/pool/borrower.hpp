@@ -28,7 +28,7 @@ class Borrower {
   Borrower(const Borrower&) = delete;
   Borrower& operator=(const Borrower&) = delete;
 
-  /// From now on, each connection is kept until it is closed. Requires: none is borrowed for a call.
+  /// From now on, each connection is kept until it is closed. Requires: no transaction is open.
   void keep_session(Loan loan = Loan::session) noexcept { request_.loan = loan; }
   [[nodiscard]] bool keeps_session() const noexcept {
     return !pool_ || request_.loan != Loan::ordinary;

@@ -49,7 +49,7 @@ class LinkPool {
   [[nodiscard]] Result<Link*> borrow(const LinkRequest& request, const OpenLink& open,
                                      Deadline deadline);
   void give_back(const Link& link) noexcept;
-  /// If its host may be dead, idle connections are closed too, so that each does not cost a timeout.
+  /// If its host may be dead, idle connections are closed too, as each would cost a timeout.
   void close(const Link& link, bool doubts_host) noexcept;
   /// See `postrider::maintain`.
   void maintain(PoolReport& report);

@@ -70,8 +70,8 @@ class PostgresConnection {
   /// See `Borrower::keep_session`. `session_lock` and `Use::schema` imply it.
   void keep_session(Loan loan = Loan::session) noexcept { borrower_.keep_session(loan); }
 
-  /// From now on every session that is kept takes the advisory lock `key`, which ends with it: others see at
-  /// once that it is gone.
+  /// From now on every session that is kept takes the advisory lock `key`, which ends with it:
+  /// others see at once that it is gone.
   void use_session_lock(std::int32_t key) { lock_key_ = key; }
   /// The key, when the session of now holds the lock. None behind a pooler, whose sessions live
   /// longer than ours, and while an earlier session of ours is not gone yet.
