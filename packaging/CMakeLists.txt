@@ -38,7 +38,13 @@ postrider_component(runners
   LIBRARIES runner_exec runner_stdio runner_process runner_thread runner_common ${http_jobs})
 
 # A configuration may name any backend, so this stands on all components above.
-get_property(backends GLOBAL PROPERTY POSTRIDER_BUILT_COMPONENTS)
+get_property(built GLOBAL PROPERTY POSTRIDER_BUILT_COMPONENTS)
+set(backends "")
+foreach(component IN LISTS built)
+  get_target_property(required postrider_component_${component} POSTRIDER_REQUIRES)
+  list(APPEND backends ${required} ${component})  # The installed package loads them in this order.
+endforeach()
+list(REMOVE_DUPLICATES backends)
 list(REMOVE_ITEM backends outbox)
 set(adoption "")
 if(NOT TARGET postrider_store_postgres)

@@ -8,13 +8,16 @@ namespace postrider::app_parts {
 namespace {
 
 constexpr milliseconds reconnect_delay{1000};
+/// If the store's address moves to another server, handlers must not go on writing to the old one.
+constexpr milliseconds connection_lifetime{25'000};
 
 /// A handler may throw anything after a failed statement, so the connection itself is asked.
 bool has_lost_database(AppConnection& connection, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const Exception& exception) {
-    if (exception.code() == ErrorCode::unavailable && exception.error().origin == "postgres")
+    const auto& origin = exception.error().origin;
+    if (exception.code() == ErrorCode::unavailable && (origin == "postgres" || origin == "mariadb"))
       return true;
   } catch (...) {
   }
@@ -90,40 +93,45 @@ void HandlerConnections::run(Driver driver, const AppConnection::Work& work, boo
     return work(handle, tx);
   };
   // The server may have closed an idle connection, so a new one gets a second try.
-  for (auto connection = take_idle(driver);; connection.reset()) {
-    const bool was_idle = connection != nullptr;
+  for (auto open = take_idle(driver);; open = {}) {
+    const bool was_idle = open.connection != nullptr;
     try {
-      if (!was_idle) connection = connect(driver);
-      connection->transact(noting_begin);
+      if (!was_idle) open = connect(driver);
+      open.connection->transact(noting_begin);
     } catch (...) {
-      is_lost = !has_begun || has_lost_database(*connection, std::current_exception());
+      is_lost = !has_begun || has_lost_database(*open.connection, std::current_exception());
       if (was_idle && !has_begun) continue;
-      if (!is_lost) keep(driver, std::move(connection));
+      if (!is_lost) keep(driver, std::move(open));
       throw;
     }
-    return keep(driver, std::move(connection));
+    return keep(driver, std::move(open));
   }
 }
 
-std::unique_ptr<AppConnection> HandlerConnections::connect(Driver driver) const {
+HandlerConnections::Open HandlerConnections::connect(Driver driver) const {
   const auto address =
       address_for(dialect_, login_.url_source ? login_.url_source(Deadline::after(timeout_)).value()
                                               : login_.url);
-  return driver != nullptr ? driver(address, names_) : connect_natively(dialect_, address, names_);
+  return {driver != nullptr ? driver(address, names_) : connect_natively(dialect_, address, names_),
+          system_clock().steady() + connection_lifetime};
 }
 
-std::unique_ptr<AppConnection> HandlerConnections::take_idle(Driver driver) {
+HandlerConnections::Open HandlerConnections::take_idle(Driver driver) {
+  const auto now = system_clock().steady();
+  std::vector<Open> expired;  // It outlives the lock, because closing does I/O.
   const MutexLock lock(mutex_);
-  auto& idle = idle_[driver];
-  if (idle.empty()) return nullptr;
-  auto connection = std::move(idle.back());
-  idle.pop_back();
-  return connection;
+  for (auto& idle = idle_[driver]; !idle.empty();) {
+    auto open = std::move(idle.back());
+    idle.pop_back();
+    if (now < open.expires) return open;
+    expired.push_back(std::move(open));
+  }
+  return {};
 }
 
-void HandlerConnections::keep(Driver driver, std::unique_ptr<AppConnection> connection) {
+void HandlerConnections::keep(Driver driver, Open open) {
   const MutexLock lock(mutex_);
-  idle_[driver].push_back(std::move(connection));
+  idle_[driver].push_back(std::move(open));
 }
 
 }  // namespace postrider::app_parts

@@ -34,18 +34,24 @@ class HandlerConnections {
  private:
   using Driver = decltype(AppConnector::connect);
 
+  struct Open {
+    std::unique_ptr<AppConnection> connection;
+    Instant expires;
+  };
+
   /// `is_lost` says whether the database is the cause of what it throws.
   void run(Driver driver, const AppConnection::Work& work, bool& is_lost);
-  std::unique_ptr<AppConnection> connect(Driver driver) const;
-  std::unique_ptr<AppConnection> take_idle(Driver driver);
-  void keep(Driver driver, std::unique_ptr<AppConnection> connection);
+  Open connect(Driver driver) const;
+  /// Returns no connection if none is idle that has not expired.
+  Open take_idle(Driver driver);
+  void keep(Driver driver, Open open);
 
   const SqlDialect dialect_;
   const SchemaNames names_;
   const milliseconds timeout_;
   const registry::StoreLogin login_;
   Mutex mutex_;
-  std::map<Driver, std::vector<std::unique_ptr<AppConnection>>> idle_ POSTRIDER_GUARDED_BY(mutex_);
+  std::map<Driver, std::vector<Open>> idle_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
 /// Returns what a handler's exception means: a retry, unless it is an `Exception` that is final.

@@ -93,6 +93,7 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) con
         *for_message, event, [&](const Transaction& tx) { return claim(tx, delivery.identity); });
   }
   if (outcome.code == job_code::database_failed) return receive::try_again();
+  if (outcome.code == job_code::invalid_payload) outcome.delay.reset();
   if (outcome.kind == JobOutcome::Kind::snooze) outcome.kind = JobOutcome::Kind::retry;
   return outcome;
 }

@@ -18,7 +18,7 @@ struct Numbered {
 };
 POSTRIDER_STRUCT(Numbered, n)
 
-int main(int argc, char** argv) {  // NOLINT(bugprone-exception-escape)
+int main(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   postrider::AppOptions options{.store = words.at(1)};
   const auto expected = std::stoul(words.at(2));

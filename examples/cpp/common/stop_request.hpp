@@ -24,11 +24,6 @@ class StopRequest {
     return came_;
   }
 
-  void wait() {
-    int number = 0;
-    came_ = came_ || sigwait(&signals_, &number) == 0;
-  }
-
  private:
   sigset_t signals_{};
   bool came_ = false;

@@ -9,6 +9,8 @@
 
 #include <postrider/app.hpp>
 
+#include <chrono>
+#include <stop_token>
 #include "common/database.hpp"
 #include "common/options.hpp"
 #include "common/order_events.hpp"
@@ -49,9 +51,14 @@ void deliver(const Options& given) {
   Database(path).script(delivery_tables);
 
   StopRequest signal;
-  const std::jthread background([&](const std::stop_token& stop) { app.run(stop); });
+  std::stop_source stop;
+  const std::jthread watcher([&](const std::stop_token& ended) {
+    while (!ended.stop_requested() && !signal.came())
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    stop.request_stop();
+  });
   std::cout << "delivery: reading the queue " << queue << std::endl;
-  signal.wait();
+  app.run(stop.get_token());
 }
 
 }  // namespace

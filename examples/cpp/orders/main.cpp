@@ -42,7 +42,7 @@ void place_order(pqxx::work& tx, const OrderPlaced& order) {
   postrider::start_saga(tx, fulfil, order);
 }
 
-int main(int argc, char** argv) {  // NOLINT(bugprone-exception-escape)
+int main(int argc, char** argv) {
   sigset_t stop{};
   sigaddset(&stop, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &stop, nullptr);

@@ -122,7 +122,7 @@ TEST_F(ShopWithRabbitmq, A_message_that_can_never_be_taken_is_set_aside_and_hold
   examples::Database shop(folder_.file("shop.db"));
   shop.run(
       "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload)"
-      " VALUES ('order', '99', 'order.placed', '{card 4711')");
+      " VALUES ('order', '99', 'order.placed', '{card c4n4ry')");
   EXPECT_EQ(post("/orders", R"({"item":"lamp","quantity":1})"), 201);
 
   EXPECT_EQ(workshop_.run({"relay"}).code, 0);
@@ -130,7 +130,7 @@ TEST_F(ShopWithRabbitmq, A_message_that_can_never_be_taken_is_set_aside_and_hold
   ASSERT_TRUE(eventually([&] { return effects() >= 1; }));
   EXPECT_TRUE(
       eventually([&] { return delivery_->output().find("invalid_payload") != std::string::npos; }));
-  EXPECT_THAT(delivery_->output(), ::testing::Not(::testing::HasSubstr("4711")))
+  EXPECT_THAT(delivery_->output(), ::testing::Not(::testing::HasSubstr("c4n4ry")))
       << "a payload stands in no log";
   EXPECT_EQ(effects_by_order().size(), 1U);
 }

@@ -137,6 +137,7 @@ package_wish(an_unknown_optional_component_stops_nobody
 if("kafka" IN_LIST components)
   package_wish(a_component_brings_those_that_it_requires "kafka: TRUE" -DWISH=kafka)
 endif()
+package_wish(the_app_brings_every_backend "app: TRUE" -DWISH=app)
 package_wish(a_later_version_does_not_fit
   "compatible with requested version .0\\.99" -DVERSION=0.99)
 package_wish(a_missing_client_library_is_named_with_its_package
