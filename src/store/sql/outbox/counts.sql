@@ -76,7 +76,7 @@ SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)
 
 -- name: counts_old_events
 -- The first and the last of the events that are not among the :newest. Primary key.
-SELECT (SELECT min(seq) FROM {schema}{prefix}outbox_events), e.seq
+SELECT (SELECT min(seq) FROM {schema}{prefix}outbox_events {by_seq}), e.seq
 FROM {schema}{prefix}outbox_events AS e {by_seq}
 ORDER BY e.seq DESC
 LIMIT 1 OFFSET :newest;
