@@ -111,7 +111,8 @@ std::vector<std::string> bind_wide_keys(Query& query, const std::vector<jobs::Pi
   std::vector<std::string> queues;
   std::vector<std::string> names;
   std::vector<std::int64_t> limits;
-  for (const auto& [lane, job, range] : picks) {
+  for (const auto& pick : picks) {
+    const auto& job = pick.job;
     if (!job.serial_key || job.serial_limit == 1) continue;
     if (!seen.emplace(job.queue, *job.serial_key, job.serial_limit).second) continue;
     queues.push_back(job.queue);

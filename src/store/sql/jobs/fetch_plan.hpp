@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -93,12 +94,15 @@ struct Pick {
   JobLane lane;
   WaitingJob job;
   std::size_t range = 0;  ///< how many jobs to look at; 0 for a chosen job
+  /// Nobody else looks behind the blocked jobs of this range. Other ranges may end at the first.
+  bool is_exhaustive = false;
 };
 
 struct FetchPlan {
   Timestamp now;
   std::vector<FetchRequest::Source> sources;
-  std::vector<Pick> picks;  ///< in the order of their sources
+  std::vector<Pick> picks;             ///< in the order of their sources
+  std::set<std::string> rated_queues;  ///< those of the picks that were seen to have a rate
 };
 
 struct Dispatched {

@@ -44,6 +44,8 @@ class JobDispatch {
   }
 
   Result<Dispatched> run(IdGenerator& ids) {
+    // The rate comes first, because version 0.3.0 wastes a token on each job that it finds locked.
+    POSTRIDER_TRY(lock_limits(plan_.rated_queues));
     for (std::size_t factor = 1; !result_.is_cut_by_bytes;) {
       const auto round = next_round(factor);
       if (round.chosen.empty() && round.ranges.empty()) break;
@@ -77,16 +79,18 @@ class JobDispatch {
   /// The next picks, for `factor` times as many jobs as there is room for.
   Round next_round(std::size_t factor) {
     Round round;
-    auto room = std::min((request_.limit - admitted_.size()) * factor, max_fetched_jobs);
+    auto room = (request_.limit - admitted_.size()) * factor;
     std::map<std::string, std::size_t> asked;
     for (std::size_t i = 0; i < untried_.size(); ++i) {
       const auto& pick = plan_.picks[i];
       auto& of_source = asked[pick.lane.name];
-      const auto jobs =
-          std::min({untried_[i].jobs, room, shares_[pick.lane.name] * factor - of_source});
+      // The server skips the locked jobs of a range, so more would only be kept from other workers.
+      const auto weight = pick.range > 0 && !pick.is_exhaustive ? factor : 1;
+      const auto left = std::min(room, shares_[pick.lane.name] * factor - of_source);
+      const auto jobs = std::min(untried_[i].jobs, (left + weight - 1) / weight);
       if (jobs == 0) continue;
-      room -= jobs;
-      of_source += jobs;
+      room -= std::min(left, jobs * weight);
+      of_source += std::min(left, jobs * weight);
       if (pick.range > 0) {
         round.ranges.emplace_back(i, jobs);
       } else {
@@ -145,14 +149,20 @@ class JobDispatch {
   }
 
   Result<void> read_keys_and_limits() {
-    std::vector<std::string> queues;
+    std::set<std::string> queues;
     for (const auto& job : locked_) {
       slots_.ask_for(job.waiting);
-      if (job.has_limits && limits_.try_emplace(job.waiting.queue).second)
-        queues.push_back(job.waiting.queue);
+      if (job.has_limits) queues.insert(job.waiting.queue);
     }
     POSTRIDER_TRY(slots_.read(session_));
-    std::ranges::sort(queues);
+    return lock_limits(queues);
+  }
+
+  Result<void> lock_limits(const std::set<std::string>& wanted) {
+    std::vector<std::string> queues;
+    for (const auto& queue : wanted) {
+      if (limits_.try_emplace(queue).second) queues.push_back(queue);
+    }
     return session_.run_each(
         "fetch_lock_limits", queues.size(),
         [&](AnyQuery& row, std::size_t i) { row.bind(":queue", queues[i]); },
@@ -176,6 +186,7 @@ class JobDispatch {
     }
     if (job.waiting.serial_key) {
       job.slot = slots_.take(job.waiting);
+      if (!job.slot && !pick.is_exhaustive) untried_[job.pick].jobs = 0;
       if (!job.slot) return false;
     }
     if (limits.bucket) limits.bucket->take();

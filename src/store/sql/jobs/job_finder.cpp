@@ -91,8 +91,9 @@ Result<void> JobFinder::plan_source(FetchSession& session, FetchRequest::Source 
     if (state.has_keys && wanted > 0 && state.due > 1) {
       POSTRIDER_TRY(choose_by_keys(session, wanted, offer));
     } else {
-      pick_front(state, source.at_most);
+      pick_front(offer, source.at_most);
     }
+    if (bucket && wanted > 0 && offer.jobs > 0) open_.plan.rated_queues.insert(state.first.queue);
     if (offer.may_be_blocked) continue;
     const auto locked = std::min(lanes_[state.lane].spare, offer.jobs);
     const auto expected = std::min(wanted, offer.jobs - locked);
@@ -141,7 +142,7 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
   const bool is_short = state.due < wanted + LaneTurns::margin;
   if (is_short ? choice != Choice::dealt : choice == Choice::oldest && memory.spare == 0) {
     offer.may_be_blocked = is_short;
-    pick_front(state, wanted);
+    pick_front(offer, wanted);
     return {};
   }
 
@@ -157,15 +158,17 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
   offer.may_be_blocked = false;
   for (auto& job : chosen)
     open_.plan.picks.push_back({state.lane, std::move(job)});
-  if (offer.jobs >= wanted || state.last_due_queue != state.first.queue) pick_front(state, wanted);
+  if ((offer.jobs >= wanted && offer.has_more) || state.last_due_queue != state.first.queue)
+    pick_front(offer, wanted);
   return {};
 }
 
-void JobFinder::pick_front(const LaneState& state, std::size_t wanted) {
+void JobFinder::pick_front(const Offer& offer, std::size_t wanted) {
+  const auto& state = offer.state;
   const auto jobs = state.due < open_.max_counted
                         ? state.due
                         : expected_rivals * (wanted + lanes_[state.lane].spare) + min_front_jobs;
-  open_.plan.picks.push_back({state.lane, state.first, jobs});
+  open_.plan.picks.push_back({state.lane, state.first, jobs, offer.may_be_blocked});
 }
 
 TaskBatch JobFinder::conclude(const FetchRequest& request, const FetchPlan& plan,

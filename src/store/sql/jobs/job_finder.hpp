@@ -61,7 +61,7 @@ class JobFinder {
                            std::vector<LaneState> lanes);
   Result<bool> pass_limits(FetchSession& session, LaneState& state);
   Result<void> choose_by_keys(FetchSession& session, std::size_t wanted, Offer& offer);
-  void pick_front(const LaneState& state, std::size_t wanted);
+  void pick_front(const Offer& offer, std::size_t wanted);
   void note_outcome(const Offer& offer, bool has_missed);
 
   std::map<JobLane, LaneMemory> lanes_;
