@@ -103,7 +103,9 @@ Result<void> answer_command(const SagaTransaction& transaction, const Event& com
       transaction.session(),
       {address->saga_id, command.headers.at(saga_header::step), *round, kind}, handler);
   if (!reply) return reply.error();
-  const auto event = reply_event(*address, *reply);
+  auto event = reply_event(*address, *reply);
+  const TraceScope trace(command.headers);
+  TraceScope::inject(event.headers);
   if (auto checked = check(event); !checked) return checked;
   return transaction.session().add({&event, 1});
 }

@@ -92,8 +92,8 @@ void add_jobs(App& app, bool on_pqxx) {
   const JobType<JsonText> valued("app.tasks:value");
   app.job(valued, value);
   if (const auto cron = variable("ACTOR_CRON"); !cron.empty()) {
-    app.schedule(scheduled_job("tick", {cron, "Europe/Berlin"}, valued, {R"({"result":"tick"})"},
-                               {.queue = "ticks"}));
+    const JobType<JsonText> tick("tick", {.queue = "ticks"});
+    app.job(tick, value).schedule(tick, {cron, "Europe/Berlin"}, {R"({"result":"tick"})"});
     app.job(JobType<JsonText>("mail", {.queue = "mail"}), value);
   }
 }
@@ -107,8 +107,8 @@ void serve_handlers(const std::string& mode, const std::string& driver) {
   auto options = load_config();
   options.store = variable("ACTOR_STORE");
   options.relay = !variable("ACTOR_RELAY").empty();
-  options.settings = {{"store.schema", variable("ACTOR_SCHEMA")},
-                      {"store.prefix", variable("ACTOR_PREFIX")},
+  options.settings = {{"schema", variable("ACTOR_SCHEMA")},
+                      {"prefix", variable("ACTOR_PREFIX")},
                       {"receive.from", variable("ACTOR_BROKER")},
                       {"receive.from_queue", variable("ACTOR_QUEUE")},
                       {"receive.consumer", mode == "receive" ? "billing" : ""}};
