@@ -129,7 +129,11 @@ WorkerOptions State::worker_options() const {
   auto worker = session.settings().worker;
   // The configured queues may be meant for another process with the same file.
   if (queues.empty()) worker.queues.clear();
-  auto wanted = session.settings().worker_queues.empty() ? queues : std::set<std::string>();
+  auto wanted = queues;
+  for (const auto& schedule : schedules) {
+    if (handlers.check_job(schedule.job)) wanted.insert(schedule.queue);
+  }
+  if (!session.settings().worker_queues.empty()) wanted.clear();
   if (!subscriptions.empty() || (queues.empty() && !schedules.empty()))
     wanted.insert(Subscriptions::queue);
   for (const auto& queue : wanted) {

@@ -252,14 +252,35 @@ TEST_F(AppOnSqlite, Two_apps_in_one_process_share_nothing) {
   EXPECT_THAT(log, ::testing::Not(HasSubstr("app.db")));
 }
 
-TEST_F(AppOnSqlite, A_declared_schedule_fires) {
+TEST_F(AppOnSqlite, A_declared_schedule_fires_and_its_queue_is_served) {
   auto app = open();
-  const auto running =
-      in_background(app.job(note_job, note).schedule(note_job, {"* * * * *"}, {5}));
+  const auto running = in_background(
+      app.job(note_job, note)
+          .schedule(scheduled_job("often", {"* * * * *"}, note_job, {5}, {.queue = "other"})));
   ASSERT_TRUE(comes_true([&] { return app.health().ready; }));
   make_schedules_due(app);
   ASSERT_TRUE(comes_true([&] { return !notes_of(app).empty(); }));
   EXPECT_EQ(notes_of(app).at(0), 5);
+}
+
+TEST_F(AppOnSqlite, What_a_stopped_app_without_a_relay_has_left_is_done_by_the_next) {
+  auto next = open();
+  App first({.store = url,
+             .settings = {{"worker.grace", "1ms"}, {"log.level", "error"}},
+             .relay = false});
+  std::stop_source stop;
+  first.message(note).job(note_job, [&](Attempt& attempt) {
+    stop.request_stop();
+    EXPECT_TRUE(comes_true([&] { return attempt.stop_requested(); }));
+    return JobOutcome::cancelled();
+  });
+  first.transact([](sqlite3* db) { add(db, Placed{1}); });
+  enqueue_note(first, 2);
+  first.run(stop.get_token());
+  EXPECT_THAT(first.routes().at(0).events, ElementsAre("placed"));
+  EXPECT_THAT(notes_of(first), IsEmpty());
+  run_jobs(next.message(note).job(note_job, note));
+  EXPECT_THAT(notes_of(next), UnorderedElementsAre(1, 2));
 }
 
 TEST_F(AppOnSqlite, Each_mistake_says_what_to_do) {
