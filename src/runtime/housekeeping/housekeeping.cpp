@@ -123,7 +123,7 @@ class Planner final : public service::Service {
     return transact(database, Deadline::after(planning_timeout), work);
   }
 
-  /// Among the processes that have their configuration's lease, the first one recovers jobs for all.
+  /// Of the processes that have their configuration's lease, the first one recovers jobs for all.
   [[nodiscard]] bool another_leads(const std::vector<StoredRegistration>& stored,
                                    const Published& published, Timestamp at) const {
     for (const auto& each : stored) {
@@ -139,21 +139,27 @@ class Planner final : public service::Service {
     auto& published = round.published;
     published.recovers = round.plan.recovers_jobs && !duties.failed_at(Duty::recovery);
     published.fires = !own_.schedules.empty() && !duties.failed_at(Duty::schedules);
+    const auto failed_at = duties.failed_at(Duty::retention);
+    round.plan.purges &= !failed_at || now >= *failed_at + core::PurgePlan::sweep_interval;
     // A process takes its word back only once, because another one of its row may do the work.
-    if (published.recovers || published_.recovers)
-      POSTRIDER_TRY(write(tables, "housekeeping_set_recovery",
-                          {{":until", published.recovers ? until : at}}));
+    const bool tells_of_recovery = published.recovers || published_.recovers;
+    SqlValue recovers_until;
+    if (tells_of_recovery) recovers_until = published.recovers ? until : at;
+    if (round.plan.purges) {
+      const auto leased = POSTRIDER_TRY(write(tables, "housekeeping_lease_retention",
+                                              {{":purger", process_id_},
+                                               {":now", at},
+                                               {":until", until},
+                                               {":recovers_until", recovers_until}}));
+      published.purges = round.plan.purges = leased > 0;
+    } else if (published_.purges) {
+      POSTRIDER_TRY(release_retention(tables));
+    }
+    if (tells_of_recovery && !published.purges)
+      POSTRIDER_TRY(write(tables, "housekeeping_set_recovery", {{":until", recovers_until}}));
     if (published.fires || published_.fires)
       POSTRIDER_TRY(
           write(tables, "housekeeping_set_schedules", {{":until", published.fires ? until : at}}));
-
-    const auto failed_at = duties.failed_at(Duty::retention);
-    round.plan.purges &= !failed_at || now >= *failed_at + core::PurgePlan::sweep_interval;
-    if (!round.plan.purges) return published_.purges ? release_retention(tables) : Result<void>();
-    const auto leased =
-        POSTRIDER_TRY(write(tables, "housekeeping_lease_retention",
-                            {{":purger", process_id_}, {":now", at}, {":until", until}}));
-    published.purges = round.plan.purges = leased > 0;
     return {};
   }
 

@@ -53,9 +53,11 @@ SET fires_until = :until
 WHERE id = :id;
 
 -- name: housekeeping_lease_retention
--- Takes or renews the lease of the one process that purges for this configuration. Primary key.
+-- Takes or renews the lease of the one process that purges for this configuration, and saves it
+-- housekeeping_set_recovery. Primary key.
 UPDATE {schema}{prefix}outbox_housekeeping
-SET purger = :purger, purges_until = :until
+SET purger = :purger, purges_until = :until,
+  recovers_until = coalesce(:recovers_until, recovers_until)
 WHERE id = :id
   AND (purger = :purger OR purges_until IS NULL OR purges_until <= :now);
 

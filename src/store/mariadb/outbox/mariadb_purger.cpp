@@ -38,8 +38,8 @@ class MariadbPurger final : public Purger {
                            Deadline deadline) override {
     auto slice = rows_->purge(request, who, deadline);
     if (!slice || slice->rows == 0 || request.kept != Kept::events || request.dry_run) return slice;
-    // A role from before the upgrade lacks the privilege, which `doctor --grants` reports. After any
-    // other failure, the next slices catch up.
+    // A role from before the upgrade lacks the privilege, which `doctor --grants` reports. After
+    // any other failure, the next slices catch up.
     static_cast<void>(connection_->write(deadline, [&] {
       return purge_aggregates(*slice, static_cast<std::int64_t>(request.rows));
     }));
