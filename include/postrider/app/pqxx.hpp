@@ -19,7 +19,10 @@ class PqxxAppConnection final : public AppConnection {
   void transact(const Work& work) override {
     try {
       pqxx::work open(connection_);
-      if (work(&open, Transaction(open, options_))) open.commit();
+      if (!work(&open, Transaction(open, options_))) return;
+      // After an error that the work has caught, libpqxx would take the rollback for a commit.
+      PqxxDriver(open).check_transaction().value();
+      open.commit();
     } catch (const pqxx::broken_connection&) {
       // Version 6 reconnects by itself, so the app could not find out afterwards.
       throw Exception(postgres_error("", "", "", "the handler's transaction"));
