@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// How an event is laid out as a message. Each layout, header by header: docs/integrations/formats.md.
+/// How an event is laid out as a message. For the headers, see docs/integrations/formats.md.
 
 #include <array>
 #include <cstdint>
