@@ -186,7 +186,7 @@ class PostriderWorker(Worker):
 
 class EmbeddedCpp(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
-        settings = [word for setting in self.settings.items() for word in setting]
+        settings = [str(word) for setting in self.settings.items() for word in setting]
         program = POSTRIDER.parents[1] / "bench/bench-worker"
         return [stack.enter_context(Process("worker", program, db, count, *settings))]
 
