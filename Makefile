@@ -44,12 +44,12 @@ build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
 	$(build_targets) all
 
-# It builds a part of the library, with the flags and in the folder of the other targets, which reuse it.
+# It builds a part of the library, in the folder of `make test`, which reuses it.
 demo: ## Install what is needed, build, and show two services, a relay between them, and faults
-	scripts/install-deps library
-	$(configure) -DPOSTRIDER_BUILD_PROGRAM=OFF
-	$(build_targets) example_demo
-	build/$(PRESET)/examples/demo
+	scripts/install-deps demo
+	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=OFF -DPOSTRIDER_BUILD_PROGRAM=OFF
+	cmake --build --preset $(daily) --target example_demo
+	build/$(daily)/examples/demo
 	@echo
 	@echo 'Next, run `make dist`. It builds the postrider program and its packages, in about 15 minutes on'
 	@echo 'two cores. "Install" in README.md goes on from there.'
@@ -196,8 +196,8 @@ bench: ## Measure against pollers and bare clients; B="--only writer" for one bl
 bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B="jobs" for one block
 	scripts/install-deps run build test go
 	scripts/fetch-kafka
-	$(configure)
-	$(build_targets) postrider
+	$(configure_tests)
+	$(build_targets) postrider bench-worker
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
 analyze: ## Sanitizers on core, engine, services, runners and stores, and clang's warnings on core and engine
@@ -215,7 +215,7 @@ format: ## Format all C++ files in place
 asan: ## Build with address and undefined-behaviour sanitizers and run the fast tests
 	$(MAKE) test PRESET=asan T=$(sanitized_labels)
 
-# Where addresses are randomised over more bits than ThreadSanitizer of g++ 12 can map, it aborts at
+# Where addresses are randomised over more bits than ThreadSanitizer of clang 14 can map, it aborts at
 # start; setarch -R switches that off for the tests.
 tsan: ## Build with the thread sanitizer and run the fast tests
 	setarch -R $(MAKE) test PRESET=tsan T=$(sanitized_labels)
