@@ -8,6 +8,7 @@ import contextlib
 import itertools
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -200,6 +201,21 @@ class Postgres(unittest.TestCase):
         last.commit()
         self.await_payload("mail")
         self.assertEqual(self.heard, ["", "mail"])
+
+    def test_a_relay_that_is_refused_the_lock_asks_more_often_than_it_renews_its_lease(self):
+        def count(statement):
+            return len(re.findall(f"execute {statement}", pathlib.Path(self.folder, "log").read_text()))
+
+        self.db.execute(ASK_FOR_EVENTS.replace("_lock", "_lock_shared"))
+        self.db.execute(f"ALTER DATABASE {self.db.info.dbname} SET log_statement = 'all'")
+        relay = self.enterContext(subprocess.Popen(
+            [BUILD / "bin/postrider", "relay", "--loop", f"--store={self.url}", "--to=file:events.jsonl"],
+            cwd=self.folder, env=os.environ | {"POSTRIDER_ADMIN_LISTEN": "off"}, stderr=subprocess.DEVNULL))
+        self.addCleanup(relay.kill)
+        eventually(lambda: count("wakeup_ask"))
+        before = count("partitions_(lease|renew)")
+        eventually(lambda: count("partitions_(lease|renew)") > before + 1)
+        self.assertGreater(count("wakeup_ask"), 5)
 
     def test_emit_takes_the_lock_after_a_change_of_mode_that_its_snapshot_does_not_see(self):
         tx, emit = self.writers[0], ways_of(postrider.Client())["emit"]

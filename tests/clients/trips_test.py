@@ -4,6 +4,7 @@ import unittest
 import uuid
 
 import contract_test
+import pymysql
 from contract_test import DIALECT, DRIVERS, LANGUAGE, Actor, Fixture, except_in_java
 from round_trips import Wire, assert_trips, take, without_pool
 
@@ -57,3 +58,29 @@ class RoundTrips(Fixture, unittest.TestCase):
         few, many = handle(2), handle(4)
         self.assertEqual(len(self.effects()), 6)
         assert_trips(self, "a message", many[len(few):], INBOX, times=2)
+
+    if DIALECT == "mysql" and LANGUAGE != "java":
+        def test_a_change_of_one_job_can_use_only_one_index(self):
+            """Through the index of states, InnoDB would lock other jobs. Its choice depends on the statistics."""
+            job = self.actor.write("enqueue", "report", unique_key="a")
+            for op, fields in (("reschedule_job", {"id": job, "delay_ms": 1}), ("cancel_job", {"id": job}),
+                               ("enqueue", {"name": "report", "unique_key": "a", "replace": True})):
+                take(self.wire.of_client)
+                with self.actor.transaction("rollback"):
+                    self.actor(op, **fields)
+                updates = {trip.decode() for trip in take(self.wire.of_client) if trip.startswith(b"UPDATE")}
+                self.assertEqual({self.possible_keys(update, job) for update in updates}, {"PRIMARY"}, updates)
+
+        def possible_keys(self, update, job):
+            """A prepared statement comes without its values."""
+            with contract_test.db.connection.cursor(pymysql.cursors.DictCursor) as plan:
+                plan.execute("SET @postrider_proceed = 1")
+                plan.execute("EXPLAIN " + update.replace("id = ?", f"id = '{job}'").replace("?", "1"))
+                return plan.fetchone()["possible_keys"]
+
+        def test_a_batch_of_jobs_locks_no_event_of_another_writer(self):
+            db = contract_test.db
+            self.actor.write("emit", "order.paid")
+            with self.actor.transaction("rollback"):
+                self.actor("enqueue_many", "report", payloads=[{}] * 50)
+                self.assertEqual(len(db.sql("SELECT payload FROM @outbox_events FOR UPDATE SKIP LOCKED")), 1)
