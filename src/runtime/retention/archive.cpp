@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "store/common/headers_codec.hpp"
+#include "store/common/trimming_purger.hpp"
 
 namespace postrider::maintenance {
 namespace {
@@ -121,6 +122,8 @@ class ArchivingPurger final : public Purger {
     });
     if (!deleted) return deleted.error();
     expired->slice.rows = *deleted;
+    if (auto* const trimming = dynamic_cast<store::TrimmingPurger*>(plain_.get()))
+      trimming->trim_after(request, expired->slice, deadline);
     return expired->slice;
   }
 

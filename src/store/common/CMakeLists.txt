@@ -33,6 +33,7 @@ postrider_library(store_common
     strings_codec.hpp strings_codec.cpp
     finders/sweep.hpp finders/sweep.cpp
     token_bucket.hpp
+    trimming_purger.hpp
     finders/turn_finder.hpp finders/turn_finder.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)

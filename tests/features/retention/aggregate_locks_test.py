@@ -35,6 +35,12 @@ class AggregateLocks:
             self.assertEqual(
                 self.sql.count(f"outbox_aggregates WHERE aggregate_hash = unhex({self.HASH.format(name)})"), 1)
 
+    def test_events_that_go_to_an_archive_leave_no_rows_either(self):
+        self.set_up(self.database.url(), '[retention]\narchive_file = "archive.jsonl"')
+        self.add_events(20, "n", "'2020-01-01'")
+        self.purge()
+        self.assertEqual((len(self.delivered("archive.jsonl")), self.sql.count("outbox_aggregates")), (20, 0))
+
     def test_a_table_with_fewer_rows_than_there_are_events_is_left_alone(self):
         self.add_events(20, "n", "'2020-01-01'")
         self.add_events(1500, "0")

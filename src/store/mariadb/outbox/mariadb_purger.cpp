@@ -19,6 +19,7 @@
 #include <postrider/store/mariadb.hpp>
 
 #include "base/try.hpp"
+#include "store/common/trimming_purger.hpp"
 #include "store/mariadb/connection/mariadb_connection.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/rows.hpp"
@@ -28,7 +29,7 @@ namespace postrider {
 namespace store::mariadb {
 namespace {
 
-class MariadbPurger final : public Purger {
+class MariadbPurger final : public TrimmingPurger {
  public:
   explicit MariadbPurger(const MariadbOptions& options)
       : connection_(std::make_shared<MariadbConnection>(options)),
@@ -37,13 +38,18 @@ class MariadbPurger final : public Purger {
   Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
                            Deadline deadline) override {
     auto slice = rows_->purge(request, who, deadline);
-    if (!slice || slice->rows == 0 || request.kept != Kept::events || request.dry_run) return slice;
-    // A role from before the upgrade lacks the privilege, which `doctor --grants` reports. After
-    // any other failure, the next slices catch up.
-    static_cast<void>(connection_->write(deadline, [&] {
-      return purge_aggregates(*slice, static_cast<std::int64_t>(request.rows));
-    }));
+    if (slice && request.kept == Kept::events && !request.dry_run)
+      trim_after(request, *slice, deadline);
     return slice;
+  }
+
+  void trim_after(const PurgeRequest& request, const PurgeSlice& slice,
+                  Deadline deadline) override {
+    if (slice.rows == 0) return;
+    // A role from before the upgrade lacks the privilege, which `doctor --grants` reports.
+    static_cast<void>(connection_->write(deadline, [&] {
+      return purge_aggregates(slice, static_cast<std::int64_t>(request.rows));
+    }));
   }
 
  private:
