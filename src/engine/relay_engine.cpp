@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "engine/patience.hpp"
+#include "values/server_full.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 constexpr milliseconds release_patience{1000};
 constexpr milliseconds least_backoff{100};
 constexpr milliseconds most_backoff{5000};
+constexpr std::size_t max_partitions = 1024;
 
 std::vector<Route> routes_of(const std::vector<RouteBinding>& bindings) {
   std::vector<Route> routes;
@@ -57,8 +59,9 @@ Result<core::input::Leased> renew_leases(Store& store, Roster* roster,
   core::input::Leased leased;
   if (asked.attend) {
     const auto membership = roster->attend(asked.request.lease_time, deadline);
-    if (!membership) return membership.error();
-    leased.membership = *membership;
+    if (!membership && !is_server_full(membership.error())) return membership.error();
+    // A relay that has no connection for the roster takes whatever is free.
+    leased.membership = membership ? *membership : Membership{0, 1, max_partitions};
   }
   auto grant = store.lease(asked.request, deadline);
   if (!grant) return std::move(grant).error();

@@ -22,6 +22,7 @@
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
 #include "runtime/routes/removed_routes.hpp"
+#include "values/server_full.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -95,6 +96,7 @@ std::optional<ExitCode> open_destinations(const Session& session, bool needs_rou
 struct Setup {
   Session session;
   Destinations destinations;
+  std::optional<Error> refusal = {};  ///< by a full server, so the schema is not checked yet
 };
 
 /// One run of the relay command with one configuration.
@@ -132,6 +134,19 @@ class RelayRun {
         session_, std::bind_front(&StopSignals::wait_for, &signals_), log_);
     const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
     return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
+  }
+
+  /// Checks the schema once the server has room. Returns nothing if the relay can start.
+  std::optional<ExitCode> await_connection(Store& store, const Error& refusal) {
+    log_.write(Severity::warning, "store_failed",
+               {{"code", std::string(to_string(refusal.code))}, {"detail", refusal.message}});
+    while (!signals_.wait_for(std::chrono::seconds(1))) {
+      const auto usable = store.check_schema(session_.deadline());
+      if (usable) return std::nullopt;
+      if (usable.error().disposition != Disposition::retry)
+        return console_.fail("relay", usable.error());
+    }
+    return ExitCode::ok;
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
@@ -273,6 +288,9 @@ ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, Relay
                     Daemon& daemon, Console& console, StopSignals& signals) {
   while (true) {
     RelayRun run(options, setup.session, console, signals);
+    if (setup.refusal) {
+      if (const auto ended = run.await_connection(*store.store, *setup.refusal)) return *ended;
+    }
     const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
     setup = std::move(*run.successor());
@@ -289,7 +307,9 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
     return console.fail("configuration", hardened.error());
   store = runtime::open_relay_store(session);
   if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
-    return console.fail("relay", usable.error());
+    if (!flags.loop || !is_server_full(usable.error()))
+      return console.fail("relay", usable.error());
+    setup.refusal = usable.error();
   }
   return open_destinations(session, !flags.loop, flags.stdout_is_taken, console,
                            setup.destinations);

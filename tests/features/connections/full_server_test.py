@@ -1,4 +1,4 @@
-"""Workers and a relay on a PostgreSQL that has few connections for them."""
+"""Workers and a relay on a server that has few connections for them."""
 
 import collections
 import json
@@ -28,16 +28,68 @@ class Backlog:
             self.assertIsNone(daemon.poll(), daemon.log())
 
 
-class OnPostgres(Backlog, administered.OnPostgres):
+class LimitedUser:
+    """A subclass creates `self.user`, who has no connection before `allow` is called."""
+
+    def start_waiting_relay(self):
+        relay = self.start("relay", "--loop")
+        eventually(lambda: "store_failed" in relay.log() or relay.poll() is not None)
+        self.assertIsNone(relay.poll(), relay.log())
+        return relay
+
+    def test_a_relay_waits_for_its_first_connection_and_can_be_stopped_meanwhile(self):
+        self.set_up(self.database.url(self.user), "keep_excerpts = true")
+        self.stop(self.start_waiting_relay())
+        self.start_waiting_relay()
+        self.write(0)
+        self.allow(2)
+        self.assert_all_arrive_in_order(1)
+
+    def test_a_relay_that_has_waited_still_checks_the_schema(self):
+        self.cli("migrate", "--down-to", "0")
+        self.set_up(self.database.url(self.user))
+        relay = self.start_waiting_relay()
+        self.allow(2)
+        self.assertNotEqual(relay.wait(servers.PATIENCE), 0)
+        self.assertIn("postrider migrate", relay.log())
+        self.assertNotIn("relay_started", relay.log())
+
+    def test_a_relay_that_shares_delivers_with_one_connection(self):
+        self.allow(1)
+        self.set_up(self.database.url(self.user), relay="share = true")
+        self.start("relay", "--loop")
+        self.write(*range(9))
+        self.assert_all_arrive_in_order(9)
+
+
+class OnMariadb(LimitedUser, administered.OnMariadb):
+    def setUp(self):
+        super().setUp()
+        self.user = f"{self.database.name}_limited"
+        self.sql.run(f"CREATE USER {self.user}@'127.0.0.1' WITH MAX_USER_CONNECTIONS -1")
+        self.addCleanup(self.sql.run, f"DROP USER {self.user}@'127.0.0.1'")
+        self.sql.run(f"GRANT ALL ON {self.database.name}.* TO {self.user}@'127.0.0.1'")
+
+    def allow(self, connections):
+        self.sql.run(f"ALTER USER {self.user}@'127.0.0.1' WITH MAX_USER_CONNECTIONS {connections}")
+
+
+class OnPostgres(LimitedUser, Backlog, administered.OnPostgres):
+    def setUp(self):
+        super().setUp()
+        self.user = f"{self.database.name}_limited"
+        self.sql.run(f"CREATE ROLE {self.user} LOGIN CONNECTION LIMIT 0 IN ROLE postgres")
+        self.addCleanup(self.sql.run, f"DROP ROLE {self.user}")
+
+    def allow(self, connections):
+        self.sql.run(f"ALTER ROLE {self.user} CONNECTION LIMIT {connections}")
+
     def test_a_worker_waits_for_its_first_connection_and_needs_no_second(self):
-        role = f"{self.database.name}_limited"
-        self.sql.run(f"CREATE ROLE {role} LOGIN CONNECTION LIMIT 0 IN ROLE postgres")
-        self.addCleanup(self.sql.run, f"DROP ROLE {role}")
-        self.set_up(self.database.url(role))
+        self.set_up(self.database.url(self.user))
         self.sql.run("SELECT postrider_enqueue('parcels', 'ship', n::text) FROM generate_series(1, 50) AS n")
         worker = self.start_worker()
         eventually(lambda: "too many connections" in worker.log())
-        self.sql.run(f"ALTER ROLE {role} CONNECTION LIMIT 1")
+        self.allow(1)
         self.assert_each_job_runs_once(50, [worker])
 
 

@@ -46,6 +46,29 @@ Result<std::string> ask(SagaStore& store, std::string_view sql, milliseconds tim
   return value;
 }
 
+/// Requires: the login has a limit of five connections. Three are taken outside the pool.
+template <class Options, class MakeStore>
+void expect_the_last_connection_to_be_spared(Options options, MakeStore make_store) {
+  constexpr std::string_view sql = "SELECT 'a'";
+  options.pool = nullptr;
+  std::vector<std::unique_ptr<SagaStore>> others;
+  while (others.size() < 3)
+    ASSERT_TRUE(ask(*others.emplace_back(make_store(options)), sql).ok());
+  std::vector<Error> warnings;
+  // A caller that has waited for a second takes it anyway, as may happen on a busy machine.
+  for (int round = 0; round < 5 && warnings.empty(); ++round) {
+    options.pool = make_connection_pool();
+    std::future<Result<std::string>> second;
+    static_cast<void>(ask(*make_store(options), sql, 1min, [&] {
+      second = std::async(std::launch::async, [&] { return ask(*make_store(options), sql); });
+      while (warnings.empty() && second.wait_for(10ms) == std::future_status::timeout)
+        warnings = maintain(*options.pool).warnings;
+    }));
+  }
+  ASSERT_FALSE(warnings.empty());
+  EXPECT_THAT(warnings[0].message, HasSubstr("few connections left"));
+}
+
 class PostgresPool : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -139,6 +162,11 @@ TEST_F(PostgresPool, At_a_full_server_a_listener_gives_up_its_connection) {
   EXPECT_TRUE(pid().ok());
 }
 
+TEST_F(PostgresPool, The_last_connection_of_a_role_is_spared) {
+  log_in_with_a_limit_of(5);
+  expect_the_last_connection_to_be_spared(options_, make_postgres_saga_store);
+}
+
 TEST_F(PostgresPool, The_last_good_host_is_tried_first) {
   ChaosProxy first(database_->server().port());
   first.tell("leave");
@@ -151,6 +179,20 @@ TEST_F(PostgresPool, The_last_good_host_is_tried_first) {
   static_cast<void>(pid());  // It may still get the connection that is ending.
   EXPECT_TRUE(pid().ok());
   EXPECT_EQ(first.tell("connections"), "0");
+}
+
+TEST(MariadbPool, The_last_connection_of_a_user_is_spared) {
+  POSTRIDER_NEEDS_MARIADB();
+  const MariadbDatabase database;
+  auto options = database.options();
+  const auto admin = make_mariadb_saga_store(options);
+  const auto name = ask(*admin, "SELECT database()").value();
+  const auto user = name + "@'127.0.0.1'";
+  ASSERT_TRUE(ask(*admin, "CREATE USER " + user + " WITH MAX_USER_CONNECTIONS 5").ok());
+  ASSERT_TRUE(ask(*admin, "GRANT SELECT ON " + name + ".* TO " + user).ok());
+  options.url = "mariadb://" + name + options.url.substr(options.url.find('@'));
+  expect_the_last_connection_to_be_spared(options, make_mariadb_saga_store);
+  EXPECT_TRUE(ask(*admin, "DROP USER " + user).ok());
 }
 
 TEST(MariadbPool, A_borrower_leaves_neither_settings_nor_table_locks_to_the_next) {

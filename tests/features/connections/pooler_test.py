@@ -6,7 +6,7 @@ import socket
 import subprocess
 
 import application
-from harness import JOB_ROUTE, eventually, need
+from harness import BUILD, JOB_ROUTE, eventually, need
 
 LEFTOVERS = """
     SELECT name || '=' || setting FROM pg_settings WHERE source = 'session'
@@ -74,6 +74,20 @@ class OnPostgres(application.Postgres):
         self.start_pooler(1)
         self.use_everything()
         self.assert_nothing_left(1)
+
+    def test_daemons_that_start_at_a_full_pooler_wait(self):
+        self.configure(JOB_ROUTE)
+        self.sql("INSERT INTO outbox_events (type, payload) VALUES ('parcel.sent', '1')")
+        self.start_pooler(2, "max_client_conn = 12")
+        others = [self.writer() for _ in range(12)]
+        for words in (["relay", "--loop"], ["worker", "--queue", "parcels", "--exec", "true"]):
+            path = self.folder / f"{words[0]}.log"
+            with path.open("w") as log:
+                self.spawn(BUILD / "bin/postrider", *words, stderr=log)
+            eventually(lambda path=path: "max_client_conn" in path.read_text())
+        for cursor in others:
+            cursor.connection.close()
+        eventually(lambda: self.sql("SELECT 1 FROM outbox_deliveries WHERE status = 'completed'"))
 
     def test_everything_works_when_each_transaction_gets_another_session(self):
         self.start_pooler(4, "server_round_robin = 1")

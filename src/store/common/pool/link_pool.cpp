@@ -49,8 +49,8 @@ Error reached_only_replica() {
 
 Error server_is_crowded() {
   return {ErrorCode::limit_exceeded, Disposition::retry,
-          "the server has few connections left, so the pool does not grow. Raise the server's "
-          "max_connections, or use a pooler.",
+          "the server has few connections left, so the pool does not grow. Raise the limit of "
+          "the server, the database or the user, or use a pooler.",
           "pool", ""};
 }
 

@@ -71,7 +71,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   Result<void> run_text(const std::string& sql, std::string_view doing);
 
   /// See `Borrower::keep_session`.
-  void keep_session() noexcept { borrower_.keep_session(); }
+  void keep_session(Loan loan = Loan::session) noexcept { borrower_.keep_session(loan); }
   /// Requires: the connection is ready, and keeps its session.
   [[nodiscard]] st_mysql* handle() const noexcept;
   /// Another number for each session that is kept, and else for each server, from 1 on.

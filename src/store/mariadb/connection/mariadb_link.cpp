@@ -54,6 +54,12 @@ ServerFacts server_facts_from(std::map<std::string, std::string> values) {
   facts.is_replica = is_on("read_only") || is_on("innodb_read_only");
   facts.connections = number("Threads_connected");
   facts.max_connections = number("max_connections");
+  const auto of_user = number("user_connections");
+  const auto max_of_user = number("max_user_connections");
+  if (max_of_user > 0 && max_of_user - of_user < facts.max_connections - facts.connections) {
+    facts.connections = of_user;
+    facts.max_connections = max_of_user;
+  }
   return facts;
 }
 

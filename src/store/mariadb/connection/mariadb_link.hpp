@@ -29,11 +29,14 @@ struct MariadbLink final : Link {
 };
 
 /// Each returns names and values. Unlike SELECT, SHOW accepts the names that a server lacks.
-inline constexpr std::array<const char*, 2> server_fact_queries = {
+inline constexpr std::array<const char*, 4> server_fact_queries = {
     "SHOW GLOBAL VARIABLES WHERE variable_name IN ('hostname', 'port', 'server_id', 'server_uuid',"
     " 'server_uid', 'datadir', 'read_only', 'innodb_read_only', 'max_connections',"
     " 'group_replication_group_name')",
-    "SHOW GLOBAL STATUS WHERE variable_name IN ('Threads_connected', 'wsrep_cluster_state_uuid')"};
+    "SHOW GLOBAL STATUS WHERE variable_name IN ('Threads_connected', 'wsrep_cluster_state_uuid')",
+    "SELECT 'max_user_connections', @@max_user_connections",
+    "SELECT 'user_connections', count(*) FROM information_schema.processlist"
+    " WHERE @@max_user_connections > 0 AND user = substring_index(user(), '@', 1)"};
 
 [[nodiscard]] ServerFacts server_facts_from(std::map<std::string, std::string> values);
 

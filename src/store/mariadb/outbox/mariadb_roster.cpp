@@ -15,7 +15,7 @@ namespace {
 class MariadbRoster final : public Roster {
  public:
   explicit MariadbRoster(MariadbOptions options) : connection_(std::move(options)) {
-    connection_.keep_session();
+    connection_.keep_session(Loan::listener);
   }
 
   Result<Membership> attend(milliseconds valid_for, Deadline deadline) override {

@@ -32,10 +32,30 @@ SELECT
   END AS replayed_until;
 
 -- name: session_connections
--- How many connections the server has and allows. No table.
+-- How many connections are open and allowed: of the server, the database or the role, whichever has
+-- the fewest left. No table.
 -- Only here: SQLite has no sessions on a server.
-SELECT sum(pg_stat_get_db_numbackends(oid))::bigint, current_setting('max_connections')::bigint
-FROM pg_database;
+SELECT l.used, l.allowed
+FROM (
+  SELECT sum(pg_stat_get_db_numbackends(oid))::bigint, current_setting('max_connections')::bigint
+  FROM pg_database
+  UNION ALL
+  SELECT pg_stat_get_db_numbackends(oid), datconnlimit
+  FROM pg_database
+  WHERE datname = current_database()
+    AND datconnlimit > 0
+  UNION ALL
+  SELECT
+    (
+      SELECT count(*)
+      FROM pg_stat_get_backend_idset() AS b (id)
+      WHERE pg_stat_get_backend_userid(b.id) = r.oid),
+    r.rolconnlimit
+  FROM pg_roles AS r
+  WHERE r.rolname = session_user
+    AND r.rolconnlimit > 0) AS l (used, allowed)
+ORDER BY l.allowed - l.used
+LIMIT 1;
 
 -- name: session_tune
 -- For a relay: plans that keep their form whatever the statistics of a young table say; leases and

@@ -12,7 +12,7 @@ namespace {
 class PostgresRoster final : public Roster {
  public:
   explicit PostgresRoster(PostgresOptions options) : connection_(std::move(options), Use::relay) {
-    connection_.keep_session();
+    connection_.keep_session(Loan::listener);
   }
 
   Result<Membership> attend(milliseconds valid_for, Deadline deadline) override {
