@@ -511,6 +511,29 @@ class OnMariadb(OnServer, ProgramTest):
             self.cli("status")
             self.assertNotIn("store_failed", relay.log.read_text())
 
+    def test_a_character_set_that_the_server_imposes_changes_no_value(self):
+        """In GBK, the last byte of this character would swallow the backslash before the quote."""
+        user, payload = "imposed@'127.0.0.1'", '"中\'s"'
+        self.sql.run(f"CREATE USER {user}")
+        self.addCleanup(self.sql.run, f"DROP USER {user}")
+        self.sql.run(f"GRANT ALL ON {self.database.name}.* TO {user}")
+        self.sql.run("SET GLOBAL init_connect = 'SET NAMES gbk'")
+        self.addCleanup(self.sql.run, "SET GLOBAL init_connect = ''")
+        self.use(self.database.url("imposed"))
+
+        self.cli("emit", "--type", "order.placed", "--payload", payload)
+        self.cli("relay")
+
+        self.assertEqual(self.receiver.accepted, [payload])
+
+    def test_statements_that_share_a_round_trip_fit_a_small_packet(self):
+        self.sql.run("SET GLOBAL max_allowed_packet = 65536")
+        self.addCleanup(self.sql.run, "SET GLOBAL max_allowed_packet = DEFAULT")
+
+        self.cli("job", "enqueue", "report", "--payloads", "{}\n" * 200)
+
+        self.assertEqual(self.sql.count("outbox_deliveries"), 200)
+
     def test_writers_that_wait_for_a_first_writer_commit_when_it_rolls_back(self):
         def write_twice():
             with self.database.session() as session:

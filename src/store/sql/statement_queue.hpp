@@ -8,6 +8,7 @@
 ///
 /// Thread safety: that of the connection.
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -82,11 +83,16 @@ class StatementQueue {
     return status_;
   }
 
+  /// Half of a packet is left for what the connection adds to the statements.
+  void fit_trips_into(std::size_t packet_bytes) {
+    trip_bytes_ = std::min(max_trip_bytes, packet_bytes / 2);
+  }
+
  private:
   enum class Progress : std::uint8_t { outside, unsent, open, committed };
   enum class Reason : std::uint8_t { unqueued_statement, flush, commit };
 
-  /// Only a single statement makes a round trip larger. No MySQL server accepts less.
+  /// Only a single statement makes a round trip larger.
   static constexpr std::size_t max_trip_bytes = std::size_t{500} << 10U;
 
   virtual Reply send_trip(Trip trip) = 0;
@@ -94,7 +100,7 @@ class StatementQueue {
 
   Answer append(Statement statement) {
     POSTRIDER_ASSERT(progress_ != Progress::committed);
-    if (bytes_ > 0 && bytes_ + statement.size() > max_trip_bytes) send_queued(Reason::flush);
+    if (bytes_ > 0 && bytes_ + statement.size() > trip_bytes_) send_queued(Reason::flush);
     bytes_ += statement.size();
     queued_.push_back(std::move(statement));
     return answers_.emplace_back(std::make_shared<typename Answer::element_type>());
@@ -124,6 +130,7 @@ class StatementQueue {
   std::vector<Statement> queued_;
   std::vector<Answer> answers_;
   std::size_t bytes_ = 0;
+  std::size_t trip_bytes_ = max_trip_bytes;
   Progress progress_ = Progress::outside;
   bool read_only_ = false;
   Result<void> status_;  ///< Once it is an error, the transaction sends only its rollback.

@@ -29,12 +29,15 @@ constexpr unsigned long minimum_mysql_version = 80'400;
 /// READ COMMITTED: a poll must not lock the gaps that writers insert into. An IN list stays a list:
 /// as a derived table it would be joined in an order of the optimizer's, and lock other rows.
 /// The remaining settings undo server-wide defaults that would cut results short, refuse our
-/// statements, or leave a transaction open after COMMIT.
+/// statements, or leave a transaction open after COMMIT. `init_connect` can replace the character
+/// set of the login, and quoting with backslashes is not safe in all of them.
 constexpr const char* session_settings =
     "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO',"
     " time_zone = '+00:00', autocommit = 1, sql_select_limit = 18446744073709551615,"
     " completion_type = 'NO_CHAIN', sql_safe_updates = 0, max_join_size = 18446744073709551615,"
-    " sql_big_selects = 1, sql_auto_is_null = 0, foreign_key_checks = 1, unique_checks = 1";
+    " sql_big_selects = 1, sql_auto_is_null = 0, foreign_key_checks = 1, unique_checks = 1,"
+    " character_set_client = 'utf8mb4', character_set_results = 'utf8mb4', collation_connection ="
+    " if(@@character_set_connection = 'utf8mb4', @@collation_connection, 'utf8mb4_general_ci')";
 constexpr const char* mariadb_settings =
     "tx_isolation = 'READ-COMMITTED', in_predicate_conversion_threshold = 0";
 /// Beyond its memory limit, the range optimizer would scan and lock the whole table. Cached
@@ -142,6 +145,8 @@ Result<void> MariadbConnection::acquire() {
   if (session_ == 0 || borrower_.keeps_session() || node_ != link_->server.node) ++session_;
   node_ = link_->server.node;
   mysql_ = link_->mysql;
+  if (link_->max_packet_bytes > 0)
+    fit_trips_into(static_cast<std::size_t>(link_->max_packet_bytes));
   return {};
 }
 
