@@ -123,9 +123,7 @@ Result<void> JobScheduler::store_declared(Database& database,
     POSTRIDER_TRY(limit_lock_waits(tables));
     const auto now = POSTRIDER_TRY(tables.now());
     const auto until = now + std::max(4 * interval_, min_declaration_time);
-    for (const auto& schedule : schedules)
-      POSTRIDER_TRY(tables::store_job_schedule(tables, schedule, until, replacing, now));
-    return {};
+    return tables::store_job_schedules(tables, schedules, until, replacing, now);
   };
   return transact(database, Deadline::after(scheduler_timeout), store_all);
 }
@@ -188,8 +186,8 @@ Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(Tables& tables) const
         !std::ranges::binary_search(declared_, name, {}, &tables::JobSchedule::name)) {
       const auto before = now - undeclared_retention;
       if (*declared_until >= before) continue;
-      POSTRIDER_TRY(tables.execute("job_schedules_delete_undeclared",
-                                   {{":name", name}, {":before", before}}));
+      POSTRIDER_TRY(tables.execute_queued("job_schedules_delete_undeclared",
+                                          {{":name", name}, {":before", before}}));
       continue;
     }
     const auto wait = std::chrono::ceil<milliseconds>(next_at - now);

@@ -52,6 +52,18 @@ std::optional<core::CodeWait> wait_in(const JournalJson& progress) {
   return found;
 }
 
+core::CodeSaga saga_with_progress(SagaInstance instance, const std::string& stored) {
+  const auto progress = object_in(stored);
+  return {.instance = std::move(instance),
+          .queue = text_member(progress, "queue"),
+          .past_pivot = member_of(progress, "pivot") == true,
+          .erased = member_of(progress, "erased") == true,
+          .announces = member_of(progress, "announce") == true,
+          .wait = wait_in(progress),
+          .stuck_step = text_member(member_of(progress, "stuck"), "step"),
+          .steps = {}};
+}
+
 core::CodeStep step_in(const SqlRow& row) {
   const auto entry = object_in(as_text(row[1]));
   return {.name = as_text(row[0]).substr(step_row_prefix.size()),
@@ -114,19 +126,27 @@ Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
   const auto rows = query(tables_.session(), "journal_steps", {{":id", instance.id}},
                           {SqlType::text, SqlType::text, SqlType::time});
   if (!rows) return rows.error();
-  const auto progress = object_in(*stored);
-  core::CodeSaga saga{.instance = std::move(instance),
-                      .queue = text_member(progress, "queue"),
-                      .past_pivot = member_of(progress, "pivot") == true,
-                      .erased = member_of(progress, "erased") == true,
-                      .announces = member_of(progress, "announce") == true,
-                      .wait = wait_in(progress),
-                      .stuck_step = text_member(member_of(progress, "stuck"), "step"),
-                      .steps = {}};
+  auto saga = saga_with_progress(std::move(instance), *stored);
   for (const auto& row : *rows)
     saga.steps.push_back(step_in(row));
   std::ranges::sort(saga.steps, {}, &core::CodeStep::position);
   return saga;
+}
+
+Result<std::vector<core::CodeSaga>> CodeJournal::read_progress(
+    std::vector<SagaInstance> instances) {
+  auto& session = tables_.session();
+  std::vector<SqlCall> calls;
+  calls.reserve(instances.size());
+  for (const auto& each : instances)
+    calls.push_back(call_of(session, "journal_progress", {{":id", each.id}}, {SqlType::text}));
+  const auto answers = POSTRIDER_TRY(session.run_all(calls));
+  std::vector<core::CodeSaga> sagas;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (const auto& rows = answers[i].rows; !rows.empty())
+      sagas.push_back(saga_with_progress(std::move(instances[i]), as_text(rows.front()[0])));
+  }
+  return sagas;
 }
 
 Result<void> CodeJournal::save(const core::CodeSaga& saga, const core::CodeRepair& repair) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <postrider/saga/operations.hpp>
 
@@ -38,6 +39,8 @@ class CodeJournal {
   explicit CodeJournal(SagaTables& tables) : tables_(tables) {}
 
   Result<core::CodeSaga> read(SagaInstance instance);
+  /// The same without the steps, in one round trip. It leaves out those that have been deleted.
+  Result<std::vector<core::CodeSaga>> read_progress(std::vector<SagaInstance> instances);
 
   /// Requires: the instance is locked.
   Result<void> save(const core::CodeSaga& saga, const core::CodeRepair& repair);

@@ -74,22 +74,30 @@ Result<std::optional<JobSchedule>> read_job_schedule(Tables& tables, const std::
   return found.empty() ? std::optional<JobSchedule>() : found.front();
 }
 
-Result<void> store_job_schedule(Tables& tables, const JobSchedule& schedule,
-                                std::optional<Timestamp> declared_until, Replacing replacing,
-                                Timestamp now) {
-  SqlParameters columns{
-      {":name", schedule.name},           {":cron", schedule.cron},
-      {":time_zone", schedule.time_zone}, {":job", schedule.job},
-      {":queue", schedule.queue},         {":options", schedule.options},
-      {":payload", schedule.payload},     {":until", value_or_null(declared_until)}};
-  if (declared_until) {
-    const auto renewed = POSTRIDER_TRY(tables.execute("job_schedules_renew", columns));
-    if (renewed > 0) return {};
+Result<void> store_job_schedules(Tables& tables, std::span<const JobSchedule> schedules,
+                                 std::optional<Timestamp> declared_until, Replacing replacing,
+                                 Timestamp now) {
+  std::vector<SqlParameters> rows;
+  for (const auto& schedule : schedules) {
+    rows.push_back({{":name", schedule.name},
+                    {":cron", schedule.cron},
+                    {":time_zone", schedule.time_zone},
+                    {":job", schedule.job},
+                    {":queue", schedule.queue},
+                    {":options", schedule.options},
+                    {":payload", schedule.payload},
+                    {":until", value_or_null(declared_until)}});
   }
-  columns.push_back({":now", now});
-  POSTRIDER_TRY(tables.execute("job_schedules_insert", columns));
-  columns.push_back({":replacing", replacing == Replacing::any ? "any" : "undeclared"});
-  POSTRIDER_TRY(tables.execute("job_schedules_redefine", columns));
+  std::vector<SqlAnswer> renewed;
+  if (declared_until) renewed = POSTRIDER_TRY(tables.run_each("job_schedules_renew", rows));
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (declared_until && renewed[i].affected > 0) continue;
+    auto& columns = rows[i];
+    columns.push_back({":now", now});
+    POSTRIDER_TRY(tables.execute_queued("job_schedules_insert", columns));
+    columns.push_back({":replacing", replacing == Replacing::any ? "any" : "undeclared"});
+    POSTRIDER_TRY(tables.execute_queued("job_schedules_redefine", columns));
+  }
   return {};
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -45,13 +46,14 @@ struct JobScheduleState {
 [[nodiscard]] Result<std::optional<JobSchedule>> read_job_schedule(Tables& tables,
                                                                    const std::string& name);
 
-/// Which definition of the same name `store_job_schedule` replaces.
+/// Which definition of the same name `store_job_schedules` replaces.
 enum class Replacing : std::uint8_t { any, undeclared };
 
 /// `declared_until` is empty for a schedule that no worker declares.
-[[nodiscard]] Result<void> store_job_schedule(Tables& tables, const JobSchedule& schedule,
-                                              std::optional<Timestamp> declared_until,
-                                              Replacing replacing, Timestamp now);
+[[nodiscard]] Result<void> store_job_schedules(Tables& tables,
+                                               std::span<const JobSchedule> schedules,
+                                               std::optional<Timestamp> declared_until,
+                                               Replacing replacing, Timestamp now);
 
 struct JobScheduleRun {
   bool is_locked = false;         ///< Another transaction has the row, or has deleted it.

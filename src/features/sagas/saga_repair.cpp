@@ -156,19 +156,23 @@ class RepairRun {
   Result<std::vector<Found>> read_page(Tables& open, const SagaFilter& filter) const {
     const SagaTransaction transaction(open.session());
     saga_sql::SagaTables tables(transaction, system_clock());
-    const auto instances = POSTRIDER_TRY(SagaOperations().list(transaction, filter));
+    auto instances = POSTRIDER_TRY(SagaOperations().list(transaction, filter));
     std::vector<Found> page;
     page.reserve(instances.size());
     for (const auto& each : instances) {
-      std::string step;
-      bool is_selected = has_wanted_reason(each.stuck_reason);
-      if (is_selected && step_matters() && saga_sql::is_code(each)) {
-        const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(each));
-        step = current_step_of(saga);
-        is_selected = options_.step.empty() || is_at(saga, options_.step);
-      }
-      page.push_back(
-          {each.id, each.state, each.stuck_reason, each.row_version, std::move(step), is_selected});
+      page.push_back({each.id, each.state, each.stuck_reason, each.row_version, "",
+                      has_wanted_reason(each.stuck_reason)});
+    }
+    if (!step_matters()) return page;
+    std::erase_if(instances, [&](const SagaInstance& each) {
+      return !has_wanted_reason(each.stuck_reason) || !saga_sql::is_code(each);
+    });
+    const auto sagas =
+        POSTRIDER_TRY(saga_sql::CodeJournal(tables).read_progress(std::move(instances)));
+    for (const auto& saga : sagas) {
+      auto& found = *std::ranges::find(page, saga.instance.id, &Found::id);
+      found.step = current_step_of(saga);
+      found.is_selected = options_.step.empty() || is_at(saga, options_.step);
     }
     return page;
   }

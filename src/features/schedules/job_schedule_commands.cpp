@@ -84,8 +84,8 @@ ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& cons
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto store = [&](Tables& tables) -> Result<void> {
     const auto now = POSTRIDER_TRY(tables.now());
-    POSTRIDER_TRY(
-        tables::store_job_schedule(tables, *schedule, std::nullopt, tables::Replacing::any, now));
+    POSTRIDER_TRY(tables::store_job_schedules(tables, {&*schedule, 1}, std::nullopt,
+                                              tables::Replacing::any, now));
     return tables.audit(
         {operator_name(chosen.operator_name), chosen.reason}, "schedule_set", schedule->name,
         fmt::format("{} {} {}", schedule->job, schedule->cron, schedule->time_zone));

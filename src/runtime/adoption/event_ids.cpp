@@ -16,6 +16,7 @@ namespace {
 
 /// If a batch would have to be compared with more later events, its rows are not taken for repeats.
 constexpr std::size_t max_later_events = 5000;
+constexpr std::int64_t max_read_ahead_bytes = std::int64_t{8} << 20U;
 
 /// A row of adoption_stored_event.
 class StoredEvent {
@@ -51,9 +52,16 @@ class StoredEvent {
   const SqlRow& row_;
 };
 
-Result<SqlAnswer> read_stored_event(SqlSession& session, std::int64_t seq) {
-  return run_named(session, "adoption_stored_event", {{":seq", seq}},
-                   std::vector(7, SqlType::text));
+SqlCall stored_event_call(const SqlSession& session, std::int64_t seq, std::int64_t max_bytes) {
+  return named_call(session, "adoption_stored_event", {{":seq", seq}, {":max_bytes", max_bytes}},
+                    std::vector(7, SqlType::text));
+}
+
+/// The first event that cannot have the row's id gets this one. So it shows whether the row has
+/// been sent with other content since. A row with a UUID is the same row if its time has changed.
+EventId id_without_content(const AdoptedTable& table, const RowEvent& row) {
+  const auto id = row.event.id.value_or(EventId()).value().to_string();
+  return derived_id(table, {{}, row.key, row.has_own_id ? id : row.created_at});
 }
 
 }  // namespace
@@ -64,11 +72,41 @@ Result<void> EventIds::read(std::span<const RowEvent> rows) {
   for (const auto& row : rows)
     ids.push_back(row.event.id.value_or(EventId()));
   POSTRIDER_TRY(look_up(ids));
+  std::set<EventId> seen;
+  std::vector<EventId> second_ids;
+  std::vector<std::int64_t> seqs;
   for (const auto& row : rows) {
-    if (!row.has_own_id && row.event.aggregate && is_taken(row.event.id.value_or(EventId())))
+    const auto id = row.event.id.value_or(EventId());
+    const auto stored = stored_seqs_.find(id.value().to_string());
+    const bool is_stored = stored != stored_seqs_.end();
+    if (!is_stored && seen.insert(id).second) continue;
+    if (!row.has_own_id && may_reuse_rows()) continue;
+    second_ids.push_back(id_without_content(table_, row));
+    if (!is_stored) continue;
+    seqs.push_back(stored->second);
+    if (!row.has_own_id && row.event.aggregate)
       repeated_aggregates_.emplace_back(row.event.aggregate->id);
   }
+  if (!second_ids.empty()) POSTRIDER_TRY(look_up(second_ids));
+  return read_ahead(seqs);
+}
+
+Result<void> EventIds::read_ahead(const std::vector<std::int64_t>& seqs) {
+  std::vector<SqlCall> calls;
+  calls.reserve(seqs.size());
+  for (const auto seq : seqs)
+    calls.push_back(stored_event_call(session_, seq, max_read_ahead_bytes / std::ssize(seqs)));
+  auto answers = POSTRIDER_TRY(session_.run_all(calls));
+  for (std::size_t i = 0; i < seqs.size(); ++i) {
+    if (!answers[i].rows.empty()) stored_events_.emplace(seqs[i], std::move(answers[i]));
+  }
   return {};
+}
+
+Result<SqlAnswer> EventIds::read_stored_event(std::int64_t seq) {
+  if (const auto known = stored_events_.find(seq); known != stored_events_.end())
+    return known->second;
+  return session_.run(stored_event_call(session_, seq, INT64_MAX));
 }
 
 // No index has the events of an aggregate, so this reads all later events, once for the batch.
@@ -78,14 +116,21 @@ Result<void> EventIds::read_later_events() {
     first = std::min(first, pair.second);
   auto parameters = list_parameters(repeated_aggregates_);
   parameters.push_back({":seq", first});
-  later_events_ = POSTRIDER_TRY(run_built(
+  auto found = POSTRIDER_TRY(run_built(
       session_, "adopted_later",
       fmt::format(
           "SELECT seq, CAST(id AS CHAR(36)), aggregate_id FROM {{schema}}{{prefix}}outbox_events "
           "WHERE aggregate_id IN {} AND seq > :seq LIMIT {}",
           list_placeholders(table_.dialect(), "text"), max_later_events),
       parameters, {SqlType::integer, SqlType::text, SqlType::text}));
-  return {};
+  const auto& rows = later_events_.emplace(std::move(found)).rows;
+  if (rows.size() == max_later_events) return {};
+  std::vector<std::int64_t> seqs;
+  for (const auto& later : rows) {
+    const auto seq = std::get<std::int64_t>(later[0]);
+    if (!stored_events_.contains(seq)) seqs.push_back(seq);
+  }
+  return read_ahead(seqs);
 }
 
 // A derived id proves which row an event was made from. Without an aggregate there is no order, and
@@ -99,7 +144,7 @@ Result<bool> EventIds::has_later_event(const RowEvent& row, std::int64_t seq) {
   for (const auto& later : later_events_->rows) {
     if (std::get<std::int64_t>(later[0]) <= seq || string_in(later[2]) != aggregate) continue;
     if (++compared_events_ > max_later_events) return true;
-    const auto found = POSTRIDER_TRY(read_stored_event(session_, std::get<std::int64_t>(later[0])));
+    const auto found = POSTRIDER_TRY(read_stored_event(std::get<std::int64_t>(later[0])));
     if (found.rows.empty()) continue;
     const StoredEvent stored(found.rows.front());
     if (stored.find_payload() == nullptr) return true;
@@ -142,13 +187,7 @@ Result<IdRuling> EventIds::settle(RowEvent& row) {
   std::optional<EventId> second_id;
   bool may_be_repeat = !may_reuse_rows();
   if ((row.has_own_id || may_be_repeat) && is_taken(row.event.id.value_or(EventId()))) {
-    // The first event that cannot have the row's id gets an id without its content. So that id
-    // shows whether the row has been sent with other content since. A row with a UUID is still the
-    // same row if its time has changed.
-    const auto id = row.event.id.value_or(EventId()).value().to_string();
-    const auto without_content =
-        derived_id(table_, {{}, row.key, row.has_own_id ? id : row.created_at});
-    POSTRIDER_TRY(look_up({without_content}));
+    const auto without_content = id_without_content(table_, row);
     may_be_repeat = !is_taken(without_content);
     if (may_be_repeat) second_id = without_content;
   }
@@ -165,7 +204,7 @@ Result<IdRuling> EventIds::claim(const RowEvent& row, bool may_be_repeat) {
   auto ruling = IdRuling::unused;
   if (const auto seq = stored_seqs_.find(id); seq != stored_seqs_.end()) {
     if (!may_be_repeat) return IdRuling::changed;
-    const auto found = POSTRIDER_TRY(read_stored_event(session_, seq->second));
+    const auto found = POSTRIDER_TRY(read_stored_event(seq->second));
     if (!found.rows.empty()) {  // Otherwise a purge has just deleted it.
       const StoredEvent stored(found.rows.front());
       if (!stored.has_content_of(row)) return IdRuling::changed;
@@ -178,7 +217,9 @@ Result<IdRuling> EventIds::claim(const RowEvent& row, bool may_be_repeat) {
         return is_same ? IdRuling::on_its_way : IdRuling::changed;
       }
       for (const auto* statement : {"adoption_delete_deliveries", "adoption_delete_event"})
-        POSTRIDER_TRY(run_named(session_, statement, {{":seq", seq->second}}));
+        POSTRIDER_TRY(
+            session_.run_queued(named_call(session_, statement, {{":seq", seq->second}})));
+      stored_events_[seq->second] = {};
     }
     ruling = IdRuling::resent;
   }

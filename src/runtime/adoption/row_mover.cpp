@@ -273,12 +273,9 @@ MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, 
 
 Result<void> RowMover::set_aside(SqlSession& session, const UnsentRow& row,
                                  const std::string& problem) {
-  const auto done =
-      run_named(session, "adoption_skip_row",
-                {{":table", record_.table}, {":key", row.skip_key}, {":problem", problem}});
-  // Another relay may have been faster.
-  if (!done && done.error().code != ErrorCode::already_exists) return done.error();
-  return {};
+  return session.run_queued(
+      named_call(session, "adoption_skip_row",
+                 {{":table", record_.table}, {":key", row.skip_key}, {":problem", problem}}));
 }
 
 }  // namespace postrider::adoption

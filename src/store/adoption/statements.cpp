@@ -33,9 +33,13 @@ bool needs_escape(char c) {
 
 Result<SqlAnswer> run_named(SqlSession& session, std::string_view name,
                             std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
+  return session.run(named_call(session, name, std::move(parameters), std::move(columns)));
+}
+
+SqlCall named_call(const SqlSession& session, std::string_view name,
+                   std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
   static const store::DialectTexts texts(sql::store_adoption::statements);
-  return session.run(
-      texts.call(name, session.dialect(), std::move(parameters), std::move(columns)));
+  return texts.call(name, session.dialect(), std::move(parameters), std::move(columns));
 }
 
 Result<SqlAnswer> run_built(SqlSession& session, std::string_view name, std::string text,

@@ -19,6 +19,11 @@ Result<SqlAnswer> run_named(SqlSession& session, std::string_view name,
                             std::vector<SqlParameter> parameters = {},
                             std::vector<SqlType> columns = {});
 
+/// The same statement for `SqlSession::run_queued` and `run_all`.
+[[nodiscard]] SqlCall named_call(const SqlSession& session, std::string_view name,
+                                 std::vector<SqlParameter> parameters,
+                                 std::vector<SqlType> columns = {});
+
 /// Runs a statement that names a table of the application. A connection caches what it has prepared
 /// by the name or the address of a statement. So each distinct `text` is kept until the process
 /// ends, and must not contain values that vary.

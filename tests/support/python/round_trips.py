@@ -18,7 +18,7 @@ MYSQL_OFFERS_TLS = 0x08
 
 
 class Wire(socketserver.ThreadingTCPServer):
-    """`of_program` and `of_client` have a list of round trips for each connection."""
+    """`of_program` and `of_client` have a list of round trips for each connection. `in_order` has them all."""
 
     daemon_threads = True
     request_queue_size = 128
@@ -26,7 +26,7 @@ class Wire(socketserver.ThreadingTCPServer):
     def __init__(self, server_port, is_mysql=False):
         super().__init__(("127.0.0.1", 0), MysqlLink if is_mysql else PostgresLink)
         self.server_port, self.port = server_port, self.server_address[1]
-        self.of_program, self.of_client = [], []
+        self.of_program, self.of_client, self.in_order = [], [], []
         threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
 
     @classmethod
@@ -105,6 +105,7 @@ class PostgresLink(Link):
             trip += (message := kind + self.read_sized())
             if kind in b"QS":
                 trips.append(trip)
+                self.server.in_order.append(trip)
                 trip = b""
             server.sendall(message)
 
@@ -128,4 +129,5 @@ class MysqlLink(Link):
         while packet := self.read_packet(self.rfile):
             if packet[3] == 0 and packet[4:5] not in MYSQL_UNANSWERED:
                 trips.append(packet[5:])
+                self.server.in_order.append(packet[5:])
             server.sendall(packet)

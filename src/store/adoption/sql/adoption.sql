@@ -408,6 +408,11 @@ INSERT INTO {schema}{prefix}outbox_adoption_skips (table_name, row_key, problem)
 VALUES (:table, :key, :problem)
 {if_absent};
 
+-- name: adoption_skip_row_mariadb
+-- The same. Another relay may have been faster, and a relay has no right to update this table.
+INSERT IGNORE INTO {prefix}outbox_adoption_skips (table_name, row_key, problem)
+VALUES (:table, :key, :problem);
+
 -- name: adoption_stored_event
 -- The content of the event that has a row's id, and how far its delivery is: 'halted' if it has a
 -- dead letter that later events wait for, 'open' while it is on its way, and otherwise 'ended'.
@@ -426,7 +431,9 @@ SELECT
       WHERE d.event_seq = e.seq),
     CASE WHEN {routed_at} IS NULL THEN 'open' ELSE 'ended' END)
 FROM {schema}{prefix}outbox_events AS e
-WHERE e.seq = :seq;
+WHERE e.seq = :seq
+  AND coalesce({byte_length e.payload}, length(e.payload_bytes), 0)
+    + coalesce({byte_length e.headers}, 0) <= CAST(:max_bytes AS {integer});
 
 -- name: adoption_delete_deliveries
 -- A delivery that an operator has just retried stays, and its foreign key then undoes the batch.

@@ -4,11 +4,14 @@
 #include <charconv>
 #include <chrono>
 #include <cstddef>
+#include <map>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "base/try.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/rows.hpp"
 #include "values/inbox_source.hpp"
@@ -52,6 +55,62 @@ Result<std::vector<std::int64_t>> lock_free_rows(Session& session,
                                                  const std::vector<std::int64_t>& ids) {
   if (ids.empty()) return ids;
   return integers_of(session.named("inbox_messages_lock_free").bind_list(":ids", ids));
+}
+
+/// Reads the columns `id`, `version`, `available_at` and `received_at`, from the second on.
+void keep_earlier_head(const Query& row, InboxLine& line) {
+  const auto id = row.integer(1);
+  const auto version = row.integer(2);
+  if (line.head_id && std::tie(line.head_version, *line.head_id) <= std::tie(version, id)) return;
+  line.head_id = id;
+  line.head_version = version;
+  line.head_parked = is_parked_at(row, 3);
+}
+
+std::vector<std::string> sources_of_scan(const InboxScan& request) {
+  std::vector<std::string> sources{request.source};
+  if (auto own = join_inbox_source(request.source, request.queue); own != request.source)
+    sources.push_back(std::move(own));
+  return sources;
+}
+
+/// The connection is borrowed and queues nothing, so a server gets all keys in one statement.
+Result<std::vector<std::int64_t>> find_parked_heads(Session& session, const InboxScan& request,
+                                                    const std::vector<std::string>& keys) {
+  std::map<std::string, InboxLine> lines;
+  for (const auto& source : sources_of_scan(request)) {
+    for (auto key = keys.begin(); key != keys.end();) {
+      auto rows = session.named("inbox_messages_heads");
+      const bool at_once = rows.has(":keys");
+      do {
+        at_once ? rows.bind_list(":keys", keys) : rows.bind(":ordering_key", *key);
+        rows.bind(":consumer", request.consumer).bind(":source", source);
+        rows.bind(":halt", std::int64_t{request.halt});
+        key = at_once ? keys.end() : key + 1;
+      } while (rows.add_to_union() && key != keys.end());
+      while (rows.next())
+        keep_earlier_head(rows, lines[rows.text(0)]);
+      POSTRIDER_TRY(rows.result());
+    }
+  }
+  std::vector<std::int64_t> ids;
+  for (const auto& [key, line] : lines) {
+    if (line.head_id && line.head_parked) ids.push_back(*line.head_id);
+  }
+  return ids;
+}
+
+Result<void> wake_rows(Session& session, std::span<const std::int64_t> ids) {
+  auto rows = session.named("inbox_messages_wake");
+  return rows.bind_list(":ids", ids).bind(":parked_after_ms", parking_time.count() / 2).run();
+}
+
+/// Returns whether it has woken any.
+Result<bool> wake_free_rows(Session& session, const std::vector<std::int64_t>& ids) {
+  const auto free = POSTRIDER_TRY(lock_free_rows(session, ids));
+  if (free.empty()) return false;
+  POSTRIDER_TRY(wake_rows(session, free));
+  return session.changes() > 0;
 }
 
 /// Adds the due rows that are first in their lines, and parks the other due rows that it has read.
@@ -108,13 +167,9 @@ Result<std::string> wake_forgotten(Session& session, const InboxScan& request,
   }
   const bool has_more_rows = count >= request.limit;
   if (has_more_rows && !head_seen) suspects.push_back(key);
-  const InboxMessage owner{request.consumer, request.source, {}, {}};
-  for (const auto& suspect : suspects) {
-    const auto woken =
-        wake_line(session, owner, {suspect, InboxPlace::unchecked, request.queue}, request.halt);
-    if (!woken) return woken.error();
-    result.more = result.more || *woken;
-  }
+  const auto heads = POSTRIDER_TRY(find_parked_heads(session, request, suspects));
+  const bool woken = POSTRIDER_TRY(wake_free_rows(session, heads));
+  result.more = result.more || woken;
   return has_more_rows ? key : std::string();
 }
 
@@ -133,15 +188,10 @@ Result<InboxLine> read_line(Session& session, const InboxMessage& identity, cons
   rows.bind(":ordering_key", place.ordering_key).bind(":halt", std::int64_t{halt});
   InboxLine found;
   while (rows.next()) {
-    const auto id = rows.integer(1);
-    const auto version = rows.integer(2);
     if (rows.text(0) == "own") {
-      found.own_id = id;
-    } else if (!found.head_id ||
-               std::tie(version, id) < std::tie(found.head_version, *found.head_id)) {
-      found.head_id = id;
-      found.head_version = version;
-      found.head_parked = is_parked_at(rows, 3);
+      found.own_id = rows.integer(1);
+    } else {
+      keep_earlier_head(rows, found);
     }
   }
   if (auto read = rows.result(); !read) return read.error();
@@ -149,8 +199,7 @@ Result<InboxLine> read_line(Session& session, const InboxMessage& identity, cons
 }
 
 Result<void> wake_message(Session& session, std::int64_t id) {
-  auto row = session.named("inbox_messages_wake");
-  return row.bind(":id", id).bind(":parked_after_ms", parking_time.count() / 2).run();
+  return wake_rows(session, {&id, 1});
 }
 
 Result<bool> wake_line(Session& session, const InboxMessage& identity, const InboxPlace& place,
@@ -158,19 +207,13 @@ Result<bool> wake_line(Session& session, const InboxMessage& identity, const Inb
   const auto line = read_line(session, identity, place, halt);
   if (!line) return line.error();
   if (!line->head_id || !line->head_parked) return false;
-  const auto head = lock_free_rows(session, {*line->head_id});
-  if (!head) return head.error();
-  if (head->empty()) return false;
-  if (auto woken = wake_message(session, *line->head_id); !woken) return woken.error();
-  return session.changes() > 0;
+  return wake_free_rows(session, {*line->head_id});
 }
 
 // The cursor has a line with a key for each value of `source`. In a backlog, one with the time at
 // which to return to the front follows, and then one with a position for each source.
 Result<InboxScanResult> scan_lines(Session& session, const InboxScan& request) {
-  std::vector<std::string> sources{request.source};
-  if (auto own = join_inbox_source(request.source, request.queue); own != request.source)
-    sources.push_back(std::move(own));
+  const auto sources = sources_of_scan(request);
   InboxScanResult result;
   std::string_view cursor = request.cursor;
   for (const auto& source : sources) {

@@ -54,6 +54,30 @@ FROM (
   ORDER BY m.version, m.id
   LIMIT 1) AS h;
 
+-- name: inbox_messages_heads
+-- The first row of a line under one source. Index: inbox_messages_line.
+SELECT m.ordering_key, m.id, m.version, m.available_at, m.received_at
+FROM {prefix}inbox_messages AS m {only_by_index inbox_messages_line}
+WHERE m.consumer = :consumer
+  AND m.source = :source
+  AND m.ordering_key = :ordering_key
+  AND (m.status = 'pending' OR :halt = 1)
+ORDER BY m.version, m.id
+LIMIT 1;
+
+-- name: inbox_messages_heads_postgres
+-- The same for several lines.
+SELECT k.name, h.*
+FROM unnest(:keys) AS k (name), LATERAL (
+  SELECT m.id, m.version, m.available_at, m.received_at
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = :source
+    AND m.ordering_key = k.name
+    AND (m.status = 'pending' OR :halt = 1)
+  ORDER BY m.version, m.id
+  LIMIT 1) AS h;
+
 -- name: inbox_messages_traces_postgres
 -- Which of these ids (0) have a receipt or a row, and which of these keys (1) have a row. Unlike
 -- EXISTS, a subquery with LIMIT never becomes a join that reads all rows of the consumer.
@@ -245,12 +269,13 @@ DELETE FROM {schema}{prefix}inbox_messages
 WHERE id = :id;
 
 -- name: inbox_messages_wake
--- Makes a row due that is parked, or has waited for a missing version. Primary key.
-UPDATE {schema}{prefix}inbox_messages
+-- Makes rows due that are parked, or have waited for a missing version. IS TRUE keeps the planner from
+-- the index of pending rows. Primary key.
+UPDATE {schema}{prefix}inbox_messages {by_seq}
 SET available_at = {statement_time},
   attempts = CASE failure_code WHEN 'version_gap' THEN 0 ELSE attempts END
-WHERE id = :id
-  AND status = 'pending'
+WHERE id {in :ids}
+  AND (status = 'pending') IS TRUE
   AND (failure_code = 'version_gap' OR available_at > {now_plus_ms :parked_after_ms});
 
 -- name: inbox_parts_owner_mariadb

@@ -7,9 +7,9 @@
 #include "base/try.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/durations_codec.hpp"
-#include "store/common/headers_codec.hpp"
 #include "store/common/hooks_codec.hpp"
 #include "store/common/storable_text.hpp"
+#include "store/sql/jobs/job_rows.hpp"
 #include "store/sql/rows.hpp"
 #include "values/job_hooks.hpp"
 
@@ -38,12 +38,8 @@ Job read_expired_job(const Query& row) {
   job.deaths = static_cast<int>(row.integer(15));
   job.first_id = id_in<DeliveryId>(row, 16);
   if (row.is_null(8)) return job;
-  Event event;
-  event.type = row.text(9);
-  if (!row.is_null(10)) event.aggregate = Aggregate{row.text(10), row.text(11)};
-  if (auto headers = decode_headers(row.text(12))) event.headers = std::move(headers).value();
   if (auto hooks = decode_hooks(row.text(8)))
-    job.hooks = hook_context(std::move(hooks).value(), event);
+    job.hooks = hook_context(std::move(hooks).value(), read_hook_event(row, 9));
   return job;
 }
 

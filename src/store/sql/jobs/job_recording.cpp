@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 
@@ -30,10 +31,7 @@ Timestamp extended(milliseconds extend, Timestamp deadline, Timestamp latest, Ti
 class LostReader {
  public:
   LostReader(Connection& connection, std::size_t limit, const LostCutoffs& cutoffs)
-      : connection_(connection),
-        events_(connection),
-        limit_(std::max<std::size_t>(limit, 1)),
-        cutoffs_(cutoffs) {}
+      : connection_(connection), limit_(std::max<std::size_t>(limit, 1)), cutoffs_(cutoffs) {}
 
   Result<LostBatch> read() {
     if (auto done = read_of_dead_workers(); !done) return done.error();
@@ -49,19 +47,31 @@ class LostReader {
   [[nodiscard]] std::int64_t page() const { return static_cast<std::int64_t>(limit_) + 1; }
 
   /// Goes from worker to worker and not from row to row, so that those of the living cost nothing.
+  /// The steps behind the living share a round trip.
   Result<void> read_of_dead_workers() {
-    std::string worker;
-    while (!is_full()) {
-      auto next = connection_.named("jobs_next_worker");
-      next.bind(":after", worker);
-      if (!next.next() || next.is_null(0)) return next.result();
-      worker = next.text(0);
-      const auto gone = is_gone(worker);
-      if (!gone) return gone.error();
-      if (!*gone) continue;
-      if (auto done = read_of(worker); !done) return done;
+    POSTRIDER_TRY(find_workers_after({""}));
+    if (workers_.empty()) return {};
+    auto rows = connection_.named("workers_with_attempts");
+    const auto living = POSTRIDER_TRY(texts_of(rows));
+    POSTRIDER_TRY(find_workers_after(living));
+    while (!workers_.empty() && !is_full()) {
+      const auto worker = workers_.extract(workers_.begin()).value();
+      if (std::ranges::find(living, worker) != living.end()) continue;
+      const bool gone = POSTRIDER_TRY(is_gone(worker));
+      if (gone) POSTRIDER_TRY(read_of(worker));
+      POSTRIDER_TRY(find_workers_after({worker}));
     }
     return {};
+  }
+
+  Result<void> find_workers_after(const std::vector<std::string>& known) {
+    return connection_.run_each(
+        "jobs_next_worker", known.size(),
+        [&](AnyQuery& row, std::size_t i) { row.bind(":after", known[i]); },
+        [&](Query& row, std::size_t) {
+          if (row.next()) workers_.insert(row.text(0));
+          return row.result();
+        });
   }
 
   /// Dead, or so long forgotten that its row is not there any more. One that has signed off with an
@@ -89,12 +99,11 @@ class LostReader {
   }
 
   Result<void> add_all(Query& rows, bool worker_died) {
-    while (rows.next()) {
-      auto dispatched = read_dispatched_job(rows);
-      if (auto done = events_.set_hooks(dispatched); !done) return done;
-      add(std::move(dispatched), worker_died);
-    }
-    return rows.result();
+    auto jobs = POSTRIDER_TRY(rows.all(read_dispatched_job));
+    POSTRIDER_TRY(set_hooks(connection_, jobs));
+    for (auto& each : jobs)
+      add(std::move(each), worker_died);
+    return {};
   }
 
   void add(DispatchedJob dispatched, bool worker_died) {
@@ -104,9 +113,9 @@ class LostReader {
   }
 
   Connection& connection_;
-  TaskReader events_;
   std::size_t limit_;
   LostCutoffs cutoffs_;
+  std::set<std::string> workers_;  ///< those with attempts that are still to be looked at
   std::set<DeliveryId> found_;
   LostBatch batch_;
 };

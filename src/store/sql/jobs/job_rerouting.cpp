@@ -1,8 +1,10 @@
 #include "store/sql/jobs/job_rerouting.hpp"
 
+#include <span>
 #include <string>
 #include <vector>
 
+#include "base/try.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/finders/deferred_jobs.hpp"
 #include "store/sql/jobs/job_rows.hpp"
@@ -41,23 +43,37 @@ Result<std::vector<std::string>> find_misrouted(Connection& connection,
   return ids;
 }
 
+struct DeferredJob {
+  Uuid id;
+  bool is_duplicate = false;
+};
+
+DeferredJob read_deferred_job(const Query& row) {
+  return {id_in<DeliveryId>(row, 0).value_or(DeliveryId()).value(), !row.is_null(1)};
+}
+
+/// Errors: `busy` if a key is still locked, and `already_exists` if one has just been taken.
+Result<void> release_deferred_jobs(Connection& connection, const RerouteRequest& request,
+                                   std::span<const DeferredJob> jobs, Deadline deadline) {
+  const BriefLockWaits waits(connection);
+  return connection.write(deadline, [&]() -> Result<void> {
+    for (const auto& [id, is_duplicate] : jobs) {
+      auto row = connection.named(is_duplicate ? "jobs_delete_deferred" : "jobs_release_deferred");
+      row.bind_id(":id", id).bind(":code", deferred_job_code);
+      if (!is_duplicate)
+        row.bind(":route", request.route).bind(":transport", to_string(request.transport));
+      POSTRIDER_TRY(row.run_queued());
+    }
+    return {};
+  });
+}
+
 /// Returns false if the job's key is still locked.
 Result<bool> release_deferred_job(Connection& connection, const RerouteRequest& request,
-                                  const std::string& id, Deadline deadline) {
-  const auto uuid = Uuid::parse(id);
-  if (!uuid) return uuid.error();
-  const auto change = [&](std::string_view statement) {
-    return connection.write(deadline, [&] {
-      auto row = connection.named(statement);
-      row.bind_id(":id", *uuid).bind(":code", deferred_job_code);
-      if (row.has(":route"))
-        row.bind(":route", request.route).bind(":transport", to_string(request.transport));
-      return row.run();
-    });
-  };
-  auto done = change("jobs_release_deferred");
-  if (!done && done.error().code == ErrorCode::already_exists)
-    done = change("jobs_delete_deferred");
+                                  DeferredJob job, Deadline deadline) {
+  auto done = release_deferred_jobs(connection, request, {&job, 1}, deadline);
+  job.is_duplicate = !done && done.error().code == ErrorCode::already_exists;
+  if (job.is_duplicate) done = release_deferred_jobs(connection, request, {&job, 1}, deadline);
   if (!done && done.error().code != ErrorCode::busy) return done.error();
   return done.ok();
 }
@@ -67,45 +83,40 @@ Result<bool> release_deferred_job(Connection& connection, const RerouteRequest& 
 Result<void> DeferredJobs::release(Connection& connection, const RerouteRequest& request,
                                    Deadline deadline) {
   const auto route = deferred_route(request.route);
-  const auto until = Deadline::after(deferred_release_time);
+  auto until = Deadline::after(deferred_release_time);
   auto& skipped = skipped_[request.route];
-  for (;;) {
+  for (bool together = true;;) {
     if (auto ready = connection.ready(deadline); !ready) return ready;
     auto rows = connection.named("jobs_deferred");
     rows.bind(":route", route).bind(":limit", static_cast<std::int64_t>(request.limit));
-    const auto ids = texts_of(rows.bind(":skipped", skipped));
-    if (!ids) return ids.error();
-    const BriefLockWaits waits(connection);
-    for (const auto& id : *ids) {
-      if (until.passed() && &id != &ids->front()) return {};
-      const auto released = release_deferred_job(connection, request, id, deadline);
-      if (!released) return released.error();
-      if (!*released) ++skipped;
+    const auto jobs = POSTRIDER_TRY(rows.bind(":skipped", skipped).all(read_deferred_job));
+    std::span left(jobs);
+    if (together && jobs.size() > 1) {
+      together = release_deferred_jobs(connection, request, jobs, deadline).ok();
+      if (together) left = {};
+      if (!together) until = Deadline::after(deferred_release_time);
     }
-    if (ids->size() < request.limit) skipped = 0;
-    if (ids->size() < request.limit || until.passed()) return {};
+    for (const auto& job : left) {
+      if (until.passed() && &job != &jobs.front()) return {};
+      const bool released = POSTRIDER_TRY(release_deferred_job(connection, request, job, deadline));
+      if (!released) ++skipped;
+    }
+    if (jobs.size() < request.limit) skipped = 0;
+    if (jobs.size() < request.limit || until.passed()) return {};
   }
 }
 
 Result<std::size_t> reroute_jobs(Connection& connection, const RerouteRequest& request) {
   const auto ids = find_misrouted(connection, request);
   if (!ids) return ids.error();
-  std::size_t moved = 0;
-  if (ids->empty()) return moved;
+  if (ids->empty()) return std::size_t{0};
   const auto free = texts_of(connection.named("jobs_lock_free_ends").bind_list(":ids", *ids));
   if (!free) return free.error();
-  const auto done = connection.run_each(
-      "jobs_reroute", free->size(),
-      [&](AnyQuery& row, std::size_t i) {
-        row.bind(":id", free->at(i)).bind(":transport", to_string(request.transport));
-      },
-      [&](Query& row, std::size_t) {
-        auto changed = row.run();
-        moved += static_cast<std::size_t>(connection.changes());
-        return changed;
-      });
-  if (!done) return done.error();
-  return moved;
+  if (free->empty()) return std::size_t{0};
+  auto rows = connection.named("jobs_reroute");
+  rows.bind_list(":ids", *free).bind(":transport", to_string(request.transport));
+  POSTRIDER_TRY(rows.run());
+  return static_cast<std::size_t>(connection.changes());
 }
 
 }  // namespace postrider::store::jobs

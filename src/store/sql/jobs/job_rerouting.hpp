@@ -15,7 +15,8 @@ Result<std::size_t> reroute_jobs(Connection& connection, const RerouteRequest& r
 /// Releases the jobs that a settle has set aside; see store/common/finders/deferred_jobs.hpp.
 class DeferredJobs {
  public:
-  /// Works for about a second, with one transaction for each job. Requires: none is open.
+  /// Works for a second or two. A batch has one transaction, unless it meets a lock: then each of
+  /// its jobs has one. Requires: none is open.
   Result<void> release(Connection& connection, const RerouteRequest& request, Deadline deadline);
 
  private:

@@ -1,9 +1,11 @@
 #include "store/sql/jobs/job_rows.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "store/common/durations_codec.hpp"
+#include "store/common/headers_codec.hpp"
 #include "store/common/hooks_codec.hpp"
 #include "store/common/job_without_event.hpp"
 #include "values/job_hooks.hpp"
@@ -131,24 +133,36 @@ Task read_fetched_task(const Query& row, Timestamp now) {
   return task_with_event(std::move(dispatched), event, now);
 }
 
-Result<Task> TaskReader::read(DispatchedJob dispatched) {
-  auto event = event_of(dispatched.job);
-  if (!event) return event.error();
-  return task_with_event(std::move(dispatched), *event, now_);
+Result<Task> task_of(Session& session, DispatchedJob dispatched, Timestamp now) {
+  auto read = event_by_seq(session, dispatched.job.event_seq);
+  if (!read) return read.error();
+  const auto event = own_event(dispatched.job, std::move(read).value());
+  return task_with_event(std::move(dispatched), event, now);
 }
 
-Result<void> TaskReader::set_hooks(DispatchedJob& dispatched) {
-  if (dispatched.hooks.empty()) return {};
-  const auto event = event_of(dispatched.job);
-  if (!event) return event.error();
-  dispatched.job.hooks = hook_context(std::move(dispatched.hooks), *event->event);
-  return {};
+Event read_hook_event(const Query& row, int column) {
+  Event event;
+  event.type = row.text(column);
+  event.aggregate = aggregate_in(row, column + 1);
+  if (auto headers = decode_headers(row.text(column + 3)))
+    event.headers = std::move(headers).value();
+  return event;
 }
 
-Result<ReadEvent> TaskReader::event_of(const Job& job) {
-  auto read = event_by_seq(connection_, job.event_seq);
-  if (!read) return read;
-  return own_event(job, std::move(read).value());
+Result<void> set_hooks(Session& session, std::span<DispatchedJob> jobs) {
+  std::vector<std::int64_t> seqs;
+  for (const auto& each : jobs) {
+    if (!each.hooks.empty()) seqs.push_back(each.job.event_seq.value());
+  }
+  if (seqs.empty()) return {};
+  auto rows = session.named("jobs_hook_events");
+  rows.bind_list(":seqs", seqs);
+  std::map<EventId, Event> events;
+  while (rows.next())
+    events.emplace(id_in<EventId>(rows, 0).value_or(EventId()), read_hook_event(rows, 1));
+  for (auto& each : jobs)
+    each.job.hooks = hook_context(std::move(each.hooks), events[each.job.event_id]);
+  return rows.result();
 }
 
 Result<DeliveryId> latest_row(Session& session, const DeliveryId& id) {

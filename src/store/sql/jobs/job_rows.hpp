@@ -3,6 +3,7 @@
 /// Rows of jobs as the values of the seam, and their events.
 
 #include <optional>
+#include <span>
 #include <string>
 
 #include <postrider/job_store_values.hpp>
@@ -37,21 +38,12 @@ inline constexpr int dispatched_job_columns = 24;
 /// Locks a job's row. Returns false if there is none, or if another transaction has locked it.
 [[nodiscard]] Result<bool> lock_if_free(Connection& connection, const std::string& id);
 
-/// Puts events to the jobs of one batch.
-class TaskReader {
- public:
-  explicit TaskReader(Connection& connection, Timestamp now = {})
-      : connection_(connection), now_(now) {}
+/// Reads the job's event.
+[[nodiscard]] Result<Task> task_of(Session& session, DispatchedJob dispatched, Timestamp now);
 
-  Result<Task> read(DispatchedJob dispatched);
-  /// Gives a job its hooks, with what they take from its event.
-  Result<void> set_hooks(DispatchedJob& dispatched);
-
- private:
-  Result<ReadEvent> event_of(const Job& job);
-
-  Connection& connection_;
-  Timestamp now_;
-};
+/// Reads an event's type, the two columns of its aggregate, and its headers, if they can be read.
+[[nodiscard]] Event read_hook_event(const Query& row, int column);
+/// Gives the jobs their hooks, with what those take from the events.
+[[nodiscard]] Result<void> set_hooks(Session& session, std::span<DispatchedJob> jobs);
 
 }  // namespace postrider::store::jobs

@@ -234,10 +234,9 @@ Result<std::vector<StoredAttempt>> SqlJobStore::describe(const HeartbeatRequest&
   rows.bind(":worker", request.worker.id.value().to_string()).bind(":limit", limit);
   auto stored = POSTRIDER_TRY(rows.all(read_dispatched_job));
   std::vector<StoredAttempt> attempts;
-  TaskReader events(*connection_);
+  POSTRIDER_TRY(set_hooks(*connection_, stored));
   for (auto& each : stored) {
     if (std::ranges::count(request.describe, each.dispatch_id) == 0) continue;
-    POSTRIDER_TRY(events.set_hooks(each));
     attempts.push_back({std::move(each.job), each.dispatch_id});
   }
   return attempts;

@@ -86,7 +86,7 @@ Result<StartAnswer> start_job(Connection& connection, const StartRequest& reques
     row.bind(":worker", request.worker.value().to_string());
     if (auto done = row.run(); !done) return done.error();
   }
-  auto task = TaskReader(connection, now).read(std::move(*dispatched));
+  auto task = task_of(connection, std::move(*dispatched), now);
   if (!task) return task.error();
   return StartAnswer{Kind::started, std::move(task).value()};
 }

@@ -155,6 +155,23 @@ WHERE d.status = 'dispatched'
 ORDER BY d.worker
 LIMIT 1;
 
+-- name: workers_with_attempts
+-- The live ones. Indexes: outbox_workers_alive, outbox_jobs_worker.
+SELECT w.id
+FROM {prefix}outbox_workers AS w
+WHERE w.state IN ('running', 'quiet', 'stopping')
+  AND (
+    SELECT 1
+    FROM {prefix}outbox_deliveries AS d {only_by_index outbox_jobs_worker}
+    WHERE d.status = 'dispatched' AND d.worker = w.id
+    LIMIT 1) IS NOT NULL;
+
+-- name: jobs_hook_events
+-- What hooks take from these events. Primary key.
+SELECT e.id, e.type, e.aggregate_type, e.aggregate_id, e.headers
+FROM {prefix}outbox_events AS e {by_seq}
+WHERE e.seq {in :seqs};
+
 -- name: jobs_of_worker
 -- The attempts that a dead worker leaves behind. Index: outbox_jobs_worker.
 SELECT {{dispatched_job_columns}}
@@ -217,24 +234,30 @@ ORDER BY d.priority, d.available_at, d.id
 LIMIT :limit;
 
 -- name: jobs_reroute
--- Moves a job that no worker has to another transport, and undoes its dispatch if it has one.
+-- Moves jobs that no worker has to another transport, and undoes their dispatches.
 -- MariaDB assigns from left to right, so status is last. Primary key.
-UPDATE {prefix}outbox_deliveries
+UPDATE {prefix}outbox_deliveries {by_id}
 SET transport = :transport,
   deaths = deaths - (status = 'dispatched'),
   dispatched_at = NULL,
   delivery_timeout_at = NULL,
   serial_slot = NULL,
   status = 'pending'
-WHERE id = :id
+WHERE id {in :ids}
   AND status IN ('pending', 'dispatched')
   AND transport <> :transport
   AND worker IS NULL
   AND cancel_requested_at IS NULL;
 
 -- name: jobs_deferred
--- The jobs that a settle has set aside; see deferred_jobs.hpp. Index: outbox_jobs_hand_out.
-SELECT d.id
+-- The jobs that a settle has set aside; see deferred_jobs.hpp. The second column is not null for a
+-- duplicate of a committed job. Indexes: outbox_jobs_hand_out, outbox_jobs_unique.
+SELECT d.id, (
+  SELECT o.id
+  FROM {schema}{prefix}outbox_deliveries AS o {by_index outbox_jobs_unique_key}
+  WHERE o.job = d.failure_detail AND o.{open_unique_key} = d.unique_key
+    AND o.unique_key IS NOT NULL AND o.status IN ('pending', 'dispatched')
+  LIMIT 1)
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
 WHERE d.status = 'pending'
   AND d.transport = 'broker'

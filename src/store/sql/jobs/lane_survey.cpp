@@ -31,6 +31,8 @@ enum SurveyColumn : std::uint8_t {
 constexpr std::size_t max_idle_priorities = 4;
 /// With this, five statements find all 201 priorities.
 constexpr int guess_growth = 6;
+/// Each lane adds about 3 KB to a statement.
+constexpr std::ptrdiff_t max_lanes_per_statement = 64;
 
 }  // namespace
 
@@ -87,13 +89,14 @@ Result<std::vector<JobLane>> LaneSurveyor::ask(FetchSession& session, const Fetc
   std::vector<JobLane> missing;
   for (auto lane = lanes.begin(); lane != lanes.end();) {
     auto rows = session.named("fetch_survey");
+    const auto end = lane + std::min(lanes.end() - lane, max_lanes_per_statement);
     do {
       rows.bind(":name", lane->name).bind(":priority", std::int64_t{lane->priority});
       rows.bind(":queue", known_[lane->name].queue).bind(":limit", as_limit(survey.max_counted));
       rows.bind_if(":now", request.now);
       if (request.worker) rows.bind_id(":worker", request.worker->value());
       ++lane;
-    } while (rows.add_to_union() && lane != lanes.end());
+    } while (rows.add_to_union() && lane != end);
     while (rows.next()) {
       auto& queue = known_[rows.text(survey_name)].queue;
       if (!request.is_for_broker()) {

@@ -127,7 +127,7 @@ class SqlScheduleStore final : public ScheduleStore {
     row.bind(":most_missed", std::int64_t{schedule.most_missed});
     row.bind(":definition_hash", definition_hash(schedule));
     row.bind(":now", now);
-    return row.run();
+    return row.run_queued();
   }
 
   Result<bool> decide(const FireRequest& request) {
