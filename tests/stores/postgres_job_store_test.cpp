@@ -415,6 +415,24 @@ TEST_P(PostgresJobs, A_job_that_is_due_again_and_a_queue_that_is_resumed_wake) {
   EXPECT_LT(std::chrono::steady_clock::now() - begun, seconds(5));
 }
 
+TEST_P(PostgresJobs, A_worker_looks_again_after_silent_writers_were_announced_in_any_queue) {
+  NEEDS_HARNESS();
+  for (const std::string queue : {"print", "mail"}) {
+    const auto listener = harness_->open_job_store();
+    const auto deadline = soon();
+    expect_ok(listener->await_work({"mail"}, deadline));  // begins to listen
+    session().run(
+        "SELECT pg_notify('postrider_jobs_' || md5(current_schema() || '.outbox_deliveries'), "
+        "unnest(ARRAY['" +
+        queue + "', '*']))");
+
+    if (queue == "mail") expect_ok(listener->await_work({"mail"}, deadline));
+    expect_ok(listener->await_work({"mail"}, deadline));
+
+    EXPECT_FALSE(deadline.passed()) << queue;
+  }
+}
+
 TEST_P(PostgresJobs, Deliveries_of_publish_routes_tell_nobody) {
   NEEDS_HARNESS();
   expect_ok(jobs_->await_work({"mail"}, soon()));

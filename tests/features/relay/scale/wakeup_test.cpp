@@ -103,6 +103,23 @@ TEST(Wakeup, By_default_writers_notify_only_while_a_relay_asks_and_they_are_not_
   EXPECT_TRUE(site.will_be(asks));
 }
 
+TEST(Wakeup, The_relay_is_woken_again_after_silent_writers_were_announced) {
+  POSTRIDER_NEEDS_POSTGRES();
+  struct : Observer {
+    void notice(const Notice& /*told*/) override {}
+  } observer;
+  std::atomic<int> wakeups = 0;
+  Deployment site;
+  site.run({"source", "create", "notify"});
+  const auto source = make_postgres_relay_store(site.database().options(), {EventSource::notify});
+  source.waker->start([&] { ++wakeups; }, observer);
+  ASSERT_TRUE(comes_true([&] { return wakeups == 1; }));
+
+  site.sql("SELECT pg_notify('postrider_events_' || 'outbox_events'::regclass::oid, '*')");
+
+  EXPECT_TRUE(comes_true([&] { return wakeups > 2; })) << "the notification itself wakes only once";
+}
+
 TEST(Wakeup, The_relay_is_still_woken_while_writers_do_not_notify) {
   POSTRIDER_NEEDS_POSTGRES();
   struct : Observer {
