@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <mariadb/mysql.h>
+#include <mariadb/mysqld_error.h>
 
 #include <charconv>
 #include <cstring>
@@ -41,6 +42,8 @@ Result<ResultRows> send(st_mysql* connection, std::string_view sql, std::string_
 }  // namespace
 
 bool in_transaction(st_mysql* connection) {
+  // An error carries no status, so the library learns of this rollback only from the next answer.
+  if (mysql_errno(connection) == ER_LOCK_DEADLOCK) mysql_query(connection, "DO 0");
   unsigned status = 0;
   mariadb_get_infov(connection, MARIADB_CONNECTION_SERVER_STATUS, &status);
   return (status & SERVER_STATUS_IN_TRANS) != 0 || (status & SERVER_STATUS_AUTOCOMMIT) == 0;

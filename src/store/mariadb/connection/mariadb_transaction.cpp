@@ -1,4 +1,5 @@
 #include <mariadb/mysql.h>
+#include <mariadb/mysqld_error.h>
 
 #include <postrider/mariadb.hpp>
 
@@ -40,6 +41,8 @@ MariadbTransaction::~MariadbTransaction() {
 }
 
 Result<void> MariadbTransaction::commit() {
+  // Without autocommit, the session would look as if its transaction were still open.
+  if (connection_ != nullptr && mysql_errno(connection_) == ER_LOCK_DEADLOCK) roll_back();
   if (connection_ == nullptr || !in_transaction(connection_)) {
     connection_ = nullptr;
     return refused_use(
