@@ -77,6 +77,10 @@ package_project(an_application_by_fetch_content fetched PART library
 set_tests_properties(package.an_application_by_fetch_content
                      PROPERTIES FIXTURES_REQUIRED "package;repository")
 
+package_test(an_application_by_conan PART library
+  /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_conan.sh" "${PROJECT_SOURCE_DIR}" "${work}/conan")
+set_tests_properties(package.an_application_by_conan PROPERTIES PROCESSORS 2 TIMEOUT 2400)
+
 # The order service, with each way to get the library. What was built then places some orders.
 if(TARGET example_orders)
   set(orders ../../../examples/cpp/orders PART library)
