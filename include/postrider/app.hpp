@@ -12,6 +12,7 @@
 /// A handler's first parameter may be a transaction: `PGconn*`, `sqlite3*`, `MYSQL*`,
 /// `const Transaction&`, or `pqxx::work&` with postrider/app/pqxx.hpp. The app opens it, and
 /// commits it with a receipt if the handler succeeds, so what the handler writes takes effect once.
+/// The handler must not commit or roll back, and must throw if one of its statements fails.
 ///
 /// Handlers run on several threads at once. One that throws is retried, unless it throws an
 /// `Exception` that no retry can mend. It can also return a `JobOutcome`, such as `fail`. A
@@ -137,6 +138,7 @@ class App {
   /// Adds a route to those of the configuration. It leads to `publisher`, or else to its URL.
   App& route(Route definition, std::unique_ptr<Publisher> publisher = nullptr);
   /// Returns all routes, with the job routes "app.message" and "app.saga" that feed the handlers.
+  /// With `receive.consumer`, they are "app.CONSUMER.message" and "app.CONSUMER.saga".
   /// A configured route with one of these names takes its place. Destinations may hold secrets.
   [[nodiscard]] std::vector<Route> routes() const;
 
@@ -158,7 +160,8 @@ class App {
   /// Works until `stop` is requested, and waits out outages. Running jobs then get `worker.grace`,
   /// before their own stop tokens are set. It returns when all handlers have. Call it once.
   ///
-  /// Errors: only what an operator must fix, such as a missing migration or a wrong password.
+  /// Errors: only what an operator must fix, such as a missing migration, a wrong password, or
+  /// another service's relay that has other routes.
   void run(const std::stop_token& stop = {});
 
   /// Returns the body for /metrics, in Prometheus' text format. Blocking: for at most 2 seconds.

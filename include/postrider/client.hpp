@@ -44,6 +44,8 @@ struct ReceivedEvent;
 ///
 ///     const postrider::Transaction tx(work, {.names = {.schema = "shop"}});
 ///
+/// Without options, a handle that an `App` has passed to this thread uses that app's tables.
+///
 /// Requires: the connection is set up as its database's outbox says, such as `SqliteOutbox`.
 /// Ownership: borrows the connection, and must be destroyed before that is closed. It never begins
 /// or ends a transaction.
@@ -51,12 +53,17 @@ class Transaction {
  public:
   // NOLINTBEGIN(google-explicit-constructor)
   template <class Connection>
+  requires std::constructible_from<SagaTransaction, Connection*> Transaction(Connection* connection)
+      : Transaction(connection, options_of(connection)) {}
+  template <class Connection>
   requires std::constructible_from<SagaTransaction, Connection*> Transaction(
-      Connection* connection, const OutboxOptions& options = {})
+      Connection* connection, const OutboxOptions& options)
       : joined_(connection, options.names), limits_(options.limits) {}
 
   template <class Handle, class Driver = typename SqlDriverFor<Handle>::type>
-  Transaction(Handle& handle, const OutboxOptions& options = {})
+  Transaction(Handle& handle) : Transaction(handle, options_of(std::addressof(handle))) {}
+  template <class Handle, class Driver = typename SqlDriverFor<Handle>::type>
+  Transaction(Handle& handle, const OutboxOptions& options)
       : driver_(std::make_unique<Driver>(handle)),
         session_(open(*driver_, options.names)),
         joined_(*session_),
@@ -74,6 +81,7 @@ class Transaction {
   [[nodiscard]] const EventLimits& limits() const noexcept { return limits_; }
 
  private:
+  static OutboxOptions options_of(const void* handle);
   static std::unique_ptr<SqlSession> open(SqlDriver& driver, const SchemaNames& names);
 
   std::unique_ptr<SqlDriver> driver_;

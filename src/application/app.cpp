@@ -1,5 +1,6 @@
 #include <postrider/app.hpp>
 
+#include <postrider/app/lending.hpp>
 #include <utility>
 #include "application/state.hpp"
 #include "store/common/schema_change.hpp"
@@ -10,8 +11,7 @@ using app_parts::State;
 
 JobOutcome app_parts::apply_once(State& state, const Attempt& attempt, const Event& event,
                                  const Effect& effect) {
-  return state.connections.apply(
-      effect, event, [&](const Transaction& tx) { return claim(tx, attempt.job(), event); });
+  return state.connections.apply(effect, event, client::receipt_of(attempt.job(), event));
 }
 
 AppOptions load_config(std::string file) {

@@ -1,5 +1,7 @@
 #include "application/handler_connections.hpp"
 
+#include <postrider/app/lending.hpp>
+#include <stdexcept>
 #include <utility>
 #include "application/native_connections.hpp"
 #include "config/secret_files.hpp"
@@ -32,6 +34,35 @@ bool has_lost_database(AppConnection& connection, const std::exception_ptr& thro
   }
 }
 
+bool has_left_guard(const Transaction& tx) {
+  return tx.session().dialect() != SqlDialect::postgres && !client::release_guard(tx);
+}
+
+/// The error becomes the handler's own, which is stored, retried and thrown by `run_jobs`.
+void blame_handler(const Result<void>& released) {
+  if (released || released.error().code != ErrorCode::no_transaction) return released.value();
+  throw std::runtime_error(released.error().message);
+}
+
+/// Returns `done` only if all that the handler wrote is in the open transaction. Otherwise, and
+/// after an exception, `may_have_committed` says whether a part of it could be stored.
+JobOutcome run_guarded(const Transaction& tx, const std::function<JobOutcome()>& handler,
+                       bool& may_have_committed) {
+  client::set_guard(tx);
+  try {
+    auto outcome = handler();
+    if (outcome.kind == JobOutcome::Kind::done) {
+      blame_handler(client::release_guard(tx));
+    } else {
+      may_have_committed = has_left_guard(tx);
+    }
+    return outcome;
+  } catch (...) {
+    may_have_committed = has_left_guard(tx);
+    throw;
+  }
+}
+
 }  // namespace
 
 JobOutcome outcome_of_thrown(const std::exception_ptr& thrown) {
@@ -57,27 +88,60 @@ void HandlerConnections::check(const AppConnector& connector) const {
 
 void HandlerConnections::transact(const AppConnector& connector, const AppConnection::Work& work) {
   check(connector);
+  // After an ignored deadlock, MySQL silently begins a new transaction.
+  const auto guarded = [&](void* handle, const Transaction& tx) {
+    client::set_guard(tx);
+    if (!work(handle, tx)) return false;
+    client::release_guard(tx).value();
+    return true;
+  };
   bool is_lost = false;
-  run(connector.connect, work, is_lost);
+  run(connector.connect, dialect_ == SqlDialect::mariadb ? guarded : work, is_lost);
 }
 
-JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event, const Claim& claim) {
+JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
+                                     const std::optional<InboxMessage>& receipt) {
   auto outcome = JobOutcome::done();
+  bool may_have_committed = false;
   const auto work = [&](void* handle, const Transaction& tx) {
-    if (claim && !claim(tx)) return false;
-    outcome = effect.apply(handle, tx, event);
-    return outcome.kind == JobOutcome::Kind::done;
+    if (receipt && !claim(tx, *receipt)) return false;
+    const bool is_marked = receipt && client::mark_unfinished(tx, *receipt);
+    const auto handler = [&] { return effect.apply(handle, tx, event); };
+    outcome = run_guarded(tx, handler, may_have_committed);
+    if (outcome.kind != JobOutcome::Kind::done) return false;
+    if (is_marked) client::mark_finished(tx, *receipt);
+    return true;
   };
   bool is_lost = false;
   try {
     run(effect.connector.connect, work, is_lost);
   } catch (...) {
-    if (!is_lost) return outcome_of_thrown(std::current_exception());
+    outcome = outcome_of_thrown(std::current_exception());
+  }
+  if (is_lost) {
     outcome = JobOutcome::snooze(reconnect_delay);
     outcome.code = job_code::database_failed;
     outcome.detail = "the handler's connection to the database failed";
+  } else if (may_have_committed && receipt && is_stored(*receipt)) {
+    return JobOutcome::fail("partly_committed",
+                            "the handler has committed a part of its work. Fix it, repair the "
+                            "data, and delete its row in inbox_receipts before a retry.");
   }
   return outcome;
+}
+
+bool HandlerConnections::is_stored(const InboxMessage& receipt) {
+  bool is_new = true;
+  try {
+    transact({}, [&](void*, const Transaction& tx) {
+      is_new = claim(tx, receipt);
+      return false;
+    });
+  } catch (const Exception& failure) {
+    return failure.code() == ErrorCode::conflict &&
+           failure.error().disposition != Disposition::retry;
+  }
+  return !is_new;
 }
 
 void HandlerConnections::close_idle() {
@@ -90,6 +154,7 @@ void HandlerConnections::run(Driver driver, const AppConnection::Work& work, boo
   bool has_begun = false;
   const auto noting_begin = [&](void* handle, const Transaction& tx) {
     has_begun = true;
+    const client::LentHandle lent(handle, names_);
     return work(handle, tx);
   };
   // The server may have closed an idle connection, so a new one gets a second try.
@@ -99,8 +164,8 @@ void HandlerConnections::run(Driver driver, const AppConnection::Work& work, boo
       if (!was_idle) open = connect(driver);
       open.connection->transact(noting_begin);
     } catch (...) {
-      is_lost = !has_begun || has_lost_database(*open.connection, std::current_exception());
       if (was_idle && !has_begun) continue;
+      is_lost = !has_begun || has_lost_database(*open.connection, std::current_exception());
       if (!is_lost) keep(driver, std::move(open));
       throw;
     }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <postrider/app/binding.hpp>
 #include <vector>
 #include "base/mutex.hpp"
@@ -18,17 +19,15 @@ namespace postrider::app_parts {
 /// Thread safety: any thread.
 class HandlerConnections {
  public:
-  /// Writes a receipt, and returns false if it existed.
-  using Claim = std::function<bool(const Transaction&)>;
-
   explicit HandlerConnections(const runtime::Session& session);
 
   /// Throws if the connector belongs to another database.
   void check(const AppConnector& connector) const;
   void transact(const AppConnector& connector, const AppConnection::Work& work);
   /// Throws nothing. If the database was lost, the outcome is a snooze with database_failed.
-  /// `claim` is empty for an effect that recognises duplicates by itself.
-  [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event, const Claim& claim = {});
+  /// `receipt` is empty for an effect that recognises duplicates by itself.
+  [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event,
+                                 const std::optional<InboxMessage>& receipt = {});
   void close_idle();
 
  private:
@@ -39,6 +38,7 @@ class HandlerConnections {
     Instant expires;
   };
 
+  [[nodiscard]] bool is_stored(const InboxMessage& receipt);
   /// `is_lost` says whether the database is the cause of what it throws.
   void run(Driver driver, const AppConnection::Work& work, bool& is_lost);
   Open connect(Driver driver) const;

@@ -110,7 +110,9 @@ std::shared_ptr<MYSQL> open_mariadb(const std::string& url) {
   const auto owner = std::make_shared<store::mariadb::MariadbConnection>(options);
   owner->keep_session();
   owner->ready(Deadline::after(std::chrono::seconds(10))).value();
-  if (mysql_set_server_option(owner->handle(), MYSQL_OPTION_MULTI_STATEMENTS_OFF) != 0)
+  // Without autocommit, what a handler writes after an ignored deadlock can still be rolled back.
+  if (mysql_set_server_option(owner->handle(), MYSQL_OPTION_MULTI_STATEMENTS_OFF) != 0 ||
+      mysql_autocommit(owner->handle(), 0) != 0)
     throw_unreachable("mariadb", mysql_error(owner->handle()));
   return {owner, owner->handle()};
 }

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -39,11 +40,24 @@ void check_tables(const runtime::Session& session) {
   if (!usable && usable.error().disposition == Disposition::stop) usable.value();
 }
 
+inspect::RecordedRoutes handlers_routes(const app_parts::State& state,
+                                        const runtime::Session& session) {
+  const auto implicit = state.subscriptions.routes(state.has_broker());
+  inspect::RecordedRoutes routes;
+  for (const auto& each : session.settings().routes) {
+    if (std::ranges::count(implicit, each.route.name, &Route::name) > 0)
+      routes.push_back({each.route, "", state.subscriptions.name()});
+  }
+  return routes;
+}
+
 void add_app_relay(app_parts::State& state, const runtime::Session& session,
                    runtime::Runtime& work) {
-  if (!state.options.relay) return;
+  if (!state.options.relay) return work.require_routes(handlers_routes(state, session));
   auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
   app_parts::throw_faults(destinations.problems);
+  for (auto& recorded : destinations.recorded)
+    recorded.app = state.subscriptions.name();
   work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);
 }
 

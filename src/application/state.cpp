@@ -135,7 +135,7 @@ WorkerOptions State::worker_options() const {
   }
   if (!session.settings().worker_queues.empty()) wanted.clear();
   if (!subscriptions.empty() || (queues.empty() && !schedules.empty()))
-    wanted.insert(Subscriptions::queue);
+    wanted.insert(subscriptions.name());
   for (const auto& queue : wanted) {
     if (std::ranges::count(worker.queues, queue, &QueueShare::queue) > 0) continue;
     worker.queues.push_back({queue});

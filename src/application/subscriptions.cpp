@@ -1,15 +1,26 @@
 #include "application/subscriptions.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <algorithm>
+#include <postrider/app/lending.hpp>
 #include <postrider/saga/received.hpp>
 #include <string_view>
 #include <utility>
+#include "base/digest.hpp"
 
 namespace postrider::app_parts {
 namespace {
 
-constexpr const char* message_job = "app.message";
-constexpr const char* saga_job = "app.saga";
+/// A consumer's name may be longer than a route's, and have other characters.
+std::string app_name(const std::string& consumer) {
+  if (consumer.empty()) return "app";
+  const bool fits =
+      consumer.size() <= 50 &&
+      consumer.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") == std::string::npos;
+  return "app." +
+         (fits ? consumer : fmt::format("{:02x}", fmt::join(sha256({consumer}), "")).substr(0, 16));
+}
 
 /// A newer replica may have the handler.
 JobOutcome await_handler() {
@@ -29,7 +40,9 @@ std::set<std::string> types_in(const std::map<std::string, Effect>& effects) {
 }  // namespace
 
 Subscriptions::Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings)
-    : connections_(connections), settings_(std::move(settings)) {
+    : connections_(connections),
+      settings_(std::move(settings)),
+      name_(app_name(settings_.consumer)) {
   orchestrator_.apply = [this](void*, const Transaction& tx, const Event& event) {
     static_cast<void>(sagas_.handle(tx, event).value());
     return JobOutcome::done();
@@ -57,23 +70,23 @@ void Subscriptions::add_saga(SagaDefinition definition) {
 
 std::vector<Route> Subscriptions::routes(bool has_broker) const {
   std::vector<Route> all;
-  if (!has_broker && !messages_.empty()) all.push_back(route_for(message_job, types_in(messages_)));
+  if (!has_broker && !messages_.empty())
+    all.push_back(route_for(message_job_, types_in(messages_)));
   auto types = saga_events_;
   if (!has_broker || !types.empty()) types.merge(types_in(commands_));
-  if (!types.empty()) all.push_back(route_for(saga_job, types));
+  if (!types.empty()) all.push_back(route_for(saga_job_, types));
   return all;
 }
 
 void Subscriptions::bind(Handlers& handlers) const {
-  handlers.bind(message_job, [this](const Event& event) {
+  handlers.bind(message_job_, [this](const Event& event) {
     const auto* const effect = message_handler(event.type);
     if (effect == nullptr) return await_handler();
-    return connections_.apply(*effect, event, [&](const Transaction& tx) {
-      return claim(tx, settings_.consumer.empty() ? message_job : settings_.consumer, event,
-                   settings_.source);
-    });
+    const auto& consumer = settings_.consumer.empty() ? message_job_ : settings_.consumer;
+    return connections_.apply(*effect, event,
+                              client::receipt_of(consumer, event, settings_.source));
   });
-  handlers.bind(saga_job, [this](const Event& event) {
+  handlers.bind(saga_job_, [this](const Event& event) {
     const auto* const effect = saga_handler(event.type);
     return effect == nullptr ? await_handler() : connections_.apply(*effect, event);
   });
@@ -89,8 +102,7 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) con
   const TraceScope trace(event.headers);
   auto outcome = for_saga != nullptr ? connections_.apply(*for_saga, event) : JobOutcome::done();
   if (for_message != nullptr && outcome.kind == JobOutcome::Kind::done) {
-    outcome = connections_.apply(
-        *for_message, event, [&](const Transaction& tx) { return claim(tx, delivery.identity); });
+    outcome = connections_.apply(*for_message, event, delivery.identity);
   }
   if (outcome.code == job_code::database_failed) return receive::try_again();
   if (outcome.code == job_code::invalid_payload) outcome.delay.reset();
@@ -108,13 +120,13 @@ void Subscriptions::add(Effects& effects, const std::string& type, Effect effect
                                           "' has two handlers. Call one from the other."));
 }
 
-Route Subscriptions::route_for(const char* job, const std::set<std::string>& types) const {
+Route Subscriptions::route_for(const std::string& job, const std::set<std::string>& types) const {
   JobPolicy policy;
   policy.job = job;
-  policy.queue = queue;
+  policy.queue = name_;
   policy.on_worker_death = OnWorkerDeath::retry;
   // A saga may wait for a later event of the same aggregate, so only messages keep their order.
-  if (policy.job == message_job) policy.serial_key = "{aggregate_type}/{aggregate_id}";
+  if (policy.job == message_job_) policy.serial_key = "{aggregate_type}/{aggregate_id}";
   auto route = job_route(job, {types.begin(), types.end()}, policy);
   route.retry_delays = settings_.retry_delays;
   route.timeout = settings_.timeout;

@@ -18,8 +18,6 @@ namespace postrider::app_parts {
 /// Thread safety: the const functions from any thread, after the last change.
 class Subscriptions {
  public:
-  static constexpr const char* queue = "app";
-
   /// Ownership: borrows `connections`.
   Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings);
 
@@ -27,6 +25,8 @@ class Subscriptions {
   void add_command(const std::string& type, Effect effect);
   void add_saga(SagaDefinition definition);
 
+  /// It names the queue and the routes, so that another service's app does not take these jobs.
+  [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] bool empty() const {
     return messages_.empty() && commands_.empty() && saga_events_.empty();
   }
@@ -40,12 +40,15 @@ class Subscriptions {
   using Effects = std::map<std::string, Effect>;
 
   void add(Effects& effects, const std::string& type, Effect effect) const;
-  [[nodiscard]] Route route_for(const char* job, const std::set<std::string>& types) const;
+  [[nodiscard]] Route route_for(const std::string& job, const std::set<std::string>& types) const;
   [[nodiscard]] const Effect* message_handler(const std::string& type) const;
   [[nodiscard]] const Effect* saga_handler(const std::string& type) const;
 
   HandlerConnections& connections_;
   const config::ReceiveSettings settings_;
+  const std::string name_;
+  const std::string message_job_ = name_ + ".message";
+  const std::string saga_job_ = name_ + ".saga";
   Effects messages_;
   Effects commands_;
   Sagas sagas_;

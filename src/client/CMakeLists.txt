@@ -6,6 +6,7 @@ postrider_library(client
     enqueueing.cpp
     events.hpp events.cpp
     job_request.hpp job_request.cpp
+    lending.cpp
     receipts.cpp
     schedules.cpp
     statements.cpp

@@ -23,7 +23,14 @@ constexpr std::string_view job_info_source =
     "d.status, "
     "d.attempts, d.priority, d.failure_code, d.failure_detail, e.created_at, d.available_at, "
     "d.dispatched_at, d.finished_at, e.payload, r.result, d.percent, d.note";
+/// It fails its statement if the search path puts a tenant's copy of the tables before those in
+/// `public`, where workers look by default.
+constexpr std::string_view has_one_set =
+    "CASE WHEN '{schema}' <> '' OR NOT 'public' = ANY (current_schemas(false)) THEN true"
+    " WHEN to_regclass('{prefix}outbox_events') <> to_regclass('public.{prefix}outbox_events')"
+    " THEN current_setting('The search path has two sets of Postrider tables') = '' ELSE true END";
 constexpr std::array client_words = {
+    store::Placeholder{"{has_one_set}", "true", has_one_set, "true"},
     store::Placeholder{"{job_info}", job_info_source, job_info_source, job_info_source},
     store::Placeholder{"{inserted}", "excluded.@", "excluded.@", "VALUES(@)"}};
 
@@ -69,6 +76,16 @@ store::AnyQuery statement(store::Session& session, std::string_view name) {
   static const store::DialectTexts texts(sql::client::statements, client_words);
   const auto text = texts.at(name, session.dialect());
   return {session.prepare(name, text), text};
+}
+
+void check_written(const store::Query& call) {
+  const auto result = call.result();
+  constexpr std::string_view unknown_setting = "42704";
+  if (result || result.error().native_code != unknown_setting) return result.value();
+  throw Exception({ErrorCode::config_invalid, Disposition::stop,
+                   "the search path has two sets of Postrider tables, so workers might never see "
+                   "this. Name the schema in the Transaction or in the app's configuration.",
+                   "postgres", result.error().native_code});
 }
 
 void atomically(store::Session& session, const std::function<void()>& body) {

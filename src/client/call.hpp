@@ -31,6 +31,9 @@ struct Reading {
 /// Returns a statement of this folder. `Session::named` has those of the stores.
 [[nodiscard]] store::AnyQuery statement(store::Session& session, std::string_view name);
 
+/// Throws the error of a statement that has run with the condition `{has_one_set}`.
+void check_written(const store::Query& call);
+
 /// Runs `body`, and undoes its writes if it throws an `Exception`. On PostgreSQL and on our own
 /// connections, that is left to the transaction's rollback.
 void atomically(store::Session& session, const std::function<void()>& body);

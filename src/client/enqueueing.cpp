@@ -70,7 +70,7 @@ class JobWriter {
     call.bind(":jobs", encode_payload(jobs).value());
     call.bind(":options", store::encode_enqueue_options(request_));
     if (call.next() && call.text(1) == "skipped") holder_ = store::id_in<JobId>(call, 0);
-    call.result().value();
+    check_written(call);
   }
 
   void write_unique(std::span<const NewEvent> event) {

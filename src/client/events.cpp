@@ -44,9 +44,9 @@ void write_on_postgres(store::Session& session, std::span<const NewEvent> events
     rows.push_back(fields_of(event, delay));
   auto call = statement(session, "write_events");
   call.bind(":events", json_codec().encode({std::move(rows)}).value());
-  const auto written = store::first_integer(call).value();
-  if (written && *written != std::ssize(events))
-    throw Exception(store::nothing_written(session.origin()));
+  const bool is_short = call.next() && call.integer(0) != std::ssize(events);
+  check_written(call);
+  if (is_short) throw Exception(store::nothing_written(session.origin()));
 }
 
 /// Returns the delay, which only the database can turn into a time.

@@ -1,5 +1,6 @@
 // The inbox in an application's transaction.
 
+#include <postrider/app/lending.hpp>
 #include <postrider/receiver_values.hpp>
 
 #include "client/call.hpp"
@@ -22,6 +23,11 @@ ContentHash delivered_hash(const Message& message) {
 
 }  // namespace
 
+InboxMessage client::receipt_of(const std::string& consumer, const Event& event,
+                                const std::string& source) {
+  return {consumer, source, event.id.value().to_string(), delivered_hash(event)};
+}
+
 bool claim(const Transaction& tx, const InboxMessage& message) {
   check(message).value();
   return *store::inbox::write_receipt(client::session_of(tx), message) == InboxResult::processed;
@@ -29,7 +35,7 @@ bool claim(const Transaction& tx, const InboxMessage& message) {
 
 bool claim(const Transaction& tx, const std::string& consumer, const Event& event,
            const std::string& source) {
-  return claim(tx, {consumer, source, event.id.value().to_string(), delivered_hash(event)});
+  return claim(tx, client::receipt_of(consumer, event, source));
 }
 
 bool claim(const Transaction& tx, const std::string& consumer, const ReceivedEvent& event,

@@ -9,6 +9,9 @@ namespace {
 
 using Handler = std::function<Result<SagaReply>()>;
 
+/// As in the other clients, a row has this code if its handler has committed halfway.
+constexpr const char* unfinished_code = "postrider:unfinished";
+
 /// The row of one step; the table of its decisions is in the header.
 class Barrier {
  public:
@@ -41,7 +44,11 @@ class Barrier {
     const auto rows = saga_sql::query(session_, "barrier_lock", key_, {text, integer, text, text});
     if (!rows) return rows.error();
     if (rows->empty()) return saga_sql::changed_meanwhile();
-    return rows->front();
+    if (saga_sql::as_text(rows->front().at(2)) != unfinished_code) return rows->front();
+    return Error{ErrorCode::conflict, Disposition::reject,
+                 "the step's handler has committed a part of its work. Fix it, repair the data, "
+                 "and set code = '' in its row of saga_barrier.",
+                 "saga", ""};
   }
 
   Result<SagaReply> act(const Handler& handler) {
@@ -59,6 +66,13 @@ class Barrier {
 
   Result<SagaReply> run(const Handler& handler) {
     if (auto set = saga_sql::execute(session_, "barrier_savepoint"); !set) return set.error();
+    // A rollback to the savepoint or `store` removes the mark.
+    if (session_.dialect() != SqlDialect::postgres) {
+      auto row = key_;
+      row.push_back({":code", std::string(unfinished_code)});
+      if (auto marked = saga_sql::execute(session_, "barrier_mark", std::move(row)); !marked)
+        return marked.error();
+    }
     auto reply = handler();
     if (!reply) return reply;
     if (reply->answer != AnswerKind::ok) {

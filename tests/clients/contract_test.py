@@ -62,6 +62,8 @@ JOB_COLUMNS = """d.available_at, retry_delays, type, payload, content_type, rout
 AWKWARD = {"text": "c4n4ry '\"\\ %s ? $1 :p0 @ <é😀>"}
 # The codes of a job whose handler has thrown, or has committed a part of its work. Java's handlers answer over HTTP.
 THROWN, PARTLY_COMMITTED = ("http_500", "http_422") if LANGUAGE == "java" else ("exception", "partly_committed")
+if LANGUAGE == "cpp":
+    THROWN = "handler_error"
 
 
 def except_in_java(test):
@@ -70,7 +72,7 @@ def except_in_java(test):
 
 
 def except_in_cpp(test):
-    """The C++ client has test helpers of another kind, and does not wrap the connection that a handler gets."""
+    """C++ has test helpers of another kind, and its App owns the connections and transactions of handlers."""
     return None if LANGUAGE == "cpp" else test
 
 

@@ -46,6 +46,7 @@ class WithActor(Fixture):
         cls.addClassCleanup(cls.actor.close)
 
     def enqueue(self, job, name, steps, max_attempts=2):
+        job = "script" if LANGUAGE == "cpp" else job
         saga = {"saga-id": name, "saga-step": "s", "saga-command-id": name, "saga-round": "0", "saga-reply-type": "r"}
         return self.actor("enqueue", job, payload={"name": name, "steps": steps}, max_attempts=max_attempts,
                           headers=saga if job == "action" else {})
@@ -59,7 +60,6 @@ class WithActor(Fixture):
 
 
 class Transactions(WithActor):
-    @except_in_cpp
     def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
         # A case is its steps, and then the job's state and its effects. The first effect is written as "".
         completed, failed = "completed", THROWN
@@ -70,12 +70,12 @@ class Transactions(WithActor):
             "resumed": (["resume", "checkpoint", "progress", "once retry"], completed, [""]),
             "discarded": (["rollback"], failed, []),
         }
-        if self.driver == "sql" or LANGUAGE == "java":  # Go's *sql.Tx and a JDBC connection are not wrapped.
+        if self.driver == "sql" or LANGUAGE in ("java", "cpp"):  # Their transactions are not wrapped.
             cases["committed"] = (["commit"], *refused_commit)
         else:
             cases["twice"] = (["commit", "write b", "commit"], completed, ["", "b"])
             cases["halfway"] = (["commit", "once retry", "write b"], completed, ["", "b"])
-        if LANGUAGE not in ("go", "java") and self.driver != "django":
+        if LANGUAGE not in ("go", "java", "cpp") and self.driver != "django":
             cases["recovered"] = (["commit", "begin", "write b", "ignore SELECT * FROM missing", "rollback", "write c"],
                                   completed, ["", "c"])
         if self.driver == "asyncpg":  # It has no methods that commit or roll back.
@@ -85,7 +85,7 @@ class Transactions(WithActor):
             if self.driver == "query_function":  # Its connection is in autocommit mode.
                 cases["ddl"] = (cases["ddl"][0], "partly_committed", ["", "b"])
         wrappers = ("effect", "action")
-        if LANGUAGE == "java":
+        if LANGUAGE in ("java", "cpp"):
             wrappers = ("effect",)
             del cases["resumed"]
         with self.actor.transaction():
@@ -210,7 +210,6 @@ class WithoutUpdate(WithActor, unittest.TestCase):
     driver = DRIVERS[0]
 
     @except_in_java
-    @except_in_cpp
     def test_the_inbox_works_with_the_privileges_of_its_role_and_reports_a_commit(self):
         user = f"inbox_{os.getpid()}"
         account = f"{user}@'127.0.0.1'"

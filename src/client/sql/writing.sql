@@ -3,12 +3,14 @@
 
 -- name: write_events_postgres
 -- Locks the aggregates in one order, and writes the events. Unique: id, aggregate's version.
-SELECT {schema}{prefix}postrider_emit_events(:events::jsonb);
+SELECT {schema}{prefix}postrider_emit_events(:events::jsonb)
+WHERE {has_one_set};
 
 -- name: write_jobs_postgres
 -- Returns a row for each job. Index: outbox_jobs_unique.
 SELECT j.id, j.outcome
-FROM {schema}{prefix}postrider_enqueue_jobs(:jobs::jsonb, :options::jsonb) AS j;
+FROM {schema}{prefix}postrider_enqueue_jobs(:jobs::jsonb, :options::jsonb) AS j
+WHERE {has_one_set};
 
 -- name: write_event
 -- For a driver that no store knows. Unique: id, aggregate's version.
@@ -64,6 +66,31 @@ VALUES (:name, :cron, :time_zone, :job, :queue, :options, :payload, {now}, {now}
   next_at = {inserted next_at},
   declared_until = NULL,
   problem = NULL;
+
+-- name: guard_set
+-- It ends with the transaction, however that ends.
+SAVEPOINT postrider_handler;
+
+-- name: guard_release
+-- Fails in any later transaction.
+RELEASE SAVEPOINT postrider_handler;
+
+-- name: guard_set_postgres
+-- A held cursor's query runs at the commit. This one fails, so the transaction rolls back instead.
+DECLARE postrider_handler CURSOR WITH HOLD FOR
+SELECT current_setting('A handler must not commit the transaction that Postrider has given it');
+
+-- name: guard_release_postgres
+-- Fails after an error, and in any later transaction.
+CLOSE postrider_handler;
+
+-- name: receipt_store_hash
+-- Primary key.
+UPDATE {schema}{prefix}inbox_receipts
+SET content_hash = :content_hash
+WHERE consumer = :consumer
+  AND source = :source
+  AND message_id = :message_id;
 
 -- name: schedule_delete
 -- Primary key.

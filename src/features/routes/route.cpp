@@ -39,7 +39,7 @@ std::string list_text(const inspect::Explainer& explainer, const Console& consol
     std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
   };
   std::vector<std::string> shown;
-  for (const auto& [route, address] : explainer.listed_routes()) {
+  for (const auto& [route, address, app] : explainer.listed_routes()) {
     add(route.name, address);
     shown.push_back(route.name);
   }
@@ -51,7 +51,7 @@ std::string list_text(const inspect::Explainer& explainer, const Console& consol
 
 std::string list_json(const inspect::Explainer& explainer) {
   auto list = Json::array();
-  for (const auto& [route, address] : explainer.listed_routes()) {
+  for (const auto& [route, address, app] : explainer.listed_routes()) {
     const auto* health = explainer.health_of(route.name);
     Json json;
     json["route"] = route.name;

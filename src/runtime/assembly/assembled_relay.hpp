@@ -49,6 +49,7 @@ class AssembledRelay {
                  service::Services& services);
 
   [[nodiscard]] Relay& relay() { return *relay_; }
+  [[nodiscard]] std::shared_ptr<const inspect::RouteRecorder> recorder() const { return recorder_; }
 
  private:
   const std::unique_ptr<Random> random_ = system_random();

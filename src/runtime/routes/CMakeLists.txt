@@ -5,5 +5,6 @@ postrider_subject(routes
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
     removed_routes.hpp removed_routes.cpp
+    route_agreement.hpp route_agreement.cpp
     route_history.hpp route_history.cpp
     route_recorder.hpp route_recorder.cpp)

@@ -21,6 +21,13 @@ SET state = :state, round_no = :round, code = :code, reply = :reply
 WHERE saga_id = :saga_id
   AND step = :step;
 
+-- name: barrier_mark
+-- Primary key.
+UPDATE {schema}{prefix}saga_barrier
+SET code = :code
+WHERE saga_id = :saga_id
+  AND step = :step;
+
 -- name: barrier_delete_local
 -- Local steps cannot run without their instance, so their rows go with it. Primary key.
 DELETE FROM {schema}{prefix}saga_barrier

@@ -43,6 +43,26 @@ SagaReply take_effect(const Transaction& tx, const Order& order) {
   return {AnswerKind::ok, "", json{{"did", order.name}}.dump()};
 }
 
+struct Script {
+  std::string name;
+  std::vector<std::string> steps;
+};
+POSTRIDER_STRUCT(Script, name, steps)
+
+/// transactions_test.py lists the steps.
+void run_script(const Transaction& tx, const Script& script, Attempt& attempt) {
+  take_effect(tx, {script.name, {}});
+  for (const std::string_view step : script.steps) {
+    if (step == "once retry") {
+      if (attempt.number() == 1) throw RetryableError("later", 1ms);
+    } else if (step.starts_with("write ")) {
+      take_effect(tx, {script.name + std::string(step.substr(6)), {}});
+    } else if (!tx.session().run({step, step.substr(step.starts_with("sql ") ? 4 : 0), {}, {}})) {
+      throw std::runtime_error("the statement failed");
+    }
+  }
+}
+
 JobOutcome value(const JsonText& given, Attempt& attempt) {
   const auto payload = json::parse(given.text);
   if (payload.contains("log"))
@@ -62,7 +82,7 @@ JobOutcome value(const JsonText& given, Attempt& attempt) {
 
 void transact(App& app, bool on_pqxx, const std::function<void(const Transaction&)>& work) {
   if (!on_pqxx) return app.transact([&](const Transaction& tx) { work(tx); });
-  app.transact([&](pqxx::work& tx) { work({tx, outbox_options()}); });
+  app.transact([&](pqxx::work& tx) { work(tx); });
 }
 
 void add_jobs(App& app, bool on_pqxx) {
@@ -74,11 +94,19 @@ void add_jobs(App& app, bool on_pqxx) {
       });
     } catch (const std::exception& failure) {
       std::cerr << failure.what() << '\n';
-      return JobOutcome::retry("exception");
+      return JobOutcome::retry(job_code::handler_error);
     }
     return order.then == "again" && attempt.number() == 1 ? JobOutcome::retry_in(10ms, "lost")
                                                           : JobOutcome::done();
   });
+  const JobType<Script> scripted("script");
+  if (on_pqxx) {
+    app.job(scripted, [](pqxx::work& tx, const Script& script, Attempt& attempt) {
+      run_script(tx, script, attempt);
+    });
+  } else {
+    app.job(scripted, run_script);
+  }
   using enum CommandKind;
   for (const auto& each :
        {std::pair("action", action), std::pair("undo", undo), std::pair("question", question)}) {

@@ -2,6 +2,8 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <latch>
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -10,6 +12,7 @@
 
 #include <gmock/gmock.h>
 
+#include <postrider/mariadb.hpp>
 #include <postrider/runner/thread.hpp>
 #include <postrider/saga/local_publisher.hpp>
 #include <postrider/store/sqlite.hpp>
@@ -22,6 +25,8 @@
 #include "stores/postgres_database.hpp"
 #endif
 #ifdef APP_TEST_MARIADB
+#include <mysql.h>
+
 #include "stores/mariadb_database.hpp"
 #endif
 
@@ -81,10 +86,36 @@ void expect_thrown(const std::function<void()>& call, const std::string& words) 
   EXPECT_THAT(call, ThrowsMessage<Exception>(HasSubstr(words)));
 }
 
+/// Runs until the app refuses to go on.
+void expect_refusal(App& app, const std::string& words) {
+  std::atomic<bool> has_ended = false;
+  const std::jthread running([&](const std::stop_token& stop) {
+    expect_thrown([&] { app.run(stop); }, words);
+    has_ended = true;
+  });
+  EXPECT_TRUE(comes_true([&] { return has_ended.load(); }));
+}
+
+void execute(const Transaction& tx, std::string_view sql) {
+  static_cast<void>(tx.session().run({sql, sql, {}, {}}).value());
+}
+
+Saga<Placed> payment() {
+  return saga<Placed>("payment", 1)
+      .pivot(step<Placed>("pay")
+                 .send([](const Placed& placed) { return Pay{placed.n}; })
+                 .ask([](const Placed& placed) { return placed; })
+                 .timeout(1s)
+                 .retry({}))
+      .build();
+}
+
 class AppOnSqlite : public ::testing::Test {
  public:
-  [[nodiscard]] App open() const {
-    App app({.store = url, .settings = {{"log.level", "error"}, {"worker.heartbeat", "200ms"}}});
+  [[nodiscard]] App open(std::map<std::string, std::string> settings = {},
+                         bool relay = true) const {
+    settings.insert({{"log.level", "error"}, {"worker.heartbeat", "200ms"}});
+    App app({.store = url, .settings = settings, .relay = relay});
     app.migrate();
     return app;
   }
@@ -108,14 +139,17 @@ class AppTest : public AppOnSqlite, public ::testing::WithParamInterface<std::st
 #ifdef APP_TEST_MARIADB
     if (GetParam() == "mariadb") {
       POSTRIDER_NEEDS_MARIADB();
-      const auto database = std::make_shared<MariadbDatabase>();
-      url = database->options().url;
-      end_sessions = [database] { database->end_sessions(); };
+      mariadb = std::make_unique<MariadbDatabase>();
+      url = mariadb->options().url;
+      end_sessions = [this] { mariadb->end_sessions(); };
     }
 #endif
   }
 
-  std::function<void()> end_sessions;  ///< It owns the database.
+  std::function<void()> end_sessions;  ///< On PostgreSQL, it owns the database.
+#ifdef APP_TEST_MARIADB
+  std::unique_ptr<MariadbDatabase> mariadb;
+#endif
 };
 
 class AppOnServer : public AppTest {};
@@ -185,6 +219,36 @@ TEST_P(AppTest, One_call_runs_jobs_messages_sagas_and_routes) {
   expect_thrown([&] { app.run(); }, "has been started");
 }
 
+TEST_P(AppTest, A_command_that_commits_halfway_does_not_repeat_that_half) {
+  auto app = open();
+  app.command([](const Transaction& tx, const Pay& pay) {
+    note(tx, {pay.n});
+    execute(tx, "COMMIT");
+    throw std::runtime_error("the second half fails");
+  });
+  app.transact([](const Transaction& tx) { start_saga(tx, payment(), {1}); });
+  EXPECT_EQ(run_jobs(app, {.advance = 1h, .throw_failures = false}).back().status,
+            DeliveryStatus::failed);
+  EXPECT_EQ(notes_of(app).size(), GetParam() == "postgres" ? 0U : 1U);
+}
+
+TEST_P(AppTest, A_handle_that_the_app_lends_writes_to_its_tables) {
+  auto app = open({{"prefix", "own_"}});
+  const auto use = [&]<class Handle>(Handle* /*type*/) {
+    app.message([](Handle* db, const Placed& placed) { note(db, placed); });
+    app.transact([](Handle* db) { add(db, Placed{1}); });
+  };
+  if (GetParam() == "sqlite") use(static_cast<sqlite3*>(nullptr));
+#ifdef APP_TEST_POSTGRES
+  if (GetParam() == "postgres") use(static_cast<pg_conn*>(nullptr));
+#endif
+#ifdef APP_TEST_MARIADB
+  if (GetParam() == "mariadb") use(static_cast<MYSQL*>(nullptr));
+#endif
+  run_jobs(app);
+  EXPECT_THAT(notes_of(app), ElementsAre(1));
+}
+
 TEST_P(AppOnServer, A_lost_connection_uses_no_attempt) {
   auto app = open();
   std::vector<int> attempts;
@@ -207,11 +271,114 @@ GTEST_ALLOW_UNINSTANTIATED_PARAMETERIZED_TEST(AppOnServer);
 #ifdef APP_TEST_POSTGRES
 INSTANTIATE_TEST_SUITE_P(Postgres, AppTest, ::testing::Values("postgres"), by_database);
 INSTANTIATE_TEST_SUITE_P(Postgres, AppOnServer, ::testing::Values("postgres"), by_database);
+
+class AppOnPostgres : public AppTest {};
+INSTANTIATE_TEST_SUITE_P(Postgres, AppOnPostgres, ::testing::Values("postgres"), by_database);
+
+TEST_P(AppOnPostgres, A_write_is_refused_if_a_tenants_tables_hide_the_public_ones) {
+  auto app = open();
+  auto tenant = open({{"schema", "tenant"}});
+  for (const bool as_job : {false, true}) {
+    const auto write = [&](pg_conn* db) {
+      execute(db, "SET LOCAL search_path = tenant, public");
+      if (!as_job) return note(db, {1});
+      enqueue(db, note_job, {1});
+    };
+    expect_thrown([&] { app.transact(write); }, "two sets");
+    tenant.transact(write);
+  }
+  EXPECT_THAT(notes_of(tenant), ElementsAre(1));
+}
 #endif
 #ifdef APP_TEST_MARIADB
 INSTANTIATE_TEST_SUITE_P(Mariadb, AppTest, ::testing::Values("mariadb"), by_database);
 INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnServer, ::testing::Values("mariadb"), by_database);
+
+class AppOnMariadb : public AppTest {};
+INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnMariadb, ::testing::Values("mariadb"), by_database);
+
+using MysqlWork = std::function<void(MYSQL*)>;
+
+/// Calls `transact` on two threads with work that ignores its deadlock, and counts the successes.
+int survivors_of_deadlock(const std::function<void(const MysqlWork&)>& transact) {
+  std::latch both_have_locked(2);
+  std::atomic<int> survivors = 0;
+  const auto cross = [&](const std::string& first, const std::string& second) {
+    const std::string lock = "UPDATE postrider_schema SET name = name WHERE number = ";
+    try {
+      transact([&](MYSQL* db) {
+        mysql_query(db, (lock + first).c_str());
+        both_have_locked.arrive_and_wait();
+        mysql_query(db, (lock + second).c_str());
+      });
+      ++survivors;
+    } catch (const Exception& failure) {
+      EXPECT_EQ(failure.code(), ErrorCode::no_transaction);
+    }
+  };
+  std::jthread other(cross, "1", "2");
+  cross("2", "1");
+  other.join();
+  return survivors;
+}
+
+TEST_P(AppOnMariadb, An_ignored_deadlock_is_not_taken_for_a_commit) {
+  auto app = open();
+  const auto through_app = [&](const MysqlWork& work) {
+    app.transact([&](MYSQL* db) {
+      work(db);
+      note(db, {1});
+    });
+  };
+  EXPECT_EQ(survivors_of_deadlock(through_app), 1);
+  for (const bool writes_afterwards : {false, true}) {
+    const auto by_hand = [&](const MysqlWork& work) {
+      const auto session = mariadb->open_session();
+      auto* const db = static_cast<MYSQL*>(session->handle());
+      auto own = MariadbTransaction::begin(db).value();
+      work(db);
+      if (writes_afterwards) note(db, {2});
+      own.commit().value();
+    };
+    EXPECT_EQ(survivors_of_deadlock(by_hand), 1);
+  }
+  EXPECT_THAT(notes_of(app), ElementsAre(1, 2));
+}
 #endif
+
+TEST_F(AppOnSqlite, An_app_refuses_a_relay_with_which_events_would_miss_a_route) {
+  auto billing = open({{"receive.consumer", "Billing"}});
+  const auto running = in_background(billing.message(note));
+  billing.transact([](sqlite3* db) { add(db, Placed{1}); });
+  ASSERT_TRUE(comes_true([&] { return !notes_of(billing).empty(); }));
+
+  auto rival = open();
+  auto follower = open({}, false);
+  const std::jthread beside(expect_refusal, std::ref(rival.message(note)),
+                            "no route 'app.message'");
+  expect_refusal(follower.saga(payment()), "no route 'app.saga'");
+}
+
+TEST_F(AppOnSqlite, Two_consumers_each_get_every_message) {
+  auto billing = open({{"receive.consumer", "billing"}});
+  auto stock = open({{"receive.consumer", "stock"}}, false);
+  billing.message(note).route(stock.message(note).routes().at(0));
+  billing.transact([](sqlite3* db) { add(db, Placed{1}); });
+  EXPECT_EQ(run_jobs(billing).size(), 1U);
+  EXPECT_EQ(run_jobs(stock).size(), 1U);
+  EXPECT_THAT(notes_of(stock), ElementsAre(1, 1));
+}
+
+TEST_F(AppOnSqlite, A_question_is_answered_for_a_command_that_never_ran) {
+  auto app = open();
+  const auto running = in_background(app.saga(payment()).answers<Placed>());
+  app.transact([](sqlite3* db) { start_saga(db, payment(), {1}); });
+  const auto is_barred = [](const Transaction& tx) {
+    const SqlCall barred{"barred", "SELECT 1 FROM saga_barrier WHERE code = 'never_ran'", {}, {}};
+    return !tx.session().run(barred)->rows.empty();
+  };
+  EXPECT_TRUE(comes_true([&] { return app.transact(is_barred); }));
+}
 
 TEST_F(AppOnSqlite, A_message_that_waits_for_its_retry_delays_only_its_aggregate) {
   auto app = open();

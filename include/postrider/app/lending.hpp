@@ -1,0 +1,30 @@
+#pragma once
+/// \file
+/// What an `App` does around a handler to which it lends a transaction. It is for `App` only.
+
+#include <postrider/client.hpp>
+
+namespace postrider::client {
+
+/// While it lives, `handle` converts to a `Transaction` with these names on this thread.
+class LentHandle {
+ public:
+  LentHandle(const void* handle, const SchemaNames& names);
+  ~LentHandle();
+  LentHandle(const LentHandle&) = delete;
+  LentHandle& operator=(const LentHandle&) = delete;
+};
+
+/// Leaves a mark that ends with the transaction. PostgreSQL refuses a commit while it is there.
+void set_guard(const Transaction& tx);
+/// Errors: `no_transaction` if the transaction has ended or failed since `set_guard`.
+[[nodiscard]] Result<void> release_guard(const Transaction& tx);
+
+[[nodiscard]] InboxMessage receipt_of(const std::string& consumer, const Event& event,
+                                      const std::string& source = "default");
+/// Makes a claimed receipt conflict with its own message, in case the handler commits it. Returns
+/// false on PostgreSQL, which needs no mark, and if the role may not update receipts.
+[[nodiscard]] bool mark_unfinished(const Transaction& tx, InboxMessage receipt);
+void mark_finished(const Transaction& tx, const InboxMessage& receipt);
+
+}  // namespace postrider::client

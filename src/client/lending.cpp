@@ -1,0 +1,74 @@
+#include <postrider/app/lending.hpp>
+
+#include "client/call.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_lines.hpp"
+
+namespace postrider {
+namespace client {
+namespace {
+
+/// There are several if a handler calls `App::transact`.
+auto& lent_handles() {
+  thread_local std::vector<std::pair<const void*, SchemaNames>> handles;
+  return handles;
+}
+
+/// It does not ask whether the transaction is open, which costs libpqxx a round trip.
+Result<void> run_guard(const Transaction& tx, std::string_view name) {
+  return statement(*store::session_behind(tx.session()), name).run();
+}
+
+Result<void> store_hash(const Transaction& tx, const InboxMessage& receipt) {
+  auto row = statement(session_of(tx), "receipt_store_hash");
+  return store::inbox::bind_message(row, receipt).bind(":source", receipt.source).run();
+}
+
+}  // namespace
+
+LentHandle::LentHandle(const void* handle, const SchemaNames& names) {
+  lent_handles().emplace_back(handle, names);
+}
+
+LentHandle::~LentHandle() {
+  lent_handles().pop_back();
+}
+
+void set_guard(const Transaction& tx) {
+  run_guard(tx, "guard_set").value();
+}
+
+Result<void> release_guard(const Transaction& tx) {
+  auto released = run_guard(tx, "guard_release");
+  if (released) return released;
+  const auto& error = released.error();
+  if (error.code == ErrorCode::unavailable) return released;
+  return Error{ErrorCode::no_transaction, Disposition::retry,
+               "the transaction has ended or failed while the function ran. Check each statement "
+               "for errors, read all its results, and leave COMMIT and ROLLBACK to the app.",
+               error.origin, error.native_code};
+}
+
+bool mark_unfinished(const Transaction& tx, InboxMessage receipt) {
+  if (tx.session().dialect() == SqlDialect::postgres) return false;
+  receipt.content_hash = {};
+  const auto marked = store_hash(tx, receipt);
+  if (!marked && marked.error().code != ErrorCode::permission_denied) marked.value();
+  return marked.ok();
+}
+
+void mark_finished(const Transaction& tx, const InboxMessage& receipt) {
+  store_hash(tx, receipt).value();
+}
+
+}  // namespace client
+
+OutboxOptions Transaction::options_of(const void* handle) {
+  OutboxOptions options;
+  for (const auto& [lent, names] : client::lent_handles()) {
+    if (lent == handle) options.names = names;
+  }
+  return options;
+}
+
+}  // namespace postrider
