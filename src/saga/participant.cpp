@@ -69,7 +69,8 @@ class Barrier {
     // A rollback to the savepoint or `store` removes the mark.
     if (session_.dialect() != SqlDialect::postgres) {
       auto row = key_;
-      row.push_back({":code", std::string(unfinished_code)});
+      const SqlParameter code{":code", std::string(unfinished_code)};
+      row.push_back(code);
       if (auto marked = saga_sql::execute(session_, "barrier_mark", std::move(row)); !marked)
         return marked.error();
     }
