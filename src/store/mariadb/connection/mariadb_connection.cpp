@@ -200,6 +200,13 @@ MariadbConnection::Reply MariadbConnection::send_trip(Trip trip) {
     if (deadline_.passed()) return {{}, deadline_passed(doing)};
     if (auto acquired = acquire(); !acquired) return {{}, acquired};
   }
+  // A statement that may be too large travels alone, so that its transaction survives a refusal.
+  if (trip.begins && trip.statements.size() == 1 && link_->max_packet_bytes > 0 &&
+      std::ssize(trip.statements.front().sql) > link_->max_packet_bytes / 2) {
+    if (auto begun = send_trip({{}, true, trip.read_only, true, false}); !begun.result)
+      return begun;
+    trip.begins = false;
+  }
   std::vector<TextStatement> all;
   if (link_->borrower != borrower_.id()) {
     all.push_back({wanted_limits_ + own_settings(), ""});
