@@ -1,6 +1,6 @@
 """A database of d68ef79, with jobs in every state, is migrated while jobs are enqueued and run.
 
-The workers are today's program. POSTRIDER_RELEASED_PROGRAM may name a released one to use instead.
+The workers are today's program. POSTRIDER_TEST_RELEASED may name a released one to use instead.
 """
 
 import collections
@@ -135,7 +135,7 @@ class Small(empty_databases.Postgres):
         self.rows("SELECT postrider_enqueue('busy', 'long', '{}', priority => -2)")
         expected = [str(row[0]) for row in self.rows(f"SELECT id FROM outbox_deliveries WHERE {TO_RUN}")]
 
-        program = os.environ.get("POSTRIDER_RELEASED_PROGRAM", BUILD / "bin/postrider")
+        program = os.environ.get("POSTRIDER_TEST_RELEASED", BUILD / "bin/postrider")
         (self.folder / "postrider.toml").write_text("""
             [metrics]
             listen = "127.0.0.1:0"

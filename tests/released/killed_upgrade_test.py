@@ -1,6 +1,6 @@
 """Writers, relays and workers of 0.3.0 run beside today's through the migration, and each is killed again and again.
 
-The old writer has the client of that release. The old daemons are today's program, unless POSTRIDER_RELEASED_PROGRAM
+The old writer has the client of that release. The old daemons are today's program, unless POSTRIDER_TEST_RELEASED
 names one of that release.
 """
 
@@ -51,7 +51,7 @@ class KilledUpgrade(servers.Postgres):
         archive = subprocess.check_output(["git", "archive", "862e8713", "clients/python"], cwd=SOURCE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
         today = BUILD / "bin/postrider"
-        released = os.environ.get("POSTRIDER_RELEASED_PROGRAM", today)
+        released = os.environ.get("POSTRIDER_TEST_RELEASED", today)
         self.run_program(released, "source", "create", "notify")
 
         def starters(program, tree):

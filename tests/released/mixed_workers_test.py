@@ -1,6 +1,6 @@
 """Serial keys, rates, turns and expiry hold while workers of the last release run beside today's.
 
-POSTRIDER_RELEASED_PROGRAM names the program of that release. Without it, today's program stands in for it.
+POSTRIDER_TEST_RELEASED names the program of that release. Without it, today's program stands in for it.
 """
 
 import collections
@@ -11,7 +11,7 @@ import empty_databases
 from harness import BUILD, eventually
 
 TODAY = BUILD / "bin/postrider"
-RELEASED = os.environ.get("POSTRIDER_RELEASED_PROGRAM", TODAY)
+RELEASED = os.environ.get("POSTRIDER_TEST_RELEASED", TODAY)
 CONCURRENCY = 3
 
 # Notes when each job begins and ends. Jobs end only once the file `gate` exists.

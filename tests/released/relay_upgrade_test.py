@@ -1,6 +1,6 @@
 """Relays of bb27d10e are replaced one by one while events are written, retried and held up by a dead letter.
 
-The old relay is today's program on schema 18. POSTRIDER_RELEASED_PROGRAM may name a released one to use instead.
+The old relay is today's program on schema 18. POSTRIDER_TEST_RELEASED may name a released one to use instead.
 """
 
 import collections
@@ -62,7 +62,7 @@ class RelayUpgrade:
         self.addCleanup(writer.join)
         self.addCleanup(stop.set)
 
-        released = os.environ.get("POSTRIDER_RELEASED_PROGRAM", BUILD / "bin/postrider")
+        released = os.environ.get("POSTRIDER_TEST_RELEASED", BUILD / "bin/postrider")
         old = self.start("relay", "--loop", program=released)
         self.await_progress()
         self.cli("migrate")

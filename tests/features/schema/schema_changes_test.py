@@ -1,6 +1,6 @@
 """Upgrades and rollbacks of a live system.
 
-POSTRIDER_RELEASED_PROGRAM may name the program of the last release. Without it, today's program on the oldest usable
+POSTRIDER_TEST_RELEASED may name the program of the last release. Without it, today's program on the oldest usable
 schema plays the old version.
 """
 
@@ -10,7 +10,7 @@ import os
 import administered
 from own_servers import PATIENCE, PROGRAM, eventually
 
-OLD = os.environ.get("POSTRIDER_RELEASED_PROGRAM", PROGRAM)
+OLD = os.environ.get("POSTRIDER_TEST_RELEASED", PROGRAM)
 OLD_SCHEMA = "7" if OLD == PROGRAM else "13"
 
 
