@@ -227,6 +227,7 @@ class Large(Case):
         """Waits for as long as there is progress."""
         while flow.row["state"] not in FINISHED and not flow.row["stuck_reason"]:
             count = self.db.sql("SELECT count(*) FROM @saga_history")
+            time.sleep(1)  # Counting without a pause would take the server's CPU from the saga.
             eventually(lambda count=count: flow.row["state"] in FINISHED or flow.row["stuck_reason"]
                        or self.db.sql("SELECT count(*) FROM @saga_history") != count, 0.5)
 
