@@ -111,7 +111,7 @@ class Java(Release):
         for name in ("scripts", "LICENSE"):
             self.passes("cp", "--recursive", SOURCE / name, self.root)
         pom, version = "examples/spring/pom.xml", r"postrider-spring-boot-starter</artifactId>\s*<version>[^<]+"
-        current = re.search(version, (SOURCE / pom).read_text())[0]
+        current = re.search(version, (SOURCE / "examples/java/pom.xml").read_text())[0]
         (self.root / pom).write_text(re.sub(version, current, (self.root / pom).read_text()))
         self.passes(self.root / "scripts/build-java", self.root / "built", "clients/java", "examples/spring")
 
