@@ -56,6 +56,8 @@ export interface SqliteDatabase {
   prepare(sql: string): { reader: boolean; all(values: unknown[]): unknown[]; run(values: unknown[]): unknown };
 }
 
+type SqliteStatement = ReturnType<SqliteDatabase["prepare"]>;
+
 /** A client of pg, a connection of mysql2/promise, a database of better-sqlite3, or a {@link Queryable}. */
 export type Transaction = Queryable | PgClient | MysqlConnection | SqliteDatabase;
 
@@ -89,11 +91,26 @@ export function emitFunctionsOf(tx: Transaction): Map<string, boolean> | undefin
   return emitFunctions.get(origin);
 }
 
+const KEPT_STATEMENTS = 128;
+const KEPT_LENGTH = 8192;
+const keptStatements = new WeakMap<SqliteDatabase, Map<string, SqliteStatement>>();
+
+/** better-sqlite3 keeps no statements, and compiling an INSERT with its checks costs more than running it. */
+function prepared(db: SqliteDatabase, sql: string): SqliteStatement {
+  // A PRAGMA can take effect when it is compiled.
+  if (sql.length > KEPT_LENGTH || sql.startsWith("PRAGMA")) return db.prepare(sql);
+  const kept = keptStatements.get(db) ?? new Map<string, SqliteStatement>();
+  const statement = kept.get(sql) ?? db.prepare(sql);
+  if (kept.size >= KEPT_STATEMENTS) kept.clear();
+  keptStatements.set(db, kept.set(sql, statement));
+  return statement;
+}
+
 export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
     requireOwnTurn(tx);
     return new SynchronousSqlite((sql, values) => {
-      const statement = tx.prepare(sql);
+      const statement = prepared(tx, sql);
       return statement.reader ? statement.all(values) : (statement.run(values) as { changes: number }).changes;
     }, () => tx.inTransaction);
   }

@@ -172,3 +172,12 @@ test("a job's span continues the trace of the code that has enqueued it", async 
   assert.deepEqual([second.attributes["error.type"], second.events], ["TypeError", []]);
   assert.equal(second.attributes["messaging.operation.name"], "process");
 });
+
+test("better-sqlite3 compiles a repeated statement once", async (context) => {
+  const db = await database();
+  enqueue(db, resize, { width: 1 });
+  const prepare = context.mock.method(db, "prepare");
+  enqueue(db, resize, { width: 2 });
+  assert.equal(prepare.mock.callCount(), 0);
+  assert.equal(db.prepare("SELECT count(*) FROM outbox_deliveries").pluck().get(), 2);
+});
