@@ -134,6 +134,10 @@ part-packaging:
 	scripts/install-deps recipes
 	$(call run_part,packaging)
 
+part-clusters:
+	scripts/install-deps clusters
+	$(call run_part,clusters)
+
 part-arm64:
 	scripts/install-deps images
 	$(MAKE) dist ARCH=arm64

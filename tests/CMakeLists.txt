@@ -35,7 +35,7 @@ if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
     features/connections
     connectors/amqp connectors/aws connectors/brokers connectors/http connectors/kafka
     connectors/local connectors/mail connectors/telegram
-    faults faults/fuzz faults/models faults/scenarios faults/simulation
+    faults faults/clusters faults/fuzz faults/models faults/scenarios faults/simulation
     packaging packaging/compile_fail packaging/docs packaging/examples packaging/library
     clients/cpp clients clients/protocol released)
 endif()
