@@ -8,6 +8,7 @@ postrider_library(tables
     job_schedule_table.hpp job_schedule_table.cpp
     job_writing.hpp job_writing.cpp
     sql_words.hpp
+    store_identity.hpp
     tables.hpp tables.cpp
   DEPENDS base
   PRIVATE_DEPENDS core schedule store_common values postrider_dep_fmt postrider_dep_json)

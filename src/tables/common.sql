@@ -18,7 +18,14 @@ WHERE {has_step :name};
 -- Primary key.
 SELECT number, name
 FROM {schema}{prefix}postrider_schema
+WHERE number <> 0
 ORDER BY number;
+
+-- name: store_identity
+-- Primary key.
+SELECT name
+FROM {schema}{prefix}postrider_schema
+WHERE number = 0;
 
 -- name: search_path_is_chosen_postgres
 -- 1 if the URL or the role has a search path of its own. The server's settings.
