@@ -27,6 +27,9 @@ struct PoolOptions {
   milliseconds idle_timeout{10'000};
   /// How often one short connection checks to which server the URL leads. Zero turns that off.
   milliseconds server_check_interval{25'000};
+  /// For the relays of many sets of tables. They keep no session for their leases, so a standby
+  /// waits until these expire, and no set of tables can take all connections.
+  bool serves_many_stores = false;
 };
 
 /// The URL leads to another server than before, and all connections have been moved.

@@ -10,6 +10,7 @@ postrider_library(cli
     commands.hpp
     completion.cpp
     console.hpp console.cpp
+    every_store.hpp every_store.cpp
     exit_code.hpp exit_code.cpp
     fair_turns.hpp
     feature.hpp
@@ -22,6 +23,7 @@ postrider_library(cli
     openapi.cpp
     options.hpp
     session.hpp session.cpp
+    store_list.hpp store_list.cpp
     table.hpp table.cpp
     version.cpp
   DEPENDS admin config observe registry runtime

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -22,26 +23,33 @@ void add_override(std::vector<config::Override>& overrides, const std::string& k
   if (!value.empty()) overrides.push_back({key, value, "--" + key});
 }
 
-/// A reload or a hosted relay has another session, but the process stores one list.
-std::shared_ptr<observe::ServiceFailures> failures_of_process() {
-  static const auto failures = std::make_shared<observe::ServiceFailures>(system_clock());
-  return failures;
+/// A reload or a hosted relay has another session, which shares some objects with the first one.
+template <class Shared, class Make>
+std::shared_ptr<Shared> shared_in_process(const std::string& key, Make make) {
+  static Mutex mutex;
+  static std::map<std::string, std::weak_ptr<Shared>> all;
+  const MutexLock lock(mutex);
+  std::erase_if(all, [](const auto& entry) { return entry.second.expired(); });
+  auto shared = all[key].lock();
+  if (!shared) all[key] = shared = make();
+  return shared;
 }
 
-/// They also share one pool, which closes with the last session.
-std::shared_ptr<ConnectionPool> pool_of_process(const PoolOptions& options) {
-  static Mutex mutex;
-  static std::weak_ptr<ConnectionPool> shared;
-  const MutexLock lock(mutex);
-  auto pool = shared.lock();
-  if (!pool) shared = pool = make_connection_pool(options);
-  return pool;
+config::LoadRequest with_needs(config::LoadRequest request, Needs needs) {
+  request.destinations = needs == Needs::store_and_routes;
+  request.receiver = needs == Needs::store_and_receiver;
+  request.worker = request.receiver || needs == Needs::store_and_worker;
+  return request;
 }
 
 }  // namespace
 
-Session::Session(const DatabaseOptions& options)
-    : runtime::Session(failures_of_process()), options_(&options) {}
+std::shared_ptr<ConnectionPool> pool_of_process(const std::string& url,
+                                                const PoolOptions& options) {
+  return shared_in_process<ConnectionPool>(url, [&] { return make_connection_pool(options); });
+}
+
+Session::Session(const DatabaseOptions& options) : options_(&options) {}
 
 std::optional<ExitCode> Session::load(Needs needs, Console& console,
                                       std::vector<config::Override> overrides) {
@@ -55,11 +63,12 @@ std::optional<ExitCode> Session::load(Needs needs, Console& console,
   add_override(overrides, "to", options_->to);
   config::LoadRequest request;
   request.overrides = std::move(overrides);
-  request.destinations = needs == Needs::store_and_routes;
-  request.receiver = needs == Needs::store_and_receiver;
-  request.worker = request.receiver || needs == Needs::store_and_worker;
-  read(options_->config, std::move(request));
+  read(options_->config, with_needs(std::move(request), needs));
   if (needs == Needs::store) print_warnings(console);
+  return print_problems(console);
+}
+
+std::optional<ExitCode> Session::print_problems(Console& console) const {
   for (const auto& problem : loaded().problems)
     console.complain(problem.origin, problem.message);
   if (loaded().problems.empty()) return std::nullopt;
@@ -78,6 +87,26 @@ void Session::print_warnings(Console& console) const {
 std::optional<ExitCode> Session::open(Needs needs, Console& console,
                                       std::vector<config::Override> overrides) {
   if (const auto failed = load(needs, console, std::move(overrides))) return failed;
+  return open_loaded(needs, console);
+}
+
+std::optional<ExitCode> Session::open_store(const Session& all, const std::string& name,
+                                            Needs needs, Console& console) {
+  auto request = with_needs(*all.loaded().for_each_store, needs);
+  request.overrides.push_back({"store_name", name, "[stores]"});
+  request.among_many = true;
+  use(config::load(request), all.path());
+  if (const auto failed = print_problems(console)) return failed;
+  return open_loaded(needs, console);
+}
+
+std::optional<ExitCode> Session::open_loaded(Needs needs, Console& console) {
+  if (has_many_stores()) {
+    console.complain("usage",
+                     "the configuration has many stores, and this command works on one. Choose it "
+                     "with --store NAME or POSTRIDER_STORE_NAME.");
+    return ExitCode::usage;
+  }
   if (settings().store.empty()) {
     if (needs != Needs::store) print_warnings(console);  // A misspelt variable may be the cause.
     console.complain(
@@ -90,7 +119,10 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
               "`postrider init`, set DATABASE_URL, or use --config or --store.");
     return ExitCode::config;
   }
-  if (const auto opened = open_backend(pool_of_process(settings().pool)); !opened)
+  share_failures(shared_in_process<observe::ServiceFailures>(settings().store_name, [] {
+    return std::make_shared<observe::ServiceFailures>(system_clock());
+  }));
+  if (const auto opened = open_backend(pool_of_process(settings().store, settings().pool)); !opened)
     return console.fail("store", opened.error());
   if (const auto usable = check_backend(); !usable)
     return console.fail("configuration", usable.error());

@@ -1,5 +1,7 @@
 #pragma once
+#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -28,14 +30,25 @@ class Session : public runtime::Session {
   /// the exit code is returned.
   [[nodiscard]] std::optional<ExitCode> open(Needs needs, Console& console,
                                              std::vector<config::Override> overrides = {});
+  /// The second half of `open`. It fails if the configuration has many stores.
+  [[nodiscard]] std::optional<ExitCode> open_loaded(Needs needs, Console& console);
+  /// Opens one store of a daemon, from the text that `all` has read. It connects nothing.
+  /// Requires: `all.has_many_stores()`.
+  [[nodiscard]] std::optional<ExitCode> open_store(const Session& all, const std::string& name,
+                                                   Needs needs, Console& console);
 
   [[nodiscard]] const DatabaseOptions& options() const { return *options_; }
 
  private:
   void print_warnings(Console& console) const;
+  [[nodiscard]] std::optional<ExitCode> print_problems(Console& console) const;
 
   const DatabaseOptions* options_;
 };
+
+/// Returns this process's pool for a URL. It closes with its last user.
+[[nodiscard]] std::shared_ptr<ConnectionPool> pool_of_process(const std::string& url,
+                                                              const PoolOptions& options);
 
 /// The name for the audit: what was given, else that of the user.
 [[nodiscard]] std::string operator_name(const std::string& given);

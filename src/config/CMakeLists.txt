@@ -18,6 +18,7 @@ postrider_library(config
     settings.hpp
     settings_check.hpp settings_check.cpp
     store_url.hpp store_url.cpp
+    stores.hpp stores.cpp
     suggestion.hpp suggestion.cpp
     telemetry_keys.cpp
     time_text.hpp time_text.cpp

@@ -9,6 +9,7 @@
 
 #include "config/duration.hpp"
 #include "config/keys.hpp"
+#include "registry/registry.hpp"
 
 namespace postrider::config {
 namespace {
@@ -21,6 +22,12 @@ std::string masked(const std::string& text) {
   const auto colon = text.find(':');
   const auto name = colon == std::string::npos ? std::string() : text.substr(0, colon) + ": ";
   return name + std::string(secret_mask);
+}
+
+std::string masked_url(const std::string& text) {
+  if (text.find("${") != std::string::npos) return text;
+  const auto url = text.find('=') < text.find(':') ? text.find('=') + 1 : 0;
+  return text.substr(0, url) + registry::redacted(text.substr(url));
 }
 
 std::string variable_for(const std::string& dotted_name) {
@@ -56,7 +63,8 @@ std::string value_text(const Key& key, const Checked& value) {
   }
   if (key.secret) {
     auto texts = std::get<std::vector<std::string>>(value);
-    std::transform(texts.begin(), texts.end(), texts.begin(), masked);
+    std::transform(texts.begin(), texts.end(), texts.begin(),
+                   key.name == "urls" ? masked_url : masked);
     return builders::shown(texts);
   }
   const auto* const count = std::get_if<std::int64_t>(&value);

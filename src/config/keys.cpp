@@ -25,6 +25,8 @@ std::vector<Key> top_keys() {
       identifier(key({"", "prefix",
                       "A prefix for all table names. It cannot change after the first migration."},
                      K::text, 1, 20, MEMBER(settings->names.prefix))),
+      key({"", "store_name", "Chooses one of the [stores], as --store NAME does."}, K::text, 1, 63,
+          MEMBER(settings->store_name)),
   };
 }
 

@@ -17,6 +17,7 @@
 #include "config/secret_files.hpp"
 #include "config/settings_check.hpp"
 #include "config/store_url.hpp"
+#include "config/stores.hpp"
 #include "config/toml_file.hpp"
 #include "config/typed_text.hpp"
 #include "config/unknown_key.hpp"
@@ -34,7 +35,10 @@ constexpr auto application_store_variable = "DATABASE_URL";
 
 class Loader {
  public:
-  explicit Loader(const LoadRequest& request) : request_(&request) {}
+  /// With a `store_name`, the configuration is a template. An empty one stands for all stores.
+  /// The file's text is left in `request`.
+  explicit Loader(LoadRequest& request, std::optional<std::string> store_name = {})
+      : request_(&request), store_name_(std::move(store_name)) {}
 
   Loaded run() {
     if (request_->path) read_file(*request_->path);
@@ -43,6 +47,7 @@ class Loader {
       read_override(override);
     read_store();
     read_route_without_file();
+    if (store_name_) finish_template();
     read_worker_queues();
     read_queue_concurrency();
     take_implied_settings();
@@ -81,11 +86,13 @@ class Loader {
   }
 
   void read_file(const std::string& path) {
-    const auto text = read_toml_file(path, max_file_mebibytes);
+    const auto text = request_->text ? Result<std::string>(*request_->text)
+                                     : read_toml_file(path, max_file_mebibytes);
     if (!text) {
       const bool missing = text.error().code == ErrorCode::not_found;
       return problem(path, text.error().message + (missing ? " `postrider init` writes one." : ""));
     }
+    request_->text = *text;
     const auto document = read_document(*text);
     if (!document.fault.empty()) {
       return problem(at(document.fault_line),
@@ -184,6 +191,8 @@ class Loader {
   void read_store() {
     const auto& key = *find_key("", "store");
     auto reader = WrittenFor::postrider;
+    if (const auto url = own_url())
+      set(key, {*url}, -1, origin_of(*request_, loaded_, "stores", "urls"));
     if (find_value(loaded_, key, -1) == nullptr && loaded_.problems.empty()) {
       const auto url = request_->environment(application_store_variable).value_or("");
       if (!url.empty()) set(key, value_from_text(key, url), -1, application_store_variable);
@@ -192,7 +201,7 @@ class Loader {
     auto& settings = loaded_.settings;
     settings.receive.from = tidy_url(settings.receive.from);
     settings.worker_source.url = tidy_url(settings.worker_source.url);
-    if (settings.store.empty()) return;
+    if (settings.store.empty() || (is_for_all_stores() && varies("store"))) return;
     const auto origin = origin_of(*request_, loaded_, "", "store");
     const auto store = translate_store_url(settings.store, reader);
     // A URL that cannot be used is an error of the configuration, even when a flag gives it.
@@ -203,6 +212,7 @@ class Loader {
     }
     if (!store->schema.empty() && settings.names.schema.empty()) {
       set(*find_key("", "schema"), {store->schema}, -1, origin);
+      schema_is_in_url_ = store->schema != "public";
     }
     warn(check_sqlite_path(origin, settings.store));
     if (store->ignored.empty()) return;
@@ -211,6 +221,51 @@ class Loader {
                              fmt::join(store->ignored, ", ")),
                  "They only concern the application's own database driver.",
                  "No action is needed."});
+  }
+
+  [[nodiscard]] bool is_for_all_stores() const { return store_name_ && store_name_->empty(); }
+  [[nodiscard]] bool varies(const char* name) const {
+    return varying_.contains({find_key("", name), -1});
+  }
+  /// A URL on the command line takes precedence over `stores.urls`.
+  [[nodiscard]] bool uses_listed_urls() const {
+    return !loaded_.settings.stores.urls.empty() &&
+           std::ranges::count(request_->overrides, std::string("store"), &Override::key) == 0;
+  }
+  [[nodiscard]] std::optional<std::string> own_url() const {
+    if (!store_name_ || !uses_listed_urls()) return std::nullopt;
+    return listed_url(loaded_.settings.stores, *store_name_);
+  }
+
+  void finish_template() {
+    const bool differ = varies("store") || varies("schema") || varies("prefix");
+    const auto needs_name = [](const auto& value) {
+      return !value.first->section.starts_with("routes");
+    };
+    if (is_for_all_stores() && (differ || uses_listed_urls())) {
+      describe_process();
+    } else if (is_for_all_stores() && loaded_.problems.empty() &&
+               (request_->destinations || std::ranges::any_of(varying_, needs_name))) {
+      // Otherwise the URL is enough, as for a client's worker that is given one store's URL.
+      problem(origin_of(*request_, loaded_, "", "store"),
+              "all [stores] would have the same tables. Put {store} into store, schema or prefix, "
+              "or name this store with POSTRIDER_STORE_NAME.");
+    }
+    loaded_.settings.pool.serves_many_stores = request_->among_many || loaded_.for_each_store;
+    check_stores(*request_, loaded_);
+  }
+
+  void describe_process() {
+    auto& settings = loaded_.settings;
+    if (settings.stores.query_url.empty() && !varies("store")) {
+      settings.stores.query_url = settings.store;
+      for (auto& value : settings.file_values) {
+        if (value.key == find_key("", "store")) value.key = find_key("stores", "query_url");
+      }
+    }
+    settings.store.clear();
+    settings.names = {};
+    loaded_.for_each_store = std::make_shared<const LoadRequest>(*request_);
   }
 
   /// Makes the route of --to or POSTRIDER_TO.
@@ -263,12 +318,19 @@ class Loader {
     return queues.starts_with(defaults + ",") ? queues.substr(defaults.size() + 1) : queues;
   }
 
-  void set(const Key& key, const Value& value, int element, const std::string& origin,
+  void set(const Key& key, Value value, int element, const std::string& origin,
            bool by_alias = false) {
+    const auto written = value;
+    varying_.erase({&key, element});
+    // For all stores together, a short name stands in, so that the value can be checked.
+    if (store_name_ && key.section != "stores" &&
+        put_store_name(value, is_for_all_stores() ? "x" : *store_name_))
+      varying_.emplace(&key, element);
     if (!by_alias && !key.alias.empty()) given_by_old_name_.insert(&key);
     auto checked = by_alias ? check_value(under_alias(key), value) : check_value(key, value);
     if (!checked) return problem(origin, checked.error().message);
-    remember({&key, element, value_text(key, *checked), origin});
+    const auto shown = is_for_all_stores() ? as_written(key, written, *checked) : *checked;
+    remember({&key, element, value_text(key, shown), origin});
     if (key.type == KeyType::retention) {
       const auto* number = std::get_if<std::int64_t>(&value.content);
       const auto text = number ? std::to_string(*number) : std::get<std::string>(value.content);
@@ -277,6 +339,12 @@ class Loader {
     remember_files(key, *checked, element);
     if (key.expands && !expand_in_place(key, *checked, element, origin)) return;
     key.set(target_of(key, element), *checked);
+  }
+
+  static Checked as_written(Key key, const Value& written, const Checked& otherwise) {
+    key.identifier = false;
+    const auto checked = check_value(key, written);
+    return checked ? *checked : otherwise;
   }
 
   void remember_files(const Key& key, const Checked& written, int element) {
@@ -328,6 +396,8 @@ class Loader {
   }
 
   [[nodiscard]] bool is_used(const Key& key, int element) const {
+    if (key.section == "stores") return key.name == "query_url" && is_for_all_stores();
+    if (is_for_all_stores() && varying_.contains({&key, element})) return false;
     if (element >= 0) return request_->destinations;
     if (key.section == "alerts" || key.section == "tracing")
       return request_->destinations || request_->worker;
@@ -433,6 +503,12 @@ class Loader {
       return find_value(loaded_, *find_key("relay", name), -1) != nullptr;
     };
     auto& settings = loaded_.settings;
+    // A listener for each store would cost a connection, and the notifications of a whole server
+    // commit one by one. Hundreds of schemas are also too many to poll quickly.
+    if (request_->among_many && !is_given("source")) {
+      const bool shares_database = varies("schema") || varies("prefix") || schema_is_in_url_;
+      settings.read.source = shares_database ? EventSource::poll : EventSource::adaptive;
+    }
     if (is_given("sleep") && !is_given("source")) settings.read.source = EventSource::poll;
     settings.worker.store_timeout = settings.relay.store_timeout;
   }
@@ -504,7 +580,10 @@ class Loader {
       problem(at(fault.line), with_given_names(std::move(fault.message)));
   }
 
-  const LoadRequest* request_;
+  LoadRequest* request_;
+  const std::optional<std::string> store_name_;
+  std::set<std::pair<const Key*, int>> varying_;  // the keys and elements whose value has {store}
+  bool schema_is_in_url_ = false;
   Loaded loaded_;
   std::vector<std::string> route_origins_;
   std::vector<bool> route_has_problem_;
@@ -525,7 +604,21 @@ const SetValue* find_value(const Loaded& loaded, const Key& key, int element) {
 }
 
 Loaded load(const LoadRequest& request) {
-  return Loader(request).run();
+  auto own = request;
+  auto plain = Loader(own).run();
+  const auto& stores = plain.settings.stores;
+  auto name = plain.settings.store_name;
+  if (name.empty() && stores.query.empty() && listed_stores(stores).empty()) return plain;
+  if (const auto fault = store_name_fault(name); fault && !name.empty()) {
+    plain.problems = {{origin_of(own, plain, "", "store_name"), *fault}};
+    return plain;
+  }
+  for (auto& override : own.overrides) {
+    if (override.key != "store" || store_name_fault(override.value)) continue;
+    override.key = "store_name";
+    name = override.value;
+  }
+  return Loader(own, name).run();
 }
 
 }  // namespace postrider::config

@@ -2,6 +2,7 @@
 /// \file
 /// Settings from file, environment and flags, in rising precedence.
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +32,9 @@ struct LoadRequest {
   bool worker = false;  ///< the same for the broker of a worker
   /// The names of all environment variables, among which misspelt ones are looked for.
   std::vector<std::string> variable_names = {};
-  bool receiver = false;  ///< whether the secrets of [receive] are going to be used
+  bool receiver = false;                 ///< whether the secrets of [receive] are going to be used
+  std::optional<std::string> text = {};  ///< of the file, if it has been read already
+  bool among_many = false;               ///< The process serves other stores too.
 };
 
 /// Something that cannot be used.
@@ -56,6 +59,9 @@ struct Loaded {
   std::vector<Finding> findings;
   std::vector<SetValue>
       values;  ///< in the order in which they were met; what has a default is absent
+  /// It is set if there are many stores and none is chosen. The settings then have no store, and
+  /// only describe the process. With a `store_name`, this request loads a store from the same text.
+  std::shared_ptr<const LoadRequest> for_each_store = {};
 };
 
 /// The value of a key, if it was set.

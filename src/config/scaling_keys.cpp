@@ -1,4 +1,5 @@
 #include "config/key_builders.hpp"
+#include "config/stores.hpp"
 
 namespace postrider::config::builders {
 
@@ -35,6 +36,17 @@ std::vector<Key> scaling_keys() {
            "How often a daemon opens one short connection to check whether the store's URL leads "
            "to another server. 0s turns the check off."},
           K::duration, 0, hour, MEMBER(settings->pool.server_check_interval)),
+      key({"stores", "names", "The names of the stores. Each replaces {store} in the other keys."},
+          K::texts, 1, max_stores, MEMBER(settings->stores.names)),
+      secret(key({"stores", "urls", "Stores that have a URL of their own, each as \"NAME=URL\"."},
+                 K::texts, 1, max_stores, MEMBER(settings->stores.urls))),
+      key({"stores", "query", "A SELECT whose only column has the names of stores."}, K::text, 1,
+          1 << 14, MEMBER(settings->stores.query)),
+      expanding(key({"stores", "query_url",
+                     "The database of that query. The default is `store`, unless it has {store}."},
+                    K::text, 1, 4096, MEMBER(settings->stores.query_url))),
+      key({"stores", "query_interval", "How often a daemon repeats the query."}, K::duration,
+          100 * ms, day, MEMBER(settings->stores.query_interval)),
   };
 }
 

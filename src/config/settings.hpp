@@ -147,8 +147,19 @@ struct SecuritySettings {
   std::string role_prefix = "postrider_";
 };
 
+/// See stores.hpp.
+struct StoresSettings {
+  std::vector<std::string> names;
+  std::vector<std::string> urls;  ///< NAME=URL, with the references still in it; may hold secrets
+  std::string query;
+  std::string query_url;  ///< may hold a secret
+  milliseconds query_interval{10'000};
+};
+
 struct Settings {
-  std::string store;  ///< URL; may hold a secret
+  std::string store;       ///< URL; may hold a secret
+  std::string store_name;  ///< empty unless these are the settings of one store among many
+  StoresSettings stores;
   SchemaNames names;
   PoolOptions pool;
   RelayOptions relay;

@@ -11,5 +11,7 @@ postrider_library(daemon
     monitor.hpp monitor.cpp
     secret_files.hpp secret_files.cpp
     stop_signals.hpp stop_signals.cpp
+    store_monitor.hpp store_monitor.cpp
+    store_supervisor.hpp store_supervisor.cpp
   DEPENDS cli service
   PRIVATE_DEPENDS base values postrider_dep_fmt postrider_dep_json Threads::Threads)

@@ -51,15 +51,22 @@ Result<void> check_daemon_settings(const config::Settings& settings) {
 
 // The session is not the relay's: it never looks up the secrets of routes, so no answer can
 // hold one.
+std::optional<ExitCode> Daemon::read(Session& session, Console& console) const {
+  if (const auto failed = session.load(Needs::store_in_daemon, console, overrides_)) return failed;
+  if (session.has_many_stores()) return std::nullopt;
+  return session.open_loaded(Needs::store_in_daemon, console);
+}
+
 std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
   Session session(database_);
-  if (const auto failed = session.open(Needs::store_in_daemon, console, overrides_)) return failed;
+  if (const auto failed = read(session, console)) return failed;
   const auto& settings = session.settings();
-  monitor_ = std::make_unique<Monitor>(settings.metrics);
+  monitor_ = std::make_unique<Monitor>(settings.metrics, settings.store_name);
+  if (session.has_many_stores()) monitor_->expect_stores(kind == Kind::serve);
   if (const auto done = configure(session); !done)
     return console.fail("configuration", done.error());
   if (kind == Kind::hosted_relay) monitor_->leave_systemd_to_host();
-  monitor_->sample(session, kind == Kind::serve);
+  if (!session.has_many_stores()) monitor_->sample(session, kind == Kind::serve);
   if (const auto done = listen(kind, settings.admin); !done) {
     return console.fail("admin.listen", done.error());
   }
@@ -71,7 +78,11 @@ std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
 
 std::optional<ExitCode> Daemon::reload(Console& console) {
   Session session(database_);
-  if (const auto failed = session.open(Needs::store_in_daemon, console, overrides_)) return failed;
+  if (const auto failed = read(session, console)) return failed;
+  return reload(session, console);
+}
+
+std::optional<ExitCode> Daemon::reload(const Session& session, Console& console) {
   if (fixed_at_start(session.settings()) != fixed_at_start(site()->settings())) {
     console.complain("configuration",
                      "the store, [pool], [metrics], and the address and certificate of [admin] "
@@ -103,7 +114,7 @@ Result<void> Daemon::listen(Kind kind, const config::AdminSettings& settings) {
   if (server) {
     server_ = std::move(*server);
     url_ = server_->url();
-    monitor_->sampler().keep_history();
+    monitor_->keep_history();
     return {};
   }
   // Several relays share a host, and a port that nobody asked for must not stop one.

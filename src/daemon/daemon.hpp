@@ -28,6 +28,9 @@ class Daemon {
   /// reload changes nothing.
   [[nodiscard]] std::optional<ExitCode> start(Kind kind, Console& console);
   [[nodiscard]] std::optional<ExitCode> reload(Console& console);
+  /// The two halves of `reload`.
+  [[nodiscard]] std::optional<ExitCode> read(Session& session, Console& console) const;
+  [[nodiscard]] std::optional<ExitCode> reload(const Session& session, Console& console);
   /// Calls `attempt`, and tells the log and the dashboard how it went. True when it succeeded.
   bool logged_reload(observe::Log& log,
                      const std::function<std::optional<ExitCode>(Console&)>& attempt);

@@ -19,6 +19,8 @@ std::map<std::string, std::string> handler_environment(const Session& session,
   if (session.path()) {
     variables["POSTRIDER_CONFIG"] = std::filesystem::absolute(*session.path()).string();
   }
+  if (const auto& name = session.settings().store_name; !name.empty())
+    variables["POSTRIDER_STORE_NAME"] = name;
   if (!attempts.address().empty()) variables[attempt_socket_variable] = attempts.address();
   return variables;
 }

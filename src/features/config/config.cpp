@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/every_store.hpp"
 #include "cli/finding_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
@@ -25,7 +26,15 @@ struct ShownValue {
 
 // What a key that may hold a secret says; references stay as they are written.
 std::string shown_value(const config::SetValue& value) {
-  return value.key->expands ? registry::displayed(value.text) : value.text;
+  if (!value.key->expands) return value.text;
+  std::string text;
+  std::string_view rest = value.text;
+  const bool is_list = value.key->type == config::KeyType::texts;
+  for (auto end = rest.find("\", \""); is_list && end != rest.npos; end = rest.find("\", \"")) {
+    text += registry::displayed(rest.substr(0, end)) + '"';
+    rest.remove_prefix(end + 1);
+  }
+  return text + registry::displayed(rest);
 }
 
 ShownValue shown(const config::Loaded& loaded, const config::Key& key, int element,
@@ -116,6 +125,27 @@ std::vector<Finding> diagnose_store(const Session& session) {
            "No command can connect to the database.", "Correct `store`."}};
 }
 
+ExitCode check_configuration(bool json, const Session& session, Console& console) {
+  auto findings = diagnose_store(session);
+  if (const auto usable = check_daemon_settings(session.settings()); !usable) {
+    findings.push_back({"admin_unusable", FindingSeverity::error, "admin", usable.error().message,
+                        "`relay --loop` and `serve` will not start.",
+                        "Correct [admin] or [metrics]."});
+  }
+  const auto rest = diagnose_config(session.loaded(), session.path());
+  findings.insert(findings.end(), rest.begin(), rest.end());
+  if (json) {
+    console.print(printed(findings_json(findings)));
+  } else if (findings.empty()) {
+    console.print(
+        fmt::format("{} is valid: {}.\n", session.path().value_or("The configuration"),
+                    counted(static_cast<std::int64_t>(session.settings().routes.size()), "route")));
+  } else {
+    console.print(findings_text(findings, console));
+  }
+  return worst(findings) == FindingSeverity::error ? ExitCode::config : ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode run_config_show(const Call<ConfigOptions>& options, Console& console) {
@@ -129,24 +159,10 @@ ExitCode run_config_show(const Call<ConfigOptions>& options, Console& console) {
 ExitCode run_config_check(const Call<ConfigOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.load(Needs::store_and_routes, console)) return *failed;
-  auto findings = diagnose_store(session);
-  if (const auto usable = check_daemon_settings(session.settings()); !usable) {
-    findings.push_back({"admin_unusable", FindingSeverity::error, "admin", usable.error().message,
-                        "`relay --loop` and `serve` will not start.",
-                        "Correct [admin] or [metrics]."});
-  }
-  const auto rest = diagnose_config(session.loaded(), session.path());
-  findings.insert(findings.end(), rest.begin(), rest.end());
-  if (options.flags.json) {
-    console.print(printed(findings_json(findings)));
-  } else if (findings.empty()) {
-    console.print(
-        fmt::format("{} is valid: {}.\n", session.path().value_or("The configuration"),
-                    counted(static_cast<std::int64_t>(session.settings().routes.size()), "route")));
-  } else {
-    console.print(findings_text(findings, console));
-  }
-  return worst(findings) == FindingSeverity::error ? ExitCode::config : ExitCode::ok;
+  const auto check = std::bind_front(check_configuration, options.flags.json);
+  if (!session.has_many_stores()) return check(session, console);
+  return for_every_store(options.database, {Needs::store_and_routes, options.flags.json}, console,
+                         check);
 }
 
 }  // namespace postrider::cli

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <atomic>
+#include <stop_token>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -6,11 +8,13 @@
 #include <postrider/relay.hpp>
 
 #include <functional>
+#include "cli/every_store.hpp"
 #include "cli/session.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/relay/commands.hpp"
+#include "features/relay/identity_claims.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/relay/relay_loop.hpp"
 #include "features/relay/relay_summary.hpp"
@@ -68,29 +72,6 @@ class PauseObserver final : public Observer {
   Observer& next_;
   PausedRoutes& paused_;
 };
-
-std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
-                                          bool stdout_is_taken, Console& console,
-                                          Destinations& destinations) {
-  const auto& settings = session.settings();
-  if (needs_route && settings.routes.empty()) {
-    console.complain("configuration",
-                     "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
-                     "with name and to, or with name, job and queue.");
-    return ExitCode::config;
-  }
-  if (const auto usable = runtime::check_telemetry(session.settings()); !usable)
-    return console.fail("configuration", usable.error());
-  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
-    if (const auto usable = runtime::check_excerpt_table(session); !usable)
-      return console.fail("routes.keep_excerpts", usable.error());
-  }
-  destinations = runtime::open_destinations(session, stdout_is_taken);
-  for (const auto& problem : destinations.problems)
-    console.complain(problem.origin, problem.message);
-  if (!destinations.problems.empty()) return ExitCode::config;
-  return std::nullopt;
-}
 
 /// A configuration that has been checked and is ready to run.
 struct Setup {
@@ -159,7 +140,8 @@ class RelayRun {
     if (const auto started = work.start(); !started) return console_.fail("relay", started.error());
     end_at_signal(daemon, [&work] { work.request_stop(); });
     const auto ran = work.run();
-    return close(work, ran ? log_stop(work.report().relay) : console_.fail("relay", ran.error()));
+    return close(work, ran ? log_stop(work.report().relay, "relay_stopped", log_)
+                           : console_.fail("relay", ran.error()));
   }
 
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
@@ -254,13 +236,6 @@ class RelayRun {
                  "fires schedules and applies retention."}});
   }
 
-  ExitCode log_stop(const LoopReport& report) {
-    log_.write(report.clean ? Severity::info : Severity::warning, "relay_stopped",
-               {{"clean", report.clean ? "yes" : "no"},
-                {"left_in_flight", static_cast<std::int64_t>(report.left_in_flight)}});
-    return report.clean ? ExitCode::ok : ExitCode::temporary;
-  }
-
   void print_summary(const PassReport& report) {
     const auto text = options_.json ? summary_json(report, shown_, paused_)
                                     : summary_text(report, shown_, paused_);
@@ -301,8 +276,6 @@ ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, Relay
 std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& console, Setup& setup,
                                    RelayStore& store) {
   auto& session = setup.session;
-  if (const auto failed = session.open(Needs::store_and_routes, console, overrides_of(flags)))
-    return failed;
   if (const auto hardened = harden_process(session); !hardened)
     return console.fail("configuration", hardened.error());
   store = runtime::open_relay_store(session);
@@ -315,17 +288,80 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
                            setup.destinations);
 }
 
+ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
+                    StopSignals& signals) {
+  std::stop_source stop;
+  signals.on_stop([stop]() mutable { stop.request_stop(); });
+  std::atomic<bool> output_is_taken = false;
+  const EveryStore how{.needs = Needs::store_and_routes,
+                       .json = options.flags.json,
+                       .overrides = overrides_of(options.flags),
+                       .output_is_taken = &output_is_taken};
+  IdentityClaims identities;
+  return for_every_store(options.database, how, console, [&](const Session& session, Console& own) {
+    Setup setup{session, {}};
+    RelayStore store;
+    if (const auto failed = open_relay(options.flags, own, setup, store)) return *failed;
+    if (session.settings().pool.serves_many_stores) {
+      if (const auto claimed = identities.claim(session); !claimed)
+        return own.fail("relay", claimed.error());
+    }
+    if (setup.destinations.standard_output) output_is_taken = true;
+    StopSignals forwarded(StopSignals::Forwarded{});
+    const std::stop_callback forward(stop.get_token(), [&] { forwarded.forward_stop(); });
+    return RelayRun(options, session, own, forwarded)
+        .run_once(std::move(store), std::move(setup.destinations));
+  });
+}
+
 }  // namespace
+
+ExitCode complain_of_no_route(Console& console) {
+  console.complain("configuration",
+                   "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
+                   "with name and to, or with name, job and queue.");
+  return ExitCode::config;
+}
+
+std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
+                                          bool stdout_is_taken, Console& console,
+                                          Destinations& destinations) {
+  const auto& settings = session.settings();
+  if (needs_route && settings.routes.empty()) return complain_of_no_route(console);
+  if (const auto usable = runtime::check_telemetry(session.settings()); !usable)
+    return console.fail("configuration", usable.error());
+  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
+    if (const auto usable = runtime::check_excerpt_table(session); !usable)
+      return console.fail("routes.keep_excerpts", usable.error());
+  }
+  destinations = runtime::open_destinations(session, stdout_is_taken);
+  for (const auto& problem : destinations.problems)
+    console.complain(problem.origin, problem.message);
+  if (!destinations.problems.empty()) return ExitCode::config;
+  return std::nullopt;
+}
+
+ExitCode log_stop(const LoopReport& report, std::string_view kind, observe::Log& log) {
+  log.write(report.clean ? Severity::info : Severity::warning, kind,
+            {{"clean", report.clean ? "yes" : "no"},
+             {"left_in_flight", static_cast<std::int64_t>(report.left_in_flight)}});
+  return report.clean ? ExitCode::ok : ExitCode::temporary;
+}
 
 std::variant<RelayLoop, ExitCode> prepare_relay_loop(const Call<RelayCommandOptions>& options,
                                                      Console& console) {
   const auto setup = std::make_shared<Setup>(Setup{Session(options.database), {}});
   const auto store = std::make_shared<RelayStore>();
-  if (const auto failed = open_relay(options.flags, console, *setup, *store)) return *failed;
+  auto failed = setup->session.load(Needs::store_and_routes, console, overrides_of(options.flags));
+  const bool many = setup->session.has_many_stores() && !options.flags.is_hosted;
+  if (!failed && !many) failed = setup->session.open_loaded(Needs::store_and_routes, console);
+  if (!failed && !many) failed = open_relay(options.flags, console, *setup, *store);
   const auto daemon = std::make_shared<Daemon>(options.database, overrides_of(options.flags));
   const auto kind = options.flags.is_hosted ? Daemon::Kind::hosted_relay : Daemon::Kind::relay;
-  if (const auto failed = daemon->start(kind, console)) return *failed;
-  return [&options, setup, store, daemon](Console& output, StopSignals& signals) {
+  if (!failed) failed = daemon->start(kind, console);
+  if (failed) return *failed;
+  return [&options, setup, store, daemon, many](Console& output, StopSignals& signals) {
+    if (many) return relay_many_stores(*daemon, output, signals);
     return run_daemon(options, std::move(*setup), std::move(*store), *daemon, output, signals);
   };
 }
@@ -337,11 +373,7 @@ ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console) {
     if (const auto* failed = std::get_if<ExitCode>(&prepared)) return *failed;
     return std::get<RelayLoop>(prepared)(console, signals);
   }
-  Setup setup{Session(options.database), {}};
-  RelayStore store;
-  if (const auto failed = open_relay(options.flags, console, setup, store)) return *failed;
-  return RelayRun(options, setup.session, console, signals)
-      .run_once(std::move(store), std::move(setup.destinations));
+  return relay_once(options, console, signals);
 }
 
 }  // namespace postrider::cli

@@ -11,9 +11,9 @@
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
+#include "daemon/store_supervisor.hpp"
 #include "features/status/commands.hpp"
 #include "runtime/monitoring/logging.hpp"
-#include "runtime/monitoring/pool_service.hpp"
 #include "service/runner.hpp"
 
 namespace postrider::cli {
@@ -52,7 +52,7 @@ ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console) {
                    system_clock());
   log_exposure(site->session(), log);
   service::Runner services(system_clock(), {});
-  if (const auto started = services.start(runtime::pool_service(site->session(), log)); !started)
+  if (const auto started = services.start(store_watcher(daemon, log)); !started)
     return console.fail("dashboard", started.error());
   console.print(fmt::format(
       "Open this link. It signs you in as an operator until you press Ctrl-C, so do not share it."

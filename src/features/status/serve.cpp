@@ -1,9 +1,9 @@
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/stop_signals.hpp"
+#include "daemon/store_supervisor.hpp"
 #include "features/status/commands.hpp"
 #include "runtime/monitoring/logging.hpp"
-#include "runtime/monitoring/pool_service.hpp"
 #include "service/runner.hpp"
 
 namespace postrider::cli {
@@ -29,11 +29,13 @@ ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
             {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
   log_exposure(daemon.site()->session(), log);
   service::Runner services(system_clock(), {});
-  if (const auto started = services.start(runtime::pool_service(daemon.site()->session(), log));
-      !started)
+  const auto watcher = store_watcher(daemon, log);
+  if (const auto started = services.start(watcher); !started)
     return console.fail("serve", started.error());
-  signals.on_reload(
-      [&] { daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
+  signals.on_reload([&] {
+    daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); });
+    if (watcher) watcher->wake();
+  });
   while (!signals.wait_for(std::chrono::hours(1))) {
   }
   signals.forget();

@@ -8,8 +8,12 @@ observe::LogOptions log_options(const config::Settings& settings, Severity level
                                 bool is_terminal) {
   const bool text = settings.log_format == config::LogFormat::text ||
                     (settings.log_format == config::LogFormat::automatic && is_terminal);
-  return {text ? observe::LineFormat::text : observe::LineFormat::json, level, "",
-          settings.log_burst};
+  return {text ? observe::LineFormat::text : observe::LineFormat::json,
+          level,
+          "",
+          settings.log_burst,
+          {},
+          settings.store_name};
 }
 
 std::string one_line_of(const Finding& finding) {

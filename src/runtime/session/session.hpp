@@ -35,6 +35,8 @@ class Session {
   [[nodiscard]] const config::Settings& settings() const { return loaded_.settings; }
   /// Returns the settings with their origins and problems.
   [[nodiscard]] const config::Loaded& loaded() const { return loaded_; }
+  /// Whether the configuration has [stores] and none is chosen. There is no backend then.
+  [[nodiscard]] bool has_many_stores() const { return loaded_.for_each_store != nullptr; }
   /// Returns the path of the configuration file, if there is one.
   [[nodiscard]] const std::optional<std::string>& path() const { return path_; }
   [[nodiscard]] const registry::Backend& backend() const { return *backend_; }
@@ -42,6 +44,11 @@ class Session {
   /// Returns the deadline for one call of the store that starts now.
   [[nodiscard]] Deadline deadline() const {
     return Deadline::after(settings().relay.store_timeout);
+  }
+
+ protected:
+  void share_failures(std::shared_ptr<observe::ServiceFailures> failures) {
+    failures_ = std::move(failures);
   }
 
  private:

@@ -47,10 +47,13 @@ PoolReport maintain(ConnectionPool& pool) {
 
 namespace store {
 
-Borrower::Borrower(ConnectionPool* pool, const std::string& url, OpenLink probe) {
+Borrower::Borrower(ConnectionPool* pool, const std::string& url, OpenLink probe,
+                   const SchemaNames& names) {
   if (pool == nullptr) return;
   pool_ = pool->of(url, std::move(probe));
   request_ = {Loan::ordinary, pool->next_borrower()};
+  if (pool_->serves_many_stores())
+    request_.tables = std::hash<std::string>()(names.schema + '.' + names.prefix);
 }
 
 Result<Link*> Borrower::borrow(const OpenLink& open, Deadline deadline) {

@@ -9,6 +9,7 @@
 #include <string>
 
 #include <postrider/connection_pool.hpp>
+#include <postrider/schema.hpp>
 
 #include "store/common/pool/link_pool.hpp"
 
@@ -23,13 +24,20 @@ template <class StoreOptions>
 class Borrower {
  public:
   /// `pool` may be null. It keeps the first `probe` of each URL, which therefore must not own it.
-  Borrower(ConnectionPool* pool, const std::string& url, OpenLink probe);
+  Borrower(ConnectionPool* pool, const std::string& url, OpenLink probe,
+           const SchemaNames& names = {});
   ~Borrower() { close(false); }
   Borrower(const Borrower&) = delete;
   Borrower& operator=(const Borrower&) = delete;
 
   /// From now on, each connection is kept until it is closed. Requires: no transaction is open.
   void keep_session(Loan loan = Loan::session) noexcept { request_.loan = loan; }
+  /// For a relay's store. It keeps a session unless the pool serves many stores, and says which.
+  bool keep_session_for_leases() noexcept {
+    request_.tables = 0;  // Deliveries never wait for their store's other duties.
+    if (!pool_ || !pool_->serves_many_stores()) keep_session();
+    return keeps_session();
+  }
   [[nodiscard]] bool keeps_session() const noexcept {
     return !pool_ || request_.loan != Loan::ordinary;
   }

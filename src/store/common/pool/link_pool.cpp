@@ -97,7 +97,7 @@ std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) 
       waited_since_ = before;
       waited_ = {};
     }
-    waited_ += now - std::max(before, waited_since_);
+    if (!exceeds_share(waiter.request)) waited_ += now - std::max(before, waited_since_);
   }
   waiters_.erase(place);
   if (!waiter.answer && deadline.passed()) waiter.answer.emplace(refusal_.value_or(all_in_use()));
@@ -116,8 +116,9 @@ void LinkPool::serve_waiters() {
     if (waiter->answer || request.loan == Loan::listener) continue;
     auto* const entry = leaves_reserve(request.loan) ? idle_entry_for(request) : nullptr;
     if (entry == nullptr) return;
+    if (exceeds_share(request)) continue;
     entry->loan = request.loan;
-    entry->borrower = request.borrower;
+    entry->request = request;
     entry->since = pool_time();
     waiter->answer.emplace(entry->link.get());
     waiter->answered.notify_one();
@@ -127,7 +128,8 @@ void LinkPool::serve_waiters() {
 LinkPool::Entry* LinkPool::idle_entry_for(const LinkRequest& request) {
   Entry* found = nullptr;
   for (auto& entry : entries_) {
-    if (!entry.loan && (found == nullptr || entry.borrower == request.borrower)) found = &entry;
+    if (!entry.loan && (found == nullptr || entry.request.borrower == request.borrower))
+      found = &entry;
   }
   return found;
 }
@@ -138,6 +140,7 @@ bool LinkPool::may_open(const Waiter& waiter, Instant now) const {
   const auto existing = shared();
   if (!is_overdue && now < failed_at_ + reconnect_pause) return false;
   if (loan == Loan::listener) return true;
+  if (exceeds_share(waiter.request)) return false;
   if (loan != Loan::session) {
     if (existing + opening_ >= max_shared() || !leaves_reserve(loan)) return false;
   }
@@ -156,12 +159,27 @@ bool LinkPool::leaves_reserve(Loan loan) const {
   return static_cast<std::size_t>(lent) + (limit > 5 ? 2 : 1) < limit;
 }
 
+/// All duties of a store hang while its tables are locked. So together they get a second connection
+/// only while most of the pool is free.
+bool LinkPool::exceeds_share(const LinkRequest& request) const {
+  if (request.tables == 0 || request.loan != Loan::ordinary) return false;
+  std::size_t lent = 0;
+  bool has_one = false;
+  for (const auto& entry : entries_) {
+    if (entry.loan != Loan::ordinary) continue;
+    ++lent;
+    has_one |= entry.request.tables == request.tables;
+  }
+  return has_one && lent >= max_shared() / 4;
+}
+
 std::size_t LinkPool::shared() const {
   return static_cast<std::size_t>(std::ranges::count_if(entries_, &Entry::is_shared));
 }
 
 std::size_t LinkPool::max_shared() const {
-  const auto sessions = entries_.size() - shared();
+  // Many stores do fill the pool, so one place is kept for the connection that checks the server.
+  const auto sessions = entries_.size() - shared() + (serves_many_stores() ? 1 : 0);
   return std::max(options_.max_connections, sessions + 2) - sessions;
 }
 
@@ -188,11 +206,10 @@ void LinkPool::end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened,
   }
   growth_pause_ = {};
   refusal_.reset();
-  const bool is_lent = leaves_reserve(loan);
+  const bool is_lent = leaves_reserve(loan) && !exceeds_share(waiter.request);
   if (is_lent) waiter.answer.emplace(opened->get());
   entries_.push_back({std::move(opened).value(), std::move(socket),
-                      is_lent ? std::optional(loan) : std::nullopt, waiter.request.borrower, now,
-                      now});
+                      is_lent ? std::optional(loan) : std::nullopt, waiter.request, now, now});
 }
 
 void LinkPool::fail(Waiter& waiter, const Error& error, Instant begun_at) {

@@ -36,6 +36,7 @@ enum class Loan : std::uint8_t {
 struct LinkRequest {
   Loan loan = Loan::ordinary;
   std::uint64_t borrower = 0;  ///< It gets its previous connection again if that is free.
+  std::size_t tables = 0;      ///< The set of tables whose share it counts against, or 0 for none.
 };
 
 class LinkPool {
@@ -53,6 +54,7 @@ class LinkPool {
   void close(const Link& link, bool doubts_host) noexcept;
   /// See `postrider::maintain`.
   void maintain(PoolReport& report);
+  [[nodiscard]] bool serves_many_stores() const noexcept { return options_.serves_many_stores; }
 
  private:
   using Duration = Instant::duration;
@@ -62,8 +64,8 @@ class LinkPool {
     /// A duplicate, because a client library may close its own while another thread shuts it down.
     Descriptor socket;
     std::optional<Loan> loan;
-    std::uint64_t borrower = 0;
-    Instant since;  ///< when it was lent or given back
+    LinkRequest request;  ///< the last one that it has served
+    Instant since;        ///< when it was lent or given back
     Instant measured_since;
     Duration used{};  ///< since `measured_since`
     bool is_retired = false;
@@ -90,6 +92,7 @@ class LinkPool {
   [[nodiscard]] Entry* idle_entry_for(const LinkRequest& request) POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] bool may_open(const Waiter& waiter, Instant now) const POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] bool leaves_reserve(Loan loan) const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] bool exceeds_share(const LinkRequest& request) const POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] std::size_t shared() const POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] std::size_t max_shared() const POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] bool is_connected() const POSTRIDER_REQUIRES(mutex_);

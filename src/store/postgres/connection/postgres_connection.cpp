@@ -105,7 +105,7 @@ PostgresConnection::PostgresConnection(PostgresOptions options, Use use)
     : options_(std::move(options)),
       use_(use),
       open_link_(opener(options_, use)),
-      borrower_(options_.pool.get(), options_.conninfo, open_link_) {
+      borrower_(options_.pool.get(), options_.conninfo, open_link_, options_.names) {
   if (use == Use::schema) keep_session();
 }
 
@@ -221,8 +221,10 @@ Result<void> PostgresConnection::lock_session(Deadline deadline) {
 }
 
 Result<std::optional<std::int32_t>> PostgresConnection::session_lock(Deadline deadline) {
-  keep_session();
-  if (auto opened = open(deadline); !opened) return opened.error();
+  borrower_.keep_session_for_leases();
+  // A connection is needed even if none is kept, because the caller asks for the server's identity.
+  const CallScope scope(*this);
+  POSTRIDER_TRY(acquire(deadline));
   if (auto tried = lock_session(deadline); !tried) return tried.error();
   return locked_ ? lock_key_ : std::nullopt;
 }

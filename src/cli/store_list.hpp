@@ -1,0 +1,23 @@
+#pragma once
+/// \file
+/// Finds the stores of a configuration with [stores].
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/session.hpp"
+
+namespace postrider::cli {
+
+struct StoreList {
+  std::set<std::string> names;
+  std::vector<std::string> skipped;  ///< one message for each row that is not a valid name
+  std::optional<Error> failure;      ///< of the query; `names` then has only the listed stores
+};
+
+/// Requires: `all.has_many_stores()`. Blocking: a query takes up to `relay.store_timeout`.
+[[nodiscard]] StoreList list_stores(const Session& all);
+
+}  // namespace postrider::cli
