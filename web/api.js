@@ -5,6 +5,10 @@ const TOKEN_KEY = 'postrider-token';
 const READ_TIMEOUT_MS = 30000;
 const SILENCE_MS = 10000; // the server writes to a stream every second
 
+/** Which of many stores is open. Opening another loads the page again, so nothing carries over. */
+export const openStore = new URLSearchParams(location.search).get('store');
+const ROOT = openStore ? `api/v1/stores/${encodeURIComponent(openStore)}` : 'api/v1';
+
 export const session = {
   principal: null,
   get token() { return sessionStorage.getItem(TOKEN_KEY) ?? ''; },
@@ -16,7 +20,7 @@ const credentials = (token) => (token ? { Authorization: `Bearer ${token}` } : {
 
 async function request(path, options, token) {
   const headers = { 'Content-Type': 'application/json', ...credentials(token) };
-  const response = await fetch(`api/v1/${path}`, { ...options, headers }).catch(() => {
+  const response = await fetch(`${ROOT}/${path}`, { ...options, headers }).catch(() => {
     throw new Error('Postrider is not responding.');
   });
   if (response.ok) return response.json();
@@ -63,7 +67,7 @@ export async function subscribe(path, receive, controller) {
     return promise.finally(() => clearTimeout(timer));
   };
   const headers = { Accept: 'text/event-stream', ...credentials(session.token) };
-  const response = await unlessSilent(fetch(`api/v1/${path}`, { headers, signal: controller.signal }));
+  const response = await unlessSilent(fetch(`${ROOT}/${path}`, { headers, signal: controller.signal }));
   if (!response.ok) return;
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   for (let rest = ''; ;) {

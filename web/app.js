@@ -3,7 +3,7 @@
 // {elements, load?(), update(overview, loaded), unfinished?(), changed?(), destroy?()}. An address
 // such as #events/ID shows the `detail` view, which gets the id first and has its own heading.
 
-import { get, session, subscribe } from './api.js';
+import { get, openStore, session, subscribe } from './api.js';
 import { deadView, deliveriesView } from './deliveries.js';
 import { signIn } from './dialogs.js';
 import { h, patch, visible } from './dom.js';
@@ -17,6 +17,7 @@ import { replaysView } from './replays.js';
 import { routeView, routesView } from './routes.js';
 import { sagasView } from './sagas.js';
 import { scheduleView, schedulesView } from './schedules.js';
+import { storesView } from './stores.js';
 
 const REFRESH_MS = 2500;
 const VIEWS = [
@@ -33,8 +34,10 @@ const VIEWS = [
   { name: 'sagas', title: 'Sagas', make: sagasView },
   { name: 'audit', title: 'Audit', make: auditView },
 ];
+const STORES = { name: 'stores', title: 'Stores', make: storesView };
 
 const main = document.querySelector('main');
+let listsStores = false; // The process has many stores, and none is open.
 let view;
 let timer;
 let latestRefresh = 0;
@@ -74,9 +77,11 @@ function aimSearch(status) {
   find.ariaLabel = findsJobs ? 'Find a job' : 'Find an event';
   find.placeholder = findsJobs ? `Find a job by id, name or ${session.mayOperate ? 'a value in its payload' : 'key'}`
     : `Find an event by aggregate, id, seq${session.mayOperate ? ', type or header value' : ' or type'}`;
+  if (listsStores) Object.assign(find, { ariaLabel: 'Find a store', placeholder: 'Find a store by name' });
 }
 
 function addressOfSearch(text) {
+  if (listsStores) return `#stores?${new URLSearchParams({ name: text })}`;
   if (!searchedJobs) return `#events?${new URLSearchParams({ search: text, jobs: 'shown' })}`;
   if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text)) return `#jobs/${text}`;
   const other = session.mayOperate ? 'payload_contains' : 'key';
@@ -112,6 +117,11 @@ async function refresh() {
   const turn = ++latestRefresh;
   const [overview, loaded] = await Promise.allSettled([stream?.overview ?? get('overview'), view.load?.()]);
   if (turn !== latestRefresh) return;
+  if (overview.value && Boolean(overview.value.stores) !== listsStores) {
+    listsStores = !listsStores;
+    navigate();
+    return;
+  }
   redraw = null;
   const error = overview.reason ?? loaded.reason;
   if (error?.status === 401) {
@@ -123,7 +133,8 @@ async function refresh() {
   main.hidden = false;
   if (overview.value) showPrincipal(overview.value.principal);
   if (error) {
-    showTrouble(error.status === 404 ? 'Nothing was found with this id. It may have been purged.' : error.message);
+    const lacksItem = error.status === 404 && !overview.reason;
+    showTrouble(lacksItem ? 'Nothing was found with this id. It may have been purged.' : error.message);
   } else {
     redraw = (latest) => {
       showTrouble(latest.error);
@@ -152,11 +163,11 @@ function navigate(event) {
   takeTokenFromAddress();
   performance.mark('navigate');
   const [, name, id, query] = location.hash.match(/^#?([^/?]*)\/?([^?]*)\??(.*)/);
-  const chosen = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
+  const chosen = listsStores ? STORES : VIEWS.find((each) => each.name === name) ?? VIEWS[0];
   const subject = chosen.detail && new URLSearchParams(`id=${id}`).get('id');
-  patch(document.querySelector('nav'), VIEWS.filter((each) => !each.under).map((each) =>
+  patch(document.querySelector('nav'), VIEWS.filter((each) => !each.under && !listsStores).map((each) =>
     h('a', { href: `#${each.name}`, 'aria-current': each.name === (chosen.under ?? chosen.name) && 'page' }, each.title)));
-  document.title = visible([subject, chosen.title, 'Postrider'].filter(Boolean).join(' – '));
+  document.title = visible([subject, chosen.title, openStore, 'Postrider'].filter(Boolean).join(' – '));
   redraw = null;
   view?.destroy?.();
   view = subject ? chosen.detail(subject, new URLSearchParams(query)) : chosen.make(new URLSearchParams(query));
@@ -182,6 +193,8 @@ function signOut() {
   location.reload();
 }
 
+document.getElementById('store').hidden = !openStore;
+document.querySelector('#store strong').textContent = visible(openStore ?? '');
 document.getElementById('account').addEventListener('click', () => (session.token ? signOut() : signIn()));
 document.getElementById('search').addEventListener('submit', search);
 document.addEventListener('visibilitychange', restart);

@@ -1,6 +1,6 @@
 // Deliveries and dead letters: their lists, the reasons why they wait, and the actions on them.
 
-import { get, post } from './api.js';
+import { get, openStore, post } from './api.js';
 import { confirmChange, operatorButton, pauseButton, toast } from './dialogs.js';
 import {
   badge, countColumn, counted, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
@@ -69,7 +69,7 @@ function remedies({ code, delivery_id: blocker, event_id: event }, { route, queu
 export const reasonList = (reasons, subject) => reasons.map((reason) => h('div', { class: 'reason' },
   h('p', {}, prose(reason.text)),
   h('div', { class: 'toolbar middle' }, remedies(reason, subject)),
-  reason.commands.map((command) => h('code', { class: 'command' }, command))));
+  reason.commands.map((command) => h('code', { class: 'command' }, openStore && `POSTRIDER_STORE_NAME=${openStore} `, command))));
 
 const EVENT_COLUMNS = [
   ['Event', ({ id, route, event_id: event, event_type: type }) =>

@@ -1,6 +1,6 @@
 // Everything that asks or tells: confirmations, payloads, signing in.
 
-import { get, post, refreshNow, session } from './api.js';
+import { get, openStore, post, refreshNow, session } from './api.js';
 import { h, prose, utc, visible } from './dom.js';
 
 const TOAST_MS = 6000;
@@ -25,7 +25,8 @@ export const operatorButton = (label, subject, act, disabled = false) => button(
 
 export function openDialog(title, content, { dismiss = 'Close', actions = [], submit } = {}) {
   const dialog = h('dialog', { class: 'card', 'aria-label': title, close: () => dialog.remove() },
-    h('form', { class: 'stack', submit }, h('h2', {}, title), content,
+    h('form', { class: 'stack', submit }, h('h2', {}, title),
+      openStore && h('p', { class: 'muted' }, `Store: ${openStore}`), content,
       h('div', { class: 'toolbar' }, button(dismiss, '', () => dialog.close()), actions)));
   document.body.append(dialog);
   dialog.showModal();

@@ -7,6 +7,7 @@ import { isBehind } from './queues.js';
 import { healthInWords, healthOf } from './routes.js';
 
 export const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
+export const RELOAD_REFUSED = 'The last reload was refused; the log says why. The old configuration is in use.';
 const SHOWN_PROBLEMS = 10;
 const NAMED_JOBS = 3;
 
@@ -107,10 +108,11 @@ function problemsOf(overview, queues) {
   const troubled = overview.status.backlogs
     .filter(({ feature, state }) => feature !== 'jobs' && ['stuck', 'failing'].includes(state));
   return [
+    overview.failure && problem(CRITICAL, ['This store is not being served: ', prose(overview.failure)]),
     ...eventProblems(overview, queues),
     ...queues.flatMap((queue) => [...queueProblems(queue)]),
     ...troubled.map(backlogProblem),
-    overview.reload_refused && problem(WARNING, 'The last reload was refused; the log says why. The old configuration is in use.'),
+    overview.reload_refused && problem(WARNING, RELOAD_REFUSED),
   ].filter(Boolean).sort((a, b) => a.severity.rank - b.severity.rank);
 }
 

@@ -14,6 +14,7 @@
 namespace postrider::cli {
 
 class Monitor;
+class StoreMonitor;
 
 struct Endpoint {
   enum class Kind {
@@ -23,7 +24,8 @@ struct Endpoint {
     metrics,
     openapi,
   };
-  using Document = std::string (*)(Monitor& monitor, const Session& session,
+  /// `store` is null only if a stream is asked about all of many stores.
+  using Document = std::string (*)(const Monitor& monitor, StoreMonitor* store,
                                    const admin::Principal& principal);
 
   std::string method;
@@ -37,14 +39,19 @@ struct Endpoint {
   Kind kind = Kind::command;
   std::string summary = {};  ///< empty: the purpose of the command
   Document document = nullptr;
+  bool needs_store = true;  ///< With many stores, it is offered only below the name of one.
 };
+
+inline constexpr std::string_view api_root = "/api/v1";
+/// With many stores, this lists them, and each has the whole API below its name.
+inline constexpr std::string_view stores_root = "/api/v1/stores";
 
 [[nodiscard]] const std::vector<Endpoint>& api_endpoints();
 /// Returns the endpoint whose path fits with the fewest segments in braces, or null.
 [[nodiscard]] const Endpoint* find_endpoint(std::string_view path);
 
 /// OpenAPI 3.0, from the table of endpoints and the help of their commands.
-[[nodiscard]] std::string openapi_json();
+[[nodiscard]] std::string openapi_json(bool has_many_stores);
 
 /// "dry-run" for "dry_run".
 [[nodiscard]] std::string option_name(std::string parameter);

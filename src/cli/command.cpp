@@ -165,4 +165,9 @@ Command Command::add_endpoint(Endpoint endpoint) {
   return *this;
 }
 
+Command Command::without_store() {
+  tree_->endpoints.back().needs_store = false;
+  return *this;
+}
+
 }  // namespace postrider::cli

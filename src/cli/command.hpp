@@ -128,6 +128,8 @@ class Command {
   }
   /// For an endpoint of the kind `command`, this fills in the command and its function.
   Command add_endpoint(Endpoint endpoint);
+  /// With many stores, the last endpoint is also offered without the name of one.
+  Command without_store();
 
  private:
   template <class Flags>

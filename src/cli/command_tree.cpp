@@ -46,7 +46,7 @@ void add_own_commands(Command app) {
   auto& chosen = app.flags<VersionOptions>();
   auto version = app.command("version", "Show the versions of Postrider and its client libraries",
                              "  postrider version --format json\n");
-  version.runs(run_version).get("/api/v1/version", admin::Role::view);
+  version.runs(run_version).get("/api/v1/version", admin::Role::view).without_store();
   version.add_format(chosen.json);
   auto completion = app.command("completion", "Print a shell completion script",
                                 "  source <(postrider completion bash)\n");

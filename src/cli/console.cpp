@@ -47,13 +47,28 @@ Console::Console()
       errors_are_terminal_(::isatty(STDERR_FILENO) == 1),
       colour_(output_is_terminal_ && colour_is_wanted()) {}
 
+Console::Console(Transcript& transcript, const Console& screen,
+                 std::function<void(std::string_view)> notes)
+    : transcript_(&transcript),
+      notes_(std::move(notes)),
+      output_is_terminal_(screen.output_is_terminal_),
+      colour_(screen.colour_) {}
+
+Console Console::printing_to(std::string& output) const {
+  auto copy = *this;
+  copy.output_ = &output;
+  copy.output_is_terminal_ = copy.colour_ = false;
+  return copy;
+}
+
 void Console::print(std::string_view text) {
-  if (transcript_ == nullptr) return put(stdout, text);
-  transcript_->output += text;
+  if (output_ == nullptr) return put(stdout, text);
+  *output_ += text;
 }
 
 void Console::note(std::string_view text) {
   end_progress();
+  if (notes_) notes_(text);
   if (transcript_ == nullptr) put(stderr, text);
 }
 

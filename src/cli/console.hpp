@@ -5,6 +5,7 @@
 /// Colour and progress only on a terminal; never colour when NO_COLOR is set or TERM is "dumb".
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ class Console {
   Console();
   /// Writes into `transcript`, which is borrowed; drops notes and never asks.
   explicit Console(Transcript& transcript) : transcript_(&transcript) {}
+  /// The same for output that `screen` will print later. `notes` gets the notes at once.
+  Console(Transcript& transcript, const Console& screen,
+          std::function<void(std::string_view)> notes);
+  /// Returns this console, except that it appends plain results to `output`, which is borrowed.
+  [[nodiscard]] Console printing_to(std::string& output) const;
 
   /// Results. A reader that went away (`postrider status | head -1`) is no error.
   void print(std::string_view text);
@@ -54,6 +60,8 @@ class Console {
 
  private:
   Transcript* transcript_ = nullptr;
+  std::string* output_ = transcript_ == nullptr ? nullptr : &transcript_->output;
+  std::function<void(std::string_view)> notes_;
   bool output_is_terminal_ = false;
   bool errors_are_terminal_ = false;
   bool colour_ = false;

@@ -93,13 +93,31 @@ Json operation_of(const Endpoint& endpoint) {
   return operation;
 }
 
+void add_store_paths(Json& paths) {
+  const Json store{
+      {"name", "store"}, {"in", "path"}, {"required", true}, {"schema", {{"type", "string"}}}};
+  for (const auto& endpoint : api_endpoints()) {
+    if (!endpoint.path.starts_with(api_root)) continue;
+    auto item = paths[endpoint.path];
+    if (endpoint.needs_store) paths.erase(endpoint.path);
+    item["parameters"].push_back(store);
+    paths[fmt::format("{}/{{store}}{}", stores_root, endpoint.path.substr(api_root.size()))] = item;
+  }
+  auto list = paths["/api/v1/overview"];
+  list["get"]["summary"] = list["get"]["responses"]["200"]["description"] =
+      "List the stores by health, once or as a stream";
+  paths["/api/v1/overview"] = list;
+  paths[std::string(stores_root)] = list;
+}
+
 }  // namespace
 
-std::string openapi_json() {
+std::string openapi_json(bool has_many_stores) {
   auto document = Json::parse(openapi_frame);
   document["info"]["version"] = POSTRIDER_VERSION;
   for (const auto& endpoint : api_endpoints())
     document["paths"][endpoint.path][admin::lower_case(endpoint.method)] = operation_of(endpoint);
+  if (has_many_stores) add_store_paths(document["paths"]);
   return printed(document);
 }
 

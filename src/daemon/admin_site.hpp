@@ -23,9 +23,11 @@ class AdminSite : public std::enable_shared_from_this<AdminSite> {
   [[nodiscard]] const config::Settings& settings() const { return session_.settings(); }
 
  private:
+  /// `store` is null for a request about all of many stores.
   admin::Reply dispatch(const Endpoint& endpoint, const admin::Request& request,
-                        const admin::Principal& principal);
-  admin::Response document(const Endpoint& endpoint, const admin::Principal& principal);
+                        const admin::Principal& principal, const Monitor::Store& store);
+  admin::Response command(const Endpoint& endpoint, const admin::Request& request,
+                          const admin::Principal& principal, StoreMonitor* store) const;
 
   const Session session_;
   admin::AccessControl access_;

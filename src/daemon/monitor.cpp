@@ -1,14 +1,19 @@
 #include "daemon/monitor.hpp"
 
-#include <functional>
+#include <algorithm>
+#include <deque>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "cli/feature.hpp"
-
 namespace postrider::cli {
 namespace {
+
+constexpr observe::Metric store_ready{"postrider_store_ready",
+                                      "1 if this process serves the store, and otherwise 0."};
+constexpr observe::Metric stores_listed{
+    "postrider_store_discovery_success",
+    "1 if the last attempt to list the stores succeeded, and otherwise 0."};
 
 admin::Response probe_response(std::optional<std::string_view> trouble) {
   return {trouble ? 503U : 200U, "text/plain", std::string(trouble.value_or("ok")) + "\n"};
@@ -17,34 +22,77 @@ admin::Response probe_response(std::optional<std::string_view> trouble) {
 }  // namespace
 
 void Monitor::sample(const Session& session, bool decides_readiness) {
-  follow(session);
-  const auto& settings = session.settings();
-  const observe::SamplerOptions options{settings.metrics.sample_interval,
-                                        settings.relay.store_timeout,
-                                        decides_readiness ? &health_ : nullptr,
-                                        session.backend().table_reader(),
-                                        &metrics_,
-                                        std::bind_front(&Monitor::add_feature_figures, this)};
-  sampler_ = std::make_shared<observe::Sampler>(
-      session.backend().operations(), session.backend().job_operations(), options, system_clock());
+  sampling_.decides_readiness = decides_readiness;
+  sampler_ = only_->follow(session);
 }
 
 void Monitor::follow(const Session& session) {
-  auto sampled = std::make_shared<const Sampled>(Sampled{session.settings(), session.backend()});
-  const MutexLock lock(mutex_);
-  sampled_ = std::move(sampled);
+  if (sampler_) only_->follow(session);
 }
 
-void Monitor::add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
-                                  observe::Sample& sample) {
-  const auto sampled = [this] {
-    const MutexLock lock(mutex_);
-    return sampled_;
-  }();
-  for (const auto& feature : features()) {
-    if (feature.add_to_sample != nullptr)
-      feature.add_to_sample({sampled->settings, sampled->backend, tables, deadline}, sample);
+void Monitor::expect_stores(bool decides_readiness) {
+  sampling_.decides_readiness = decides_readiness;
+  remove_store(std::exchange(only_, nullptr)->name());
+}
+
+Monitor::Store Monitor::add_store(const std::string& name) {
+  const MutexLock lock(mutex_);
+  auto& store = stores_[name];
+  if (!store) store = std::make_shared<StoreMonitor>(name, stall_after_, sampling_);
+  sampling_.stores = static_cast<int>(stores_.size());
+  return store;
+}
+
+void Monitor::remove_store(const std::string& name) {
+  const auto store = find_store(name);
+  if (store && store->session()) store->sampler().retire();
+  const MutexLock lock(mutex_);
+  stores_.erase(name);
+  sampling_.stores = static_cast<int>(stores_.size());
+}
+
+Monitor::Store Monitor::find_store(const std::string& name) const {
+  const MutexLock lock(mutex_);
+  const auto found = stores_.find(name);
+  return found == stores_.end() ? nullptr : found->second;
+}
+
+std::vector<Monitor::Store> Monitor::stores() const {
+  const MutexLock lock(mutex_);
+  std::vector<Store> all;
+  all.reserve(stores_.size());
+  for (const auto& [name, store] : stores_)
+    all.push_back(store);
+  return all;
+}
+
+void Monitor::set_discovery_error(std::string error) {
+  const MutexLock lock(mutex_);
+  discovery_error_ = std::move(error);
+}
+
+std::optional<std::string> Monitor::discovery_error() const {
+  const MutexLock lock(mutex_);
+  return discovery_error_;
+}
+
+void Monitor::keep_history() {
+  sampling_.keeps_history = true;
+  for (const auto& store : stores()) {
+    if (store->session()) store->sampler().keep_history();
   }
+}
+
+std::vector<std::pair<Monitor::Store, observe::Sampler::Snapshot>> Monitor::latest_samples() const {
+  std::vector<std::pair<Store, observe::Sampler::Snapshot>> samples;
+  for (const auto& store : stores()) {
+    if (store->session()) store->sampler().watch();
+    samples.emplace_back(store, observe::Sampler::Snapshot());
+  }
+  for (auto& [store, latest] : samples) {
+    if (store->session()) latest = store->sampler().latest();
+  }
+  return samples;
 }
 
 Result<void> Monitor::start(const std::string& listen, const config::Settings& settings) {
@@ -90,22 +138,59 @@ admin::Reply Monitor::reply(const admin::Request& request, bool needs_token) {
 }
 
 void Monitor::stopping() {
-  health_.stopping();
+  is_stopping_ = true;
+  if (only_) only_->health().stopping();
   if (systemd_) systemd_->stopping();
 }
 
+bool Monitor::live() const {
+  const auto all = stores();
+  return all.empty() || std::ranges::any_of(all, &StoreMonitor::live);
+}
+
+std::optional<std::string_view> Monitor::not_ready() const {
+  if (only_) return only_->not_ready();
+  if (is_stopping_) return "stopping";
+  const auto listing = discovery_error();
+  if (!listing) return "starting";
+  const auto all = stores();
+  const auto is_ready = [](const Store& store) { return !store->not_ready(); };
+  if (all.empty() ? listing->empty() : std::ranges::any_of(all, is_ready)) return std::nullopt;
+  return "no store is ready";
+}
+
+// Probes need no token, so they answer for a store that the caller names, but list none.
 std::optional<admin::Response> Monitor::probe(const admin::Request& request) const {
-  if (request.method != "GET") return std::nullopt;
-  if (request.path == "/readyz") return probe_response(health_.not_ready());
-  if (request.path != "/healthz") return std::nullopt;
-  return health_.live() ? probe_response(std::nullopt) : probe_response("stalled");
+  if (request.method != "GET" || (request.path != "/readyz" && request.path != "/healthz"))
+    return std::nullopt;
+  const auto answer = [&](const Probes& subject) {
+    if (request.path == "/readyz") return probe_response(subject.not_ready());
+    return subject.live() ? probe_response(std::nullopt) : probe_response("stalled");
+  };
+  constexpr std::string_view parameter = "store=";
+  if (only_ || !request.query.starts_with(parameter)) return answer(*this);
+  const auto store = find_store(request.query.substr(parameter.size()));
+  return store ? answer(*store) : admin::problem(404, "There is no store of this name.");
+}
+
+std::string Monitor::metrics_text() const {
+  std::deque<observe::Metrics> gauges(1);
+  std::vector<std::pair<std::string, const observe::Metrics*>> sets{{"", &gauges.front()}};
+  if (!only_) gauges.front().set(stores_listed, discovery_error() == "");
+  const auto samples = latest_samples();
+  for (const auto& [store, latest] : samples) {
+    auto& own = gauges.emplace_back();
+    if (!only_) own.set(store_ready, !store->not_ready());
+    if (!only_ || sampler_) observe::add_gauges(latest.sample, own);
+    sets.emplace_back(store->name(), &store->metrics());
+    sets.emplace_back(store->name(), &own);
+  }
+  return observe::Metrics::text_of(sets);
 }
 
 admin::Deferred Monitor::scrape() {
   const auto make = [this] {
-    auto text = metrics_.text();
-    if (sampler_) text += observe::metrics_text(sampler_->snapshot().sample);
-    return admin::Response{200, "text/plain; version=0.0.4; charset=utf-8", std::move(text)};
+    return admin::Response{200, "text/plain; version=0.0.4; charset=utf-8", metrics_text()};
   };
   return {admin::Pool::monitoring, make};
 }

@@ -3,6 +3,7 @@
 /// What every long-running command offers to machines: metrics, health checks, sd_notify, a log.
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,20 +13,36 @@
 #include "admin/http_server.hpp"
 #include "base/mutex.hpp"
 #include "cli/session.hpp"
-#include "observe/health.hpp"
+#include "daemon/store_monitor.hpp"
 #include "observe/log.hpp"
-#include "observe/metrics.hpp"
-#include "observe/sampler.hpp"
 #include "observe/systemd.hpp"
-#include "service/runner.hpp"
 
 namespace postrider::cli {
 
 /// Thread safety: after `start`, any thread.
-class Monitor {
+class Monitor final : public observe::Probes {
  public:
-  explicit Monitor(const config::MetricsSettings& settings)
-      : health_(settings.stall_after, system_clock()) {}
+  using Store = std::shared_ptr<StoreMonitor>;
+
+  /// `store` is the name of the one store that this process has chosen among many.
+  explicit Monitor(const config::MetricsSettings& settings, const std::string& store = {})
+      : stall_after_(settings.stall_after), only_(add_store(store)) {}
+
+  /// Replaces the only store with those that `add_store` will add. Requires: before `start`.
+  void expect_stores(bool decides_readiness);
+  /// Returns the store of this name, which it adds if it is new.
+  Store add_store(const std::string& name);
+  void remove_store(const std::string& name);
+  /// `error` is empty if the stores have been listed. Until the first call, the process is starting.
+  void set_discovery_error(std::string error);
+  [[nodiscard]] std::optional<std::string> discovery_error() const;
+  /// Returns null after `expect_stores`.
+  [[nodiscard]] const Store& only_store() const { return only_; }
+  [[nodiscard]] std::vector<Store> stores() const;
+  [[nodiscard]] Store find_store(const std::string& name) const;
+  /// Returns all stores by name. Blocking: as one call of `Sampler::latest`.
+  [[nodiscard]] std::vector<std::pair<Store, observe::Sampler::Snapshot>> latest_samples() const;
+  void keep_history();
 
   /// Adds the gauges of the database. Requires: before `start`.
   void sample(const Session& session, bool decides_readiness);
@@ -43,37 +60,38 @@ class Monitor {
   [[nodiscard]] bool reload_refused() const { return reload_refused_; }
   void set_reload_refused(bool refused) { reload_refused_ = refused; }
 
+  /// One store that works is enough for both, because a restart would interrupt it.
+  [[nodiscard]] bool live() const override;
+  [[nodiscard]] std::optional<std::string_view> not_ready() const override;
   /// The answer to /healthz and /readyz; nothing for other requests. Never blocks.
   [[nodiscard]] std::optional<admin::Response> probe(const admin::Request& request) const;
   /// The answer to /metrics.
   [[nodiscard]] admin::Deferred scrape();
 
-  [[nodiscard]] observe::Metrics& metrics() { return metrics_; }
-  [[nodiscard]] observe::Health& health() { return health_; }
+  /// These three belong to the only store.
+  [[nodiscard]] observe::Metrics& metrics() { return only_->metrics(); }
+  [[nodiscard]] observe::Health& health() { return only_->health(); }
   /// Requires: after `sample`.
-  [[nodiscard]] observe::Sampler& sampler() { return *sampler_; }
+  [[nodiscard]] observe::Sampler& sampler() { return only_->sampler(); }
   [[nodiscard]] std::string url() const { return server_ ? server_->url() : "off"; }
 
  private:
-  struct Sampled {
-    config::Settings settings;
-    registry::Backend backend;
-  };
-
-  void add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
-                           observe::Sample& sample);
+  [[nodiscard]] std::string metrics_text() const;
   Result<void> serve(const admin::ListenAddress& address, const config::Settings& settings);
   admin::Reply reply(const admin::Request& request, bool needs_token);
 
-  Mutex mutex_;
+  const milliseconds stall_after_;
+  Sampling sampling_;
+  mutable Mutex mutex_;
   std::optional<admin::AccessControl> access_ POSTRIDER_GUARDED_BY(mutex_);
-  std::shared_ptr<const Sampled> sampled_ POSTRIDER_GUARDED_BY(mutex_);
-  observe::Metrics metrics_;
-  observe::Health health_;
+  std::map<std::string, Store> stores_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<std::string> discovery_error_ POSTRIDER_GUARDED_BY(mutex_);
+  Store only_;
   std::atomic<bool> reload_refused_ = false;
-  std::shared_ptr<observe::Sampler> sampler_;
+  std::atomic<bool> is_stopping_ = false;
+  std::shared_ptr<service::Service> sampler_;  ///< It is the only store's.
   std::shared_ptr<observe::SystemdNotifier> systemd_ =
-      std::make_shared<observe::SystemdNotifier>(health_);
+      std::make_shared<observe::SystemdNotifier>(*this);
   service::Runner services_{system_clock()};  ///< They outlive a reload.
   std::unique_ptr<admin::HttpServer> server_;
 };

@@ -20,7 +20,16 @@
 
 namespace postrider::observe {
 
-class Health {
+/// What a supervisor asks of a process, or of one of its stores.
+class Probes {
+ public:
+  virtual ~Probes() = default;
+  [[nodiscard]] virtual bool live() const = 0;
+  /// Why it is not ready, in fixed words; nothing when it is.
+  [[nodiscard]] virtual std::optional<std::string_view> not_ready() const = 0;
+};
+
+class Health final : public Probes {
  public:
   /// `stall_after` is how long an expected call may be overdue. Ownership: borrows the clock.
   Health(milliseconds stall_after, const Clock& clock) : stall_after_(stall_after), clock_(clock) {}
@@ -34,9 +43,8 @@ class Health {
   void set_source_failing(bool failing);
   void stopping();
 
-  [[nodiscard]] bool live() const;
-  /// Why the process is not ready, in fixed words; nothing when it is.
-  [[nodiscard]] std::optional<std::string_view> not_ready() const;
+  [[nodiscard]] bool live() const override;
+  [[nodiscard]] std::optional<std::string_view> not_ready() const override;
   /// Routes whose destination is down, suspect or throttling, with the reason code.
   [[nodiscard]] std::map<std::string, std::string> open_circuits() const;
 

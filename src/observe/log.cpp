@@ -67,16 +67,19 @@ Fields storm_fields(const LogLimiter::Source& source) {
 
 class Log::Engine {
  public:
-  Engine(const LogOptions& options, const Clock& clock)
-      : format_(options.format),
-        writer_(options.writer),
-        clock_(&clock),
-        logger_("postrider", sink_of(options, clock)) {
+  Engine(const LogOptions& options, const Clock& clock, spdlog::sink_ptr sink)
+      : options_(options), clock_(&clock), logger_("postrider", std::move(sink)) {
     logger_.set_pattern("%v");
     logger_.set_level(level_of(options.level));
     logger_.flush_on(spdlog::level::trace);  // the last line before a crash is the one wanted
     logger_.set_error_handler([](const std::string&) {});
     if (options.burst > 0) limiter_.emplace(options.burst);
+  }
+
+  Engine(const Engine& process, std::string store)
+      : Engine(process.options_, *process.clock_, process.logger_.sinks().front()) {
+    options_.store = std::move(store);
+    writing_ = process.writing_;
   }
 
   ~Engine() { end_storms(clock_->steady() + LogLimiter::window); }
@@ -91,13 +94,23 @@ class Log::Engine {
     if (excess == 1) put(severity, "log_storm", storm_fields(source));
   }
 
+  [[nodiscard]] Fields with_store(Fields fields) const {
+    if (options_.store.empty()) return fields;
+    for (auto& [name, value] : fields) {
+      if (name == "store") name = "url";
+    }
+    fields.emplace(fields.begin(), "store", options_.store);
+    return fields;
+  }
+
  private:
   void put(Severity severity, std::string_view kind, const Fields& fields) {
-    const auto line = format_line(format_, clock_->wall(), severity, kind, fields);
-    if (!writer_) return logger_.log(level_of(severity), spdlog::string_view_t(line));
-    const MutexLock lock(writing_);
+    const auto line =
+        format_line(options_.format, clock_->wall(), severity, kind, with_store(fields));
+    if (!options_.writer) return logger_.log(level_of(severity), spdlog::string_view_t(line));
+    const MutexLock lock(*writing_);
     try {
-      writer_(severity, line);
+      options_.writer(severity, line);
     } catch (...) {  // The line is lost.
     }
   }
@@ -120,9 +133,8 @@ class Log::Engine {
     return limiter_ ? limiter_->advance(now) : LogLimiter::Counts();
   }
 
-  const LineFormat format_;
-  const decltype(LogOptions::writer) writer_;
-  Mutex writing_;
+  LogOptions options_;
+  std::shared_ptr<Mutex> writing_ = std::make_shared<Mutex>();
   const Clock* clock_;
   spdlog::logger logger_;
   Mutex mutex_;
@@ -130,11 +142,17 @@ class Log::Engine {
 };
 
 Log::Log(const LogOptions& options, const Clock& clock)
-    : engine_(std::make_unique<Engine>(options, clock)) {}
+    : engine_(std::make_unique<Engine>(options, clock, sink_of(options, clock))) {}
+Log::Log(const Log& process, std::string store)
+    : engine_(std::make_unique<Engine>(*process.engine_, std::move(store))) {}
 Log::~Log() = default;
 
 void Log::write(Severity severity, std::string_view kind, const Fields& fields) {
   engine_->write(severity, kind, fields);
+}
+
+Fields Log::with_store(Fields fields) const {
+  return engine_->with_store(std::move(fields));
 }
 
 Fields fields_of(const Notice& notice) {

@@ -45,6 +45,7 @@ struct LogOptions {
   std::size_t burst = 0;
   /// If it is set, it gets the lines, one at a time, and `path` is not used.
   std::function<void(Severity, std::string_view)> writer = {};
+  std::string store = {};  ///< The name of one of many stores, which every line then has.
 };
 
 /// Where records go.
@@ -54,11 +55,15 @@ struct LogOptions {
 class Log {
  public:
   Log(const LogOptions& options, const Clock& clock);
+  /// The log of one of many stores. It writes where `process` does, and has its own `burst`.
+  Log(const Log& process, std::string store);
   ~Log();
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
 
   void write(Severity severity, std::string_view kind, const Fields& fields);
+  /// Puts the store's name first, if it has one. The store's URL then moves to the field `url`.
+  [[nodiscard]] Fields with_store(Fields fields) const;
 
  private:
   class Engine;

@@ -1,5 +1,7 @@
 #include "observe/metrics.hpp"
 
+#include <algorithm>
+
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
 #include <prometheus/histogram.h>
@@ -30,6 +32,10 @@ prometheus::Histogram& Metrics::histogram(Metric metric, const Labels& labels) {
   return family.Add(labels, seconds);
 }
 
+void Metrics::set(Metric metric, bool value) {
+  gauge(metric).Set(value ? 1 : 0);
+}
+
 std::map<std::string, double> Metrics::confirmed_by_route() const {
   std::map<std::string, double> confirmed;
   for (const auto& family : registry_->Collect()) {
@@ -45,7 +51,24 @@ std::map<std::string, double> Metrics::confirmed_by_route() const {
 }
 
 std::string Metrics::text() const {
-  return prometheus::TextSerializer().Serialize(registry_->Collect());
+  return text_of({{"", this}});
+}
+
+// The format requires the series of one metric to stand together, under one header.
+std::string Metrics::text_of(const std::vector<std::pair<std::string, const Metrics*>>& stores) {
+  std::vector<prometheus::MetricFamily> families;
+  for (const auto& [store, metrics] : stores) {
+    for (auto& family : metrics->registry_->Collect()) {
+      auto own_series = std::exchange(family.metric, {});
+      auto merged = std::ranges::find(families, family.name, &prometheus::MetricFamily::name);
+      if (merged == families.end()) merged = families.insert(merged, std::move(family));
+      for (auto& series : own_series) {
+        if (!store.empty()) series.label.push_back({"store", store});
+        merged->metric.push_back(std::move(series));
+      }
+    }
+  }
+  return prometheus::TextSerializer().Serialize(families);
 }
 
 }  // namespace postrider::observe

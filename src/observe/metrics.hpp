@@ -9,6 +9,8 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace prometheus {
 class Counter;
@@ -36,12 +38,17 @@ class Metrics {
   prometheus::Gauge& gauge(Metric metric, const Labels& labels = {});
   /// Of durations, with buckets from 1 ms to 1 h.
   prometheus::Histogram& histogram(Metric metric, const Labels& labels = {});
+  /// Sets a gauge to 1 or 0.
+  void set(Metric metric, bool value);
 
   /// The number of messages that each route's destination has confirmed to this process.
   [[nodiscard]] std::map<std::string, double> confirmed_by_route() const;
 
   /// In the Prometheus text exposition format.
   [[nodiscard]] std::string text() const;
+  /// Merges the sets of several stores. Each name that is not empty becomes the label `store`.
+  [[nodiscard]] static std::string text_of(
+      const std::vector<std::pair<std::string, const Metrics*>>& stores);
 
  private:
   std::unique_ptr<prometheus::Registry> registry_;

@@ -62,6 +62,8 @@ constexpr Metric work_attention{
 
 class Gauges {
  public:
+  explicit Gauges(Metrics& metrics) : metrics_(metrics) {}
+
   void set(Metric metric, std::int64_t value, const Labels& labels = {}) {
     metrics_.gauge(metric, labels).Set(static_cast<double>(value));
   }
@@ -87,10 +89,8 @@ class Gauges {
     }
   }
 
-  [[nodiscard]] std::string text() const { return metrics_.text(); }
-
  private:
-  Metrics metrics_;
+  Metrics& metrics_;
 };
 
 void add_backlog(Gauges& gauges, const Status& status) {
@@ -170,8 +170,8 @@ void add_work(Gauges& gauges, const std::vector<Backlog>& backlogs) {
 
 }  // namespace
 
-std::string metrics_text(const std::optional<Sample>& sample) {
-  Gauges gauges;
+void add_gauges(const std::optional<Sample>& sample, Metrics& metrics) {
+  Gauges gauges(metrics);
   gauges.set(sample_success, sample ? 1 : 0);
   if (sample) {
     gauges.set(sample_time, std::chrono::floor<milliseconds>(sample->at.time_since_epoch()));
@@ -185,7 +185,12 @@ std::string metrics_text(const std::optional<Sample>& sample) {
     add_sagas(gauges, sample->sagas);
     add_work(gauges, sample->backlogs);
   }
-  return gauges.text();
+}
+
+std::string metrics_text(const std::optional<Sample>& sample) {
+  Metrics metrics;
+  add_gauges(sample, metrics);
+  return metrics.text();
 }
 
 }  // namespace postrider::observe

@@ -72,7 +72,7 @@ Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOper
       options_(std::move(options)),
       clock_(clock),
       // The first count that nobody has asked for does not compete with the start of the process.
-      due_{{}, clock.steady() + options_.interval} {
+      due_{{}, {}, clock.steady() + options_.interval} {
   if (options_.health != nullptr) {
     wanted_until_ = Instant::max();
     invalidate();
@@ -80,6 +80,14 @@ Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOper
 }
 
 Sampler::Snapshot Sampler::snapshot() {
+  auto taken = latest();
+  const MutexLock lock(mutex_);
+  if (has_passed(std::exchange(followed_until_, clock_.steady() + longest_rest))) wake();
+  taken.history = snapshot_.history;
+  return taken;
+}
+
+void Sampler::watch() {
   const MutexLock lock(mutex_);
   if (has_passed(wanted_until_)) {  // what is left from before the pause is stale
     snapshot_.sample.reset();
@@ -91,10 +99,20 @@ Sampler::Snapshot Sampler::snapshot() {
     request_count();
   }
   wanted_until_ = std::max(wanted_until_, clock_.steady() + idle_after);
+}
+
+Sampler::Snapshot Sampler::latest() {
+  watch();
+  const MutexLock lock(mutex_);
   while (!has_passed(readers_wait_until_))
     changed_.wait_for(mutex_,
                       std::chrono::ceil<milliseconds>(readers_wait_until_ - clock_.steady()));
-  return snapshot_;
+  return {snapshot_.sample, snapshot_.error, {}};
+}
+
+void Sampler::retire() {
+  is_retired_ = true;
+  wake();
 }
 
 void Sampler::invalidate() {
@@ -115,6 +133,7 @@ void Sampler::request_count() {
 }
 
 Result<service::Next> Sampler::step(const service::Context& /*context*/) {
+  if (is_retired_) return service::Next::done();
   const auto turn = take_turn();
   if (const auto* next = std::get_if<service::Next>(&turn)) return *next;
   count(std::get<Turn>(turn));
@@ -126,7 +145,8 @@ std::variant<Sampler::Turn, service::Next> Sampler::take_turn() {
   if (std::exchange(requested_, false)) return Turn::full_count;
   const bool watched = !has_passed(wanted_until_);
   if (!watched && !keeps_history_) return service::Next::when_woken();
-  const auto next = watched ? due_.watched : due_.unwatched;
+  auto next = watched ? due_.watched : due_.unwatched;
+  if (!has_passed(followed_until_)) next = due_.followed;
   if (!has_passed(next)) return service::Next::at(next);
   return watched ? Turn::full_count : Turn::history_only;
 }
@@ -145,8 +165,10 @@ void Sampler::count(Turn turn) {
   const auto rest = [&](int factor, std::chrono::minutes longest) {
     return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);
   };
-  due_ = {ended + rest(rest_factor, longest_rest),
-          ended + rest(unwatched_rest_factor, longest_unwatched_rest)};
+  const int stores = options_.stores == nullptr ? 1 : options_.stores->load();
+  due_ = {ended + rest(rest_factor, longest_rest), ended + rest(rest_factor * stores, longest_rest),
+          ended + rest(unwatched_rest_factor * stores, longest_unwatched_rest)};
+  is_failing_ = !sample;
   if (options_.health != nullptr) options_.health->call_finished(sample.ok());
   publish(std::move(sample), turn);
 }

@@ -4,7 +4,9 @@
 ///
 /// Counting reads whole tables, so the sampler rests ten times as long as a count took. When nobody
 /// has asked for a while, it stops, or it rests a hundred times as long to keep the history.
+/// The stores of a process share these budgets, except for one whose own page somebody has open.
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -59,6 +61,7 @@ struct Sample {
 
 /// The gauges of a sample in the Prometheus text format; without one, only that there is none.
 [[nodiscard]] std::string metrics_text(const std::optional<Sample>& sample);
+void add_gauges(const std::optional<Sample>& sample, Metrics& metrics);
 
 struct RouteTrend {
   milliseconds lag{0};
@@ -90,6 +93,8 @@ struct SamplerOptions {
   const Metrics* metrics = nullptr;
   /// Adds the figures of the features to a full count. It needs `tables`.
   std::function<void(const std::shared_ptr<TableReader>&, Deadline, Sample&)> add_figures = {};
+  /// The number of stores that the process samples. It is borrowed.
+  const std::atomic<int>* stores = nullptr;
 };
 
 /// Ownership: borrows the clock. Thread safety: any thread.
@@ -108,14 +113,23 @@ class Sampler final : public service::Service {
 
   /// Blocking: only while the first count, or the one after `invalidate`, runs; at most 2 s.
   [[nodiscard]] Snapshot snapshot();
+  /// The same without the history, for those who ask every store.
+  [[nodiscard]] Snapshot latest();
+  /// Starts the count that `latest` would wait for, so that the waits for many stores overlap.
+  void watch();
+  /// Tells whether the last count has failed. It never blocks.
+  [[nodiscard]] bool is_failing() const { return is_failing_; }
+  /// Ends the service after its running step.
+  void retire();
   /// Somebody has changed the database and expects to see it: count again now.
   void invalidate();
   /// From now on, samples are also taken while nobody asks, so that a first viewer sees the past.
   void keep_history();
 
  private:
-  /// The time of the next count while somebody asks, and while nobody does.
+  /// The time of the next count while somebody asks for `snapshot`, for `latest`, or for neither.
   struct Due {
+    Instant followed;
     Instant watched;
     Instant unwatched;
   };
@@ -133,11 +147,14 @@ class Sampler final : public service::Service {
   const SamplerOptions options_;
   const Clock& clock_;
   Due due_;
+  std::atomic<bool> is_failing_ = false;
+  std::atomic<bool> is_retired_ = false;
   Mutex mutex_;
   Condition changed_;
   Snapshot snapshot_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Sample> trend_base_ POSTRIDER_GUARDED_BY(mutex_);
   Instant wanted_until_ POSTRIDER_GUARDED_BY(mutex_);
+  Instant followed_until_ POSTRIDER_GUARDED_BY(mutex_);
   Instant readers_wait_until_ POSTRIDER_GUARDED_BY(mutex_);
   bool keeps_history_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool requested_ POSTRIDER_GUARDED_BY(mutex_) = false;

@@ -33,7 +33,7 @@ milliseconds watchdog_timeout() {
 
 }  // namespace
 
-SystemdNotifier::SystemdNotifier(const Health& health)
+SystemdNotifier::SystemdNotifier(const Probes& health)
     : Service("systemd"),
       health_(health),
       socket_path_(variable("NOTIFY_SOCKET")),

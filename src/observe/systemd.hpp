@@ -16,7 +16,7 @@ namespace postrider::observe {
 /// Ownership: borrows `health`. Thread safety: any thread.
 class SystemdNotifier final : public service::Service {
  public:
-  explicit SystemdNotifier(const Health& health);
+  explicit SystemdNotifier(const Probes& health);
 
   Result<service::Next> step(const service::Context& context) override;
   void stopping() const { send("STOPPING=1"); }
@@ -24,7 +24,7 @@ class SystemdNotifier final : public service::Service {
  private:
   bool send(std::string_view message) const;
 
-  const Health& health_;
+  const Probes& health_;
   const std::string socket_path_;
   const milliseconds watchdog_timeout_;
   bool announced_ = false;

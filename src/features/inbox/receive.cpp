@@ -122,7 +122,7 @@ class ReceiveRun {
         relay_(relay),
         log_(runtime::log_options(settings_, settings_.log_level, console.errors_are_terminal()),
              system_clock()),
-        monitor_(settings_.metrics),
+        monitor_(settings_.metrics, settings_.store_name),
         runtime_(session, {log_, monitor_.metrics(), monitor_.health()}),
         dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
                      settings_.worker.kill_grace, settings_.worker.grace,

@@ -193,8 +193,11 @@ ExitCode run_route_test(const Call<RouteOptions>& options, Console& console) {
       !chosen.name.empty() || (chosen.event.type.empty() && chosen.event_id.empty());
   const auto* const daemon = options.database.inherited;
   Session session(connects && daemon != nullptr ? daemon->options() : options.database);
+  std::vector<config::Override> store;
+  if (daemon != nullptr && !daemon->settings().store_name.empty())
+    store.push_back({"store_name", daemon->settings().store_name, "[stores]"});
   if (const auto failed =
-          session.open(connects ? Needs::store_and_routes : Needs::store, console)) {
+          session.open(connects ? Needs::store_and_routes : Needs::store, console, store)) {
     return *failed;
   }
   const auto report = RouteTestRun(chosen, session, *timeout).run();

@@ -84,6 +84,7 @@ void add_migrate(Command app) {
   migrate.option("--release", "TABLE", chosen.release, "Stop relaying an adopted table")
       .excludes({status, down, adopt, grants, write});
   migrate.add_operator(chosen.reason, chosen.operator_name);
+  migrate.add_format(chosen.json);
   migrate.add_database();
 }
 

@@ -22,6 +22,7 @@ struct MigrateOptions : AdoptOptions {
   std::optional<int> to_step;
   bool without_view = false;
   bool second_set = false;
+  bool json = false;
 };
 
 struct SourceCommandOptions {

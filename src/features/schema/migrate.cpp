@@ -6,11 +6,14 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include <postrider/saga/store.hpp>
 
+#include "base/mutex.hpp"
 #include "cli/api_call.hpp"
-#include "cli/session.hpp"
+#include "cli/every_store.hpp"
+#include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
@@ -241,6 +244,8 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
 }
 
 ExitCode grant_roles(const Session& session, bool print, Console& console) {
+  static Mutex one_store;  // Stores on one server would race to create the same roles.
+  const MutexLock lock(one_store);
   const auto& settings = session.settings();
   auto database = session.backend().saga_store();
   const auto plan = maintenance::plan_grants(*database, settings.names,
@@ -263,13 +268,8 @@ bool rolls_back_adoptions(const Steps& steps, int target) {
   });
 }
 
-}  // namespace
-
-ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
-  // A database file that we create is not for all users of the host.
-  if (options.api_caller.empty()) ::umask(::umask(0) | S_IRWXO);
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode migrate_store(const Call<MigrateOptions>& options, const Session& session,
+                       Console& console) {
   const auto& chosen = options.flags;
   if (chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants)) {
     return export_sql(chosen, session, console);
@@ -304,6 +304,31 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
   }
   if (options.flags.down_to) return migrate_down(options, session, *migrator, *steps, console);
   return migrate_up(options, session, *migrator, *steps, console);
+}
+
+ExitCode migrate_store_as_json(const Call<MigrateOptions>& options, const Session& session,
+                               Console& console) {
+  std::string message;
+  auto collecting = console.printing_to(message);
+  const auto code = migrate_store(options, session, collecting);
+  if (message.ends_with('\n')) message.pop_back();
+  if (code == ExitCode::ok || !message.empty()) console.print(printed({{"message", message}}));
+  return code;
+}
+
+}  // namespace
+
+ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
+  // A database file that we create is not for all users of the host.
+  if (options.api_caller.empty()) ::umask(::umask(0) | S_IRWXO);
+  const auto& chosen = options.flags;
+  const auto work = std::bind_front(chosen.json ? migrate_store_as_json : migrate_store, options);
+  // The SQL differs between stores, and one slip must not delete the data of them all.
+  if (!chosen.print && !chosen.write && !chosen.even_with_rows)
+    return for_every_store(options.database, {.json = chosen.json}, console, work);
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  return work(session, console);
 }
 
 // Before a migration there may be no table for its record.

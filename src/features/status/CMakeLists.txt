@@ -14,6 +14,7 @@ postrider_feature(status
     serve.cpp
     status.cpp
     status_view.hpp status_view.cpp
+    store_health.hpp store_health.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
   SQL sql/lock_waits.sql sql/queue_history.sql)

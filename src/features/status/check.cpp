@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/every_store.hpp"
 #include "cli/given.hpp"
-#include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
 #include "features/events/incident_view.hpp"
@@ -149,33 +149,22 @@ std::string json_of(const std::vector<Threshold>& findings, bool exceeded) {
   return json.dump(2) + "\n";
 }
 
-}  // namespace
+struct MaxAges {
+  milliseconds unrouted;
+  milliseconds due;
+  milliseconds down;
+  milliseconds lock_wait;
+};
 
-ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
-  const auto unrouted_age = config::parse_duration(options.flags.max_unrouted_age.value_or("5m"));
-  const auto due_age = config::parse_duration(options.flags.max_due_age.value_or("15m"));
-  if (!unrouted_age || !due_age) {
-    console.complain(
-        "check",
-        fmt::format("{} is not a valid duration. Use a value such as 500ms, 5s, 2m, 1h or 7d.",
-                    unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
-    return ExitCode::usage;
-  }
-  const auto down_age = duration_of(options.flags.max_down_age, "--max-down-age");
-  const auto lock_wait = duration_of(options.flags.max_lock_wait, "--max-lock-wait");
-  if (!down_age || !lock_wait) {
-    console.complain("check", (down_age ? lock_wait : down_age).error().message);
-    return ExitCode::usage;
-  }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
+                         const Session& session, Console& console) {
   const auto status = session.backend().operations()->bounded_status(0, session.deadline());
   if (!status) return console.fail("check", status.error());
 
   const auto total = total_of(*status);
   std::vector<Threshold> findings{
-      age_finding("unrouted_age", status->events.oldest_unrouted_age, *unrouted_age),
-      age_finding("due_age", total.oldest_due_age, *due_age),
+      age_finding("unrouted_age", status->events.oldest_unrouted_age, ages.unrouted),
+      age_finding("due_age", total.oldest_due_age, ages.due),
       count_finding("failed", total.failed, options.flags.max_failed),
       count_finding("overdue", total.overdue, options.flags.max_overdue)};
   add_backlog_limits(session.settings().alerts, *status, findings);
@@ -198,18 +187,18 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
   auto tables = tables_of(session);
   const auto health = inspect::read_health(tables);
   if (!health) return console.fail("check", health.error());
-  add_health_limits(*health, *down_age, options.flags.max_stuck_sagas, findings);
+  add_health_limits(*health, ages.down, options.flags.max_stuck_sagas, findings);
   const auto backlogs =
       collect_backlogs(session.settings(), session.backend(), tables, nullptr).backlogs;
-  add_feature_limits(backlogs, *due_age, options.flags.max_failed, findings);
-  add_missing_workers(backlogs, max_unattended_age(options.flags.max_due_age.has_value(), *due_age),
+  add_feature_limits(backlogs, ages.due, options.flags.max_failed, findings);
+  add_missing_workers(backlogs, max_unattended_age(options.flags.max_due_age.has_value(), ages.due),
                       findings);
   if (lacks_relay(*status)) {
     findings.push_back(
         age_finding("no_relay", status->events.oldest_unrouted_age,
-                    max_unattended_age(options.flags.max_unrouted_age.has_value(), *unrouted_age)));
+                    max_unattended_age(options.flags.max_unrouted_age.has_value(), ages.unrouted)));
   }
-  const auto lock_advice = add_lock_wait(tables, *lock_wait, findings);
+  const auto lock_advice = add_lock_wait(tables, ages.lock_wait, findings);
   if (!lock_advice) return console.fail("check", lock_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
@@ -218,8 +207,32 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
                                    : text_of(findings, console) + *lock_advice +
                                          missing_relay_text(*status, session.settings(), console) +
                                          health_report_text(*health, console) +
-                                         backlog_problems_text(backlogs, *due_age, console));
+                                         backlog_problems_text(backlogs, ages.due, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
+  const auto unrouted_age = config::parse_duration(options.flags.max_unrouted_age.value_or("5m"));
+  const auto due_age = config::parse_duration(options.flags.max_due_age.value_or("15m"));
+  if (!unrouted_age || !due_age) {
+    console.complain(
+        "check",
+        fmt::format("{} is not a valid duration. Use a value such as 500ms, 5s, 2m, 1h or 7d.",
+                    unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
+    return ExitCode::usage;
+  }
+  const auto down_age = duration_of(options.flags.max_down_age, "--max-down-age");
+  const auto lock_wait = duration_of(options.flags.max_lock_wait, "--max-lock-wait");
+  if (!down_age || !lock_wait) {
+    console.complain("check", (down_age ? lock_wait : down_age).error().message);
+    return ExitCode::usage;
+  }
+  const MaxAges ages{*unrouted_age, *due_age, *down_age, *lock_wait};
+  return for_every_store(options.database,
+                         {.json = options.flags.json, .compares_identities = true}, console,
+                         std::bind_front(check_one_store, options, ages));
 }
 
 }  // namespace postrider::cli

@@ -14,7 +14,7 @@ void add_status(Command app) {
   auto status = app.command("status", "Show the backlog and the state of routes, queues and relays",
                             "  postrider status\n"
                             "  postrider status --format json | jq .events.unrouted\n");
-  status.runs(run_status).get("/api/v1/status", Role::view, {"exact"});
+  status.runs(run_status).get("/api/v1/status", Role::view, {"exact"}).without_store();
   status.flag("--exact", chosen.exact, "Count all finished work, which is slow in large tables");
   status.add_format(chosen.json);
   status.add_database();
@@ -27,9 +27,11 @@ void add_check(Command app) {
                            "The exit code is 1 if a threshold is exceeded, and otherwise 0.\n"
                            "Jobs without a worker may wait for 1m, or for a longer --max-due-age\n"
                            "if you give one.");
-  check.runs(run_check).get("/api/v1/check", Role::view,
-                            {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue",
-                             "allow_paused", "max_down_age", "max_stuck_sagas", "max_lock_wait"});
+  check.runs(run_check)
+      .get("/api/v1/check", Role::view,
+           {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
+            "max_down_age", "max_stuck_sagas", "max_lock_wait"})
+      .without_store();
   auto& chosen = app.flags<CheckOptions>();
   check.option("--max-unrouted-age", "DURATION", chosen.max_unrouted_age,
                "Maximum age of the oldest unrouted event [default: 5m]");
@@ -58,7 +60,7 @@ void add_doctor(Command app) {
       "  postrider doctor --as writer --store postgresql://app@localhost/app\n"
       "  postrider doctor --deep --strict --format json\n\n"
       "This command changes nothing. It exits with 1 if it finds an error, and otherwise with 0.");
-  doctor.runs(run_doctor).get("/api/v1/doctor", Role::administer, {"as"});
+  doctor.runs(run_doctor).get("/api/v1/doctor", Role::administer, {"as"}).without_store();
   auto& chosen = app.flags<DoctorOptions>();
   doctor.choice("--as", "relay|worker|writer|reader", chosen.as,
                 "Check the privileges that this kind of process needs [default: relay]");
@@ -131,7 +133,8 @@ void add_documents(Command app) {
                       .role = Role::view,
                       .kind = kind,
                       .summary = summary,
-                      .document = document});
+                      .document = document,
+                      .needs_store = kind == Kind::document});
   };
   add("/metrics", Kind::metrics, "Metrics for Prometheus", nullptr);
   add("/api/v1/openapi.json", Kind::openapi, "This document", nullptr);

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/every_store.hpp"
 #include "cli/finding_view.hpp"
 #include "cli/json_text.hpp"
-#include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/watch.hpp"
@@ -57,7 +57,7 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto letters = operations->dead_letters(first, session.deadline());
   if (status && letters) {
     append(findings, diagnose_work(*status, *letters));
-    append(findings, runtime::diagnose_removed_routes(session.settings(), *status));
+    append(findings, runtime::diagnose_removed_routes(session, *status));
   } else {
     findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));
   }
@@ -140,9 +140,8 @@ ExitCode print_diagnosis(const Diagnosis& diagnosis, const DoctorOptions& chosen
   return worst_found && *worst_found > allowed ? ExitCode::exceeded : ExitCode::ok;
 }
 
-ExitCode examine_grants(const Call<DoctorOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode examine_grants(const Call<DoctorOptions>& options, const Session& session,
+                        Console& console) {
   const auto& prefix = session.settings().security.role_prefix;
   const auto plan = maintenance::plan_grants(*session.backend().saga_store(),
                                              session.settings().names, prefix, session.deadline());
@@ -150,18 +149,14 @@ ExitCode examine_grants(const Call<DoctorOptions>& options, Console& console) {
   return print_diagnosis({{Fact{"role_prefix", prefix}}, plan->findings}, options.flags, console);
 }
 
-}  // namespace
-
-ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
+ExitCode examine_one_store(const Call<DoctorOptions>& options, const Session& session,
+                           Console& console) {
   const auto& chosen = options.flags;
-  if (chosen.grants) return examine_grants(options, console);
+  if (chosen.grants) return examine_grants(options, session, console);
   Examination examination;
   examination.purpose = purpose_of(chosen.as);
   examination.deep = chosen.deep;
   const bool relays = examination.purpose == Purpose::relay;
-  Session session(options.database);
-  const auto needs = relays ? Needs::store_and_routes : Needs::store;
-  if (const auto failed = session.open(needs, console)) return *failed;
   examination.schedules = !session.settings().schedules.empty();
   examination.store_timeout = session.settings().relay.store_timeout;
 
@@ -180,6 +175,18 @@ ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
   }
   if (relays && chosen.deep) examine_routes(session, *diagnosis);
   return print_diagnosis(*diagnosis, chosen, console);
+}
+
+}  // namespace
+
+ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
+  const auto& chosen = options.flags;
+  const bool needs_routes = !chosen.grants && purpose_of(chosen.as) == Purpose::relay;
+  const EveryStore how{.needs = needs_routes ? Needs::store_and_routes : Needs::store,
+                       .json = chosen.json,
+                       .compares_identities = !chosen.grants};
+  return for_every_store(options.database, how, console,
+                         std::bind_front(examine_one_store, options));
 }
 
 }  // namespace postrider::cli

@@ -8,6 +8,7 @@
 #include "features/events/incident_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/status_view.hpp"
+#include "features/status/store_health.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -39,15 +40,24 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
 
 }  // namespace
 
-std::string overview_json(Monitor& monitor, const Session& session,
+std::string overview_json(const Monitor& monitor, StoreMonitor* store,
                           const admin::Principal& principal) {
-  const auto& settings = session.settings();
-  const auto snapshot = monitor.sampler().snapshot();
   Json json;
   json["principal"] = {{"name", principal.name}, {"role", to_string(principal.role)}};
+  if (store == nullptr) {
+    const auto error = monitor.discovery_error().value_or("");
+    json["stores"] = store_health_json(monitor);
+    json["discovery_error"] = error.empty() ? Json(nullptr) : Json(error);
+    json["reload_refused"] = monitor.reload_refused();
+    return printed(json);
+  }
+  const auto session = store->session();
+  const auto& settings = session->settings();
+  const auto snapshot = store->sampler().snapshot();
+  if (const auto failure = store->failure(); !failure.empty()) json["failure"] = failure;
   json["status"] = snapshot.sample ? sampled_status(*snapshot.sample, settings) : Json(nullptr);
   json["error"] = snapshot.error.empty() ? Json(nullptr) : Json(snapshot.error);
-  auto open_circuits = monitor.health().open_circuits();
+  auto open_circuits = store->health().open_circuits();
   if (snapshot.sample) {
     for (const auto& health : snapshot.sample->route_health)
       open_circuits.emplace(health.route, health.code);
@@ -69,9 +79,9 @@ std::string overview_json(Monitor& monitor, const Session& session,
   return printed(json);
 }
 
-std::string route_history_json(Monitor& monitor, const Session& /*session*/,
+std::string route_history_json(const Monitor& /*monitor*/, StoreMonitor* store,
                                const admin::Principal& /*principal*/) {
-  const auto history = monitor.sampler().snapshot().history;
+  const auto history = store->sampler().snapshot().history;
   std::set<std::string> routes;
   Json json{{"at", Json::array()}, {"routes", Json::object()}};
   for (const auto& trend : history) {

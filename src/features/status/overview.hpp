@@ -5,17 +5,17 @@
 #include <string>
 
 #include "admin/token.hpp"
-#include "cli/session.hpp"
 #include "daemon/monitor.hpp"
 
 namespace postrider::cli {
 
-/// What the dashboard follows. Blocking: as `Sampler::snapshot`.
-[[nodiscard]] std::string overview_json(Monitor& monitor, const Session& session,
+/// What the dashboard follows: one store, or else the list of them.
+/// Blocking: as `Sampler::snapshot`.
+[[nodiscard]] std::string overview_json(const Monitor& monitor, StoreMonitor* store,
                                         const admin::Principal& principal);
 
 /// Columns for the charts of each route. Blocking: as `Sampler::snapshot`.
-[[nodiscard]] std::string route_history_json(Monitor& monitor, const Session& session,
+[[nodiscard]] std::string route_history_json(const Monitor& monitor, StoreMonitor* store,
                                              const admin::Principal& principal);
 
 }  // namespace postrider::cli

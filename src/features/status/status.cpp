@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
-#include "cli/session.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
@@ -13,10 +13,10 @@
 #include "tables/tables.hpp"
 
 namespace postrider::cli {
+namespace {
 
-ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode show_store_status(const Call<StatusOptions>& options, const Session& session,
+                           Console& console) {
   const auto count = [&](const auto& operations) {
     constexpr std::int64_t exact_rows = 20'000;
     return options.flags.exact ? operations->status(std::nullopt, session.deadline())
@@ -56,6 +56,13 @@ ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   json["needs_relay"] = needs_relay(*status, routes);
   console.print(printed(json));
   return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
+  return for_every_store(options.database, {.json = options.flags.json}, console,
+                         std::bind_front(show_store_status, options));
 }
 
 }  // namespace postrider::cli

@@ -83,7 +83,7 @@ class WorkerRun {
         log_(runtime::log_options(session.settings(), session.settings().log_level,
                                   console.errors_are_terminal()),
              system_clock()),
-        monitor_(session.settings().metrics),
+        monitor_(session.settings().metrics, session.settings().store_name),
         runtime_(session, {log_, monitor_.metrics(), monitor_.health()}) {}
 
   ExitCode run() {

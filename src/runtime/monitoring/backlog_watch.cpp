@@ -39,7 +39,7 @@ std::shared_ptr<service::Service> backlog_watch_service(const config::Settings& 
   auto step = [&settings, &sampler, &telemetry, level = Severity::info,
                is_first = true](const service::Context& context) mutable {
     // The first count does not compete with the start of the process.
-    const auto sample = std::exchange(is_first, false) ? std::nullopt : sampler.snapshot().sample;
+    const auto sample = std::exchange(is_first, false) ? std::nullopt : sampler.latest().sample;
     if (sample) {
       const auto backlog = backlog_of(sample->status);
       const auto before = std::exchange(level, backlog_level(backlog, level, settings.alerts));

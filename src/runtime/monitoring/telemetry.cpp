@@ -98,6 +98,7 @@ void Telemetry::notice(const Notice& notice) {
 void Telemetry::alert(Severity severity, std::string_view kind, observe::Fields fields) {
   log_.write(severity, kind, fields);
   if (!alerts_) return;
+  fields = log_.with_store(std::move(fields));
   const auto now = system_clock().wall();
   // `text` is what the incoming webhooks of chats show.
   fields.emplace_back("text", format_line(observe::LineFormat::text, now, severity, kind, fields));

@@ -6,6 +6,7 @@ import sys
 
 from browser import SCREENS, Browser, Keys
 from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Client, Receiver, eventually
+from sharded import Sharded
 
 VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Schedules", "Inbox", "Sagas", "Audit", "Overview"]
 CODE_SAGA = """
@@ -38,7 +39,36 @@ ATTACKS = [escape + vector
                           '" data-x onfocus="alert(1)', "&lt;b data-x&gt;${alert(1)}")]
 
 
-class Dashboard(Browser):
+class Dashboard(Browser, Sharded):
+    def test_many_stores_are_listed_by_health_and_each_opens(self):
+        self.make_troubled_stores()
+        self.receiver.status = Receiver.REJECT
+        relay = self.start("relay", "--loop")
+        self.open(relay)
+        rows = "[...document.querySelectorAll('tbody tr')].map((row) => `${row.cells[0].innerText} ${row.cells[1].innerText}`)"
+        eventually(lambda: self.evaluate(rows) == ["delta down", "cedar warning", "birch paused", "acme ok"])
+        self.photograph("stores")
+
+        self.receiver.status = Receiver.ACCEPT
+        self.click("cedar")
+        self.see("Stores / cedar", "1 dead letter could not be delivered.")
+        self.photograph("one-of-many-stores")
+        self.go("Dead letters")
+        self.click(f"Select {relay.get('stores/cedar/dead').json[0]['id']}")
+        self.click("Retry 1 selected")
+        self.see("Store: cedar")
+        self.enter("Reason", "the receiver works again")
+        eventually(lambda: self.receiver.accepted)
+
+        self.go("Stores")
+        self.search("CED")
+        eventually(lambda: self.evaluate(rows) == ["cedar ok"])
+        self.click("Show all")
+        self.click("delta")
+        self.see("Stores / delta", "open the database")
+        self.browser.get(f"{relay.url}/?store=other")
+        self.see("There is no store of this name.")
+
     def test_an_outage_is_seen_and_dead_letters_are_retried_and_discarded(self):
         letter = self.make_dead_letters(2, payload='{"order":7}')[0]
         self.make_dead_letters(1, type="order.viewed")

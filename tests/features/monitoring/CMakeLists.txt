@@ -3,6 +3,7 @@ postrider_test_folder()
 
 postrider_python_tests(daemon_test Daemons)
 postrider_python_tests(backlog_test Backlogs)
+postrider_python_test(every_store_test.EveryStore)
 postrider_python_tests(metrics_test Metrics)
 postrider_python_tests(telemetry_test Telemetry)
 
@@ -10,9 +11,10 @@ postrider_python_test(on_call_test.Sqlite)
 postrider_python_test(on_call_test.TenMillionOnSqlite PART millions)
 set_tests_properties(on_call_test.TenMillionOnSqlite PROPERTIES TIMEOUT 1500)
 if(TARGET postrider_store_postgres)
+  postrider_python_test(every_store_test.OnPostgres)
   postrider_python_test(on_call_test.Postgres)
   postrider_python_test(on_call_test.TenMillionOnPostgres PART millions)
-  set_tests_properties(on_call_test.Postgres on_call_test.TenMillionOnPostgres
+  set_tests_properties(every_store_test.OnPostgres on_call_test.Postgres on_call_test.TenMillionOnPostgres
                        PROPERTIES FIXTURES_REQUIRED postgres)
   set_tests_properties(on_call_test.TenMillionOnPostgres PROPERTIES TIMEOUT 1500)
 endif()

@@ -10,9 +10,9 @@ RULES = SOURCE / "monitoring/alerts.yml"
 MANUAL = SOURCE / "docs/reference/metrics.md"
 
 
-def grafana_queries():
+def grafana_queries(store=".*"):
     panels = json.loads((SOURCE / "monitoring/grafana.json").read_text())["panels"]
-    return [target["expr"].replace("$job", "postrider").replace("$__rate_interval", "5m")
+    return [target["expr"].replace("$job", "postrider").replace("$store", store).replace("$__rate_interval", "5m")
             for panel in panels for target in panel["targets"]]
 
 

@@ -1,0 +1,203 @@
+#include "cli/every_store.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <thread>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "base/mutex.hpp"
+#include "base/text.hpp"
+#include "cli/json_text.hpp"
+#include "cli/store_list.hpp"
+#include "cli/table.hpp"
+#include "tables/store_identity.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// A few stores run at once, to spare a server that they share. While none of them ends, more are
+// started, so that stores that hang do not hold up the rest.
+constexpr std::size_t usual_store_threads = 4;
+constexpr std::size_t max_store_threads = 16;
+constexpr milliseconds store_patience{500};
+
+struct StoreResult {
+  ExitCode code = ExitCode::ok;
+  Transcript said;
+  std::string identity;
+};
+using StoreResults = std::map<std::string, StoreResult>;
+
+std::string result_words(ExitCode code) {
+  if (code == ExitCode::ok) return "ok";
+  return code == ExitCode::exceeded ? "problems found"
+                                    : fmt::format("failed ({})", static_cast<int>(code));
+}
+
+class StoreRound {
+ public:
+  StoreRound(const Session& all, const EveryStore& how, Console& console, const StoreWork& work)
+      : all_(all), how_(how), work_(work), console_(console) {}
+
+  StoreResults run(const std::set<std::string>& names) {
+    std::vector<std::jthread> threads;
+    const MutexLock lock(mutex_);
+    waiting_ = names;
+    while (results_.size() < names.size()) {
+      if (!waiting_.empty() && threads.size() < max_store_threads)
+        threads.emplace_back([this, total = names.size()] { serve(total); });
+      if (threads.size() >= usual_store_threads) await_standstill(names.size());
+    }
+    console_.end_progress();
+    return results_;
+  }
+
+ private:
+  /// Returns when all stores have ended, or when none has for a while.
+  void await_standstill(std::size_t total) POSTRIDER_REQUIRES(mutex_) {
+    for (auto ended = total; results_.size() < total && ended != results_.size();) {
+      ended = results_.size();
+      if (!running_.empty()) console_.progress("waiting for " + *running_.begin());
+      changed_.wait_for(mutex_, store_patience);
+    }
+  }
+
+  std::optional<std::string> take() {
+    const MutexLock lock(mutex_);
+    if (waiting_.empty()) return std::nullopt;
+    return *running_.insert(waiting_.extract(waiting_.begin())).position;
+  }
+
+  void serve(std::size_t total) {
+    while (const auto name = take()) {
+      const auto result = visit(*name);
+      note(*name, result.said.complaints);
+      const MutexLock lock(mutex_);
+      running_.erase(*name);
+      results_[*name] = result;
+      console_.note(fmt::format("[{}/{}] {}: {}\n", results_.size(), total, *name,
+                                result_words(result.code)));
+      changed_.notify_all();
+    }
+  }
+
+  StoreResult visit(const std::string& name) {
+    StoreResult result;
+    Console own(result.said, console_, [&](std::string_view text) { note(name, text); });
+    // The admin API never looks up the secrets of routes.
+    const auto needs = all_.options().inherited != nullptr ? Needs::store_in_daemon : how_.needs;
+    Session session(all_.options());
+    const auto failed = session.open_store(all_, name, needs, own);
+    result.code = failed ? *failed : work_(session, own);
+    if (how_.compares_identities && result.code <= ExitCode::exceeded) {
+      auto tables = tables_of(session);
+      if (const auto read = read_store_identity(tables); read && *read)
+        result.identity = (*read)->id;
+    }
+    return result;
+  }
+
+  void note(const std::string& name, std::string_view text) {
+    constexpr std::string_view program = "postrider: ";
+    const MutexLock lock(mutex_);
+    for (auto& line : split(text, '\n')) {
+      if (line.starts_with(program)) line.erase(0, program.size());
+      if (!line.empty()) console_.note(fmt::format("{}store {}: {}\n", program, name, line));
+    }
+  }
+
+  const Session& all_;
+  const EveryStore& how_;
+  const StoreWork& work_;
+  Mutex mutex_;
+  Condition changed_;
+  Console& console_;  ///< Writing to it needs the mutex.
+  std::set<std::string> waiting_ POSTRIDER_GUARDED_BY(mutex_);
+  std::set<std::string> running_ POSTRIDER_GUARDED_BY(mutex_);
+  StoreResults results_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+void report_equal_identities(StoreResults& results, Console& console) {
+  std::map<std::string, std::string> owners;
+  for (auto& [name, result] : results) {
+    const auto [owner, is_first] = owners.emplace(result.identity, name);
+    if (is_first || result.identity.empty()) continue;
+    result.code = ExitCode::exceeded;
+    result.said.complaints = fmt::format(
+        "it has the same identity as the store {}, so a relay serves only one of them. If one is a "
+        "copy, run `postrider identity renew` on it. Otherwise, remove one of the names.",
+        owner->second);
+    console.complain("store " + name, result.said.complaints);
+  }
+}
+
+std::string results_text(const StoreResults& results, const Console& console) {
+  std::string text;
+  std::map<ExitCode, std::vector<std::string>, std::greater<>> names;
+  for (const auto& [name, result] : results) {
+    names[result.code].push_back(name);
+    if (result.said.output.empty()) continue;
+    text += console.styled(Style::bold, "== " + name + " ==") + "\n" + result.said.output + "\n";
+  }
+  text += fmt::format("ok: {} of {}\n", names[ExitCode::ok].size(),
+                      counted(std::ssize(results), "store"));
+  names.erase(ExitCode::ok);
+  for (const auto& [code, stores] : names) {
+    text += fmt::format("{}: {}\n", console.styled(Style::red, result_words(code)),
+                        fmt::join(stores, ", "));
+  }
+  return text;
+}
+
+std::string results_json(const StoreResults& results, ExitCode worst, const std::string& unlisted) {
+  using Document = nlohmann::ordered_json;
+  const auto or_null = [](const std::string& text) {
+    return text.empty() ? Document() : Document(text);
+  };
+  Document json{{"ok", worst == ExitCode::ok},
+                {"discovery_error", or_null(unlisted)},
+                {"stores", Document::array()}};
+  for (const auto& [name, result] : results) {
+    const auto own = Document::parse(result.said.output, nullptr, false);
+    json["stores"].push_back({{"store", name},
+                              {"exit_code", static_cast<int>(result.code)},
+                              {"error", or_null(result.said.complaints)},
+                              {"result", own.is_discarded() ? Document() : own}});
+  }
+  return printed(json);
+}
+
+}  // namespace
+
+ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how, Console& console,
+                         const StoreWork& work) {
+  Session session(database);
+  if (const auto failed = session.load(how.needs, console, how.overrides)) return *failed;
+  if (!session.has_many_stores()) {
+    const auto failed = session.open_loaded(how.needs, console);
+    return failed ? *failed : work(session, console);
+  }
+  const auto list = list_stores(session);
+  auto worst = list.skipped.empty() ? ExitCode::ok : ExitCode::data;
+  if (list.failure) worst = exit_code_of(list.failure->code);
+  const auto unlisted =
+      list.failure ? list.failure->message : fmt::format("{}", fmt::join(list.skipped, " "));
+  if (!unlisted.empty()) console.complain("stores.query", harmless(unlisted));
+  auto results = StoreRound(session, how, console, work).run(list.names);
+  report_equal_identities(results, console);
+  for (const auto& [name, result] : results)
+    worst = std::max(worst, result.code);
+  const bool is_taken = how.output_is_taken != nullptr && *how.output_is_taken;
+  const auto say = is_taken ? &Console::note : &Console::print;
+  (console.*say)(how.json ? results_json(results, worst, unlisted)
+                          : results_text(results, console) +
+                                (unlisted.empty() ? "" : "The list of stores is incomplete.\n"));
+  // The API would answer an error without the results of the other stores.
+  return database.inherited != nullptr ? ExitCode::ok : worst;
+}
+
+}  // namespace postrider::cli

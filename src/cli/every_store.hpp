@@ -1,0 +1,29 @@
+#pragma once
+/// \file
+/// Runs a command on each store of the configuration.
+
+#include <atomic>
+#include <functional>
+#include <vector>
+
+#include "cli/session.hpp"
+
+namespace postrider::cli {
+
+struct EveryStore {
+  Needs needs = Needs::store;
+  bool json = false;                 ///< The work prints one JSON document.
+  bool compares_identities = false;  ///< Stores with the same identity get the exit code 1.
+  std::vector<config::Override> overrides = {};
+  /// If the work sets this, the results go to standard error.
+  const std::atomic<bool>* output_is_taken = nullptr;
+};
+
+using StoreWork = std::function<ExitCode(const Session& session, Console& console)>;
+
+/// With one store, this only opens it and calls `work`. With many, it calls `work` on several
+/// threads, reports progress, prints the results by name, and returns the highest exit code.
+[[nodiscard]] ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
+                                       Console& console, const StoreWork& work);
+
+}  // namespace postrider::cli
