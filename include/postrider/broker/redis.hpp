@@ -11,6 +11,7 @@ namespace postrider {
 struct RedisConnectionOptions {
   /// redis://user:password@host:port/database. Of several servers (host:port,host:port) one that is
   /// a primary is used. rediss:// uses TLS, and verifies the certificate chain and the host name.
+  /// One node of a Redis Cluster is enough to find the others.
   ///
   /// With redis+sentinel://user:password@host:port,host:port/name/database, or rediss+sentinel://,
   /// the servers are Sentinels, which are asked for the primary of that name.

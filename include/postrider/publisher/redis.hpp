@@ -27,7 +27,7 @@ struct RedisOptions : RedisConnectionOptions {
   milliseconds replica_timeout{1'000};  ///< after it the entry is `unknown`; 100 ms to 10 min
   FormatOptions format;
   std::size_t window = 1000;
-  /// Behind Sentinel, an entry is confirmed only when every replica that is in sync has it.
+  /// Behind Sentinel or in a cluster, an entry is confirmed only when every replica in sync has it.
   bool wait_for_all_replicas = true;
 };
 

@@ -17,7 +17,7 @@
 
 namespace postrider::publisher {
 
-/// One connection. It never reconnects. Thread safety: one thread at a time.
+/// One connection, or those to one cluster. Thread safety: one thread at a time.
 class Pipeline {
  public:
   virtual ~Pipeline() = default;
@@ -25,8 +25,8 @@ class Pipeline {
   /// Errors: this message did not leave. A broken connection is for `exchange` to report.
   virtual Result<void> send(const Message& message) = 0;
 
-  /// What is sent until `end_run` arrives as a whole or not at all. False if it cannot promise
-  /// that.
+  /// Nothing that is sent until `end_run` arrives without all that was sent before it. False if it
+  /// cannot promise that.
   [[nodiscard]] virtual bool begin_run() { return false; }
   virtual void end_run() {}
 

@@ -2,6 +2,7 @@
 /// \file
 /// scheme://[[user]:password@]host[:port][,host[:port]…][/path]
 
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,7 +18,7 @@ namespace postrider::broker {
 struct ServerAddress {
   std::string host;  ///< without the brackets of IPv6
   std::uint16_t port = 0;
-  friend bool operator==(const ServerAddress&, const ServerAddress&) = default;
+  friend auto operator<=>(const ServerAddress&, const ServerAddress&) = default;
 };
 
 struct ServerUrl {

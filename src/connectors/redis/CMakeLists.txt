@@ -5,6 +5,7 @@ endif()
 
 postrider_library(broker_redis
   SOURCES
+    redis_cluster.hpp redis_cluster.cpp
     redis_connection.hpp redis_connection.cpp
     redis_errors.hpp redis_errors.cpp
     redis_login.hpp redis_login.cpp
@@ -14,7 +15,10 @@ postrider_library(broker_redis
   PRIVATE_DEPENDS postrider_dep_hiredis postrider_dep_openssl)
 
 postrider_library(publisher_redis
-  SOURCES redis_publisher.cpp replica_gate.hpp replica_gate.cpp
+  SOURCES
+    cluster_pipeline.hpp cluster_pipeline.cpp
+    redis_publisher.cpp
+    replica_gate.hpp replica_gate.cpp
   DEPENDS base values broker_redis publisher_common)
 
 postrider_library(consumer_redis

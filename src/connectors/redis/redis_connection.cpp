@@ -136,6 +136,7 @@ Result<Connection> Connection::open(const broker::ServerAddress& address, millis
     auto& context = *connection.context_;
     if (context.err == 0 && redisEnableKeepAlive(&context) == REDIS_OK) {
       (void)::fcntl(context.fd, F_SETFD, FD_CLOEXEC);  // Cannot fail on an open descriptor.
+      connection.address_ = address;
       return connection;
     }
     why = context.errstr;
@@ -148,18 +149,26 @@ void Connection::use_tls(TlsSession session) {
 }
 
 void Connection::append(const Command& command) {
-  command.write_to(tls_ ? unencrypted_ : output_);
-  ++unanswered_;
+  auto& buffer = tls_ ? unencrypted_ : output_;
+  if (asking_) {
+    Command{"ASKING"}.write_to(buffer);
+    unanswered_.push_back(false);
+  }
+  command.write_to(buffer);
+  unanswered_.push_back(true);
   // Redis works while we encode.
   if (unencrypted_.size() + output_.size() - written_ >= read_bytes) write();
 }
 
-Result<void> Connection::exchange(std::vector<Reply>& replies, const Bell* bell,
-                                  milliseconds patience) {
+pollfd Connection::flush() {
   write();
   const short events = output_.empty() ? POLLIN : POLLIN | POLLOUT;
-  std::array waiting{pollfd{context_->fd, events, 0},
-                     pollfd{bell != nullptr ? bell->descriptor() : -1, POLLIN, 0}};
+  return {context_->fd, events, 0};
+}
+
+Result<void> Connection::exchange(std::vector<Reply>& replies, const Bell* bell,
+                                  milliseconds patience) {
+  std::array waiting{flush(), pollfd{bell != nullptr ? bell->descriptor() : -1, POLLIN, 0}};
   if (patience.count() > 0) {
     (void)::poll(waiting.data(), waiting.size(), static_cast<int>(patience.count()));
   }
@@ -167,14 +176,19 @@ Result<void> Connection::exchange(std::vector<Reply>& replies, const Bell* bell,
 }
 
 Result<Reply> Connection::call(const Command& command, Deadline deadline) {
+  auto reply = round_trip(command, deadline);
+  if (reply && reply->kind == Reply::Kind::error) return find_error(reply->text).error("redis");
+  return reply;
+}
+
+Result<Reply> Connection::round_trip(const Command& command, Deadline deadline) {
   append(command);
   std::vector<Reply> replies;
   do {
     if (auto alive = exchange(replies, nullptr, deadline.remaining()); !alive) return alive.error();
   } while (replies.empty() && !deadline.passed());
   if (replies.empty()) return timeout_error();
-  if (replies[0].kind != Reply::Kind::error) return std::move(replies[0]);
-  return find_error(replies[0].text).error("redis");
+  return std::move(replies[0]);
 }
 
 // A failure is left for `read` to find, after the replies that came before it.
@@ -211,9 +225,9 @@ Result<void> Connection::parse(std::string_view bytes, std::vector<Reply>& repli
     if (redisReaderGetReply(context_->reader, &native) != REDIS_OK) return protocol_error();
     if (native == nullptr) return {};
     const std::unique_ptr<void, void (*)(void*)> owner(native, freeReplyObject);
-    if (unanswered_ == 0) return protocol_error();
-    --unanswered_;
-    replies.push_back(copy_of(*static_cast<const redisReply*>(native)));
+    if (unanswered_.empty()) return protocol_error();
+    if (unanswered_.front()) replies.push_back(copy_of(*static_cast<const redisReply*>(native)));
+    unanswered_.pop_front();
   }
 }
 

@@ -4,8 +4,11 @@
 /// because its own write raises SIGPIPE, its read cannot be woken, and its encoder spends a sprintf
 /// on each word, a sixth of a draining relay's time.
 
+#include <poll.h>
+
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <initializer_list>
 #include <memory>
 #include <optional>
@@ -64,8 +67,17 @@ class Connection {
   /// Requires: no command was appended yet.
   void use_tls(TlsSession session);
 
+  [[nodiscard]] const broker::ServerAddress& address() const noexcept { return address_; }
+  /// Whether the login has found a node of a cluster.
+  [[nodiscard]] bool in_cluster() const noexcept { return in_cluster_; }
+  void set_in_cluster() noexcept { in_cluster_ = true; }
+  /// While this is set, ASKING precedes each command. Its replies are dropped.
+  void set_asking(bool asking) noexcept { asking_ = asking; }
+
   /// Buffers a copy of `command`.
   void append(const Command& command);
+  /// Writes what the socket takes, and returns what to wait for before the next `exchange`.
+  [[nodiscard]] pollfd flush();
 
   /// Writes what the socket takes and appends the replies that have come, in the order of their
   /// commands and never more than those.
@@ -77,6 +89,8 @@ class Connection {
 
   /// One round trip. Requires: no reply is outstanding. Errors: an error reply is one, too.
   [[nodiscard]] Result<Reply> call(const Command& command, Deadline deadline);
+  /// Like `call`, but an error reply is returned as a reply.
+  [[nodiscard]] Result<Reply> round_trip(const Command& command, Deadline deadline);
 
  private:
   explicit Connection(redisContext* context);
@@ -86,10 +100,13 @@ class Connection {
 
   std::unique_ptr<redisContext, void (*)(redisContext*)> context_;
   std::optional<TlsSession> tls_;
-  std::string unencrypted_;  // commands that `tls_` has not taken yet
-  std::string output_;       // bytes for the socket
-  std::size_t written_ = 0;  // bytes of `output_`
-  std::size_t unanswered_ = 0;
+  std::string unencrypted_;      // commands that `tls_` has not taken yet
+  std::string output_;           // bytes for the socket
+  std::size_t written_ = 0;      // bytes of `output_`
+  std::deque<bool> unanswered_;  // For each command, this says whether its reply is wanted.
+  broker::ServerAddress address_;
+  bool in_cluster_ = false;
+  bool asking_ = false;
 };
 
 /// For a reply that did not come.

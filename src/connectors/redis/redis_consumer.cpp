@@ -73,8 +73,12 @@ pull::Entry entry_of(const Reply& reply, const std::string& stream, bool redeliv
 
 class GroupMember final : public pull::Subscription {
  public:
-  GroupMember(RedisConsumerOptions options, std::string name, Connection connection)
-      : options_(std::move(options)), name_(std::move(name)), connection_(std::move(connection)) {}
+  GroupMember(RedisConsumerOptions options, std::string name, std::shared_ptr<KnownNodes> nodes,
+              Connection connection)
+      : options_(std::move(options)),
+        name_(std::move(name)),
+        nodes_(std::move(nodes)),
+        connection_(std::move(connection)) {}
 
   /// Makes what this member holds, also from an earlier connection, free for anybody to claim.
   Result<void> release(Deadline deadline) {
@@ -103,7 +107,7 @@ class GroupMember final : public pull::Subscription {
     Command command{"XACK", options_.stream, options_.group};
     for (const auto& handle : handles)
       command.add({handle});
-    if (auto reply = connection_.call(command, deadline); !reply) return reply.error();
+    if (auto reply = call(command, deadline); !reply) return reply.error();
     return {};
   }
 
@@ -121,7 +125,7 @@ class GroupMember final : public pull::Subscription {
     while (blocked_) {
       if (auto waited = wait(nullptr, idle_block); !waited) return waited.error();
     }
-    const auto groups = connection_.call({"XINFO", "GROUPS", options_.stream}, deadline);
+    const auto groups = call({"XINFO", "GROUPS", options_.stream}, deadline);
     if (!groups) return groups.error();
     for (const auto& group : groups->elements) {
       if (group.field("name").text == options_.group &&
@@ -137,6 +141,11 @@ class GroupMember final : public pull::Subscription {
   }
 
  private:
+  // The group and its pending entries migrate with the stream, so the member keeps what it holds.
+  Result<Reply> call(const Command& command, Deadline deadline) {
+    return call_owner(options_, *nodes_, connection_, command, deadline);
+  }
+
   Result<Reply> run(std::string_view script, milliseconds idle, std::size_t count,
                     Deadline deadline, const std::vector<pull::Handle>& held = {}) {
     Command command{"EVAL", script, "1", options_.stream, options_.group, name_};
@@ -144,7 +153,7 @@ class GroupMember final : public pull::Subscription {
                  options_.ordered ? "ordered" : "shared"});
     for (const auto& handle : held)
       command.add({handle});
-    return connection_.call(command, deadline);
+    return call(command, deadline);
   }
 
   Result<pull::Fetched> read(std::size_t count) {
@@ -171,23 +180,27 @@ class GroupMember final : public pull::Subscription {
     if (replies.empty())
       return blocked_ && unblocked_by_.passed() ? timeout_error() : Result<void>();
     blocked_ = false;
+    if (parse_redirection(replies[0].text, connection_.address())) return {};  // `read` follows it.
     if (replies[0].kind == Reply::Kind::error) return find_error(replies[0].text).error("redis");
     return {};
   }
 
   const RedisConsumerOptions options_;
   const std::string name_;
+  const std::shared_ptr<KnownNodes> nodes_;
   Connection connection_;
   bool blocked_ = false;  // only while nothing is held
   Deadline unblocked_by_ = Deadline::after({});
 };
 
 Result<std::unique_ptr<pull::Subscription>> join(const RedisConsumerOptions& options,
-                                                 const std::string& name, std::size_t turn) {
+                                                 const std::string& name,
+                                                 const std::shared_ptr<KnownNodes>& nodes,
+                                                 std::size_t turn) {
   if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
-  auto connection = connect_to_primary(options, turn);
+  auto connection = connect_to_primary(options, *nodes, turn);
   if (!connection) return connection.error();
-  auto member = std::make_unique<GroupMember>(options, name, std::move(connection).value());
+  auto member = std::make_unique<GroupMember>(options, name, nodes, std::move(connection).value());
   const auto released = member->release(Deadline::after(options.connect_timeout));
   if (!released) return released.error();
   return {std::move(member)};
@@ -208,7 +221,8 @@ std::unique_ptr<Consumer> make_redis_consumer(RedisConsumerOptions options) {
   const ConsumerTraits traits{"redis", options.claim_after / redis::reports_per_claim,
                               "redis:" + options.stream};
   const auto name = "postrider-" + std::to_string(system_random()->next());
-  return pull::make_consumer(traits, std::bind_front(redis::join, std::move(options), name));
+  return pull::make_consumer(traits, std::bind_front(redis::join, std::move(options), name,
+                                                     std::make_shared<redis::KnownNodes>()));
 }
 
 }  // namespace postrider

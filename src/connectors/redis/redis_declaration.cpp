@@ -23,8 +23,8 @@ void bind_redis_keys(KeyBinder& keys, RedisOptions& redis) {
   keys.duration("replica_timeout", redis.replica_timeout, 100ms, 10min,
                 "How long to wait for those replicas.");
   keys.boolean("wait_for_all_replicas", redis.wait_for_all_replicas,
-               "With Sentinel, whether an entry counts as delivered only when every replica that "
-               "is in sync has it. Without this, a failover can lose events.");
+               "With Sentinel or in a cluster, whether an entry counts as delivered only when "
+               "every replica that is in sync has it. Without this, a failover can lose events.");
   keys.ca_file(redis.ca_file);
   keys.client_certificate(redis.certificate_file, redis.key_file);
   keys.text("sentinel_username", redis.sentinel_username, 1024,

@@ -1,5 +1,6 @@
 #include "connectors/redis/redis_errors.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace postrider::redis {
@@ -14,7 +15,8 @@ constexpr ErrorRow bad_login{auth_failed, stop, "auth_failed",
 constexpr ErrorRow not_ready{unavailable, retry, "not_ready",
                              "Redis is loading, busy or failing over; wait, or see its log."};
 constexpr ErrorRow moved{primary_not_writable, retry, "moved",
-                         "Another node of the cluster has this stream; list all nodes in the URL."};
+                         "The stream is moving to another node; if this lasts, allow the user "
+                         "ASKING, and run redis-cli --cluster check."};
 constexpr ErrorRow over_quota{
     unavailable, retry, "quota_exceeded",
     "The account has used up a quota of its provider; raise it, or wait."};
@@ -44,7 +46,7 @@ constexpr std::array table{
          "Redis has fewer replicas than min-replicas-to-write; bring them back."}},
     Row{"READONLY ",
         {primary_not_writable, retry, "read_only",
-         "This Redis is a replica; wait for Sentinel, or list the primary in a redis:// URL."}},
+         "This Redis is a replica; wait for the failover, or list the primary in a redis:// URL."}},
     Row{"MOVED ", moved},
     Row{"ASK ", moved},
     Row{"LOADING ", not_ready},
@@ -85,9 +87,23 @@ const ErrorRow& find_error(std::string_view reply) {
   return unlisted;
 }
 
+bool is_outage_of_server(const Outcome& outcome) {
+  return outcome.kind == OutcomeKind::unavailable &&
+         (outcome.code == to_string(primary_not_writable) ||
+          std::ranges::any_of(table, [&](const Row& row) {
+            return row.meaning.disposition == retry && row.meaning.reason == outcome.code;
+          }));
+}
+
+Error too_few_replicas() {
+  return {unavailable, retry,
+          "A node has fewer replicas in sync than `replicas` demands; bring them back.", "redis",
+          ""};
+}
+
 Error failover_error() {
   return {primary_not_writable, retry,
-          "Another server is a primary too, or does not answer; wait for Sentinel, or see its log.",
+          "Another server is a primary too, or does not answer; wait for the failover to end.",
           "redis", ""};
 }
 

@@ -16,6 +16,12 @@ namespace postrider::redis {
   return code == ErrorCode::permission_denied || code == ErrorCode::unsupported;
 }
 
+/// Whether the server as a whole has not taken a message, so that its stream is not at fault.
+[[nodiscard]] bool is_outage_of_server(const Outcome& outcome);
+
+/// For a node that has fewer replicas in sync than the route demands.
+[[nodiscard]] Error too_few_replicas();
+
 /// For a primary that Sentinel may have replaced.
 [[nodiscard]] Error failover_error();
 

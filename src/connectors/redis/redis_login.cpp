@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/try.hpp"
 #include "connectors/common/option_checks.hpp"
 #include "connectors/redis/redis_errors.hpp"
 
@@ -57,11 +58,11 @@ broker::ServerAddress address_from(const Reply& host, const Reply& port) {
 /// Connects to the servers of one URL.
 class Connector {
  public:
-  /// Ownership: both must outlive it.
-  Connector(const RedisConnectionOptions& options, const RedisUrl& url)
-      : options_(options), url_(url) {}
+  /// Ownership: the arguments must outlive it.
+  Connector(const RedisConnectionOptions& options, const RedisUrl& url, KnownNodes* nodes = nullptr)
+      : options_(options), url_(url), nodes_(nodes) {}
 
-  /// `server` is one of the URL.
+  /// `server` is one of the URL, or a node of its cluster.
   Result<Connection> connect_through(const broker::ServerAddress& server) const {
     if (url_.primary_name.empty()) return log_in(server);
     const auto primary = ask_sentinel(server);
@@ -102,6 +103,7 @@ class Connector {
 
   const RedisConnectionOptions& options_;
   const RedisUrl& url_;
+  KnownNodes* nodes_;
 };
 
 Result<Connection> Connector::log_in(const broker::ServerAddress& server) const {
@@ -119,6 +121,12 @@ Result<Connection> Connector::log_in(const broker::ServerAddress& server) const 
   if (!hello) return with_tls_advice(hello.error());
   if (hello->field("mode").text == "sentinel") {
     return misconfigured("This server is a Sentinel; write redis+sentinel://HOST/PRIMARY_NAME.");
+  }
+  if (hello->field("mode").text == "cluster" && nodes_ != nullptr) {
+    connection->set_in_cluster();
+    // A user who may not list the nodes can still follow redirections.
+    const auto shards = POSTRIDER_TRY(connection->round_trip({"CLUSTER", "SHARDS"}, deadline));
+    nodes_->learn(shards, server, url_.tls);
   }
   // A Sentinel's answer can be out of date, so the role is checked in that case too.
   if (hello->field("role").text != "master") return find_error("READONLY ").error("redis");
@@ -231,19 +239,55 @@ std::vector<std::string> faults_of(const RedisConnectionOptions& options) {
   return faults;
 }
 
-Result<Connection> connect_to_primary(const RedisConnectionOptions& options, std::size_t turn) {
+std::vector<broker::ServerAddress> servers_of(const RedisConnectionOptions& options,
+                                              KnownNodes& nodes) {
+  return nodes.after(parse_url(options.url)->servers);
+}
+
+Result<Connection> connect_to_primary(const RedisConnectionOptions& options, KnownNodes& nodes,
+                                      std::size_t turn) {
   const auto url = parse_url(options.url);
   if (!url) return url.error();
-  const Connector connector(options, *url);
+  const Connector connector(options, *url, &nodes);
+  auto servers = nodes.after(url->servers);
+  const auto known = servers.size();
   Error failure;
-  for (std::size_t i = 0; i < url->servers.size(); ++i) {
-    auto connection = connector.connect_through(url->servers[(turn + i) % url->servers.size()]);
+  for (std::size_t i = 0; i < servers.size(); ++i) {
+    auto connection = connector.connect_through(servers[i < known ? (turn + i) % known : i]);
     if (connection) return connection;
+    if (i < known) servers = nodes.after(std::move(servers));  // A replica names the primaries.
     if (i == 0 || failure.disposition != Disposition::stop) failure = connection.error();
   }
   // No message was sent, so none is in doubt or at fault.
   if (failure.disposition != Disposition::stop) failure.disposition = Disposition::retry;
   return failure;
+}
+
+Result<Connection> connect_to_node(const RedisConnectionOptions& options, KnownNodes& nodes,
+                                   const broker::ServerAddress& node) {
+  const auto url = POSTRIDER_TRY(parse_url(options.url));
+  auto connection = Connector(options, url, &nodes).connect_through(node);
+  if (connection) return connection;
+  auto error = std::move(connection).error();
+  error.disposition = Disposition::retry;
+  error.message =
+      "Cluster node " + node.host + ':' + std::to_string(node.port) + ": " + error.message;
+  return error;
+}
+
+Result<Reply> call_owner(const RedisConnectionOptions& options, KnownNodes& nodes,
+                         Connection& connection, const Command& command, Deadline deadline) {
+  for (std::size_t hops = 0;; ++hops) {
+    auto reply = connection.round_trip(command, deadline);
+    if (!reply || reply->kind != Reply::Kind::error) return reply;
+    const auto redirection = parse_redirection(reply->text, connection.address());
+    if (!redirection || !connection.in_cluster() || hops == max_redirections)
+      return find_error(reply->text).error("redis");
+    auto hurried = options;
+    hurried.connect_timeout = std::min(options.connect_timeout, deadline.remaining());
+    connection = POSTRIDER_TRY(connect_to_node(hurried, nodes, redirection->node));
+    connection.set_asking(redirection->asking);
+  }
 }
 
 bool uses_sentinel(const RedisConnectionOptions& options) {

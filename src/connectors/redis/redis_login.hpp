@@ -8,6 +8,7 @@
 
 #include <postrider/broker/redis.hpp>
 
+#include "connectors/redis/redis_cluster.hpp"
 #include "connectors/redis/redis_connection.hpp"
 #include "connectors/redis/redis_replication.hpp"
 
@@ -15,13 +16,28 @@ namespace postrider::redis {
 
 [[nodiscard]] std::vector<std::string> faults_of(const RedisConnectionOptions& options);
 
-/// Tries each server of the URL once, beginning with number `turn` (modulo their count). If they
-/// are Sentinels, each is asked for the primary.
+/// Returns the servers of the URL, and then the other known nodes. Requires: the URL is valid.
+[[nodiscard]] std::vector<broker::ServerAddress> servers_of(const RedisConnectionOptions& options,
+                                                            KnownNodes& nodes);
+
+/// Tries each of those servers once, beginning with number `turn` (modulo their count). If they
+/// are Sentinels, each is asked for the primary. Each login to a cluster updates `nodes`.
 ///
 /// Blocking: resolves names without a deadline.
 /// Errors: one that needs a person if any server gave one, else that of the last.
 [[nodiscard]] Result<Connection> connect_to_primary(const RedisConnectionOptions& options,
-                                                    std::size_t turn);
+                                                    KnownNodes& nodes, std::size_t turn);
+
+/// Logs in to one primary of a cluster. Errors: each is an outage, and names the node.
+[[nodiscard]] Result<Connection> connect_to_node(const RedisConnectionOptions& options,
+                                                 KnownNodes& nodes,
+                                                 const broker::ServerAddress& node);
+
+/// Like `Connection::call`, but a cluster's redirection replaces `connection` with one to the node
+/// that has the key. Requires: all commands on `connection` have the same key.
+[[nodiscard]] Result<Reply> call_owner(const RedisConnectionOptions& options, KnownNodes& nodes,
+                                       Connection& connection, const Command& command,
+                                       Deadline deadline);
 
 /// Whether the servers of the URL are Sentinels.
 [[nodiscard]] bool uses_sentinel(const RedisConnectionOptions& options);

@@ -11,10 +11,12 @@
 #include <postrider/route.hpp>
 
 #include "base/check_warning.hpp"
+#include "base/try.hpp"
 #include "connectors/common/address_check.hpp"
 #include "connectors/common/envelope.hpp"
 #include "connectors/common/option_checks.hpp"
 #include "connectors/common/pipeline.hpp"
+#include "connectors/redis/cluster_pipeline.hpp"
 #include "connectors/redis/redis_errors.hpp"
 #include "connectors/redis/redis_login.hpp"
 #include "connectors/redis/replica_gate.hpp"
@@ -54,7 +56,7 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
   return {};
 }
 
-class RedisPipeline final : public publisher::Pipeline {
+class RedisPipeline final : public NodePipeline {
  public:
   RedisPipeline(const RedisOptions& options, Connection connection, ReplicaGate gate)
       : options_(options),
@@ -63,6 +65,16 @@ class RedisPipeline final : public publisher::Pipeline {
         gate_(std::move(gate)) {}
 
   Result<void> send(const Message& message) override;
+  Result<void> send_asking(const Message& message) override {
+    connection_.set_asking(true);
+    auto sent = send(message);
+    connection_.set_asking(false);
+    return sent;
+  }
+  pollfd flush() override {
+    ask_for_replicas();
+    return connection_.flush();
+  }
   bool begin_run() override;
   void end_run() override;
   Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
@@ -161,7 +173,8 @@ Result<void> RedisPipeline::exchange(std::vector<MessageOutcome>& answers, const
 
 Result<std::string> RedisPipeline::check(const Event* event, Deadline deadline) {
   const auto look_up = [&](const std::string& key) -> Result<std::string> {
-    const auto type = connection_.call({"TYPE", key}, deadline);
+    KnownNodes nodes;
+    const auto type = call_owner(options_, nodes, connection_, {"TYPE", key}, deadline);
     if (!type) return type.error();
     if (type->text == "stream") return "The stream " + key + " exists.";
     if (type->text != "none") return find_error("WRONGTYPE ").error("redis");
@@ -189,7 +202,8 @@ std::string RedisPipeline::failover_risk(Deadline deadline) {
   const auto replicas = info ? parse_replication(info->text).attached.size() : 0;
   if (replicas <= options_.replicas) return {};
   return "A failover can lose confirmed events. Set replicas = " + std::to_string(replicas) +
-         ", or connect through Sentinel.";
+         (connection_.in_cluster() ? ", or use wait_for_all_replicas, and allow the user WAIT."
+                                   : ", or connect through Sentinel.");
 }
 
 void RedisPipeline::ask_for_replicas() {
@@ -216,8 +230,13 @@ Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
                                 "MKSTREAM, or set create_stream.");
   }
   const auto& row = find_error(reply.text);
-  if (row.code == ErrorCode::primary_not_writable) wrong_server_ = row.error("redis");
-  return row.outcome();
+  auto outcome = row.outcome();
+  if (connection_.in_cluster() && parse_redirection(reply.text, connection_.address())) {
+    outcome.excerpt = reply.text;
+  } else if (row.code == ErrorCode::primary_not_writable) {
+    wrong_server_ = row.error("redis");
+  }
+  return outcome;
 }
 
 void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answers) {
@@ -236,7 +255,7 @@ void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answer
   } else if (command == Sent::queued_add && reply.text == "QUEUED") {
     queued_.push_back(attempt);
   } else if (command != Sent::multi) {
-    if (command == Sent::queued_add) run_refusal_ = find_error(reply.text).outcome();
+    if (command == Sent::queued_add) run_refusal_ = outcome_of_add(reply);
     take_add(attempt, reply, answers);
   }
 }
@@ -284,15 +303,19 @@ bool may_be_demoted(const RedisOptions& options, std::string_view info) {
           info.find("repl_backlog_active:1") != std::string_view::npos);
 }
 
-/// Returns the state of a primary that Sentinel has not replaced, or nothing if it is not watched.
+/// Returns the state of a primary that has not been replaced, or nothing if it is not watched.
 /// `check` warns where that is for lack of a permission.
 Result<std::optional<Replication>> watch_primary(const RedisOptions& options, std::size_t turn,
                                                  Connection& connection) {
   const std::optional<Replication> unwatched;
-  if (!options.wait_for_all_replicas || !uses_sentinel(options)) return unwatched;
+  if (!options.wait_for_all_replicas || !(connection.in_cluster() || uses_sentinel(options)))
+    return unwatched;
   const auto info =
       connection.call(replication_command(), Deadline::after(options.connect_timeout));
   auto state = parse_replication(info ? info->text : "");
+  // A replaced node redirects, so no other one is asked. A proxy may hide the replication.
+  if (connection.in_cluster() && (info || info.error().disposition != Disposition::retry))
+    return state.is_primary ? std::optional(std::move(state)) : unwatched;
   const auto checked = info ? check_not_replaced(options, turn, state) : Result<void>(info.error());
   if (checked) return std::optional(std::move(state));
   if (is_withheld(checked.error().code)) return unwatched;
@@ -301,19 +324,38 @@ Result<std::optional<Replication>> watch_primary(const RedisOptions& options, st
   return error;
 }
 
-Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& options,
-                                                           std::size_t turn) {
-  if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
-  auto connection = connect_to_primary(options, turn);
+Result<std::unique_ptr<NodePipeline>> pipeline_on(Result<Connection> connection,
+                                                  const RedisOptions& options, std::size_t turn) {
   if (!connection) return connection.error();
   const auto reply = connection->call({"INFO"}, Deadline::after(options.connect_timeout));
   if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
   const auto info = reply ? std::string_view(reply->text) : std::string_view();
   if (auto safe = refuse_eviction(info); !safe) return safe.error();
+  if (const auto state = parse_replication(info); connection->in_cluster() && state.is_primary &&
+                                                  std::cmp_less(state.in_sync, options.replicas)) {
+    return too_few_replicas();
+  }
   auto watched = watch_primary(options, turn, *connection);
   if (!watched) return watched.error();
   ReplicaGate gate(options.replicas, std::move(watched).value(), may_be_demoted(options, info));
   return {std::make_unique<RedisPipeline>(options, std::move(connection).value(), std::move(gate))};
+}
+
+Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& options,
+                                                           const std::shared_ptr<KnownNodes>& nodes,
+                                                           std::size_t turn) {
+  POSTRIDER_TRY(broker::require_none(validate(options)));
+  auto connection = POSTRIDER_TRY(connect_to_primary(options, *nodes, turn));
+  const bool in_cluster = connection.in_cluster();
+  const auto address = connection.address();
+  auto pipeline = POSTRIDER_TRY(pipeline_on(std::move(connection), options, turn));
+  if (!in_cluster) return {std::move(pipeline)};
+  ClusterAccess access{[=] { return servers_of(options, *nodes); },
+                       [=](const broker::ServerAddress& node) {
+                         return pipeline_on(connect_to_node(options, *nodes, node), options, turn);
+                       }};
+  return make_cluster_pipeline(parse_stream(options).value(), std::move(access), address,
+                               std::move(pipeline));
 }
 
 }  // namespace
@@ -336,7 +378,8 @@ std::unique_ptr<Publisher> make_redis_publisher(RedisOptions options) {
                                .detects_unroutable = !options.create_stream,
                                .takes_runs = true};
   return publisher::make_pipelined_publisher(
-      traits, std::bind_front(redis::open_pipeline, std::move(options)));
+      traits, std::bind_front(redis::open_pipeline, std::move(options),
+                              std::make_shared<redis::KnownNodes>()));
 }
 
 }  // namespace postrider

@@ -21,7 +21,7 @@ void ReplicaGate::on_info(const Reply& reply, std::vector<MessageOutcome>& answe
   suspects_failover_ = suspects_failover_ || (watched_ && now.has_lost_since(*watched_));
   if (suspects_failover_) {
     auto outcome = Outcome::answered_unknown(
-        "failover", "A replica has left the primary and may have been promoted. See Sentinel.");
+        "failover", "A replica has left the primary and may have been promoted. See its log.");
     outcome.connection_lost = true;
     return release(outcome, answers);
   }

@@ -26,8 +26,9 @@ namespace postrider::redis {
 
 class ReplicaGate {
  public:
-  /// `minimum` replicas must have each entry. `watched` is the state of a primary behind Sentinel
-  /// that is known not to have been replaced. `may_be_demoted` says that a failover is possible.
+  /// `minimum` replicas must have each entry. `watched` is the state of a primary in a cluster, or
+  /// of one behind Sentinel that is known not to have been replaced.
+  /// `may_be_demoted` says that a failover is possible.
   ReplicaGate(std::size_t minimum, std::optional<Replication> watched, bool may_be_demoted)
       : minimum_(static_cast<std::int64_t>(minimum)),
         watched_(std::move(watched)),

@@ -14,6 +14,7 @@
 #include "connectors/nats/jetstream_reply.hpp"
 #include "connectors/nats/nats_errors.hpp"
 #include "connectors/redis/redis_connection.hpp"
+#include "connectors/redis/redis_cluster.hpp"
 #include "connectors/redis/redis_errors.hpp"
 
 namespace postrider {
@@ -121,6 +122,24 @@ TEST(NatsOptions, All_faults_are_reported_at_once) {
   options.stream = "a.b";
 
   EXPECT_THAT(validate(options), SizeIs(5));
+}
+
+TEST(RedisCluster, A_slot_comes_from_the_key_or_from_its_first_hash_tag) {
+  for (const auto* key : {"123456789", "a{123456789}b{c}", "}{123456789}"})
+    EXPECT_EQ(redis::slot_of(key), 0x31C3) << key;
+  for (const auto* key : {"{}{123456789}", "{123456789"})
+    EXPECT_NE(redis::slot_of(key), 0x31C3) << key;
+}
+
+TEST(RedisCluster, A_redirection_names_a_host_or_means_that_of_its_sender) {
+  const auto node_of = [](const char* reply) {
+    const auto to = redis::parse_redirection(reply, {"sender", 1}).value_or(redis::Redirection{});
+    return to.node.host + ' ' + std::to_string(to.node.port) + (to.asking ? " asking" : "");
+  };
+  EXPECT_EQ(node_of("MOVED 7 ::1:6380"), "::1 6380");
+  EXPECT_EQ(node_of("ASK 7 :6380"), "sender 6380 asking");
+  for (const auto* reply : {"MOVED ", "MOVED 7 a", "MOVED 7 a:0", "ASK 7 a:65536", "ERR 7 a:1"})
+    EXPECT_EQ(node_of(reply), " 0") << reply;
 }
 
 TEST(RedisErrors, The_state_of_the_server_is_an_outage_and_the_unforeseen_is_in_doubt) {
