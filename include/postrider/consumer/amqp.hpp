@@ -15,7 +15,7 @@
 namespace postrider {
 
 struct AmqpSourceOptions {
-  std::string url;      ///< amqp://user:password@host:port/vhost, amqps:// for TLS
+  std::string url;      ///< amqp://user:password@host:port[,host:port]/vhost, amqps:// for TLS
   std::string queue;    ///< must exist; 1 to 255 bytes
   std::string ca_file;  ///< amqps: trusted authorities; empty: the system's
   std::string certificate_file;

@@ -33,7 +33,7 @@ enum class Unroutable : std::uint8_t {
 }
 
 struct AmqpOptions {
-  std::string url;       ///< amqp://user:password@host:port/vhost, amqps:// for TLS
+  std::string url;       ///< amqp://user:password@host:port[,host:port]/vhost, amqps:// for TLS
   std::string exchange;  ///< empty: the default exchange, whose routing key is a queue's name
   /// Template: {type}, {aggregate_type}, {aggregate_id} and {header:NAME} are replaced.
   std::string routing_key = "{type}";

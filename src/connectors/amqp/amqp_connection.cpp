@@ -44,7 +44,7 @@ amqp_basic_properties_t properties_of(const OutgoingMessage& message,
 Connection::Connection(std::string exchange, std::unique_ptr<Link> link)
     : exchange_(std::move(exchange)), link_(std::move(link)) {}
 
-Result<std::unique_ptr<Connection>> Connection::open(const ConnectionSettings& settings,
+Result<std::unique_ptr<Connection>> Connection::open(ConnectionSettings& settings,
                                                      SocketGuard& guard) {
   auto link = Link::open(settings.link, guard);
   if (!link) return std::move(link).error();

@@ -47,7 +47,7 @@ struct BrokerWord {
 class Connection {
  public:
   /// Connects and logs in. Ownership: `guard` must outlive the connection.
-  [[nodiscard]] static Result<std::unique_ptr<Connection>> open(const ConnectionSettings& settings,
+  [[nodiscard]] static Result<std::unique_ptr<Connection>> open(ConnectionSettings& settings,
                                                                 SocketGuard& guard);
 
   /// Opens the channel, in confirm mode, and makes sure that the exchange exists. After a failure

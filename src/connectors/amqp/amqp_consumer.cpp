@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "connectors/amqp/amqp_limits.hpp"
 
 namespace postrider {
@@ -51,9 +52,8 @@ Result<void> AmqpConsumer::open(std::size_t prefetch, Deadline deadline) {
   read_ahead_.reset();
   unacknowledged_.clear();
   if (is_stream_.value_or(false)) return stream_refused();
-  const auto address = parse_url(options_.url);
-  if (!address) return address.error();
-  settings_ = {*address,
+  if (settings_.addresses.empty()) settings_.addresses = POSTRIDER_TRY(parse_hosts(options_.url));
+  settings_ = {settings_.addresses,
                {options_.ca_file, options_.certificate_file, options_.key_file},
                options_.heartbeat,
                std::clamp(deadline.remaining(), milliseconds(1), options_.connect_timeout)};
@@ -164,7 +164,7 @@ void AmqpConsumer::cut() noexcept {
 
 std::vector<std::string> validate(const AmqpSourceOptions& options) {
   std::vector<std::string> faults;
-  const auto address = amqp::parse_url(options.url);
+  const auto address = amqp::parse_hosts(options.url);
   if (!address) faults.push_back(address.error().message);
   if (options.queue.empty() || options.queue.size() > amqp::most_queue_bytes) {
     faults.push_back(fmt::format("The RabbitMQ queue name has {} bytes; it must have 1 to {}.",
@@ -172,7 +172,7 @@ std::vector<std::string> validate(const AmqpSourceOptions& options) {
   }
   if (address) {
     amqp::check_tls_files({options.ca_file, options.certificate_file, options.key_file},
-                          address->tls, faults);
+                          address->front().tls, faults);
   }
   amqp::check_times(options.heartbeat, options.connect_timeout, faults);
   return faults;

@@ -15,9 +15,8 @@ constexpr milliseconds goodbye_patience{1'000};
 
 class Driver {
  public:
-  Driver(DriverNumber number, const ConnectionSettings& settings, Mailbox& mailbox,
-         SocketGuard& guard)
-      : number_(number), settings_(settings), mailbox_(mailbox), guard_(guard) {}
+  Driver(DriverNumber number, ConnectionSettings settings, Mailbox& mailbox, SocketGuard& guard)
+      : number_(number), settings_(std::move(settings)), mailbox_(mailbox), guard_(guard) {}
 
   void run();
 
@@ -31,7 +30,7 @@ class Driver {
   void end();
 
   const DriverNumber number_;
-  const ConnectionSettings& settings_;
+  ConnectionSettings settings_;
   Mailbox& mailbox_;
   SocketGuard& guard_;
   std::unique_ptr<Connection> connection_;

@@ -81,6 +81,8 @@ constexpr auto rows = std::to_array<ErrorRow>({
      "unacknowledged_too_long",
      "RabbitMQ closed the channel, most often because a job ran for longer than its "
      "consumer_timeout; raise it above the longest timeout of these jobs."},
+    {consumer, queue_down, ErrorCode::unavailable, Disposition::retry, "queue_down",
+     "The RabbitMQ node that has the queue is down; start it, or use a quorum queue."},
     {consumer, consumer_cancelled, ErrorCode::unavailable, Disposition::retry, "consumer_cancelled",
      "RabbitMQ cancelled the consumer, because its queue was deleted or moved, or a job ran for "
      "longer than consumer_timeout; if this repeats, raise that above the longest timeout."},

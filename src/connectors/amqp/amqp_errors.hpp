@@ -21,6 +21,8 @@ enum class ErrorSource : std::uint8_t {
 
 /// A basic.cancel from the broker has no reply code, so its method number stands in for one.
 inline constexpr int consumer_cancelled = 30;
+/// A queue whose node is down has no reply code of its own, so the number of basic.consume is used.
+inline constexpr int queue_down = 20;
 
 struct ErrorRow {
   ErrorSource source;

@@ -51,16 +51,23 @@ Link::~Link() {
   if (state_ != nullptr) amqp_destroy_connection(state_);
 }
 
-Result<std::unique_ptr<Link>> Link::open(const LinkSettings& settings, SocketGuard& guard) {
-  std::unique_ptr<Link> link(new Link(settings, guard));
-  if (link->state_ == nullptr) return native_error(ErrorSource::library, AMQP_STATUS_NO_MEMORY);
-  if (auto opened = link->open_socket(); !opened) return std::move(opened).error();
-  if (auto logged_in = link->log_in(); !logged_in) return std::move(logged_in).error();
-  return link;
+Result<std::unique_ptr<Link>> Link::open(LinkSettings& settings, SocketGuard& guard) {
+  Error failure;
+  for (std::size_t tried = 0; tried < settings.addresses.size(); ++tried) {
+    std::unique_ptr<Link> link(new Link(settings, guard));
+    if (link->state_ == nullptr) return native_error(ErrorSource::library, AMQP_STATUS_NO_MEMORY);
+    auto& hosts = settings.addresses;
+    std::rotate(hosts.begin(), hosts.begin() + 1, hosts.end());
+    auto ready = link->open_socket();
+    if (ready) ready = link->log_in();
+    if (ready) return link;
+    if (tried == 0 || failure.disposition != Disposition::stop) failure = ready.error();
+  }
+  return failure;
 }
 
 Result<void> Link::open_socket() {
-  const Address& address = settings_.address;
+  const Address& address = settings_.addresses.front();
   amqp_socket_t* socket = address.tls ? amqp_ssl_socket_new(state_) : amqp_tcp_socket_new(state_);
   if (socket == nullptr) return broken(AMQP_STATUS_NO_MEMORY);
   if (address.tls) {
@@ -68,8 +75,10 @@ Result<void> Link::open_socket() {
     if (!ready) return ready;
   }
   timeval patience = timeval_of(settings_.connect_timeout);
-  amqp_set_handshake_timeout(state_, &patience);
   amqp_set_rpc_timeout(state_, &patience);
+  patience = timeval_of(
+      std::max(milliseconds(1), settings_.connect_timeout / std::ssize(settings_.addresses)));
+  amqp_set_handshake_timeout(state_, &patience);
   const int status =
       amqp_socket_open_noblock(socket, address.host.c_str(), address.port, &patience);
   if (status != AMQP_STATUS_OK) return tls_error(status, tls_verdict_);
@@ -91,7 +100,7 @@ Result<void> Link::log_in() {
   client[1].value.value.table = {2, can};
   const amqp_table_t properties{2, client};
 
-  const Address& address = settings_.address;
+  const Address& address = settings_.addresses.front();
   const auto heartbeat = std::chrono::ceil<std::chrono::seconds>(settings_.heartbeat).count();
   const auto reply = amqp_login_with_properties(
       state_, address.vhost.c_str(), AMQP_DEFAULT_MAX_CHANNELS, most_frame_bytes,

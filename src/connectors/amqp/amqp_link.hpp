@@ -26,7 +26,7 @@ namespace postrider::amqp {
 inline constexpr amqp_channel_t channel = 1;
 
 struct LinkSettings {
-  Address address;
+  std::vector<Address> addresses;  ///< in the order in which they are tried next
   TlsFiles tls;
   milliseconds heartbeat{0};
   milliseconds connect_timeout{0};  ///< of each step: connecting, login, opening the channel
@@ -48,8 +48,12 @@ struct Closure {
 /// cut of the guard ends all but name resolution.
 class Link {
  public:
-  /// Connects and logs in. Ownership: `guard` must outlive the link.
-  [[nodiscard]] static Result<std::unique_ptr<Link>> open(const LinkSettings& settings,
+  /// Logs in to the first host that answers within its share of the timeout. Each host that was
+  /// tried moves to the end of `settings`, so a node that accepts only logins is not chosen again.
+  ///
+  /// Ownership: `guard` must outlive the link.
+  /// Errors: one that needs a person if any host gave one, or else that of the last.
+  [[nodiscard]] static Result<std::unique_ptr<Link>> open(LinkSettings& settings,
                                                           SocketGuard& guard);
   ~Link();
   Link(const Link&) = delete;

@@ -39,8 +39,7 @@ Result<EventTemplate> parse_routing_key(const AmqpOptions& options) {
 
 /// Requires: `options` is valid.
 ConnectionSettings settings_of(const AmqpOptions& options) {
-  auto address = parse_url(options.url);
-  return {{std::move(address).value(),
+  return {{parse_hosts(options.url).value(),
            {options.ca_file, options.certificate_file, options.key_file},
            options.heartbeat,
            options.connect_timeout},
@@ -179,12 +178,12 @@ void check_window(const AmqpOptions& options, std::vector<std::string>& faults) 
 
 std::vector<std::string> validate(const AmqpOptions& options) {
   std::vector<std::string> faults;
-  const auto address = amqp::parse_url(options.url);
+  const auto address = amqp::parse_hosts(options.url);
   if (!address) faults.push_back(address.error().message);
   amqp::check_names(options, faults);
   if (address) {
     amqp::check_tls_files({options.ca_file, options.certificate_file, options.key_file},
-                          address->tls, faults);
+                          address->front().tls, faults);
   }
   publisher::check_format(options.format, faults);
   amqp::check_window(options, faults);

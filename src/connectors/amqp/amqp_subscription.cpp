@@ -14,19 +14,25 @@ constexpr std::string_view consumer_tag = "postrider";
 constexpr int max_received_frame_bytes = 4 << 20;
 
 /// RabbitMQ refuses a second consumer beside an exclusive one with the code of a missing
-/// permission. Only the text tells them apart.
-bool is_in_exclusive_use(const amqp_rpc_reply_t& reply) {
+/// permission, and a queue whose node is down with that of a missing queue. Only the text tells
+/// them apart.
+std::optional<int> code_by_text(const amqp_rpc_reply_t& reply) {
   if (reply.reply_type != AMQP_RESPONSE_SERVER_EXCEPTION ||
       reply.reply.id != AMQP_CHANNEL_CLOSE_METHOD) {
-    return false;
+    return std::nullopt;
   }
   const auto* const close = static_cast<const amqp_channel_close_t*>(reply.reply.decoded);
-  return text_of(close->reply_text).ends_with(" in exclusive use");
+  const auto text = text_of(close->reply_text);
+  if (text.ends_with(" in exclusive use")) return AMQP_RESOURCE_LOCKED;
+  const bool is_down = text.starts_with("NOT_FOUND - home node ") ||
+                       text.ends_with(" stopped by supervisor") ||
+                       text.ends_with(" due to timeout");
+  return is_down ? std::optional(queue_down) : std::nullopt;
 }
 
 }  // namespace
 
-Result<bool> is_stream(const LinkSettings& settings, const std::string& queue) {
+Result<bool> is_stream(LinkSettings settings, const std::string& queue) {
   SocketGuard guard;
   const auto link = Link::open(settings, guard);
   if (!link) return link.error();
@@ -40,7 +46,7 @@ Result<bool> is_stream(const LinkSettings& settings, const std::string& queue) {
   return closure && closure->reply_code == AMQP_NOT_IMPLEMENTED;
 }
 
-Result<std::unique_ptr<Subscription>> Subscription::open(const LinkSettings& settings,
+Result<std::unique_ptr<Subscription>> Subscription::open(LinkSettings& settings,
                                                          const std::string& queue,
                                                          std::size_t prefetch, SocketGuard& guard) {
   auto link = Link::open(settings, guard);
@@ -62,9 +68,9 @@ Result<void> Subscription::begin(const std::string& queue, std::size_t prefetch)
   if (auto bounded = link_->last_answer(ErrorSource::consumer); !bounded) return bounded;
   amqp_basic_consume(link_->state(), channel, bytes_of(queue), bytes_of(consumer_tag),
                      /*no_local=*/0, /*no_ack=*/0, /*exclusive=*/0, amqp_empty_table);
-  const bool exclusive = is_in_exclusive_use(amqp_get_rpc_reply(link_->state()));
+  const auto code = code_by_text(amqp_get_rpc_reply(link_->state()));
   auto consuming = link_->last_answer(ErrorSource::consumer);
-  if (exclusive) return native_error(ErrorSource::consumer, AMQP_RESOURCE_LOCKED);
+  if (code) return native_error(ErrorSource::consumer, *code);
   return consuming;
 }
 

@@ -20,14 +20,14 @@
 namespace postrider::amqp {
 
 /// Asks on a connection of its own. If `queue` is no stream, one of its messages may come again.
-[[nodiscard]] Result<bool> is_stream(const LinkSettings& settings, const std::string& queue);
+[[nodiscard]] Result<bool> is_stream(LinkSettings settings, const std::string& queue);
 
 /// Thread safety and blocking: as of `Link`. Any error means that the connection is of no use any
 /// more, as nothing is left to be done on one whose only channel is closed.
 class Subscription {
  public:
   /// Reads `queue`, with at most `prefetch` messages unacknowledged. Declares nothing.
-  [[nodiscard]] static Result<std::unique_ptr<Subscription>> open(const LinkSettings& settings,
+  [[nodiscard]] static Result<std::unique_ptr<Subscription>> open(LinkSettings& settings,
                                                                   const std::string& queue,
                                                                   std::size_t prefetch,
                                                                   SocketGuard& guard);

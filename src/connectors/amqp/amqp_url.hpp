@@ -3,6 +3,7 @@
 /// Where a RabbitMQ is and who we are there: amqp://user:password@host:port/vhost.
 
 #include <string>
+#include <vector>
 
 #include <postrider/result.hpp>
 
@@ -21,5 +22,8 @@ struct Address {
 /// path is a lone slash (there is no virtual host without a name). Names are percent-decoded.
 /// Errors: `config_invalid`; the URL is not quoted, as it may hold a password.
 [[nodiscard]] Result<Address> parse_url(const std::string& url);
+
+/// Reads a URL that may have commas between several hosts, and returns at least one address.
+[[nodiscard]] Result<std::vector<Address>> parse_hosts(const std::string& url);
 
 }  // namespace postrider::amqp

@@ -79,6 +79,8 @@ const struct {
      OutcomeKind::unavailable},
     {consumer, 406, ErrorCode::unavailable, Disposition::retry, "unacknowledged_too_long",
      OutcomeKind::unavailable},
+    {consumer, 20, ErrorCode::unavailable, Disposition::retry, "queue_down",
+     OutcomeKind::unavailable},
     {consumer, 30, ErrorCode::unavailable, Disposition::retry, "consumer_cancelled",
      OutcomeKind::unavailable},
 

@@ -130,6 +130,19 @@ TEST(AmqpUrl, HasDefaultsAndDecodesNames) {
   EXPECT_EQ(parse_url("amqp://h/")->vhost, "/");
 }
 
+TEST(AmqpUrl, SeveralHostsShareTheLoginAndTheVirtualHost) {
+  std::string all;
+  const auto hosts = parse_hosts("amqps://u:p,w@a,[::1]:5000,c:1/v,h").value();
+  for (const auto& one : hosts)
+    all += one.password + ' ' + one.host + ' ' + std::to_string(one.port) + ' ' + one.vhost + ';';
+  EXPECT_EQ(all, "p,w a 5671 v,h;p,w ::1 5000 v,h;p,w c 1 v,h;");
+
+  for (const char* url : {"amqp://", "amqp:///v", "amqp://u:p@"})
+    EXPECT_EQ(parse_hosts(url)->at(0).host, "localhost") << url;
+  for (const char* url : {"", "amqp://a,", "amqp://,a", "amqp://a,b:x", "amqp://a,amqp://b"})
+    EXPECT_FALSE(parse_hosts(url).ok()) << url;
+}
+
 TEST(AmqpUrl, RefusesWhatItCannotReadWithoutQuotingIt) {
   for (const char* url : {"", "http://h", "amqp://u:secret@h:port/v", "amqp://h/v?heartbeat=5",
                           "amqp://u:secret@h:99999999/v", "amqp://u:secret@h:1/a/b"}) {

@@ -102,7 +102,7 @@ void cli_filters(std::string_view input) {
 
 void urls(std::string_view input) {
   const std::string url(input);
-  std::ignore = amqp::parse_url(url);
+  std::ignore = amqp::parse_hosts(url);
   std::ignore = store::mariadb::parse_hosts(url);
   std::ignore = broker::parse_server_url(input, 1);
   std::ignore = admin::percent_decoded(input);
