@@ -1,2 +1,9 @@
 # Clusters of databases and brokers whose primary or leader is killed. Each test starts its own.
 postrider_test_folder()
+
+if(POSTRIDER_HAS_REDIS)
+  postrider_python_test(killed_leader_test.OnRedis PART clusters)
+endif()
+if(POSTRIDER_HAS_RABBITMQ)
+  postrider_python_test(killed_leader_test.OnRabbitmq PART clusters)
+endif()
