@@ -183,6 +183,11 @@ class Table(Channels):
                 read = JsonCodec(globals()[case["type"]] if "type" in case else Any).decode(case["json"].encode())
                 self.assertEqual(read, value_of(case["arrives"]))
 
+    def test_null_is_read_as_an_empty_container_but_not_written_for_one(self):
+        cart = dataclasses.make_dataclass("Cart", [("ids", list[int]), ("counts", dict), ("tags", list[str] | None)])
+        self.assertEqual(JsonCodec(cart).decode(b'{"ids":null,"counts":null,"tags":null}'), cart([], {}, None))
+        self.assertRaises(InvalidPayload, JsonCodec(cart).encode, cart(None, {}, None))
+
     def test_a_result_that_was_not_stored_is_not_read_as_none(self):
         for case in TABLE["results"]:
             with self.subTest(case):

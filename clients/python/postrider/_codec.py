@@ -11,7 +11,7 @@ from typing import Any, Generic, TypeVar, cast
 
 from ._errors import InvalidPayload
 from ._event import JSON
-from ._payloads import is_model, is_record, reader_of, step_to
+from ._payloads import LenientReaders, is_model, is_record, reader_of, step_to
 from ._values import is_equal, name_of, parts_of, write
 
 P = TypeVar("P")
@@ -134,6 +134,13 @@ def check_read_back(sent: object, read: object, body: str | bytes, declared: obj
                            " input as a dictionary.", path)
 
 
+def _parsed(body: bytes) -> Any:
+    try:
+        return json.loads(body)
+    except (ValueError, RecursionError):
+        raise InvalidPayload("is not JSON") from None
+
+
 class JsonCodec(Generic[P]):
     """Writes and reads a declared type as plain JSON. A value arrives as that type reads its JSON form."""
 
@@ -141,15 +148,16 @@ class JsonCodec(Generic[P]):
 
     def __init__(self, payload: type[P]) -> None:
         self._declared, self._read = payload, reader_of(payload, {})
+        self._read_leniently = reader_of(payload, LenientReaders())
 
     def encode(self, payload: P) -> bytes:
         body = write(payload, is_declared=True)
-        check_read_back(payload, self.decode(body), body, self._declared)
+        check_read_back(payload, self._read(_parsed(body)), body, self._declared)
         return body
 
     def decode(self, body: bytes) -> P:
+        value = _parsed(body)
         try:
-            value = json.loads(body)
-        except (ValueError, RecursionError):
-            raise InvalidPayload("is not JSON") from None
-        return cast(P, self._read(value))
+            return cast(P, self._read(value))
+        except InvalidPayload:  # Only now, so that a member of a union that fits as it is wins.
+            return cast(P, self._read_leniently(value))

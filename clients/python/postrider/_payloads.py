@@ -20,6 +20,10 @@ Reader = Callable[[Any], Any]
 """Takes parsed JSON, and returns a value of one type or raises InvalidPayload."""
 
 
+class LenientReaders(dict[object, Reader]):
+    """The readers that are made with this cache take null for an empty container, as Go writes a nil one."""
+
+
 def _at(step: str, read: Reader, value: object) -> Any:
     try:
         return read(value)
@@ -184,6 +188,8 @@ def reader_of(kind: Any, known: dict[object, Reader]) -> Reader:
         return reader_of(kind.__supertype__, known)
     if origin in (typing.Union, types.UnionType):
         readers = [reader_of(each, known) for each in arguments]
+        if isinstance(known, LenientReaders) and type(None) in arguments:
+            return lambda value: None if value is None else _read_union(readers, value)
         return lambda value: _read_union(readers, value)
     if origin is typing.Literal or isinstance(kind, enum.EnumMeta):
         choices = {each.value if isinstance(each, enum.Enum) else each: each for each in arguments or kind}
@@ -193,5 +199,8 @@ def reader_of(kind: Any, known: dict[object, Reader]) -> Reader:
     if origin is None and (dataclasses.is_dataclass(kind) or hasattr(kind, "__required_keys__")):
         return known.get(kind) or _record_reader(kind, known)
     if reader := _container_reader(origin or kind, arguments, known):
+        if isinstance(known, LenientReaders):
+            is_mapping = (origin or kind) in (dict, abc.Mapping)
+            return lambda value: reader(({} if is_mapping else []) if value is None else value)
         return reader
     raise TypeError(f"A payload cannot hold the type {kind!r}. Use a Pydantic model for it.")
