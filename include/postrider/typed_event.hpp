@@ -4,8 +4,8 @@
 ///
 ///     namespace shop {
 ///     struct OrderPlaced {
-///       std::int64_t orderId = 0;
-///       std::int64_t totalCents = 0;
+///       std::int64_t orderId;
+///       std::int64_t totalCents;
 ///     };
 ///     POSTRIDER_EVENT(OrderPlaced, "order.placed", orderId, totalCents)
 ///     }  // namespace shop
@@ -36,7 +36,8 @@
 /// name.
 ///
 /// Reading ignores unknown members, and takes null for an empty container. A missing member keeps
-/// its default. An empty string, a nil Uuid and a time of zero are no defaults, so such a member is
+/// its default. A number, bool or enum has one only if it has an initializer, which may be `= 0`.
+/// An empty string, a nil Uuid and a time of zero are no defaults. A member without a default is
 /// required unless it is a std::optional. No default is used if the payload has only unknown
 /// members, or spells the name differently, such as order_id for orderId.
 ///
@@ -48,6 +49,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <new>
 #include <optional>
 #include <set>
 #include <span>
@@ -372,20 +374,43 @@ template <class T>
 inline constexpr bool is_field_container =
     std::is_base_of_v<ListCodec<T>, FieldCodec<T>> || std::is_base_of_v<MapCodec<T>, FieldCodec<T>>;
 
-/// Whether a member's initial value can stand for a missing one. C++ cannot tell whether a member
-/// has an initializer, so this goes by the value.
+/// Fills `storage` with `filler` and calls `construct` on it, out of the optimizer's sight.
+[[nodiscard]] void* construct_over(std::span<unsigned char> storage, unsigned char filler,
+                                   void* (*construct)(void*));
+[[nodiscard]] bool is_filled_with(const void* bytes, std::size_t size, unsigned char filler);
+
+/// Whether a member of an object that was constructed over `filler` can stand for a missing one.
 template <class T>
-bool is_usable_default(const T& value) {
+bool is_usable_default(const T& value, [[maybe_unused]] unsigned char filler) {
   if constexpr (DescribedStruct<T>) {
     return std::apply(
-        [&](const auto&... field) { return (is_usable_default(value.*field.member) && ...); },
+        [&](const auto&... field) {
+          return (is_usable_default(value.*field.member, filler) && ...);
+        },
         postrider_fields(&value));
+  } else if constexpr (std::is_scalar_v<T>) {
+    return !is_filled_with(&value, sizeof(T), filler);
   } else if constexpr (std::same_as<T, std::string> || std::same_as<T, Uuid> ||
                        requires { typename T::clock; }) {
     return value != T();
   } else {
-    return std::is_scalar_v<T> || is_field_container<T> || std::convertible_to<std::nullopt_t, T>;
+    return is_field_container<T> || std::convertible_to<std::nullopt_t, T>;
   }
+}
+
+/// C++20 cannot ask whether a member has an initializer, so this looks at what the constructor
+/// writes. It tries two fillers, because a default may equal one of them.
+template <class T, class Member>
+bool member_has_default(Member T::*member) {
+  for (const auto filler : std::array<unsigned char, 2>{0xA5, 0x5A}) {
+    alignas(T) std::array<unsigned char, sizeof(T)> storage{};
+    auto* const probe = static_cast<T*>(
+        construct_over(storage, filler, [](void* place) -> void* { return ::new (place) T; }));
+    const bool is_usable = is_usable_default(probe->*member, filler);
+    probe->~T();
+    if (is_usable) return true;
+  }
+  return false;
 }
 
 /// Whether a described type is read by assigning its members, and not through a constructor.
@@ -440,10 +465,7 @@ struct FieldCodec<T> {
     T object{};
     std::optional<Error> failure;
     for_each_field([&](const auto& field) {
-      // A type that is trivial to construct has no initializers at all.
-      if (!std::is_trivially_default_constructible_v<T> && is_left_out(members, field.name) &&
-          is_usable_default(object.*field.member))
-        return true;
+      if (is_left_out(members, field.name) && member_has_default(field.member)) return true;
       auto member = read_member(members, field);
       if (member) {
         object.*field.member = std::move(member).value();

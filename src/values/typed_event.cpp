@@ -20,6 +20,16 @@ Error range_error() {
   return field_error("is out of the range of its type. Send a smaller number, or widen the type.");
 }
 
+/// Returns the integer that a number such as 1.0 stands for. From 2^53 on, it may be rounded.
+std::optional<std::int64_t> integer_in(const FieldValue& value) {
+  if (const auto* integer = std::get_if<std::int64_t>(&value.content)) return *integer;
+  const auto* number = std::get_if<FieldNumber>(&value.content);
+  if (number == nullptr || std::abs(number->value) >= 0x1p53 ||
+      std::trunc(number->value) != number->value)
+    return std::nullopt;
+  return static_cast<std::int64_t>(number->value);
+}
+
 /// Reads exactly `digits` digits at the front of `text` and takes them away.
 std::optional<int> take_number(std::string_view& text, std::size_t digits) {
   int number = 0;
@@ -145,7 +155,7 @@ Result<Timestamp> timestamp_from(const FieldValue& value) {
 
 Result<std::int64_t> signed_from(const FieldValue& value, std::int64_t least, std::int64_t most) {
   std::int64_t number = 0;
-  if (const auto* integer = std::get_if<std::int64_t>(&value.content)) {
+  if (const auto integer = integer_in(value)) {
     number = *integer;
   } else if (const auto* large = std::get_if<std::uint64_t>(&value.content)) {
     if (!std::in_range<std::int64_t>(*large)) return range_error();
@@ -161,7 +171,7 @@ Result<std::uint64_t> unsigned_from(const FieldValue& value, std::uint64_t most)
   std::uint64_t number = 0;
   if (const auto* large = std::get_if<std::uint64_t>(&value.content)) {
     number = *large;
-  } else if (const auto* integer = std::get_if<std::int64_t>(&value.content)) {
+  } else if (const auto integer = integer_in(value)) {
     if (*integer < 0) return range_error();
     number = static_cast<std::uint64_t>(*integer);
   } else {
@@ -233,6 +243,19 @@ void sort_content(FieldValue& container) {
   items.clear();
   for (auto& [json, item] : by_json)
     items.push_back(std::move(item));
+}
+
+void* construct_over(std::span<unsigned char> storage, unsigned char filler,
+                     void* (*construct)(void*)) {
+  std::ranges::fill(storage, filler);
+  // A compiler that sees the constructor drops the stores before it, also at link time.
+  const volatile auto opaque = construct;
+  return opaque(storage.data());
+}
+
+bool is_filled_with(const void* bytes, std::size_t size, unsigned char filler) {
+  return std::ranges::all_of(std::span(static_cast<const unsigned char*>(bytes), size),
+                             [filler](unsigned char each) { return each == filler; });
 }
 
 bool was_left_out(std::string_view name, const FieldMembers& members,

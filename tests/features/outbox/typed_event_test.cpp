@@ -53,6 +53,23 @@ POSTRIDER_EVENT(Everything, "everything", text, tiny, byte, least, most, single,
 struct Ping {};
 POSTRIDER_EVENT(Ping, "ping")
 
+struct Price {
+  std::int64_t cents;
+};
+POSTRIDER_STRUCT(Price, cents)
+
+struct Refund {
+  std::string reason;
+  unsigned count;
+  double share;
+  bool is_final;
+  Price price;
+  Price fee{};
+  int retries = 0;
+  std::uint8_t level = 0xA5;
+};
+POSTRIDER_EVENT(Refund, "refund", reason, count, share, is_final, price, fee, retries, level)
+
 struct Mail {
   std::string to;
   std::string language = "en";
@@ -201,7 +218,7 @@ TEST(TypedEvent, What_does_not_fit_the_type_is_refused_with_its_path) {
   const auto with = [](std::string_view value) {
     return R"({"totalCents":1,"orderId":)" + std::string(value) + "}";
   };
-  for (const auto* wrong : {"1.0", "1e2", "\"1\"", "true", "null", "[1]", "{}"}) {
+  for (const auto* wrong : {"1.5", "9007199254740993.0", "\"1\"", "true", "null", "[1]", "{}"}) {
     EXPECT_THAT(read_refusal(with(wrong)), StartsWith("orderId is not an integer")) << wrong;
   }
   EXPECT_THAT(read_refusal(R"({"orderId":1,"total_cents":2})"),
@@ -267,6 +284,23 @@ TEST(TypedEvent, A_missing_member_keeps_its_default_and_null_is_an_empty_contain
   EXPECT_THAT(rewritten<shop::Mail>(R"({"language":"de"})"), StartsWith("to is missing"));
   EXPECT_THAT(rewritten<shop::Mail>(R"({"to":"a","Copies":[]})"), StartsWith("copies is missing"));
   EXPECT_THAT(read_refusal(R"({"customer":1})"), StartsWith("orderId is missing"));
+}
+
+TEST(TypedEvent, A_number_is_required_unless_it_has_an_initializer) {
+  const std::string given =
+      R"({"reason":"a","count":1,"share":0.5,"is_final":true,"price":{"cents":2})";
+  EXPECT_EQ(rewritten<shop::Refund>(given + "}"),
+            given + R"(,"fee":{"cents":0},"retries":0,"level":165})");
+  for (const char* name : {"count", "share", "is_final", "price"}) {
+    auto renamed = given + "}";
+    renamed.at(renamed.find(name)) = 'x';
+    EXPECT_THAT(rewritten<shop::Refund>(renamed), StartsWith(std::string(name) + " is missing"));
+  }
+}
+
+TEST(TypedEvent, A_whole_number_is_an_integer_in_any_notation) {
+  EXPECT_EQ(rewritten<shop::OrderPlaced>(R"({"orderId":1.0,"totalCents":-1e2})"),
+            R"({"orderId":1,"totalCents":-100})");
 }
 
 TEST(TypedEvent, Ids_time_points_and_unordered_containers_have_one_form) {
