@@ -46,7 +46,7 @@ struct AppOptions {
   /// The configuration file; see `load_config`. If this is not set, neither a file nor the
   /// environment is read.
   std::optional<std::string> config = {};
-  /// Switch it off if another process relays this database. That process then needs `App::routes`.
+  /// Switch it off to leave the relaying to another process, which then feeds the handlers too.
   bool relay = true;
   /// Gets each line of the log, one at a time, instead of standard error. It must not block.
   std::function<void(Severity, std::string_view line)> log = {};
@@ -145,6 +145,11 @@ class App {
   /// Creates or upgrades Postrider's tables, as `postrider migrate` does. Replicas may all call it.
   void migrate();
 
+  /// Stores the handlers' routes in the database. Every event that is written afterwards reaches
+  /// them, whichever relay reads it. `run` and `transact` begin with this, so call it only if you
+  /// write on a connection of your own before the app is ready.
+  void subscribe();
+
   /// Calls `work(transaction)` on one of the handlers' connections, commits, and returns its value.
   /// An exception or a failed `Result` rolls back, and is thrown.
   template <handler_parts::HasSignature Work>
@@ -161,7 +166,7 @@ class App {
   /// before their own stop tokens are set. It returns when all handlers have. Call it once.
   ///
   /// Errors: only what an operator must fix, such as a missing migration, a wrong password, or
-  /// another service's relay that has other routes.
+  /// a name that another service's app has taken.
   void run(const std::stop_token& stop = {});
 
   /// Returns the body for /metrics, in Prometheus' text format. Blocking: for at most 2 seconds.

@@ -154,6 +154,8 @@ std::vector<JobId> enqueue_all(const Transaction& tx, const JobDefinition& job,
 ScheduledJob schedule(const std::string& name, const Cron& cron, const JobDefinition& job,
                       std::string payload, const JobOptions& options,
                       std::vector<std::string> (*find_faults)(const Schedule&));
+/// Throws if PostgreSQL's search path has two sets of Postrider's tables, and `tx` names neither.
+void check_one_set(const Transaction& tx);
 void store_schedule(const Transaction& tx, const ScheduledJob& schedule);
 }  // namespace client_parts
 

@@ -72,6 +72,7 @@ class Sagas {
 template <class Data>
 std::string start_saga(const Transaction& tx, const Saga<Data>& definition,
                        const std::type_identity_t<Data>& saga_data) {
+  client_parts::check_one_set(tx);
   Sagas sagas;
   sagas.add(definition).value();
   return sagas.start(tx, definition, saga_data).value();

@@ -117,6 +117,10 @@ class Store {
   /// Makes a renewer for this store's database, without connecting. A store that returns null is
   /// still correct, but a call that outlasts the lease loses it.
   [[nodiscard]] virtual std::unique_ptr<LeaseRenewer> make_lease_renewer() const { return nullptr; }
+
+  /// Returns the routes that an `App` has stored for all relays, as it has written them, or an
+  /// empty string. A relay asks when it has new fencing tokens. A wrapper should pass the call on.
+  virtual Result<std::string> stored_routes(Deadline /*deadline*/) { return std::string(); }
 };
 
 }  // namespace postrider

@@ -18,6 +18,7 @@
 #include <postrider/event.hpp>
 #include <postrider/ids.hpp>
 #include <postrider/job.hpp>
+#include <postrider/route.hpp>
 
 namespace postrider {
 
@@ -93,6 +94,9 @@ struct LeaseGrant {
   std::vector<ForeignLease> foreign;       ///< unexpired leases of others, by partition
   std::vector<std::string> paused_routes;  ///< paused by a person or stopped by a dead letter
   std::vector<Throttle> throttles = {};    ///< those that are not over, by route
+  /// The routes of other processes, for which the relay stores jobs and deliveries but sends
+  /// nothing. If this is not set, they are unchanged. Requires: each passes `validate`.
+  std::optional<std::vector<Route>> shared_routes = std::nullopt;
 };
 
 struct ClaimRequest {

@@ -19,6 +19,7 @@ postrider_library(application
     native_connections.hpp native_connections.cpp
     run.cpp
     state.hpp state.cpp
+    subscribing.cpp
     subscriptions.hpp subscriptions.cpp
     testing.cpp
   PRIVATE_DEPENDS

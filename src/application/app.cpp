@@ -30,6 +30,7 @@ App& App::schedule(ScheduledJob definition) {
 
 App& App::saga(SagaDefinition definition) {
   State::before_run(*this).subscriptions.add_saga(std::move(definition));
+  state_->must_subscribe = true;
   return *this;
 }
 
@@ -59,6 +60,10 @@ void App::migrate() {
   store::retry_schema_change(attempt, {}).value();
 }
 
+void App::subscribe() {
+  if (state_->must_subscribe) static_cast<void>(state_->subscribe().value());
+}
+
 std::string App::metrics() const {
   auto text = state_->metrics.text();
   if (state_->is_sampling) text += observe::metrics_text(state_->sampler->snapshot().sample);
@@ -79,15 +84,23 @@ Handlers& App::handlers_for(const JobDefinition& type, const AppConnector& conne
 
 App& App::add_message(const std::string& type, app_parts::Effect effect) {
   State::before_run(*this).subscriptions.add_message(type, std::move(effect));
+  state_->must_subscribe = true;
   return *this;
 }
 
 App& App::add_command(const std::string& type, app_parts::Effect effect) {
   State::before_run(*this).subscriptions.add_command(type, std::move(effect));
+  state_->must_subscribe = true;
   return *this;
 }
 
 void App::transact_with(const AppConnector& connector, const AppConnection::Work& work) {
+  if (state_->must_subscribe) {
+    // The work may create the application's own tables before `migrate`.
+    const auto stored = state_->subscribe();
+    if (!stored && stored.error().code != ErrorCode::schema_mismatch)
+      throw Exception(stored.error());
+  }
   state_->connections.transact(connector, work);
 }
 

@@ -88,15 +88,16 @@ void HandlerConnections::check(const AppConnector& connector) const {
 
 void HandlerConnections::transact(const AppConnector& connector, const AppConnection::Work& work) {
   check(connector);
-  // After an ignored deadlock, MySQL silently begins a new transaction.
+  // After an ignored deadlock, MySQL silently begins a new transaction. No driver notices a raw
+  // ROLLBACK that is followed by BEGIN, and libpqxx notices none at all.
   const auto guarded = [&](void* handle, const Transaction& tx) {
-    client::set_guard(tx);
+    client::set_marker(tx);
     if (!work(handle, tx)) return false;
-    client::release_guard(tx).value();
+    client::check_marker(tx).value();
     return true;
   };
   bool is_lost = false;
-  run(connector.connect, dialect_ == SqlDialect::mariadb ? guarded : work, is_lost);
+  run(connector.connect, guarded, is_lost);
 }
 
 JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,

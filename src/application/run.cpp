@@ -2,8 +2,8 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <functional>
+#include <future>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <postrider/app.hpp>
@@ -40,24 +40,37 @@ void check_tables(const runtime::Session& session) {
   if (!usable && usable.error().disposition == Disposition::stop) usable.value();
 }
 
-inspect::RecordedRoutes handlers_routes(const app_parts::State& state,
-                                        const runtime::Session& session) {
-  const auto implicit = state.subscriptions.routes(state.has_broker());
-  inspect::RecordedRoutes routes;
-  for (const auto& each : session.settings().routes) {
-    if (std::ranges::count(implicit, each.route.name, &Route::name) > 0)
-      routes.push_back({each.route, "", state.subscriptions.name()});
+/// Waits out an outage. Returns false if the app is stopped meanwhile.
+bool await_subscription(app_parts::State& state, observe::Log& log, const std::stop_token& stop) {
+  std::promise<void> stopped;
+  const auto future = stopped.get_future();
+  const std::stop_callback notify(stop, [&stopped] { stopped.set_value(); });
+  auto unhandled = state.subscribe();
+  const auto is_outage = [&] {
+    return !unhandled && (unhandled.error().disposition == Disposition::retry ||
+                          unhandled.error().disposition == Disposition::in_doubt);
+  };
+  if (is_outage())
+    log.write(Severity::warning, "store_failed", {{"detail", unhandled.error().message}});
+  for (; is_outage(); unhandled = state.subscribe()) {
+    if (future.wait_for(std::chrono::seconds(1)) == std::future_status::ready) return false;
   }
-  return routes;
+  for (const auto& type : unhandled.value()) {
+    log.write(Severity::warning, "handler_missing",
+              {{"event_type", type},
+               {"detail",
+                "another version of this app handles this type, so its jobs wait for that version. "
+                "If the handler is retired, run `postrider route forget` with --type."}});
+  }
+  return true;
 }
 
 void add_app_relay(app_parts::State& state, const runtime::Session& session,
                    runtime::Runtime& work) {
-  if (!state.options.relay) return work.require_routes(handlers_routes(state, session));
+  if (!state.options.relay) return;
   auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
   app_parts::throw_faults(destinations.problems);
-  for (auto& recorded : destinations.recorded)
-    recorded.app = state.subscriptions.name();
+  destinations.owner = state.relay_owner();
   work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);
 }
 
@@ -120,6 +133,7 @@ void App::run(const std::stop_token& stop) {
   observe::Log log(app_log_options(state), system_clock());
   runtime::log_configuration_warnings(session, log);
   check_tables(session);
+  if (!await_subscription(state, log, stop)) return;
 
   runtime::Runtime work(session, {log, state.metrics, state.health});
   add_app_worker(state, work);

@@ -31,6 +31,12 @@ class State {
   /// It has no queue if there is nothing for a worker to do.
   [[nodiscard]] WorkerOptions worker_options() const;
 
+  /// Stores the handlers' routes. Returns the stored types that have no
+  /// handler here. Thread safety: any thread.
+  Result<std::vector<std::string>> subscribe();
+  /// Returns the owner under which the app's relay stores its other routes.
+  [[nodiscard]] std::string relay_owner() const;
+
   const AppOptions options;
   const runtime::Session session;
   HandlerConnections connections{session};
@@ -42,6 +48,7 @@ class State {
   std::map<std::string, std::unique_ptr<Publisher>> publishers;  ///< by route
 
   std::atomic<bool> has_started = false;
+  std::atomic<bool> must_subscribe = false;  ///< A handler is new since the last `subscribe`.
   std::atomic<bool> is_sampling = false;
   observe::Metrics metrics;
   observe::Health health{session.settings().metrics.stall_after, system_clock()};

@@ -14,7 +14,7 @@ namespace {
 
 /// A consumer's name may be longer than a route's, and have other characters.
 std::string app_name(const std::string& consumer) {
-  if (consumer.empty()) return "app";
+  if (consumer.empty() || consumer == "app") return "app";
   const bool fits =
       consumer.size() <= 50 &&
       consumer.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") == std::string::npos;
@@ -82,7 +82,7 @@ void Subscriptions::bind(Handlers& handlers) const {
   handlers.bind(message_job_, [this](const Event& event) {
     const auto* const effect = message_handler(event.type);
     if (effect == nullptr) return await_handler();
-    const auto& consumer = settings_.consumer.empty() ? message_job_ : settings_.consumer;
+    const auto& consumer = name_ == "app" ? message_job_ : settings_.consumer;
     return connections_.apply(*effect, event,
                               client::receipt_of(consumer, event, settings_.source));
   });

@@ -136,6 +136,7 @@ class InlineWorker final : private Observer {
 }  // namespace
 
 std::vector<JobRun> run_jobs(App& app, const RunJobsOptions& options) {
+  app.subscribe();
   return InlineWorker(app_parts::State::before_run(app), options).run();
 }
 

@@ -133,6 +133,14 @@ void in_parts(std::span<const NewEvent> events,
 
 }  // namespace postrider::client
 
+void postrider::client_parts::check_one_set(const Transaction& tx) {
+  auto* const session = store::session_behind(tx.session());
+  if (session == nullptr || session->dialect() != store::Dialect::postgres) return;
+  auto call = client::statement(client::session_of(tx), "write_check");
+  static_cast<void>(call.run());
+  client::check_written(call);
+}
+
 void postrider::client_parts::refuse_handle() {
   client::refuse(
       "the connection is closed, or is to another kind of database than the template "

@@ -19,6 +19,17 @@ Result<void> run_guard(const Transaction& tx, std::string_view name) {
   return statement(*store::session_behind(tx.session()), name).run();
 }
 
+Result<void> end_guard(const Transaction& tx, std::string_view name) {
+  auto released = run_guard(tx, name);
+  if (released) return released;
+  const auto& error = released.error();
+  if (error.code == ErrorCode::unavailable) return released;
+  return Error{ErrorCode::no_transaction, Disposition::retry,
+               "the transaction has ended or failed while the function ran. Check each statement "
+               "for errors, read all its results, and leave COMMIT and ROLLBACK to the app.",
+               error.origin, error.native_code};
+}
+
 Result<void> store_hash(const Transaction& tx, const InboxMessage& receipt) {
   auto row = statement(session_of(tx), "receipt_store_hash");
   return store::inbox::bind_message(row, receipt).bind(":source", receipt.source).run();
@@ -39,14 +50,17 @@ void set_guard(const Transaction& tx) {
 }
 
 Result<void> release_guard(const Transaction& tx) {
-  auto released = run_guard(tx, "guard_release");
-  if (released) return released;
-  const auto& error = released.error();
-  if (error.code == ErrorCode::unavailable) return released;
-  return Error{ErrorCode::no_transaction, Disposition::retry,
-               "the transaction has ended or failed while the function ran. Check each statement "
-               "for errors, read all its results, and leave COMMIT and ROLLBACK to the app.",
-               error.origin, error.native_code};
+  return end_guard(tx, "guard_release");
+}
+
+void set_marker(const Transaction& tx) {
+  run_guard(tx, tx.session().dialect() == SqlDialect::postgres ? "marker_set" : "guard_set")
+      .value();
+}
+
+Result<void> check_marker(const Transaction& tx) {
+  return end_guard(
+      tx, tx.session().dialect() == SqlDialect::postgres ? "marker_check" : "guard_release");
 }
 
 bool mark_unfinished(const Transaction& tx, InboxMessage receipt) {

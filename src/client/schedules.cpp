@@ -51,6 +51,7 @@ ScheduledJob client_parts::schedule(const std::string& name, const Cron& cron,
 }
 
 void client_parts::store_schedule(const Transaction& tx, const ScheduledJob& schedule) {
+  check_one_set(tx);
   auto row = client::statement(client::session_of(tx), "write_schedule");
   row.bind(":name", schedule.name).bind(":cron", schedule.cron).bind(":job", schedule.job);
   row.bind(":time_zone", schedule.time_zone).bind(":queue", schedule.queue);
@@ -59,6 +60,7 @@ void client_parts::store_schedule(const Transaction& tx, const ScheduledJob& sch
 
 bool delete_schedule(const Transaction& tx, const std::string& name) {
   check_schedule_name(name);
+  client_parts::check_one_set(tx);
   auto& session = client::session_of(tx);
   return *session.changed_by(client::statement(session, "schedule_delete").bind(":name", name));
 }

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "engine/patience.hpp"
 #include "values/server_full.hpp"
+#include "values/stored_routes.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -51,7 +53,24 @@ RelayOptions limited_to(RelayOptions options, const Purger* purger, const Roster
   return options;
 }
 
-Result<core::input::Leased> renew_leases(Store& store, Roster* roster,
+// A change of the stored routes raises the tokens, so they hold for as long as the leases do.
+Result<void> share_stored_routes(Store& store, LeaseGrant& grant, std::vector<Lease>& known,
+                                 Deadline deadline) {
+  std::vector<Lease> leases;
+  std::ranges::transform(grant.leases, std::back_inserter(leases), &GrantedLease::lease);
+  if (leases.empty() || leases == known) return {};
+  const auto text = POSTRIDER_TRY(store.stored_routes(deadline));
+  if (!text.empty()) {
+    const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+    auto& routes = grant.shared_routes.emplace();
+    for (const auto& [owner, group] : stored)
+      routes.insert(routes.end(), group.routes.begin(), group.routes.end());
+  }
+  known = std::move(leases);
+  return {};
+}
+
+Result<core::input::Leased> renew_leases(Store& store, Roster* roster, std::vector<Lease>& known,
                                          const core::action::Lease& asked, Deadline deadline) {
   if (!asked.release.empty()) {
     if (auto released = store.release(asked.release, deadline); !released) return released.error();
@@ -66,6 +85,7 @@ Result<core::input::Leased> renew_leases(Store& store, Roster* roster,
   auto grant = store.lease(asked.request, deadline);
   if (!grant) return std::move(grant).error();
   leased.grant = std::move(grant).value();
+  POSTRIDER_TRY(share_stored_routes(store, leased.grant, known, deadline));
   return leased;
 }
 
@@ -288,9 +308,10 @@ void RelayEngine::execute(core::action::Lease& lease) {
   guard_.on_call(core::StoreCall::lease, clock_.steady());
   lease.request.now = clock_.database_override();
   lease_request_ = lease.request;
-  store_lane_.ask([&store = *store_, roster = scaling_.roster.get(), asked = std::move(lease),
-                   asked_at = clock_.steady(), deadline = store_deadline()]() -> core::Input {
-    auto leased = renew_leases(store, roster, asked, deadline);
+  store_lane_.ask([&store = *store_, roster = scaling_.roster.get(), &known = routed_leases_,
+                   asked = std::move(lease), asked_at = clock_.steady(),
+                   deadline = store_deadline()]() -> core::Input {
+    auto leased = renew_leases(store, roster, known, asked, deadline);
     if (!leased) {
       if (asked.attend) roster->leave();  // or nobody would take this relay's share
       return core::input::StoreFailed{std::move(leased).error()};

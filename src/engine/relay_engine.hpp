@@ -96,6 +96,7 @@ class RelayEngine {
   LeaseRequest lease_request_;  // the last one
   LaneReports reports_;
   std::vector<std::unique_ptr<PublisherLane>> lanes_;  // by route; null: it makes jobs
+  std::vector<Lease> routed_leases_;  // under which the store lane last read the stored routes
   CallLane<core::Input> store_lane_;
   std::optional<CallLane<core::Input>> purge_lane_;  // with a purger
   std::optional<CallLane<bool>> renewal_lane_;       // during a slow call

@@ -46,6 +46,7 @@ postrider_library(values
     schedule.cpp
     server_full.hpp
     stderr_observer.cpp
+    stored_routes.hpp stored_routes.cpp
     target_state.cpp
     trace_scope.cpp
     typed_event.cpp

@@ -27,4 +27,9 @@ void set_guard(const Transaction& tx);
 [[nodiscard]] bool mark_unfinished(const Transaction& tx, InboxMessage receipt);
 void mark_finished(const Transaction& tx, const InboxMessage& receipt);
 
+/// Like `set_guard`, for a transaction without a receipt. It does not prevent a commit, and so
+/// leaves the work free to set PostgreSQL's isolation level.
+void set_marker(const Transaction& tx);
+[[nodiscard]] Result<void> check_marker(const Transaction& tx);
+
 }  // namespace postrider::client

@@ -12,6 +12,11 @@ SELECT j.id, j.outcome
 FROM {schema}{prefix}postrider_enqueue_jobs(:jobs::jsonb, :options::jsonb) AS j
 WHERE {has_one_set};
 
+-- name: write_check_postgres
+-- Comes before a change that has no place for this condition. It reads no table.
+SELECT 1
+WHERE {has_one_set};
+
 -- name: write_event
 -- For a driver that no store knows. Unique: id, aggregate's version.
 INSERT INTO {schema}{prefix}outbox_events (
@@ -83,6 +88,14 @@ SELECT current_setting('A handler must not commit the transaction that Postrider
 -- name: guard_release_postgres
 -- Fails after an error, and in any later transaction.
 CLOSE postrider_handler;
+
+-- name: marker_set_postgres
+-- It takes no snapshot, and ends with the transaction.
+SET LOCAL postrider.in_transact = 'on';
+
+-- name: marker_check_postgres
+-- Fails after an error, and in any later transaction, where the setting is empty.
+SELECT CAST(current_setting('postrider.in_transact') AS boolean);
 
 -- name: receipt_store_hash
 -- Primary key.

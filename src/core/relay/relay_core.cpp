@@ -74,6 +74,7 @@ void RelayCore::on(input::Leased& leased) {
   call_ = StoreCall::none;
   lease_until_ = leased.asked_at + options_.lease_time;
   take_leases(leased.grant);
+  if (leased.grant.shared_routes) take_shared_routes(*leased.grant.shared_routes);
   report_.foreign = leased.grant.foreign;
   foreign_partitions_ = !leased.grant.foreign.empty();
   renew_at_ = next_renewal(leased);

@@ -145,6 +145,12 @@ class RelayCore {
     std::size_t followers = 0;  // in flight, and not counted in `in_flight`
   };
 
+  // A route of another process. Its share of an event becomes a row at once.
+  struct SharedRoute {
+    Route route;
+    std::optional<JobRoute> job;
+  };
+
   struct Holding {
     FencingToken token;
     std::int64_t generation = 0;
@@ -189,7 +195,10 @@ class RelayCore {
   void take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
                   std::optional<DeliveryId> held_row, const OpenHeads& open_heads);
   [[nodiscard]] ItemId add_item(EntryId id, const Entry& entry, std::size_t route);
-  void add_job(EntryId id, const RouteState& state, const ClaimedEvent& claimed);
+  void add_job(EntryId id, const JobRoute& job, const ClaimedEvent& claimed);
+  void add_shared(EntryId id, const SharedRoute& shared, const ClaimedEvent& claimed);
+  void add_row(Entry& entry, NewDelivery row, const ClaimedEvent& claimed);
+  void take_shared_routes(const std::vector<Route>& routes);
   void take_unrouted(EntryId id);
   [[nodiscard]] static std::shared_ptr<const RowInstead> instead(RowInstead reason);
   void enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHeads& open_heads);
@@ -361,6 +370,7 @@ class RelayCore {
   StarvationWatch claim_watch_{options_.settle_patience / 4};
   ReadingDelay reading_delay_{options_.settle_patience};
   std::vector<RouteState> routes_;
+  std::vector<SharedRoute> shared_routes_;
   IdTable<ItemId, Item> items_;
   IdTable<EntryId, Entry> entries_;
   IdTable<AttemptId, ItemId> attempts_;  // in flight

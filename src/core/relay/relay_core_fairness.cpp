@@ -13,9 +13,9 @@ void RelayCore::watch_for_starvation() {
   const bool reads = continuous_ && may_read() && trouble_.limit() > 1;
   const bool lacks_room = reads && !crash_watch_.alone() && !has_room();
   claim_watch_.set_blocked(lacks_room, now_);
+  const bool has_several = routes_.size() + shared_routes_.size() > 1;
   // A slow database is no fault of a route.
-  reading_delay_.set_blocked(lacks_room && routes_.size() > 1 && may_submit() && !awaits_settles(),
-                             now_);
+  reading_delay_.set_blocked(lacks_room && has_several && may_submit() && !awaits_settles(), now_);
   if (reading_delay_.expires(now_)) park_slow_routes();
   const bool starved = claim_watch_.expires(now_);
   const auto has_failed = [&](ItemId id) { return rank_of(id) == MessageBlame::Rank::tried; };
@@ -39,6 +39,7 @@ void RelayCore::park_slow_routes() {
     const bool is_busy = state.in_flight > 0 || state.queue.has_ready() || !state.doubtful.empty();
     loads.push_back({0, 0, is_busy, state.circuit.paused()});
   }
+  loads.resize(loads.size() + shared_routes_.size());
   RouteLoad total{entries_.size()};
   for (const auto id : entries_.ids()) {
     const auto& entry = entries_.at(id);

@@ -25,8 +25,14 @@ bool route_takes(const Route& route, const ClaimedEvent& claimed) {
 }  // namespace
 
 bool RelayCore::any_route_matches(const ClaimedEvent& claimed) const {
-  return std::any_of(routes_.begin(), routes_.end(),
-                     [&](const RouteState& state) { return route_takes(state.route, claimed); });
+  const auto takes = [&](const auto& each) { return route_takes(each.route, claimed); };
+  return std::ranges::any_of(routes_, takes) || std::ranges::any_of(shared_routes_, takes);
+}
+
+void RelayCore::take_shared_routes(const std::vector<Route>& routes) {
+  shared_routes_.clear();
+  for (const auto& route : routes)
+    shared_routes_.push_back({route, route.job ? std::optional(JobRoute(route)) : std::nullopt});
 }
 
 std::optional<std::size_t> RelayCore::route_by_name(const std::string& name) const {
@@ -53,11 +59,13 @@ void RelayCore::take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
   for (std::size_t route = 0; route < routes_.size(); ++route) {
     if (!route_takes(routes_[route].route, claimed)) continue;
     if (routes_[route].job) {
-      add_job(id, routes_[route], claimed);
+      add_job(id, *routes_[route].job, claimed);
     } else {
       entry.undecided.push_back(add_item(id, entry, route));
     }
   }
+  for (const auto& shared : shared_routes_)
+    add_shared(id, shared, claimed);
   if (entry.undecided.empty() && !entry.has_jobs) {
     take_unrouted(id);
   } else if (entry.undecided.empty()) {
@@ -69,10 +77,35 @@ void RelayCore::take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
     enter_queue(item, claimed, open_heads);
 }
 
-// Nothing is attempted here, so nothing can go wrong that a later attempt would mend.
-void RelayCore::add_job(EntryId id, const RouteState& state, const ClaimedEvent& claimed) {
+void RelayCore::add_job(EntryId id, const JobRoute& job, const ClaimedEvent& claimed) {
   auto& entry = entries_.at(id);
-  auto row = state.job->delivery_of(*entry.event, DeliveryId(ids_->next()));
+  add_row(entry, job.delivery_of(*entry.event, DeliveryId(ids_->next())), claimed);
+  if (job.drops_hooks(*entry.event))
+    draft_.notices.push_back(dropped_hooks_notice(entry, entry.rows.back()));
+}
+
+// An event has one delivery for each route's name, and one job for each name and queue.
+void RelayCore::add_shared(EntryId id, const SharedRoute& shared, const ClaimedEvent& claimed) {
+  const auto& route = shared.route;
+  if (!route_takes(route, claimed)) return;
+  auto& entry = entries_.at(id);
+  const auto is_sent = [&](ItemId item) { return route_of(items_.at(item)).name == route.name; };
+  const auto is_stored = [&](const NewDelivery& row) {
+    return row.route == route.name ||
+           (row.job && route.job && row.job->policy.job == route.job->job &&
+            row.job->policy.queue == route.job->queue);
+  };
+  if (std::ranges::any_of(entry.undecided, is_sent) || std::ranges::any_of(entry.rows, is_stored))
+    return;
+  if (shared.job) return add_job(id, *shared.job, claimed);
+  Item item;
+  item.event = entry.event;
+  add_row(entry, first_row(item, route, DeliveryId(ids_->next()), DeliveryStatus::pending),
+          claimed);
+}
+
+// Nothing is attempted here, so nothing can go wrong that a later attempt would mend.
+void RelayCore::add_row(Entry& entry, NewDelivery row, const ClaimedEvent& claimed) {
   row.partition = entry.partition;
   row.available_in = claimed.delay.value_or(milliseconds(0));
   if (!claimed.malformed.empty()) fail(row, undecodable, claimed.malformed);
@@ -80,11 +113,9 @@ void RelayCore::add_job(EntryId id, const RouteState& state, const ClaimedEvent&
   if (row.status == DeliveryStatus::failed) {
     draft_.notices.push_back(failure_notice(entry, row));
     add_failure(report_, row);
-  } else {
+  } else if (row.job) {
     ++report_.jobs;
   }
-  if (state.job->drops_hooks(*entry.event))
-    draft_.notices.push_back(dropped_hooks_notice(entry, row));
   entry.rows.push_back(std::move(row));
   entry.has_jobs = true;
 }

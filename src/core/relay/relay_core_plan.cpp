@@ -263,6 +263,7 @@ void RelayCore::park(ItemId id) {
 // A paused route that has nothing to probe with counts, too: its rows are not read while memory is
 // taken by this one's, so it would stay paused for as long as this one is down.
 bool RelayCore::another_route_wants_work(const RouteState& state) const {
+  if (!shared_routes_.empty()) return true;
   return std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& other) {
     if (&other == &state) return false;
     return !other.circuit.paused() || (may_send(other) && !other.queue.has_ready());
@@ -279,6 +280,7 @@ bool RelayCore::may_send(const RouteState& state) const {
 
 bool RelayCore::any_route_wants_events() const {
   if (routes_.empty()) return true;  // there is nothing to wait for: events are held or discarded
+  if (!shared_routes_.empty()) return true;
   return std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& state) {
     return may_send(state) || seeks_probe(state);
   });

@@ -82,6 +82,16 @@ Reason pause_reason(const std::string& route, const std::string& state, const st
           {resume}};
 }
 
+void add_stored_routes(RecordedRoutes& routes, const StoredRoutes& stored) {
+  const auto name_of = [](const RecordedRoute& each) { return each.route.name; };
+  for (const auto& [owner, group] : stored) {
+    for (const auto& route : group.routes) {
+      if (std::ranges::count(routes, route.name, name_of) == 0)
+        routes.push_back({route, route.job ? "queue " + route.job->queue : "(" + owner + ")"});
+    }
+  }
+}
+
 void append_reasons(Reasons& reasons, const Reasons& more) {
   reasons.insert(reasons.end(), more.begin(), more.end());
 }
@@ -103,6 +113,9 @@ Result<void> Explainer::read_routes() {
   const auto recorded = POSTRIDER_TRY(routes_at(*tables_, now_));
   const bool use_record = relay_running_ || configured_routes_.empty();
   current_routes_ = use_record ? recorded.value_or(configured_routes_) : configured_routes_;
+  stored_routes_ = POSTRIDER_TRY(runtime::read_stored_routes(*tables_));
+  add_stored_routes(current_routes_, stored_routes_);
+  if (!configured_routes_.empty()) add_stored_routes(configured_routes_, stored_routes_);
 
   const auto paused =
       POSTRIDER_TRY(tables_->select<std::string, std::string, std::string, std::string, Timestamp>(

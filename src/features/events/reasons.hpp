@@ -11,6 +11,7 @@
 
 #include "runtime/routes/health_report.hpp"
 #include "runtime/routes/route_history.hpp"
+#include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::inspect {
 
@@ -43,6 +44,7 @@ class Explainer {
 
   /// Returns the routes of the running relay, or else those that the next one is expected to have.
   [[nodiscard]] const RecordedRoutes& current_routes() const { return current_routes_; }
+  [[nodiscard]] const StoredRoutes& stored_routes() const { return stored_routes_; }
   /// Returns the caller's own routes, or the recorded ones if it has none.
   [[nodiscard]] const RecordedRoutes& listed_routes() const {
     return configured_routes_.empty() ? current_routes_ : configured_routes_;
@@ -79,6 +81,7 @@ class Explainer {
   bool relay_running_ = false;
   RecordedRoutes configured_routes_;
   RecordedRoutes current_routes_;
+  StoredRoutes stored_routes_;
   std::map<std::string, Reason> pauses_;
   std::map<std::string, Timestamp> throttles_;
   std::vector<RouteHealth> health_;

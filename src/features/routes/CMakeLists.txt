@@ -5,6 +5,7 @@ postrider_feature(routes
     commands.hpp commands.cpp
     find_route.hpp find_route.cpp
     route.cpp
+    route_forgetting.cpp
     route_probe.hpp route_probe.cpp
     route_testing.cpp
     target.cpp)

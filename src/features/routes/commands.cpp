@@ -80,6 +80,9 @@ void add_route(Command app) {
   change("resume", "Resume a paused or stopped route")
       .runs(run_route_resume)
       .post("/api/v1/routes/{name}/resume", Role::operate, {"reason"});
+  auto forget = change("forget", "Remove the stored route of a retired C++ app, handler or relay");
+  forget.runs(run_route_forget);
+  forget.option("--type", "TYPE", chosen.event.type, "Remove only this event type from the route");
   add_route_test_command(route);
 }
 

@@ -39,6 +39,7 @@ ExitCode run_target_list(const Call<TargetOptions>& options, Console& console);
 ExitCode run_target_revive(const Call<TargetOptions>& options, Console& console);
 ExitCode run_route_test(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_list(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console);
 

@@ -2,6 +2,7 @@
 #include <iterator>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/json_text.hpp"
@@ -29,6 +30,16 @@ std::string route_state_of(const std::string& name, const inspect::Explainer& ex
   return reasons.front().code.substr(std::string_view("route_").size());
 }
 
+std::string stored_routes_text(const StoredRoutes& stored, const Console& console) {
+  if (stored.empty()) return "";
+  Table table({{"stored route"}, {"owner"}, {"events"}});
+  for (const auto& [owner, group] : stored) {
+    for (const auto& route : group.routes)
+      table.add({{route.name}, {owner}, {fmt::format("{}", fmt::join(route.events, ", "))}});
+  }
+  return "\n" + table.text(console);
+}
+
 std::string list_text(const inspect::Explainer& explainer, const Console& console) {
   Table table({{"route"}, {"to"}, {"state"}});
   inspect::Reasons reasons;
@@ -39,19 +50,20 @@ std::string list_text(const inspect::Explainer& explainer, const Console& consol
     std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
   };
   std::vector<std::string> shown;
-  for (const auto& [route, address, app] : explainer.listed_routes()) {
+  for (const auto& [route, address] : explainer.listed_routes()) {
     add(route.name, address);
     shown.push_back(route.name);
   }
   for (const auto& name : explainer.paused_routes()) {
     if (!contains(shown, name)) add(name, "(not configured)");
   }
-  return table.text(console) + reasons_text(reasons);
+  return table.text(console) + stored_routes_text(explainer.stored_routes(), console) +
+         reasons_text(reasons);
 }
 
 std::string list_json(const inspect::Explainer& explainer) {
   auto list = Json::array();
-  for (const auto& [route, address, app] : explainer.listed_routes()) {
+  for (const auto& [route, address] : explainer.listed_routes()) {
     const auto* health = explainer.health_of(route.name);
     Json json;
     json["route"] = route.name;
@@ -61,6 +73,10 @@ std::string list_json(const inspect::Explainer& explainer) {
     json["state"] = route_state_of(route.name, explainer);
     json["health"] = health == nullptr ? Json(nullptr) : route_health_json(*health);
     json["reasons"] = reasons_json(explainer.of_route(route.name));
+    for (const auto& [owner, group] : explainer.stored_routes()) {
+      const auto stored = std::ranges::find(group.routes, route.name, &Route::name);
+      if (stored != group.routes.end()) json["stored"][owner] = stored->events;
+    }
     list.push_back(std::move(json));
   }
   return printed(list);

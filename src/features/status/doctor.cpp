@@ -57,7 +57,7 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto letters = operations->dead_letters(first, session.deadline());
   if (status && letters) {
     append(findings, diagnose_work(*status, *letters));
-    append(findings, runtime::diagnose_removed_routes(session.settings(), *status));
+    append(findings, runtime::diagnose_removed_routes(session, *status));
   } else {
     findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));
   }

@@ -4,6 +4,7 @@
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/retention/purger.hpp"
 #include "runtime/routes/destinations.hpp"
+#include "runtime/routes/sharing_store.hpp"
 
 namespace postrider::runtime {
 
@@ -104,6 +105,8 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   }
   const auto& session = context.session;
   const auto& backend = session.backend();
+  store.store = sharing_routes(std::move(store.store), session,
+                               {destinations.owner, context.loops, &context.log});
   std::unique_ptr<Purger> purger;
   if (context.loops) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),

@@ -11,6 +11,7 @@
 #include <vector>
 #include "runtime/monitoring/telemetry.hpp"
 #include "runtime/routes/route_recorder.hpp"
+#include "runtime/routes/stored_routes.hpp"
 #include "runtime/session/session.hpp"
 
 namespace postrider::runtime {
@@ -21,6 +22,7 @@ struct Destinations {
   /// The name and the URL, without secrets, of each route that creates no jobs.
   std::vector<std::pair<std::string, std::string>> shown;
   inspect::RecordedRoutes recorded;
+  std::string owner = program_relays;     ///< under which other relays find these routes
   bool standard_output = false;           ///< A route writes there, so nothing else should.
   std::vector<config::Problem> problems;  ///< With any of these, the rest cannot be used.
 };
@@ -49,7 +51,6 @@ class AssembledRelay {
                  service::Services& services);
 
   [[nodiscard]] Relay& relay() { return *relay_; }
-  [[nodiscard]] std::shared_ptr<const inspect::RouteRecorder> recorder() const { return recorder_; }
 
  private:
   const std::unique_ptr<Random> random_ = system_random();

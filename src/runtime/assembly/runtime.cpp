@@ -15,7 +15,6 @@
 #include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
-#include "runtime/routes/route_agreement.hpp"
 #include "values/message_decoding.hpp"
 
 namespace postrider::runtime {
@@ -42,21 +41,8 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
   add_service(removed_routes_service(session_, log, options.store_timeout));
-  auto routes = destinations.recorded;
   relay_.emplace(RelayContext{session_, log, telemetry_, observer_}, std::move(store),
                  std::move(destinations), services_);
-  require_routes(std::move(routes));
-}
-
-void Runtime::require_routes(inspect::RecordedRoutes routes) {
-  if (routes.empty()) return;
-  const auto refuse = [this](Error error) {
-    refusal_ = std::move(error);
-    refused_.request_stop();
-  };
-  RouteNeeds needs{std::move(routes), nullptr, refuse};
-  if (relay_) needs.has_led = std::bind_front(&inspect::RouteRecorder::has_led, relay_->recorder());
-  add_service(route_agreement_service(session_, monitoring_.log, std::move(needs)));
 }
 
 Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOptions options,
@@ -112,7 +98,6 @@ Result<void> Runtime::run() {
   const auto stop_once = [](Runtime* self) {
     if (self->stop_.request_stop()) self->stop_engines();
   };
-  const std::stop_callback on_refusal(refused_.get_token(), [&] { stop_once(this); });
   using StopAtExit = std::unique_ptr<Runtime, decltype(stop_once)>;
   const auto run_part = [&](Part part) {
     const StopAtExit stopping(this, stop_once);
@@ -128,7 +113,6 @@ Result<void> Runtime::run() {
   }
   // Closing a relay can still produce results for the services to record.
   if (!relay_) runner_->request_stop();
-  if (refused_.stop_requested()) return refusal_.value_or(Error());
   return first;
 }
 

@@ -52,8 +52,6 @@ class Runtime {
   /// A relay without routes takes no lease, so events wait for a relay that has routes.
   /// Ownership: borrows `sampler`.
   void add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler);
-  /// Makes `run` fail if the active relay lacks one of an app's routes. `add_relay` includes it.
-  void require_routes(inspect::RecordedRoutes routes);
   /// Returns how many jobs the runner runs at once. The runner may fork, because no thread of this
   /// object has started yet. Errors: those of the runner and of the declared schedules.
   [[nodiscard]] Result<std::size_t> add_worker(const JobRunnerFactory& runner,
@@ -96,8 +94,6 @@ class Runtime {
   const std::shared_ptr<engine::JobScheduler> scheduler_;
   bool keeps_house_ = true;
   std::stop_source stop_;
-  std::optional<Error> refusal_;  ///< It is set before `refused_`.
-  std::stop_source refused_;
   RunReport report_;
   service::Services services_;  ///< those that have not been started
   std::optional<service::Runner> runner_;

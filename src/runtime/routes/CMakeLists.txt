@@ -5,6 +5,7 @@ postrider_subject(routes
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
     removed_routes.hpp removed_routes.cpp
-    route_agreement.hpp route_agreement.cpp
     route_history.hpp route_history.cpp
-    route_recorder.hpp route_recorder.cpp)
+    route_recorder.hpp route_recorder.cpp
+    sharing_store.hpp sharing_store.cpp
+    stored_routes.hpp stored_routes.cpp)

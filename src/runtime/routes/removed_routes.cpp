@@ -3,10 +3,25 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "runtime/routes/stored_routes.hpp"
+
 namespace postrider::runtime {
 
-std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
-                                             const Status& status) {
+namespace {
+
+bool is_stored_job_route(const Session& session, const std::string& name) {
+  auto tables = tables_of(session);
+  const auto stored = read_stored_routes(tables);
+  const auto is_it = [&](const Route& route) { return route.job && route.name == name; };
+  return stored && std::ranges::any_of(*stored, [&](const auto& each) {
+           return std::ranges::any_of(each.second.routes, is_it);
+         });
+}
+
+}  // namespace
+
+std::vector<Finding> diagnose_removed_routes(const Session& session, const Status& status) {
+  const auto& settings = session.settings();
   std::vector<Finding> findings;
   if (settings.routes.empty()) return findings;  // a database that is looked at without its file
   for (const auto& counts : status.routes) {
@@ -14,6 +29,7 @@ std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
     const bool configured = std::ranges::any_of(
         settings.routes, [&](const auto& each) { return each.route.name == counts.route; });
     if (configured || waiting == 0 || counts.route == enqueue_route) continue;
+    if (is_stored_job_route(session, counts.route)) continue;
     findings.push_back(
         {"route_removed", FindingSeverity::warning, "route " + counts.route,
          fmt::format("the route is not configured, but deliveries are waiting for it: {}.",
@@ -30,7 +46,7 @@ std::shared_ptr<service::Service> removed_routes_service(const Session& session,
   const auto step = [&session, &log, timeout](const service::Context&) {
     const auto status = session.backend().operations()->bounded_status(0, Deadline::after(timeout));
     if (!status) return service::Next::done();  // The relay itself reports a database that fails.
-    for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
+    for (const auto& finding : diagnose_removed_routes(session, *status))
       log.write(Severity::warning, finding.code,
                 {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
     return service::Next::done();

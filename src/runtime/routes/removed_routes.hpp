@@ -11,7 +11,7 @@
 namespace postrider::runtime {
 
 /// Routes that have left the configuration while deliveries of theirs wait.
-[[nodiscard]] std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
+[[nodiscard]] std::vector<Finding> diagnose_removed_routes(const Session& session,
                                                            const Status& status);
 
 /// Logs a warning for each route that has open deliveries and is no longer configured. Counting

@@ -10,7 +10,7 @@ constexpr Timestamp end_of_history{std::chrono::years(8000)};
 
 std::string encode_routes(const RecordedRoutes& routes) {
   auto list = nlohmann::ordered_json::array();
-  for (const auto& [route, address, app] : routes) {
+  for (const auto& [route, address] : routes) {
     nlohmann::ordered_json entry;
     entry["name"] = route.name;
     entry["to"] = address;
@@ -18,7 +18,6 @@ std::string encode_routes(const RecordedRoutes& routes) {
     entry["events"] = route.events;
     entry["aggregate_types"] = route.aggregate_types;
     entry["match_headers"] = route.match_headers;
-    if (!app.empty()) entry["app"] = app;
     list.push_back(std::move(entry));
   }
   return list.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace);
@@ -29,10 +28,9 @@ std::optional<RecordedRoutes> decode_routes(const std::string& text) {
   try {
     RecordedRoutes routes;
     for (const auto& entry : nlohmann::ordered_json::parse(text)) {
-      auto& [route, address, app] = routes.emplace_back();
+      auto& [route, address] = routes.emplace_back();
       route.name = entry.at("name").get<std::string>();
       address = entry.at("to").get<std::string>();
-      app = entry.value("app", "");
       if (entry.at("job").get<bool>()) route.job = JobPolicy();
       route.events = entry.at("events").get<Strings>();
       route.aggregate_types = entry.at("aggregate_types").get<Strings>();

@@ -16,8 +16,7 @@ namespace postrider::inspect {
 /// Only the name and the filter of `route`, and whether it has a job, are stored.
 struct RecordedRoute {
   Route route;
-  std::string address;   ///< without secrets
-  std::string app = {};  ///< the name of the C++ app whose relay has the route, if any
+  std::string address;  ///< without secrets
 };
 
 using RecordedRoutes = std::vector<RecordedRoute>;

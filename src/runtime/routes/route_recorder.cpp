@@ -68,7 +68,6 @@ void RouteRecorder::record(const Notice& notice) {
   } else {
     const auto now = clock_.steady();
     if (!changes_.lease_gained_at) changes_.lease_gained_at = now;
-    has_led_ = true;
     changes_.cleanup_at = now + cleanup_delay;
   }
   wake();

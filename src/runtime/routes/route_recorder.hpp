@@ -3,7 +3,6 @@
 /// Stores a relay's routes and their health, on a connection of its own. The relay
 /// never waits for it, and it has no connection open while nothing changes.
 
-#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -36,8 +35,6 @@ class RouteRecorder final : public Observer, public service::Service {
   Result<service::Next> step(const service::Context& context) override;
   void finish(const service::Context& context) override;
   void notice(const Notice& notice) override;
-  /// Whether this relay has ever had a lease. Thread safety: any thread.
-  [[nodiscard]] bool has_led() const { return has_led_; }
 
  private:
   struct Outage {
@@ -75,7 +72,6 @@ class RouteRecorder final : public Observer, public service::Service {
   Instant earliest_write_;
   bool has_failed_ = false;
   bool has_reported_ = false;
-  std::atomic<bool> has_led_ = false;
   Mutex mutex_;
   std::map<std::string, Outage> outages_ POSTRIDER_GUARDED_BY(mutex_);
   Changes changes_ POSTRIDER_GUARDED_BY(mutex_);

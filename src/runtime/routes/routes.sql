@@ -73,3 +73,27 @@ LIMIT 1 OFFSET :kept;
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_route_history
 WHERE started_at <= :at;
+
+-- name: stored_routes_get
+-- Primary key.
+SELECT routes
+FROM {schema}{prefix}outbox_route_history
+WHERE started_at = :at;
+
+-- name: stored_routes_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_route_history
+WHERE started_at = :at;
+
+-- name: stored_routes_lock
+-- Waits for other changes and for settles, in the order in which relays lock. Primary key.
+SELECT p.token
+FROM {schema}{prefix}outbox_partitions AS p
+ORDER BY p.partition
+{for_update};
+
+-- name: stored_routes_fence
+-- Each relay keeps its partitions, but cannot settle what it has read so far. All rows.
+UPDATE {schema}{prefix}outbox_partitions
+SET token = token + 1
+WHERE owner IS NOT NULL;

@@ -36,6 +36,7 @@ postrider_library(store_sql
     outbox/listing_span.hpp outbox/listing_span.cpp
     outbox/operations.cpp
     outbox/purger.cpp
+    outbox/route_reading.hpp outbox/route_reading.cpp
     outbox/settling.hpp outbox/settling.cpp
     outbox/target_store.cpp
     outbox/writing.hpp outbox/writing.cpp

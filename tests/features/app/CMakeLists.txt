@@ -24,6 +24,7 @@ endif()
 
 if(TARGET example_orders)
   postrider_database_test(orders_test.OnPostgres.test_it_runs_until_sigterm)
+  postrider_database_test(orders_test.OnPostgres.test_it_shares_its_routes_with_the_program)
   postrider_database_test(orders_test.OnPostgres.test_each_effect_happens_once_under_kills PART faults)
   postrider_label_needs(app example_orders)
 endif()

@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 
 // [event-type]
 struct OrderPlaced {
-  std::int64_t id = 0;
+  std::int64_t id;
 };
 POSTRIDER_EVENT(OrderPlaced, "order.placed", id)
 // [event-type]
@@ -101,6 +101,14 @@ TEST_F(AppGuide, An_order_gets_its_mail_and_its_invoice) {
   EXPECT_TRUE(postrider::testing::comes_true(
       [&] { return mailer.sent == 1 && sql->run("SELECT sum(id) FROM invoices") == "17"; }));
   EXPECT_EQ(sql->run("SELECT time_zone FROM outbox_job_schedules"), "Europe/Berlin");
+}
+
+TEST_F(AppGuide, A_transaction_may_set_its_isolation_but_not_roll_back) {
+  postrider::App app({.store = url});
+  const auto run = [&](const char* text) { app.transact([&](pqxx::work& tx) { tx.exec(text); }); };
+  EXPECT_THROW(run("ROLLBACK"), postrider::Exception);
+  EXPECT_NO_THROW(run("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"));
+  EXPECT_THROW(run("ROLLBACK; BEGIN"), postrider::Exception);
 }
 
 TEST_F(AppGuide, A_handler_is_tested_in_three_lines) {

@@ -1,4 +1,5 @@
 // `App` and its test kit on each database, and the housekeeping of the library's `Worker`.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -86,14 +87,21 @@ void expect_thrown(const std::function<void()>& call, const std::string& words) 
   EXPECT_THAT(call, ThrowsMessage<Exception>(HasSubstr(words)));
 }
 
-/// Runs until the app refuses to go on.
-void expect_refusal(App& app, const std::string& words) {
-  std::atomic<bool> has_ended = false;
-  const std::jthread running([&](const std::stop_token& stop) {
-    expect_thrown([&] { app.run(stop); }, words);
-    has_ended = true;
-  });
-  EXPECT_TRUE(comes_true([&] { return has_ended.load(); }));
+void place(App& app, int n) {
+  app.transact([n](const Transaction& tx) { add(tx, Placed{n}, {.aggregate = {"order", "a"}}); });
+}
+
+/// Adds the route "out", which appends each order's number to the digits of `sent`.
+App& sending(App& app, std::atomic<int>& sent) {
+  Route route;
+  route.name = "out";
+  route.events = {"placed"};
+  return app.route(route, make_local_publisher([&sent](const Event& event, Deadline) {
+                     const int n = decode_payload<Placed>(event.payload)->n;
+                     if (sent % 10 != n)
+                       sent = sent * 10 + n;  // A change of the routes may repeat an event.
+                     return Result<void>();
+                   }));
 }
 
 void execute(const Transaction& tx, std::string_view sql) {
@@ -249,6 +257,47 @@ TEST_P(AppTest, A_handle_that_the_app_lends_writes_to_its_tables) {
   EXPECT_THAT(notes_of(app), ElementsAre(1));
 }
 
+TEST_P(AppTest, A_running_relay_feeds_a_new_handler_from_its_first_event) {
+  std::atomic<int> sent = 0;
+  auto relay = open({{"relay.lease_time", "10m"}, {"relay.lease_renewal", "3m"}});
+  const auto relaying = in_background(sending(relay, sent));
+  place(relay, 1);
+  ASSERT_TRUE(comes_true([&] { return sent == 1; }));
+  auto app = open({}, false);
+  app.message(note).subscribe();
+  place(relay, 2);
+  const auto running = in_background(app);
+  EXPECT_TRUE(comes_true([&] { return std::ranges::count(notes_of(app), 2) == 1; }));
+}
+
+TEST_P(AppTest, An_app_keeps_the_events_of_a_stopped_relay_and_gives_way_to_it) {
+  std::atomic<int> sent = 0;
+  auto first = open({{"receive.consumer", "sender"}});
+  auto relaying = in_background(sending(first, sent));
+  place(first, 1);
+  ASSERT_TRUE(comes_true([&] { return sent == 1; }));
+  relaying = {};
+
+  auto app = open();
+  const auto running = in_background(app.message(note));
+  place(app, 2);
+  place(app, 3);
+  ASSERT_TRUE(comes_true([&] { return notes_of(app).size() == 2; }));
+  auto second = open({{"receive.consumer", "sender"}});
+  const auto relaying_again = in_background(sending(second, sent));
+  place(app, 4);
+  EXPECT_TRUE(comes_true([&] { return sent == 1234 && notes_of(app).size() == 3; })) << sent;
+}
+
+TEST_P(AppTest, A_raw_rollback_is_not_taken_for_a_commit) {
+  auto app = open();
+  const auto start_over = [](const Transaction& tx) {
+    note(tx, {1});
+    execute(tx, "ROLLBACK");
+  };
+  expect_thrown([&] { app.transact(start_over); }, "leave COMMIT and ROLLBACK to the app");
+}
+
 TEST_P(AppOnServer, A_lost_connection_uses_no_attempt) {
   auto app = open();
   std::vector<int> attempts;
@@ -278,11 +327,15 @@ INSTANTIATE_TEST_SUITE_P(Postgres, AppOnPostgres, ::testing::Values("postgres"),
 TEST_P(AppOnPostgres, A_write_is_refused_if_a_tenants_tables_hide_the_public_ones) {
   auto app = open();
   auto tenant = open({{"schema", "tenant"}});
-  for (const bool as_job : {false, true}) {
+  const std::vector<std::function<void(pg_conn*)>> calls{
+      [](pg_conn* db) { note(db, {1}); }, [](pg_conn* db) { enqueue(db, note_job, {1}); },
+      [](pg_conn* db) { start_saga(db, payment(), {1}); },
+      [](pg_conn* db) { set_schedule(db, "often", {"* * * * *"}, note_job, {1}); },
+      [](pg_conn* db) { EXPECT_TRUE(delete_schedule(db, "often")); }};
+  for (const auto& call : calls) {
     const auto write = [&](pg_conn* db) {
       execute(db, "SET LOCAL search_path = tenant, public");
-      if (!as_job) return note(db, {1});
-      enqueue(db, note_job, {1});
+      call(db);
     };
     expect_thrown([&] { app.transact(write); }, "two sets");
     tenant.transact(write);
@@ -296,6 +349,13 @@ INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnServer, ::testing::Values("mariadb"), by_
 
 class AppOnMariadb : public AppTest {};
 INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnMariadb, ::testing::Values("mariadb"), by_database);
+
+TEST_P(AppOnMariadb, An_unread_result_is_the_handlers_fault) {
+  auto app = open();
+  app.job(note_job, [](MYSQL* db, const Placed&) { mysql_query(db, "SELECT 1"); });
+  enqueue_note(app, 1);
+  expect_thrown([&] { run_jobs(app); }, "read all its results");
+}
 
 using MysqlWork = std::function<void(MYSQL*)>;
 
@@ -346,24 +406,45 @@ TEST_P(AppOnMariadb, An_ignored_deadlock_is_not_taken_for_a_commit) {
 }
 #endif
 
-TEST_F(AppOnSqlite, An_app_refuses_a_relay_with_which_events_would_miss_a_route) {
-  auto billing = open({{"receive.consumer", "Billing"}});
-  const auto running = in_background(billing.message(note));
-  billing.transact([](sqlite3* db) { add(db, Placed{1}); });
-  ASSERT_TRUE(comes_true([&] { return !notes_of(billing).empty(); }));
-
-  auto rival = open();
-  auto follower = open({}, false);
-  const std::jthread beside(expect_refusal, std::ref(rival.message(note)),
-                            "no route 'app.message'");
-  expect_refusal(follower.saga(payment()), "no route 'app.saga'");
+TEST_F(AppOnSqlite, An_older_replica_routes_the_events_of_a_newer_one) {
+  auto newer = open();
+  newer.message(note).message([](const Transaction& tx, const Pay& pay) { note(tx, {pay.n}); });
+  newer.transact([](sqlite3* db) {
+    add(db, Placed{1});
+    add(db, Pay{2});
+  });
+  auto older = open({{"relay.unrouted", "discard"}});
+  expect_thrown([&] { run_jobs(older.message(note)); }, "has no handler");
+  run_jobs(newer, {.advance = 1h});
+  EXPECT_THAT(notes_of(newer), UnorderedElementsAre(1, 2));
 }
 
-TEST_F(AppOnSqlite, Two_consumers_each_get_every_message) {
+TEST_F(AppOnSqlite, A_second_service_needs_a_name) {
+  open().message(note).subscribe();
+  expect_thrown([&] { open().saga(payment()).subscribe(); }, "Set receive.consumer");
+  open({{"receive.consumer", "Billing"}}).saga(payment()).subscribe();
+  open({{"receive.consumer", "app"}}).saga(payment()).subscribe();
+}
+
+TEST_F(AppOnSqlite, A_destination_that_is_down_delays_no_handler_of_another_app) {
+  auto relay = open({{"relay.batch", "1"}});
+  auto app = open({}, false);
+  app.message(note);
+  for (int n = 0; n < 10; ++n)
+    place(app, n);
+  Route route;
+  route.name = "down";
+  route.destination = "file:" + folder.file("missing/out.jsonl");
+  const auto relaying = in_background(relay.route(route));
+  const auto running = in_background(app);
+  EXPECT_TRUE(comes_true([&] { return notes_of(app).size() == 10; }));
+}
+
+TEST_P(AppTest, Two_consumers_each_get_every_message) {
   auto billing = open({{"receive.consumer", "billing"}});
   auto stock = open({{"receive.consumer", "stock"}}, false);
-  billing.message(note).route(stock.message(note).routes().at(0));
-  billing.transact([](sqlite3* db) { add(db, Placed{1}); });
+  stock.message(note).subscribe();
+  place(billing.message(note), 1);
   EXPECT_EQ(run_jobs(billing).size(), 1U);
   EXPECT_EQ(run_jobs(stock).size(), 1U);
   EXPECT_THAT(notes_of(stock), ElementsAre(1, 1));

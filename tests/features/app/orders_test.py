@@ -1,6 +1,7 @@
-"""The order service of examples/cpp/orders, with no `postrider` process beside it."""
+"""The order service of examples/cpp/orders, alone and beside a relay."""
 
 import collections
+import json
 import os
 import random
 import time
@@ -39,6 +40,53 @@ class OnPostgres(administered.OnPostgres):
     def test_it_runs_until_sigterm(self):
         self.assertLessEqual(len((SOURCE / "main.cpp").read_text().splitlines()), 80)
         self.assert_each_effect_once(10, [self.start("10", program=ORDERS) for _ in range(2)])
+
+    def test_it_shares_its_routes_with_the_program(self):
+        def place(order):
+            self.sql.run(f"INSERT INTO orders VALUES ({order})")
+            self.sql.run(f"""INSERT INTO outbox_events (type, payload) VALUES ('order.placed', '{{"id":{order}}}')""")
+
+        def stored():
+            routes = json.loads(self.cli("route", "list", "--format", "json"))
+            return {each["route"]: each.get("stored") for each in routes}
+
+        def sent():
+            return len({json.loads(line)["id"] for line in (self.folder / "out.jsonl").read_text().splitlines()})
+
+        relay = ("relay", "--to", "file:out.jsonl")
+        self.cli("migrate")
+        self.cli(*relay)
+        place(1)
+        app = self.start(program=ORDERS)
+        self.await_entries(1)
+        self.stop(app)
+        self.assertIn("route_of_another_relay", app.log())
+        place(2)
+        self.cli(*relay, "--drain")
+        self.assertEqual(sent(), 2)
+
+        app = self.start(program=ORDERS)
+        place(3)
+        self.await_entries(3)
+        loop = self.start(*relay, "--loop", "--listen", "127.0.0.1:0")
+        eventually(lambda: sent() == 3)
+        self.stop(app)
+
+        (self.folder / "billing").symlink_to(ORDERS)
+        rival = self.start(program=self.folder / "billing")
+        eventually(lambda: rival.poll() is not None)
+        self.assertIn("Set receive.consumer", rival.log())
+
+        self.assertEqual(stored()["app.message"], {"app": ["order.placed"]})
+        self.assertIn("stock.release", self.cli("route", "list"))
+        self.cli("route", "forget", "app.saga", "--type", "stock.release")
+        self.assertEqual(stored()["app.saga"], {"app": ["payment.charge", "saga.fulfil.*", "stock.reserve"]})
+        self.cli("route", "forget", "app.message")
+        self.cli("route", "forget", "app.message", code=65)
+        place(4)
+        eventually(lambda: not self.sql.count("outbox_unrouted"))
+        self.stop(loop)
+        self.assertEqual((sent(), self.sql.count("outbox_deliveries WHERE kind = 'job'")), (4, 3))
 
     def test_each_effect_happens_once_under_kills(self):
         orders, kills, seed = 1000, 20, random.randrange(10**6)

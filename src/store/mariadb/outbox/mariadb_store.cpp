@@ -11,6 +11,7 @@
 #include "store/mariadb/outbox/mariadb_lease.hpp"
 #include "store/mariadb/outbox/mariadb_settle.hpp"
 #include "store/mariadb/outbox/mariadb_sweep.hpp"
+#include "store/sql/outbox/route_reading.hpp"
 #include "store/sql/outbox/writing.hpp"
 #include "store/sql/schema.hpp"
 #include "store_mariadb_sql.hpp"
@@ -106,6 +107,10 @@ class MariadbStore final : public Store {
     due_.on_settle(request, settled.ok());
     if (settled) marking_ = Marking::by_runs;
     return settled;
+  }
+
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return stored_routes_of(connection_, deadline);
   }
 
   std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {

@@ -23,6 +23,7 @@
 #include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "store/postgres/outbox/postgres_settle.hpp"
 #include "store/postgres/outbox/postgres_sweep.hpp"
+#include "store/sql/outbox/route_reading.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -202,6 +203,11 @@ class PostgresStore final : public Store {
     auto refusal = settled.error();
     if (refusal.disposition == Disposition::retry) refusal.disposition = Disposition::reject;
     return refusal;
+  }
+
+  Result<std::string> stored_routes(Deadline deadline) override {
+    PostgresSession session(*connection_);
+    return stored_routes_of(session, deadline);
   }
 
   std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {

@@ -98,6 +98,9 @@ class WalStore final : public Store {
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
     return table_->held(request, deadline);
   }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return table_->stored_routes(deadline);
+  }
   std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
     return table_->make_lease_renewer();
   }

@@ -6,6 +6,12 @@ SELECT r.route
 FROM {schema}{prefix}outbox_routes AS r
 ORDER BY r.route;
 
+-- name: routes_stored
+-- Primary key.
+SELECT h.routes
+FROM {schema}{prefix}outbox_route_history AS h
+WHERE h.started_at = :at;
+
 -- name: routes_pause
 -- Lets a route wait; one that waits already stays as it is. Primary key.
 INSERT INTO {schema}{prefix}outbox_routes (route, kind, paused_by, reason, paused_at)

@@ -3,6 +3,7 @@
 
 #include <postrider/store/sqlite.hpp>
 
+#include "store/sql/outbox/route_reading.hpp"
 #include "store/sql/outbox/settling.hpp"
 #include "store/sql/outbox/writing.hpp"
 #include "store/sql/rows.hpp"
@@ -104,6 +105,10 @@ class SqliteStore final : public Store {
     });
     due_.on_settle(request, settled.ok());
     return settled;
+  }
+
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return stored_routes_of(connection_, deadline);
   }
 
   std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {

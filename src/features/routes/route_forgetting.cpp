@@ -1,0 +1,50 @@
+// `route forget`.
+
+#include <fmt/format.h>
+
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/routes/commands.hpp"
+#include "runtime/routes/stored_routes.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// Returns whether there was anything to remove. An empty `type` means all.
+bool forget_route(StoredRoutes& stored, const std::string& name, const std::string& type) {
+  std::size_t removed = 0;
+  const auto is_meant = [&](const std::string& each) { return type.empty() || each == type; };
+  for (auto& [owner, group] : stored) {
+    for (auto& route : group.routes) {
+      if (route.name == name) removed += std::erase_if(route.events, is_meant);
+    }
+    std::erase_if(group.routes, [](const Route& route) { return route.events.empty(); });
+  }
+  return removed > 0;
+}
+
+}  // namespace
+
+ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
+  const auto& flags = options.flags;
+  const auto& type = flags.event.type;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto subject = fmt::format(
+      "{}route \"{}\"", type.empty() ? "" : fmt::format("type \"{}\" of ", harmless(type)),
+      harmless(flags.name));
+  const auto changed = transact(session, [&](Tables& tables) {
+    return runtime::change_stored_routes(tables, [&](auto& stored) -> Result<void> {
+      if (!forget_route(stored, flags.name, type))
+        return Error{ErrorCode::invalid_argument, Disposition::reject,
+                     subject + " is not stored. `postrider route list` shows what is.", "cli", ""};
+      return tables.audit({operator_name(flags.operator_name), flags.reason}, "route_forget",
+                          flags.name, type);
+    });
+  });
+  if (!changed) return console.fail("route forget", changed.error());
+  console.print(fmt::format("Forgot {}. Its waiting jobs and deliveries remain.\n", subject));
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

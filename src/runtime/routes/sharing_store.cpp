@@ -1,0 +1,223 @@
+#include "runtime/routes/sharing_store.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "runtime/routes/stored_routes.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+/// A standby repeats its request for the leases, in case the active relay has missed it.
+constexpr milliseconds asking_interval{60'000};
+
+/// Whether a relay with `routes` can send on all of `wanted`. Any relay can create a job.
+bool can_send_all(const std::vector<Route>& routes, const std::vector<Route>& wanted) {
+  return std::ranges::all_of(
+      wanted, [&](const Route& each) { return each.job || has_route(routes, each.name); });
+}
+
+Result<std::int64_t> database_ms(Tables& tables) {
+  const auto now = POSTRIDER_TRY(tables.now());
+  return std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
+}
+
+struct LeaseHolders {
+  std::vector<Lease> own;
+  std::set<std::string> others;
+
+  explicit LeaseHolders(const LeaseGrant& grant) {
+    for (const auto& each : grant.leases)
+      own.push_back(each.lease);
+    for (const auto& each : grant.foreign)
+      others.insert(each.owner);
+  }
+  bool operator==(const LeaseHolders&) const = default;
+};
+
+class SharingStore final : public Store {
+ public:
+  SharingStore(std::unique_ptr<Store> store, const Session& session, RouteSharing sharing)
+      : store_(std::move(store)), session_(session), sharing_(std::move(sharing)) {
+    for (const auto& each : session.settings().routes)
+      routes_.push_back(each.route);
+  }
+
+  // The routes are read after the lease, so any later change has outdated its tokens.
+  Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
+    auto asked = request;
+    if (!yields_until_.passed()) asked.at_most = 0;
+    auto grant = POSTRIDER_TRY(store_->lease(asked, deadline));
+    LeaseHolders holders(grant);
+    const bool stands_in = !holders.own.empty() && request_of_better_relay();
+    if (holders == known_ && !stands_in && !(should_ask(holders) && asks_at_.passed()))
+      return grant;
+
+    Tables tables(session_.backend().table_reader(), deadline.remaining());
+    stored_ = POSTRIDER_TRY(read_stored_routes(tables));
+    if (should_store()) {
+      POSTRIDER_TRY(change(&SharingStore::store_own_routes, deadline));
+      has_stored_ = true;
+      grant = POSTRIDER_TRY(store_->lease(asked, deadline));
+      holders = LeaseHolders(grant);
+      stored_ = POSTRIDER_TRY(read_stored_routes(tables));
+    }
+    if (should_ask(holders)) POSTRIDER_TRY(change(&SharingStore::ask_for_leases, deadline));
+    POSTRIDER_TRY(yield_if_asked(tables, grant, deadline));
+    grant.shared_routes = routes_of_others();
+    if (!grant.leases.empty()) warn_of_unsent(*grant.shared_routes);
+    known_.emplace(grant);
+    return grant;
+  }
+
+  [[nodiscard]] StoreTraits traits() const override { return store_->traits(); }
+  Result<void> check_schema(Deadline deadline) override { return store_->check_schema(deadline); }
+  Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
+    return store_->add(events, deadline);
+  }
+  Result<EventId> add_once(const NewEvent& event, const IdempotencyKey& key,
+                           Deadline deadline) override {
+    return store_->add_once(event, key, deadline);
+  }
+  Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
+    return store_->release(leases, deadline);
+  }
+  Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
+    return store_->claim(request, deadline);
+  }
+  Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
+    return store_->due(request, deadline);
+  }
+  Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
+    return store_->held(request, deadline);
+  }
+  Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
+    return store_->settle(request, deadline);
+  }
+  [[nodiscard]] std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return store_->make_lease_renewer();
+  }
+
+ private:
+  using Change = Result<void> (SharingStore::*)(Tables&, StoredRoutes&);
+
+  /// Relays of the program do not follow each other: the active one's configuration counts.
+  [[nodiscard]] bool follows(const std::string& owner) const {
+    return owner != program_relays || sharing_.owner != program_relays;
+  }
+
+  [[nodiscard]] bool should_store() const {
+    return !has_stored_ && (sharing_.owner != program_relays || !stored_.empty());
+  }
+
+  [[nodiscard]] bool should_ask(const LeaseHolders& holders) const {
+    return has_stored_ && !holders.others.empty() && !can_send_all({}, routes_) &&
+           !session_.settings().relay.share;
+  }
+
+  /// Returns nothing if no relay can send on all these routes and more.
+  [[nodiscard]] std::optional<std::int64_t> request_of_better_relay() const {
+    std::optional<std::int64_t> until_ms;
+    for (const auto& [owner, group] : stored_) {
+      if (has_stored_ && follows(owner) && can_send_all(group.routes, routes_) &&
+          !can_send_all(routes_, group.routes))
+        until_ms = std::max(until_ms.value_or(0), group.asks_until_ms);
+    }
+    return until_ms;
+  }
+
+  Result<void> change(Change how, Deadline deadline) {
+    const auto work = [&](Tables& tables) {
+      return change_stored_routes(tables,
+                                  [&](auto& stored) { return (this->*how)(tables, stored); });
+    };
+    POSTRIDER_TRY(transact(*session_.backend().saga_store(), deadline, work));
+    return {};
+  }
+
+  Result<void> store_own_routes(Tables& tables, StoredRoutes& stored) {
+    POSTRIDER_TRY(add_last_relay(tables, stored));
+    auto& own = stored[sharing_.owner].routes;
+    std::erase_if(own,
+                  [&](const Route& old) { return sharing_.loops || has_route(routes_, old.name); });
+    for (const auto& route : routes_) {
+      const auto feeds_handlers = [&](const auto& each) {
+        return each.second.has_handlers() && has_route(each.second.routes, route.name);
+      };
+      if (std::ranges::none_of(stored, feeds_handlers)) own.push_back(route);
+    }
+    std::ranges::sort(own, {}, &Route::name);
+    return {};
+  }
+
+  // A single pass tries again after one lease time.
+  Result<void> ask_for_leases(Tables& tables, StoredRoutes& stored) {
+    const auto& options = session_.settings().relay;
+    const auto now_ms = POSTRIDER_TRY(database_ms(tables));
+    auto& own = stored[sharing_.owner];
+    // An app's older replica must not ask in the name of a newer one.
+    if (can_send_all(routes_, own.routes) || sharing_.owner == program_relays)
+      own.asks_until_ms = now_ms + (options.lease_time + 2 * options.lease_renewal).count();
+    asks_at_ = Deadline::after(asking_interval);
+    return {};
+  }
+
+  Result<void> yield_if_asked(Tables& tables, LeaseGrant& grant, Deadline deadline) {
+    const auto until_ms = request_of_better_relay();
+    if (grant.leases.empty() || until_ms.value_or(0) <= expired_ms_) return {};
+    const auto now_ms = POSTRIDER_TRY(database_ms(tables));
+    if (until_ms > now_ms) {
+      POSTRIDER_TRY(store_->release(LeaseHolders(grant).own, deadline));
+      grant.leases.clear();
+      yields_until_ = Deadline::after(std::min(milliseconds(*until_ms - now_ms), asking_interval));
+    }
+    expired_ms_ = *until_ms;
+    return {};
+  }
+
+  // An older replica has its handlers' routes too, but with fewer types.
+  [[nodiscard]] std::vector<Route> routes_of_others() const {
+    std::vector<Route> others;
+    for (const auto& [owner, group] : stored_) {
+      for (const auto& route : group.routes) {
+        if (follows(owner) && (group.has_handlers() || !has_route(routes_, route.name)))
+          others.push_back(route);
+      }
+    }
+    return others;
+  }
+
+  void warn_of_unsent(const std::vector<Route>& others) {
+    for (const auto& route : others) {
+      if (route.job || sharing_.log == nullptr || !warned_.insert(route.name).second) continue;
+      sharing_.log->write(
+          Severity::warning, "route_of_another_relay",
+          {{"route", route.name},
+           {"detail",
+            "this relay lacks the route, so it stores the deliveries. Run a relay that has all "
+            "routes, or retire this route with `postrider route forget`."}});
+    }
+  }
+
+  const std::unique_ptr<Store> store_;
+  const Session& session_;
+  const RouteSharing sharing_;
+  std::vector<Route> routes_;
+  StoredRoutes stored_;
+  std::optional<LeaseHolders> known_;
+  bool has_stored_ = false;
+  std::int64_t expired_ms_ = 0;  ///< Requests up to this one have been dealt with.
+  Deadline asks_at_ = Deadline::after(milliseconds(0));
+  Deadline yields_until_ = asks_at_;
+  std::set<std::string> warned_;
+};
+
+}  // namespace
+
+std::unique_ptr<Store> sharing_routes(std::unique_ptr<Store> store, const Session& session,
+                                      RouteSharing sharing) {
+  return std::make_unique<SharingStore>(std::move(store), session, std::move(sharing));
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,28 @@
+#pragma once
+/// \file
+/// Makes a relay follow the stored routes, and stores its own for the others.
+
+#include <memory>
+#include <postrider/store.hpp>
+#include <string>
+
+#include "observe/log.hpp"
+#include "runtime/session/session.hpp"
+
+namespace postrider::runtime {
+
+struct RouteSharing {
+  std::string owner;  ///< under which the session's routes are stored
+  bool loops = true;  ///< A single pass only adds routes, because it may have just a few of them.
+  observe::Log* log = nullptr;
+};
+
+/// Returns `store` with leases that carry `LeaseGrant::shared_routes`, in place of its
+/// `stored_routes`. It gives the leases up when a relay asks that can send on more routes.
+///
+/// Cost: one query when the leases or their owners change. A relay that stands in for another also
+/// makes one with each renewal. Ownership: borrows `session` and the log.
+[[nodiscard]] std::unique_ptr<Store> sharing_routes(std::unique_ptr<Store> store,
+                                                    const Session& session, RouteSharing sharing);
+
+}  // namespace postrider::runtime

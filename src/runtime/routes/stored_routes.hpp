@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// Reads and changes the stored routes.
+
+#include <functional>
+
+#include "tables/tables.hpp"
+#include "values/stored_routes.hpp"
+
+namespace postrider::runtime {
+
+/// Returns none if the table is missing or not granted.
+[[nodiscard]] Result<StoredRoutes> read_stored_routes(Tables& tables);
+
+/// Stores what `change` makes of the routes. If a route differs, all leases get new fencing tokens,
+/// so that no event is settled by the old routes after the commit.
+/// Requires: `tables` is a transaction that has read nothing yet.
+[[nodiscard]] Result<StoredRoutes> change_stored_routes(
+    Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change);
+
+/// Before the first app comes, relays store nothing. This adds the publishing routes of the last
+/// one, as far as the history knows them, unless routes are stored already.
+[[nodiscard]] Result<void> add_last_relay(Tables& tables, StoredRoutes& stored);
+
+}  // namespace postrider::runtime

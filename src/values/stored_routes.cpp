@@ -1,0 +1,100 @@
+#include "values/stored_routes.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+template <>
+struct nlohmann::adl_serializer<std::chrono::milliseconds> {
+  static void to_json(json& stored, std::chrono::milliseconds time) { stored = time.count(); }
+  static void from_json(const json& stored, std::chrono::milliseconds& time) {
+    time = std::chrono::milliseconds(stored.get<std::int64_t>());
+  }
+};
+
+namespace postrider {
+namespace {
+
+/// Visits what decides whether an event gets a row, and what that row holds.
+template <class AnyRoute, class Visit>
+void visit_stored_fields(AnyRoute& route, const Visit& visit) {
+  visit("name", route.name);
+  visit("events", route.events);
+  visit("aggregate_types", route.aggregate_types);
+  visit("match_headers", route.match_headers);
+  visit("order", route.order);
+  visit("on_failed", route.on_failed);
+  visit("retry_delays", route.retry_delays);
+  visit("timeout", route.timeout);
+  if (!route.job) return;
+  auto& job = *route.job;
+  visit("job", job.job);
+  visit("queue", job.queue);
+  visit("on_worker_death", job.on_worker_death);
+  visit("max_deaths", job.max_deaths);
+  visit("priority", job.priority);
+  visit("serial_key", job.serial_key);
+  visit("serial_limit", job.serial_limit);
+  visit("unique_key", job.unique_key);
+  visit("fairness_key", job.fairness_key);
+  visit("timeout_limit", job.timeout_limit);
+  visit("expires_after", job.expires_after);
+  visit("completed_event", job.hooks.completed_event);
+  visit("retry_event", job.hooks.retry_event);
+  visit("failed_event", job.hooks.failed_event);
+  visit("death_event", job.hooks.death_event);
+}
+
+std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
+  try {
+    StoredRoutes stored;
+    const auto document = nlohmann::json::parse(text);
+    for (const auto& item : document.items()) {
+      auto& group = stored[item.key()];
+      item.value().at("program").get_to(group.program);
+      item.value().at("asks_until_ms").get_to(group.asks_until_ms);
+      for (const auto& entry : item.value().at("routes")) {
+        auto& route = group.routes.emplace_back();
+        if (entry.contains("job")) route.job.emplace();
+        if (entry.at("sends").get<bool>()) route.destination = item.key();
+        visit_stored_fields(route,
+                            [&](const char* key, auto& value) { entry.at(key).get_to(value); });
+        if (!validate(route).empty()) return std::nullopt;
+      }
+    }
+    return stored;
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace
+
+bool has_route(const std::vector<Route>& routes, const std::string& name) {
+  return std::ranges::count(routes, name, &Route::name) > 0;
+}
+
+std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
+  auto document = nlohmann::json::object();
+  for (const auto& [owner, group] : stored) {
+    if (group.routes.empty()) continue;
+    if (!only_routes)
+      document[owner] = {{"program", group.program}, {"asks_until_ms", group.asks_until_ms}};
+    for (const auto& route : group.routes) {
+      nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
+      visit_stored_fields(route, [&](const char* key, const auto& value) { entry[key] = value; });
+      document[owner]["routes"].push_back(std::move(entry));
+    }
+  }
+  return document.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+}
+
+Result<StoredRoutes> decode_stored_routes(const std::string& text) {
+  if (auto stored = parse_stored_routes(text)) return *std::move(stored);
+  return Error{
+      ErrorCode::config_invalid, Disposition::stop,
+      "the stored routes of C++ apps cannot be read. Stop the relays, delete the row of the year "
+      "9999 from outbox_route_history, and restart the apps.",
+      "routes", ""};
+}
+
+}  // namespace postrider
