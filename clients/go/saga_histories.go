@@ -73,7 +73,7 @@ func (h *historyCheck) visit(ctx context.Context, id string, isChild bool) {
 	if !canRun || instance.progress.Pivot {
 		return
 	}
-	entries, _ := h.j.entries(id)
+	entries, _, _ := h.j.entries(id)
 	for _, entry := range entries {
 		if entry.Undo != "done" && !entry.Skipped {
 			for _, child := range childIDs(id, entry) {
@@ -99,7 +99,7 @@ func (h *historyCheck) judge(ctx context.Context, instance *sagaInstance, canRun
 	t := newTurn(ctx, &handler, &Attempt{Name: "saga." + handler.name})
 	t.isDry = true
 	// A running saga can add a step between the two reads of load.
-	if mustRun, err := t.load(instance.id); mustRun && err == nil && len(t.order) <= t.instance.progress.Entries {
+	if mustRun, err := t.load(instance.id); mustRun && err == nil && len(t.order) <= t.instance.stepCount() {
 		_, ending := t.replay()
 		if stop := stopOf(ending, stopStuck); stop != nil {
 			h.add(instance, stop)

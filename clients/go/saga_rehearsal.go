@@ -94,7 +94,7 @@ func (c *Client[Tx]) RunSaga(ctx context.Context, tx Tx, worker *Worker, saga Ne
 		}
 		return c.GetSaga(ctx, tx, saga.SagaRef)
 	})
-	entries, _ := j.entries(r.id)
+	entries, _, _ := j.entries(r.id)
 	r.summarize(entries)
 	if stop := r.stops[r.id]; stop != nil && r.run.StuckReason == "handler_failed" {
 		j.fail(fmt.Errorf("postrider: the saga %s is stuck at %q: %w", saga.Name, stop.step, stop.explained()))

@@ -306,7 +306,9 @@ func (u *userCode) runInTransaction(entry stepEntry, isUndo bool) error {
 	})
 }
 
-func (u *userCode) key() string { return derive(u.turn.instance.id, u.name, "action") }
+func (u *userCode) key() string {
+	return derive(u.turn.instance.id, u.turn.instance.qualify(u.name), "action")
+}
 
 func (u *userCode) runOutside(entry stepEntry, isUndo bool) error {
 	t, history := u.turn, u.begin(&entry, isUndo)

@@ -95,7 +95,7 @@ func (t *sagaTurn) leaveToNewerCode(stop *sagaStop) error {
 
 func (t *sagaTurn) load(id string) (mustRun bool, err error) {
 	err = t.withJournal(func(j *journal) {
-		instance := j.instance(id)
+		instance := j.instanceForTurn(id)
 		if instance == nil {
 			return
 		}
@@ -103,7 +103,10 @@ func (t *sagaTurn) load(id string) (mustRun bool, err error) {
 		if mustRun = !instance.state.isFinished() || t.mustReopen(j); !mustRun || instance.isUntouched() && instance.progress.Entries == 0 {
 			return
 		}
-		entries, values := j.entries(id)
+		entries, values, store := j.entries(id)
+		if len(entries) > 0 {
+			t.instance.store = store
+		}
 		t.rememberValues(values)
 		for _, entry := range entries {
 			t.remember(entry)
@@ -166,9 +169,9 @@ func (t *sagaTurn) replay() (result string, ending error) {
 	if t.instance.version > t.handler.Version {
 		return "", stuck("unknown_version", "", fmt.Sprintf("The saga has version %d, but a worker has only %d."+
 			" Deploy the newer code.", t.instance.version, t.handler.Version))
-	} else if len(t.order) != t.instance.progress.Entries {
+	} else if len(t.order) != t.instance.stepCount() {
 		return "", stuck("journal_damaged", "", fmt.Sprintf("The journal has %d of %d steps."+
-			" Restore the saga's rows of saga_barrier.", len(t.order), t.instance.progress.Entries))
+			" Restore the saga's rows of saga_barrier.", len(t.order), t.instance.stepCount()))
 	}
 	t.goroutine = currentGoroutine()
 	var value any

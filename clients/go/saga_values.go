@@ -27,6 +27,8 @@ const (
 	errorRows, inputRows            = "local/error/", "local/input/"
 	refusalRows, failureRows        = "local/refusal/", "local/failure/"
 
+	storeMarkerRow = stepRows + "@patch/postrider-0.4.0"
+
 	deadlineTimer = -1
 
 	noTimer time.Duration = -1
@@ -63,6 +65,23 @@ type sagaInstance struct {
 	rowVersion               int64
 	progress                 sagaProgress
 	input                    string
+	store                    string // is the identity in the saga's keys, if any. Only a turn reads it.
+}
+
+// qualify returns the step's name outside of this store.
+func (i *sagaInstance) qualify(step string) string {
+	if i.store == "" {
+		return step
+	}
+	return step + "@" + i.store
+}
+
+// stepCount leaves out the marker of the store, which Entries counts.
+func (i *sagaInstance) stepCount() int {
+	if i.store == "" || i.progress.Entries == 0 {
+		return i.progress.Entries
+	}
+	return i.progress.Entries - 1
 }
 
 // isUntouched is true until a worker has written to the saga.

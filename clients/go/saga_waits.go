@@ -52,9 +52,10 @@ type callStep struct {
 func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 	t, wait, id := c.turn, c.turn.waitAt(entry), c.turn.instance.id
 	eventType, round := c.command.Type, strconv.Itoa(entry.Round)
-	commandID := derive(id, c.name, round)
+	step := t.instance.qualify(c.name)
+	commandID := derive(id, step, round)
 	if isUndo {
-		eventType, commandID = c.command.Undo, derive(id, c.name, "undo/"+round)
+		eventType, commandID = c.command.Undo, derive(id, step, "undo/"+round)
 	}
 	return t.fenced(workOf(isUndo), func(j *journal) error {
 		entry, isDue := entry, j.isDue(id, wait)
@@ -82,7 +83,7 @@ func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 			c.storedInput = c.payload // Only an operator's retry sends the payload of newer code.
 		}
 		c.payload = orDefault(c.storedInput, c.payload)
-		j.emitJSON(eventType, c.payload, map[string]string{"saga-id": id, "saga-step": c.name, "saga-command-id": commandID,
+		j.emitJSON(eventType, c.payload, map[string]string{"saga-id": id, "saga-step": step, "saga-command-id": commandID,
 			"saga-round": round, "saga-reply-type": t.handler.replyType()})
 		t.rehearsal.answer(j, c, eventType, commandID, isUndo)
 		delay := c.timeout

@@ -145,10 +145,15 @@ func (t *sagaTurn) saveWait(j *journal, entry stepEntry, wait sagaWait, delay ti
 func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine) sagaWrite {
 	change := sagaWrite{state: t.liveState(), history: history}
 	if entry != nil {
-		if t.written = entry; entry.N > t.instance.progress.Entries {
-			t.instance.progress.Entries = entry.N
-		}
 		change.reason, change.rows = t.alert(*entry), []journalRow{{stepRows + entry.name, entry.state(), j.json(entry), entry.result}}
+		if t.instance.store != "" && t.instance.progress.Entries == 0 {
+			marker := stepEntry{Kind: "patch", Status: "ok", Code: t.instance.store}
+			change.rows = append(change.rows, journalRow{storeMarkerRow, "done", j.json(marker), "null"})
+			t.instance.progress.Entries++
+		}
+		if t.written = entry; entry.N > t.instance.stepCount() {
+			t.instance.progress.Entries++
+		}
 		if step := t.reached[entry.name]; step != nil {
 			for _, row := range [][2]string{{inputRows + entry.name, step.storedInput}, {refusalRows + entry.name, step.refusal},
 				{failureRows + entry.name, step.failure}} {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <postrider/clock.hpp>
 #include <postrider/ids.hpp>
 
 namespace postrider {
@@ -28,7 +29,9 @@ struct Ticket {
   DispatchId dispatch_id;
   std::string job;  ///< 1 to `most_job_bytes` bytes of what a job may be called
   TicketTag tag;
-  bool redelivered = false;  ///< the broker gave it out before
+  bool redelivered = false;   ///< the broker gave it out before
+  std::string store = {};     ///< the identity of the sender's store; empty if the task names none
+  Timestamp timeout_at = {};  ///< With `store`: when that store stops waiting for this task.
 };
 
 /// Messages that are no tasks, told together. They are off the queue: the broker has dropped them,

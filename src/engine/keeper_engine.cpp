@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/patience.hpp"
+#include "tables/store_identity.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -191,9 +192,24 @@ void KeeperEngine::execute(core::keeper_action::FindLost& find) {
   ask_store<core::keeper_input::Found>(find.request, std::mem_fn(&JobStore::lost));
 }
 
+// An outdated identity is harmless, because a worker also knows its own tasks by their jobs.
+Result<core::keeper_input::HandedOut> KeeperEngine::dispatch(const HandOutRequest& request,
+                                                             Deadline deadline) {
+  if (const auto connect = store_->transactions(); connect && clock_.steady() >= identity_until_) {
+    const auto identity = POSTRIDER_TRY(transact(*connect(), deadline, read_store_identity));
+    identity_ = identity.value_or(StoreIdentity()).id;
+    identity_until_ = clock_.steady() + std::chrono::minutes(1);
+  }
+  auto batch = POSTRIDER_TRY(store_->hand_out(request, deadline));
+  return core::keeper_input::HandedOut{std::move(batch), {identity_, clock_.wall()}};
+}
+
 void KeeperEngine::execute(core::keeper_action::HandOut& hand_out) {
-  ask_store<core::keeper_input::HandedOut>(std::move(hand_out.request),
-                                           std::mem_fn(&JobStore::hand_out));
+  ask_store<core::keeper_input::HandedOut>(
+      std::move(hand_out.request),
+      [this](JobStore&, const HandOutRequest& request, Deadline deadline) {
+        return dispatch(request, deadline);
+      });
 }
 
 void KeeperEngine::execute(core::keeper_action::Reroute& reroute) {

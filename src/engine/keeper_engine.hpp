@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <queue>
+#include <string>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -57,6 +58,7 @@ class KeeperEngine {
   template <class Answer, class Request, class Call>
   void ask_store(Request request, Call call);
   void await_reports();
+  Result<core::keeper_input::HandedOut> dispatch(const HandOutRequest& request, Deadline deadline);
   void tell_stop();
   void give_up();
   [[nodiscard]] bool is_fatal(const Error& error) const;
@@ -71,6 +73,8 @@ class KeeperEngine {
   core::JobKeeper core_;
   LaneReports reports_;
   std::vector<std::unique_ptr<PublisherLane>> lanes_;
+  std::string identity_;  // Only the store's lane uses these two.
+  Instant identity_until_ = Instant::min();
   CallLane<core::KeeperInput> store_lane_;
   std::queue<core::KeeperInput> inputs_;
   std::optional<core::keeper_action::Done> done_;

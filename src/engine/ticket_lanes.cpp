@@ -3,22 +3,50 @@
 #include <iterator>
 #include <utility>
 
+#include "tables/store_identity.hpp"
+
 namespace postrider::engine {
 namespace {
 
+/// Whether another store still waits for this task. One whose job is known here is ours, even if it
+/// was sent under an earlier identity.
+Result<bool> is_foreign(JobStore& store, const Ticket& ticket, Timestamp now, Deadline deadline) {
+  const auto connect = store.transactions();
+  if (!connect || ticket.store.empty() || ticket.timeout_at <= now) return false;
+  return transact(*connect(), deadline, [&](Tables& tables) -> Result<bool> {
+    const auto own = POSTRIDER_TRY(read_store_identity(tables));
+    if (own && own->id == ticket.store) return false;
+    const SqlParameters id{{":id", ticket.delivery_id.value().to_string()}};
+    const auto job = POSTRIDER_TRY(tables.first<std::string>("latest_row_of_job", id));
+    return !job.has_value();
+  });
+}
+
+Result<core::worker_input::TicketsStarted::Answer> start_ticket(JobStore& store,
+                                                                const StartRequest& request,
+                                                                const Ticket& ticket,
+                                                                Deadline deadline,
+                                                                const Clock& clock) {
+  core::worker_input::TicketsStarted::Answer answer{{}, clock.steady()};
+  answer.start = POSTRIDER_TRY(store.start(request, deadline));
+  if (answer.start.kind == StartAnswer::Kind::stale)
+    answer.is_foreign = POSTRIDER_TRY(is_foreign(store, ticket, clock.wall(), deadline));
+  return answer;
+}
+
 /// One call for each, each a transaction of its own, up to the first that fails.
-core::WorkerInput start_all(JobStore& store, const std::vector<StartRequest>& requests,
+core::WorkerInput start_all(JobStore& store, const core::worker_action::StartTickets& asked,
                             milliseconds timeout, const Clock& clock) {
   core::worker_input::TicketsStarted started;
-  started.answers.reserve(requests.size());
-  for (const auto& request : requests) {
-    const auto asked_at = clock.steady();
-    auto answer = store.start(request, Deadline::after(timeout));
+  started.answers.reserve(asked.requests.size());
+  for (std::size_t i = 0; i < asked.requests.size(); ++i) {
+    auto answer =
+        start_ticket(store, asked.requests[i], asked.tickets[i], Deadline::after(timeout), clock);
     if (!answer) {
       started.failure = std::move(answer).error();
       break;
     }
-    started.answers.push_back({std::move(answer).value(), asked_at});
+    started.answers.push_back(std::move(answer).value());
   }
   return started;
 }
@@ -46,8 +74,8 @@ void TicketLanes::execute(core::worker_action::OpenSource& open) {
 void TicketLanes::execute(core::worker_action::StartTickets& start) {
   for (auto& request : start.requests)
     request.now = clock_.database_override();
-  starts_.ask([&store = store_, requests = std::move(start.requests), timeout = store_timeout_,
-               &clock = clock_] { return start_all(store, requests, timeout, clock); });
+  starts_.ask([&store = store_, asked = std::move(start), timeout = store_timeout_,
+               &clock = clock_] { return start_all(store, asked, timeout, clock); });
 }
 
 void TicketLanes::execute(core::worker_action::Acknowledge& acknowledge) {

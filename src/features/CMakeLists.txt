@@ -7,6 +7,7 @@ set(unit_of_common sagas)
 set(unit_of_config schema)
 set(unit_of_dead access)
 set(unit_of_excerpts retention)
+set(unit_of_identity schema)
 set(unit_of_verify access)
 set(unit_of_worker jobs)
 

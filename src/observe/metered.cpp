@@ -195,6 +195,9 @@ class MeteredJobStore final : public JobStore {
     return inner_->await_work(queues, deadline);
   }
   void wake() noexcept override { inner_->wake(); }
+  std::function<std::unique_ptr<SagaStore>()> transactions() override {
+    return inner_->transactions();
+  }
 
  private:
   const std::unique_ptr<JobStore> inner_;

@@ -6,6 +6,7 @@
 #include "features/dead/commands.hpp"
 #include "features/events/commands.hpp"
 #include "features/excerpts/commands.hpp"
+#include "features/identity/commands.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/relay/commands.hpp"
@@ -23,7 +24,8 @@ namespace postrider::cli {
 
 std::vector<FeatureGroup> all_features() {
   return {
-      {"Setup commands", {config_feature(), schema_feature(), adoption_feature()}},
+      {"Setup commands",
+       {config_feature(), schema_feature(), identity_feature(), adoption_feature()}},
       {"Event commands",
        {events_feature(), excerpts_feature(), relay_feature(), dead_feature(), routes_feature(),
         replay_feature()}},

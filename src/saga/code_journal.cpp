@@ -127,8 +127,13 @@ Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
                           {SqlType::text, SqlType::text, SqlType::time});
   if (!rows) return rows.error();
   auto saga = saga_with_progress(std::move(instance), *stored);
-  for (const auto& row : *rows)
-    saga.steps.push_back(step_in(row));
+  for (const auto& row : *rows) {
+    if (as_text(row[0]) == core::store_marker_row) {
+      saga.store = step_in(row).code;
+    } else {
+      saga.steps.push_back(step_in(row));
+    }
+  }
   std::ranges::sort(saga.steps, {}, &core::CodeStep::position);
   return saga;
 }

@@ -533,8 +533,8 @@ TEST(SqliteMigrator, A_step_that_fails_leaves_nothing_behind_and_runs_again) {
   // The step fails at its very end, when it is recorded.
   raw.must(fill_names(statements::schema_create));
   raw.must(
-      "CREATE TRIGGER refuse BEFORE INSERT ON postrider_schema BEGIN SELECT RAISE(ABORT, 'no'); "
-      "END");
+      "CREATE TRIGGER refuse BEFORE INSERT ON postrider_schema WHEN NEW.number = 1 "
+      "BEGIN SELECT RAISE(ABORT, 'no'); END");
   const auto migrator = make_sqlite_migrator(database.options());
   const auto failed = migrator->up({}, soon());
   ASSERT_FALSE(failed.ok());

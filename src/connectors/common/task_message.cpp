@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/timestamp_text.hpp"
 #include "values/job_check.hpp"
 
 namespace postrider::tasks {
@@ -111,6 +112,12 @@ Result<Ticket> read_task(std::string_view type, std::string_view body) {
   ticket.delivery_id = DeliveryId(*delivery);
   ticket.dispatch_id = DispatchId(*dispatch);
   ticket.job = type;
+  const auto store = id_of(reader.members(), "outbox_store");
+  const auto timeout = reader.members().find("outbox_timeout_at");
+  if (store && timeout != reader.members().end()) {
+    ticket.store = store->to_string();
+    ticket.timeout_at = parse_timestamp(timeout->second).value_or(Timestamp());
+  }
   return ticket;
 }
 

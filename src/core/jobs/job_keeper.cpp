@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/timestamp_text.hpp"
 #include "core/failure/outcome_rules.hpp"
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_notices.hpp"
@@ -126,7 +127,7 @@ void JobKeeper::on(keeper_input::HandedOut& handed_out) {
   route.looked = !batch.more;
   const auto wait = std::min(batch.next_in.value_or(options_.period), options_.period);
   route.look_at = batch.more ? now_ : now_ + wait;
-  send(handing_out_, std::move(handed_out.batch.tasks));
+  send(handing_out_, std::move(handed_out.batch.tasks), handed_out.origin);
 }
 
 void JobKeeper::on(keeper_input::Recorded& recorded) {
@@ -182,7 +183,8 @@ void JobKeeper::on(keeper_input::GiveUp&) {
     route.in_flight = 0;
 }
 
-void JobKeeper::send(std::size_t index, std::vector<Task> tasks) {
+void JobKeeper::send(std::size_t index, std::vector<Task> tasks,
+                     const keeper_input::TaskOrigin& origin) {
   for (const auto& task : tasks) {
     if (task.expired) decide(task.job, task.dispatch_id, expired_outcome());
   }
@@ -193,7 +195,7 @@ void JobKeeper::send(std::size_t index, std::vector<Task> tasks) {
   messages.reserve(tasks.size());
   for (auto& task : tasks) {
     const AttemptId attempt(++last_attempt_);
-    messages.push_back(task_message(task, attempt, hand_over_timeout));
+    messages.push_back(task_message(task, attempt, hand_over_timeout, origin));
     attempts_.emplace(attempt, Attempt{index, std::move(task.job), task.dispatch_id});
   }
   route.in_flight += messages.size();
@@ -371,7 +373,8 @@ void JobKeeper::note_circuit(BrokerRoute& route, Circuit::Change change) {
 
 // ---- the message
 
-Message task_message(const Task& task, AttemptId attempt, milliseconds timeout) {
+Message task_message(const Task& task, AttemptId attempt, milliseconds timeout,
+                     const keeper_input::TaskOrigin& origin) {
   const auto& job = task.job;
   auto event = std::make_shared<Event>();
   event->seq = job.event_seq;
@@ -381,7 +384,12 @@ Message task_message(const Task& task, AttemptId attempt, milliseconds timeout) 
   event->payload = R"({"outbox_event_id":")" + job.event_id.value().to_string() +
                    R"(","outbox_delivery_id":")" + job.delivery_id.value().to_string() +
                    R"(","outbox_dispatch_id":")" + task.dispatch_id.value().to_string() +
-                   R"(","outbox_last_attempt":)" + (job.last_attempt() ? "true" : "false") + "}";
+                   R"(","outbox_last_attempt":)" + (job.last_attempt() ? "true" : "false");
+  if (!origin.store.empty()) {
+    event->payload += R"(,"outbox_store":")" + origin.store + R"(","outbox_timeout_at":")" +
+                      timestamp_text(origin.at + task.until_timeout) + '"';
+  }
+  event->payload += '}';
   return {attempt, std::move(event), task.dispatch_id, timeout};
 }
 

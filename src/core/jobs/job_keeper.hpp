@@ -110,7 +110,7 @@ class JobKeeper {
   void on(keeper_input::PublisherFailed& failed);
   void on(keeper_input::GiveUp&);
 
-  void send(std::size_t route, std::vector<Task> tasks);
+  void send(std::size_t route, std::vector<Task> tasks, const keeper_input::TaskOrigin& origin);
   void take_outcome(const MessageOutcome& answered);
   void decide(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
               const std::optional<WorkerId>& worker = std::nullopt);
@@ -157,8 +157,9 @@ class JobKeeper {
   std::vector<KeeperAction> actions_;
 };
 
-/// The message that stands for a task on a broker: the four ids and nothing else, as JSON; the name
+/// The message that stands for a task on a broker: its ids and its origin, as JSON; the name
 /// of the job is its type. The event itself is read by the worker.
-[[nodiscard]] Message task_message(const Task& task, AttemptId attempt, milliseconds timeout);
+[[nodiscard]] Message task_message(const Task& task, AttemptId attempt, milliseconds timeout,
+                                   const keeper_input::TaskOrigin& origin = {});
 
 }  // namespace postrider::core

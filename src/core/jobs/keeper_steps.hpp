@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -33,8 +34,14 @@ struct Stop {};
 struct Found {
   LostBatch batch;
 };
+/// Where and when tasks were dispatched.
+struct TaskOrigin {
+  std::string store;  ///< its identity; empty if it has none
+  Timestamp at;
+};
 struct HandedOut {
   TaskBatch batch;
+  TaskOrigin origin = {};
 };
 struct Rerouted {
   std::size_t jobs = 0;

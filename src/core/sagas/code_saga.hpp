@@ -18,6 +18,9 @@ namespace postrider::core {
 /// What such a saga has in place of the fingerprint of a definition.
 inline constexpr std::string_view code_fingerprint = "code";
 
+/// The row of the journal that holds the store's identity. Only older clients take it for a step.
+inline constexpr std::string_view store_marker_row = "local/step/@patch/postrider-0.4.0";
+
 struct CodeStep {
   std::string name;
   std::int64_t position = 0;
@@ -49,6 +52,7 @@ struct CodeSaga {
   std::optional<CodeWait> wait;
   std::string stuck_step;
   std::vector<CodeStep> steps;  ///< by position
+  std::string store = {};       ///< the identity in its keys, if any
 };
 
 /// A row that tells the saga's next turn something.

@@ -81,6 +81,12 @@ std::vector<StartRequest> TicketDesk::ask(std::size_t most, WorkerId worker) {
   return requests;
 }
 
+std::vector<Ticket> TicketDesk::asked_tickets() const {
+  std::vector<Ticket> tickets;
+  std::ranges::transform(asked_, std::back_inserter(tickets), &Entry::ticket);
+  return tickets;
+}
+
 Ticket TicketDesk::next_answered() {
   POSTRIDER_ASSERT(!asked_.empty());
   auto ticket = std::move(asked_.front().ticket);

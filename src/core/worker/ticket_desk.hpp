@@ -51,6 +51,7 @@ class TicketDesk {
 
   /// Up to so many that wait, as what the store is to be asked for. Requires: none is asked.
   [[nodiscard]] std::vector<StartRequest> ask(std::size_t most, WorkerId worker);
+  [[nodiscard]] std::vector<Ticket> asked_tickets() const;
   /// The next of those that were asked for, in their order; their answers are given one by one.
   [[nodiscard]] Ticket next_answered();
   /// Its attempt is this worker's from here on, until `release`.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/timestamp_text.hpp"
 #include "core/worker/worker_core.hpp"
 
 namespace postrider::core {
@@ -10,6 +11,15 @@ namespace {
 
 // A connection that stood for so long was a good one: the next failure is the first in a row.
 constexpr milliseconds steady_connection{10'000};
+
+Error shared_queue(const Ticket& foreign) {
+  return {
+      ErrorCode::config_invalid, Disposition::stop,
+      "the queue of `from_queue` has a task of another store, " + foreign.store +
+          ", which waits for it until " + timestamp_text(foreign.timeout_at) +
+          ". Give each store its own queue in the broker. If that store is gone, empty this queue.",
+      "worker", ""};
+}
 
 }  // namespace
 
@@ -122,7 +132,8 @@ void WorkerCore::ask_starts() {
   starts_.open = true;
   starts_first_ = false;
   starting_as_ = info_.id;
-  actions_.emplace_back(worker_action::StartTickets{tickets_.ask(most, info_.id)});
+  auto requests = tickets_.ask(most, info_.id);
+  actions_.emplace_back(worker_action::StartTickets{std::move(requests), tickets_.asked_tickets()});
 }
 
 void WorkerCore::on(worker_input::TicketsStarted& started) {
@@ -148,6 +159,8 @@ void WorkerCore::take_up_ticket(const Ticket& ticket,
                      ours && phase_ <= Phase::quiet, true);
     }
     case StartAnswer::Kind::stale:
+      // Without an acknowledgement, the broker keeps the task for a worker of its own store.
+      if (answer.is_foreign) return give_up(shared_queue(ticket));
       return refuse_ticket(ticket, NoticeKind::task_stale,
                            "the attempt that this task belongs to has ended; the task is dropped");
     case StartAnswer::Kind::taken:

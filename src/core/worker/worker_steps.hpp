@@ -100,6 +100,7 @@ struct TicketsStarted {
   struct Answer {
     StartAnswer start;
     Instant asked_at{};
+    bool is_foreign = false;  ///< The task is stale here because another store waits for it.
   };
   std::vector<Answer> answers;
   std::optional<Error> failure;
@@ -159,6 +160,7 @@ struct OpenSource {
 /// Ask the store for each of these in turn, up to the first failure.
 struct StartTickets {
   std::vector<StartRequest> requests;
+  std::vector<Ticket> tickets = {};  ///< one for each request
 };
 struct Acknowledge {
   std::vector<TicketTag> tags;

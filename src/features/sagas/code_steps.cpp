@@ -51,7 +51,8 @@ std::optional<milliseconds> duration_of(const core::CodeStep& step,
 
 std::string key_of(const core::CodeSaga& saga, const core::CodeStep& step) {
   if (step.kind != "step" && step.kind != "call") return {};
-  return core::derived_id(saga.instance.id, step.name,
+  return core::derived_id(saga.instance.id,
+                          saga.store.empty() ? step.name : step.name + "@" + saga.store,
                           step.kind == "step" ? "action" : std::to_string(step.round));
 }
 

@@ -11,6 +11,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "core/sagas/code_saga.hpp"
 #include "features/sagas/code_steps.hpp"
 #include "features/sagas/commands.hpp"
 #include "tables/tables.hpp"
@@ -27,7 +28,7 @@ class JournalRows {
     constexpr std::string_view step_prefix = "local/step/";
     replies_[name] = reply;
     auto entry = ValuesJson::parse(code, nullptr, false);
-    if (name.starts_with(step_prefix) && entry.is_object())
+    if (name.starts_with(step_prefix) && name != core::store_marker_row && entry.is_object())
       steps_.emplace(entry["n"], std::pair(name.substr(step_prefix.size()), entry));
   }
 

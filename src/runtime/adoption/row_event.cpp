@@ -50,8 +50,8 @@ Result<Uuid> uuid_in(std::string text) {
 }  // namespace
 
 EventId derived_id(const AdoptedTable& table, const RowEvent& row) {
-  const auto hash = sha256({table.name(), "\n", row.key, "\n", row.created_at, "\n", row.event.type,
-                            "\n", row.event.payload});
+  const auto hash = sha256({table.store(), table.name(), "\n", row.key, "\n", row.created_at, "\n",
+                            row.event.type, "\n", row.event.payload});
   std::array<std::uint8_t, 16> bytes{};
   std::copy_n(hash.begin(), bytes.size(), bytes.begin());
   bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0fU) | 0x80U);

@@ -127,7 +127,7 @@ Result<bool> RowMover::take_turn(SqlSession& session) {
   const auto turn = run_named(session, "adoption_lock",
                               {{":table", record_.table},
                                {":method", method_word(record_.method)},
-                               {":mapping", record_.mapping}});
+                               {":mapping", record_.stored_mapping()}});
   if (!turn) return turn.error();
   if (turn->rows.empty()) return false;
   if (session.dialect() == SqlDialect::mariadb) {

@@ -106,6 +106,10 @@ class AdoptedTable {
 
   [[nodiscard]] std::string default_content_type() const;
 
+  /// See `AdoptionRecord::store`.
+  [[nodiscard]] const std::string& store() const { return store_; }
+  void set_store(const std::string& store) { store_ = store; }
+
  private:
   [[nodiscard]] Result<std::vector<ValueSource>> sources_in(const ColumnMapping& mapping,
                                                             const std::string& field) const;
@@ -121,6 +125,7 @@ class AdoptedTable {
   std::vector<std::string> partition_columns_;
   RowSecurity row_security_ = RowSecurity::off;
   std::string name_;
+  std::string store_;
   std::vector<TableColumn> columns_;
   ColumnMapping mapping_;
   std::map<std::string, std::vector<ValueSource>, std::less<>> sources_;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -15,6 +16,17 @@
 
 namespace postrider::adoption {
 namespace {
+
+constexpr const char* identity_in_keys =
+    "SELECT substr(name, 1, 36) FROM {schema}{prefix}postrider_schema "
+    "WHERE number = 0 AND substr(name, 38) = 'keys'";
+
+AdoptionRecord record_in(std::string table, AdoptionMethod method, std::string_view mapping) {
+  constexpr std::string_view field = "store=";
+  std::string store;
+  if (mapping.starts_with(field)) store = take_until(mapping, ",").substr(field.size());
+  return {std::move(table), method, std::string(mapping), std::move(store)};
+}
 
 /// What is adopted now.
 struct Adoptions {
@@ -174,7 +186,7 @@ Result<void> choose_adoption(const AdoptionRequest& request, AdoptionPlan& plan)
   auto method = table.has("sent") ? AdoptionMethod::mark : AdoptionMethod::trigger;
   if (request.delete_rows || (earlier && earlier->method == AdoptionMethod::delete_rows))
     method = AdoptionMethod::delete_rows;
-  plan.record = {table.name(), method, mapping_text(mapping)};
+  plan.record = {table.name(), method, mapping_text(mapping), earlier ? earlier->store : ""};
   const bool moved = method != AdoptionMethod::trigger;
   if (earlier &&
       (earlier->method != method || (moved && changes_unsent_rows(table, *recorded, mapping)))) {
@@ -197,10 +209,23 @@ Result<void> choose_adoption(const AdoptionRequest& request, AdoptionPlan& plan)
   return moved ? table.check_movable() : Result<void>();
 }
 
+/// The statements look the identity up themselves, because printed ones may run on any store.
+std::string mapping_with_store(const AdoptionPlan& plan) {
+  auto mapping = RowSql(plan.table).literal(plan.record.mapping);
+  if (plan.record.method == AdoptionMethod::trigger) return mapping;
+  const auto* const identity =
+      plan.earlier ? "CASE WHEN substr(mapping, 1, 6) = 'store=' THEN substr(mapping, 7, 36) END"
+                   : identity_in_keys;
+  if (plan.table.dialect() != SqlDialect::mariadb)
+    return fmt::format("coalesce('store=' || ({}) || ',', '') || {}", identity, mapping);
+  return fmt::format("concat_ws(',', concat('store=', CAST(({}) AS BINARY)), {})", identity,
+                     mapping);
+}
+
 void plan_record(const Adoptions& adoptions, AdoptionPlan& plan) {
   const RowSql row(plan.table);
   const auto name = row.literal(plan.record.table);
-  const auto mapping = row.literal(plan.record.mapping);
+  const auto mapping = mapping_with_store(plan);
   if (!plan.earlier || !adoptions.is_recorded(plan.earlier->table)) {
     plan.bookkeeping.push_back(
         fmt::format("INSERT INTO {} (table_name, method, mapping)\nVALUES ({}, '{}', {})",
@@ -320,7 +345,7 @@ Result<std::vector<AdoptionRecord>> list_adoptions(SqlSession& session) {
     for (const auto method :
          {AdoptionMethod::mark, AdoptionMethod::delete_rows, AdoptionMethod::trigger}) {
       if (method_word(method) == string_in(row[1]))
-        records.push_back({string_in(row[0]), method, string_in(row[2])});
+        records.push_back(record_in(string_in(row[0]), method, string_in(row[2])));
     }
   }
   return records;
@@ -340,6 +365,7 @@ std::vector<AdoptionRecord> with_unrecorded(std::vector<AdoptionRecord> records,
 Result<AdoptedTable> open_adopted_table(SqlSession& session, const AdoptionRecord& record) {
   auto table = AdoptedTable::read(session, record.table);
   if (!table) return table;
+  table->set_store(record.store);
   const auto mapping = parse_mapping(record.mapping);
   if (!mapping) return mapping.error();
   if (auto mapped = table->map(*mapping); !mapped) return mapped.error();
@@ -369,6 +395,12 @@ Result<AdoptionPlan> plan_adoption(SqlSession& session, const SchemaNames& names
   plan.earlier = std::move(earlier).value();
   plan.is_migrated = adoptions->is_migrated;
   if (auto chosen = choose_adoption(request, plan); !chosen) return chosen.error();
+  if (!plan.earlier && plan.is_migrated && plan.record.method != AdoptionMethod::trigger) {
+    const auto found =
+        POSTRIDER_TRY(run_built(session, "adoption_store", identity_in_keys, {}, {SqlType::text}));
+    if (!found.rows.empty()) plan.record.store = string_in(found.rows[0][0]);
+  }
+  plan.table.set_store(plan.record.store);
   plan.was_adopted =
       plan.earlier && (plan.record.method != AdoptionMethod::trigger ||
                        trigger_on(adoptions->triggers, plan.record.table) != nullptr);

@@ -31,6 +31,13 @@ struct AdoptionRecord {
   std::string table;
   AdoptionMethod method = AdoptionMethod::mark;
   std::string mapping;
+  std::string store = {};  ///< the identity in the ids that are derived from its rows, if any
+
+  /// The column `mapping`, which begins with the identity. Version 0.3.0 cannot read that field,
+  /// and so never sends a row under another id.
+  [[nodiscard]] std::string stored_mapping() const {
+    return store.empty() ? mapping : "store=" + store + "," + mapping;
+  }
 
   bool operator==(const AdoptionRecord&) const = default;
 };

@@ -6,6 +6,9 @@
 #include <array>
 #include <utility>
 
+#include <postrider/ids.hpp>
+
+#include "base/try.hpp"
 #include "store/common/step_record.hpp"
 
 namespace postrider::store {
@@ -47,6 +50,17 @@ Result<void> unless_table_is_gone(Result<void> read) {
   if (!read && (read.error().native_code == "1146" || read.error().native_code == "1054"))
     return {};
   return read;
+}
+
+constexpr int identity_step = 27;
+
+/// Only a store that this version creates has its identity in its keys from the start. The first
+/// step records that, so that neither an interruption nor a second migrator can change it.
+Result<void> identify_store(Connection& database, bool is_new) {
+  const auto random = system_random();
+  const auto name =
+      IdGenerator(system_clock(), *random).next().to_string() + (is_new ? " keys" : " tasks");
+  return database.named("schema_identify").bind(":name", std::string_view(name)).run();
 }
 
 }  // namespace
@@ -133,11 +147,14 @@ Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target
   const auto objects = find_objects(*database_);
   if (!objects) return objects.error();
   if (auto free = objects->check_names(*applied, target, database_->origin()); !free) return free;
+  if (step.number == identity_step) POSTRIDER_TRY(identify_store(*database_, false));
 
   const auto scripts = scripts_for(step);
   auto ran = run_up({step.number, step.name, scripts.up, scripts.down}, *objects,
                     fmt::format("migration {} up", step.number));
   if (!ran) return ran;
+  if (step.number == 1 && target.value_or(database_->migrations().back().number) >= identity_step)
+    POSTRIDER_TRY(identify_store(*database_, true));
   done.push_back(step.number);
   const auto row = record_of_step(step.number, step.name, step.up);
   auto record = database_->named("schema_insert");

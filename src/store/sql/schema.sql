@@ -8,7 +8,14 @@ DROP TABLE {schema}{prefix}postrider_schema;
 -- The steps that the database has. Primary key.
 SELECT number, name
 FROM {schema}{prefix}postrider_schema
+WHERE number <> 0
 ORDER BY number;
+
+-- name: schema_identify
+-- Gives the store an identity unless it has one. Primary key.
+INSERT INTO {schema}{prefix}postrider_schema (number, name)
+VALUES (0, :name)
+{or_keep name};
 
 -- name: schema_insert
 -- Records a step, after its last statement.

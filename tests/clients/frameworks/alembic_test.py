@@ -50,6 +50,7 @@ class Steps(unittest.TestCase):
             self.assertIn(f"step {number:03}", logged.output[-1])
         self.upgrade()
         self.assertIn("up to date", self.db.cli("migrate"))
+        self.assertIn("include it", self.db.cli("identity"))
 
         self.db.sql(f"INSERT INTO postrider_schema (name, number) VALUES ('add_a >=0.4.0', {self.LAST + 1})")
         self.upgrade()
@@ -66,7 +67,7 @@ class Steps(unittest.TestCase):
         self.db.sql("CREATE INDEX outbox_deliveries_time_idx ON outbox_deliveries (route)")
         self.db.sql("UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'outbox_deliveries_time_idx'::regclass")
         self.assertRaisesRegex(sqlalchemy.exc.DBAPIError, "outbox_deliveries_time_idx is invalid", self.upgrade)
-        self.assertEqual(self.db.sql("SELECT count(*) FROM postrider_schema"), [(18,)])
+        self.assertEqual(self.db.sql("SELECT count(*) FROM postrider_schema WHERE number <> 0"), [(18,)])
 
     @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has schemas.")
     def test_tables_in_another_schema_get_no_second_set(self):

@@ -20,6 +20,15 @@ if(POSTRIDER_HAS_MARIADB)
   postrider_python_test(schema_changes_test.Mysql FIXTURES mysql)
 endif()
 
+if(TARGET postrider_publisher_redis)
+  postrider_python_test(identity_test.Sqlite)
+  postrider_python_test(identity_test.Postgres FIXTURES postgres)
+  if(POSTRIDER_HAS_MARIADB)
+    postrider_python_test(identity_test.Mariadb FIXTURES mariadb PART mariadb)
+    postrider_python_test(identity_test.Mysql FIXTURES mysql PART stores)
+  endif()
+endif()
+
 file(GLOB next_migrations
      next_migrations/998_alter_events.up.sql next_migrations/998_alter_events.down.sql
      next_migrations/999_alter_deliveries.up.sql next_migrations/999_alter_deliveries.down.sql)

@@ -57,11 +57,11 @@ class EveryDatabase:
     def test_a_rollback_is_refused_before_its_first_step_and_only_for_what_it_would_lose(self):
         self.write(1)
         job = self.cli("job", "enqueue", "ship", "--queue", "parcels").strip()
-        steps = self.sql.count("postrider_schema")
+        steps = self.sql.count("postrider_schema WHERE number <> 0")
         self.assertIn("jobs would be lost: 1", self.cli("migrate", "--down-to", "3", code=75))
         self.cli("job", "cancel", job)
         self.assertIn("unsent events would be lost: 1", self.cli("migrate", "--down-to", "0", code=75))
-        self.assertEqual(self.sql.count("postrider_schema"), steps)
+        self.assertEqual(self.sql.count("postrider_schema WHERE number <> 0"), steps)
 
         self.cli("migrate", "--down-to", "3", "--operator", "ada", "--reason", "drill")
         self.cli("migrate", "--operator", "bob")

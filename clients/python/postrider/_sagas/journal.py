@@ -12,6 +12,7 @@ from .values import FINISHED, Entry, Instance, Line, SagaInfo, SendOutcome, clea
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
 INPUT, REFUSAL, FAILURE = "local/input/", "local/refusal/", "local/failure/"
 RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
+STORE_MARKER = "@patch/postrider-0.4.0"
 
 INITIAL_PROGRESS = {
     "steps": [], "timers": [], "last_generation": 0, "history_size": 0, "turned_back": False, "cancelled": False,
@@ -129,22 +130,33 @@ class Journal:
         found = yield from self.instances("id = ?", (id,), input="saga_data")
         return found[0] if found else None
 
-    def instances(self, where: str, values: tuple[object, ...], input: str = "'null'") -> Steps[list[Instance]]:
-        rows = yield ("SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"
-                      f" progress, {input} FROM {self.tables}saga_instances WHERE {where}", values)
-        return [Instance(text_of(id), text_of(saga), text_of(key), parent and text_of(parent), text_of(state),
-                         text_of(code), text_of(reason), version, row_version, json.loads(progress), text_of(stored))
-                for id, saga, key, parent, state, code, reason, version, row_version, progress, stored in rows]
+    def instance_for_turn(self, id: str) -> Steps[Instance | None]:
+        """Its `store` is the one that applies if it has no steps yet."""
+        store = (f"coalesce((SELECT substr(name, 1, 36) FROM {self.tables}postrider_schema"
+                 " WHERE number = 0 AND substr(name, 38) = 'keys'), '')")
+        found = yield from self.instances("id = ?", (id,), input="saga_data", store=store)
+        return found[0] if found else None
 
-    def entries(self, id: str) -> Steps[tuple[dict[str, Entry], dict[str, str]]]:
-        """Returns the steps in order, and their inputs, refusals and failures by the names of those rows."""
+    def instances(self, where: str, values: tuple[object, ...], input: str = "'null'",
+                  store: str = "''") -> Steps[list[Instance]]:
+        rows = yield ("SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"
+                      f" progress, {input}, {store} AS store FROM {self.tables}saga_instances WHERE {where}", values)
+        return [Instance(text_of(id), text_of(saga), text_of(key), parent and text_of(parent), text_of(state),
+                         text_of(code), text_of(reason), version, row_version, json.loads(progress), text_of(stored),
+                         text_of(identity))
+                for id, saga, key, parent, state, code, reason, version, row_version, progress, stored, identity
+                in rows]
+
+    def entries(self, id: str) -> Steps[tuple[dict[str, Entry], dict[str, str], str]]:
+        """Returns the steps in order, their inputs, refusals and failures by the names of those rows, and the store."""
         rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ?"
                       " AND (step LIKE ? OR step LIKE ? OR step LIKE ? OR step LIKE ?)",
                       (id, STEP + "%", INPUT + "%", REFUSAL + "%", FAILURE + "%"))
         texts = [tuple(map(text_of, row)) for row in rows]
         entries = (Entry.parse(step[len(STEP):], code, reply) for step, code, reply in texts if step.startswith(STEP))
-        return ({entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)},
-                {step: reply for step, _, reply in texts if not step.startswith(STEP)})
+        steps = {entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)}
+        store = steps.pop(STORE_MARKER).code if STORE_MARKER in steps else ""
+        return steps, {step: reply for step, _, reply in texts if not step.startswith(STEP)}, store
 
     def row(self, id: str, step: str) -> Steps[Row | None]:
         rows = yield (f"SELECT state, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step = ?",

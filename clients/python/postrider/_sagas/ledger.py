@@ -13,7 +13,7 @@ from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Steps
 from .._writer import Writer
-from .journal import CANCEL, DEADLINE_TIMER, INPUT, RESULT, STEP, UNDO, Journal, Row
+from .journal import CANCEL, DEADLINE_TIMER, INPUT, RESULT, STEP, STORE_MARKER, UNDO, Journal, Row
 from .runtime import Runtime
 from .stops import Interrupted, Stuck, TurnBack
 from .values import FINISHED, MAX_JOURNAL_BYTES, Entry, Instance, Line
@@ -85,7 +85,7 @@ class Ledger:
     async def load(self, id: str, *, dry: bool) -> bool:
         """Returns False if there is nothing to run."""
         async with self.plain_transaction():
-            instance = await self.sql(lambda journal: journal.instance(id))
+            instance = await self.sql(lambda journal: journal.instance_for_turn(id))
             if instance is None:
                 return False
             self.instance, self._is_postgres = instance, self.runtime.driver.dialect == "postgres"
@@ -93,7 +93,9 @@ class Ledger:
             if instance.state in FINISHED and not await self._must_reopen(dry):
                 return False
             if instance.progress["entries"] or not instance.is_untouched:
-                self.entries, self.values = await self.sql(lambda journal: journal.entries(id))
+                self.entries, self.values, store = await self.sql(lambda journal: journal.entries(id))
+                if self.entries:
+                    instance.store = store
         self.input_bytes = sum(len(value.encode()) for row, value in self.values.items() if row.startswith(INPUT))
         self.result_bytes = sum(len(entry.result.encode()) for entry in self.entries.values())
         return True
@@ -198,7 +200,10 @@ class Ledger:
             self._written = entry
             if not self.entries:
                 self.progress["typed"] = True
-            self.progress["entries"] = max(self.progress["entries"], entry.n)
+            store = self.instance.store
+            if store and not self.progress["entries"]:
+                rows.append((STEP + STORE_MARKER, *Entry(STORE_MARKER, 0, "patch", "ok", store).columns()))
+            self.progress["entries"] = max(self.progress["entries"], entry.n + bool(store))
         if entry and wait:
             timer = {} if delay_ms is None else {"timer": self.instance.row_version + 1}
             undo = {"undo": True} if entry.undo == "started" else {}

@@ -255,7 +255,8 @@ class Call(Step):
 
     async def exchange(self, entry: Entry, undoing: bool) -> None:
         ledger, wait, id = self.ledger, self.ledger.wait_at(entry), self.ledger.instance.id
-        command_id = derive(id, self.name, f"undo/{entry.round}" if undoing else str(entry.round))
+        step = ledger.instance.qualify(self.name)
+        command_id = derive(id, step, f"undo/{entry.round}" if undoing else str(entry.round))
         async with ledger.transaction(new_work=not undoing):
             is_due = wait is not None and await ledger.is_due(wait)
             reply = await ledger.sql(lambda journal: self.find_reply(journal, command_id, is_due))
@@ -273,7 +274,7 @@ class Call(Step):
                 self.stored_input = self.payload  # Only an operator's retry sends the payload of newer code.
             self.payload = self.stored_input or self.payload
             type = self.undo_command if undoing and self.undo_command else self.command
-            headers = {"saga-id": id, "saga-step": self.name, "saga-command-id": command_id,
+            headers = {"saga-id": id, "saga-step": step, "saga-command-id": command_id,
                        "saga-round": str(entry.round), "saga-reply-type": self.reply_type}
             await ledger.sql(lambda journal: self.send(journal, type, headers))
             is_report_next = undoing and entry.attempts == len(self.undo_retry_delays)  # No pause may delay that.

@@ -348,7 +348,7 @@ def _replaying(definition: SagaDefinition[Any, Any], ids: list[str], found: list
             except Interrupted as interruption:  # A job would try again later, but the caller needs the cause.
                 raise interruption.trouble or interruption from None
             # A running saga can add a step between the two reads of `load`.
-            if isinstance(ending, Stuck) and len(turn.ledger.entries) <= turn.ledger.progress["entries"]:
+            if isinstance(ending, Stuck) and len(turn.ledger.entries) <= turn.ledger.instance.step_count:
                 detail = f"{ending.note} {ending.cause!r}" if ending.cause else ending.note
                 found.append(Mismatch(definition.name, turn.ledger.instance.key, ending.reason, ending.step, detail))
 

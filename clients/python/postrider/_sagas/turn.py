@@ -135,8 +135,8 @@ class Turn:
         if ledger.instance.version > self.definition.version:
             return Stuck("unknown_version", "", f"The saga has version {ledger.instance.version}, but a worker has only"
                                                 f" {self.definition.version}. Deploy the newer code.")
-        if len(ledger.entries) != ledger.progress["entries"]:
-            return Stuck("journal_damaged", "", f"The journal has {len(ledger.entries)} of {ledger.progress['entries']}"
+        if len(ledger.entries) != ledger.instance.step_count:
+            return Stuck("journal_damaged", "", f"The journal has {len(ledger.entries)} of {ledger.instance.step_count}"
                                                 " steps. Restore the saga's rows of saga_barrier.")
         ending: str | Refused | Stop
         try:

@@ -298,7 +298,7 @@ class Outside(UserCode):
 
     @property
     def key(self) -> str:
-        return derive(self.ledger.instance.id, self.name, "action")
+        return derive(self.ledger.instance.id, self.ledger.instance.qualify(self.name), "action")
 
     async def attempt(self, entry: Entry, undoing: bool) -> None:
         self.has_run, self.late_entry = False, entry

@@ -119,6 +119,17 @@ class Instance:
     row_version: int
     progress: dict[str, Any]
     input: str
+    store: str
+    """The identity in the saga's keys, if any. Only a turn reads it."""
+
+    def qualify(self, step: str) -> str:
+        """The step's name outside of this store."""
+        return f"{step}@{self.store}" if self.store else step
+
+    @property
+    def step_count(self) -> int:
+        """`entries` also counts the marker of the store."""
+        return max(int(self.progress["entries"]) - bool(self.store), 0)
 
     @property
     def is_untouched(self) -> bool:

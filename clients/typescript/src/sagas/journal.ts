@@ -20,6 +20,7 @@ export const RESULT = "local/result";
 export const CANCEL = "local/cancel";
 export const UNDO = "local/undo";
 const REPLY = "local/reply/";
+export const STORE_MARKER = "@patch/postrider-0.4.0";
 
 const INITIAL_PROGRESS = {
   steps: [], timers: [], last_generation: 0, history_size: 0, turned_back: false, cancelled: false, overdue: false,
@@ -52,6 +53,8 @@ export interface StoredSteps {
   entries: Entry[];
   /** Their inputs, refusals and failures, by the names of those rows. */
   values: Map<string, string>;
+  /** The identity in their keys, if any. */
+  store?: string;
 }
 
 /** What a turn stores beside the instance. */
@@ -174,17 +177,22 @@ export class Journal {
     return (yield* this.select("id = ?", [id], "saga_data"))[0];
   }
 
-  *select(where: string, values: string[], inputColumn = "'null' AS saga_data"): Steps<Instance[]> {
+  *instanceForTurn(id: string): Steps<Instance | undefined> {
+    return (yield* this.select("id = ?", [id], `saga_data, (SELECT substr(name, 1, 36)
+      FROM ${this.sql.tables}postrider_schema WHERE number = 0 AND substr(name, 38) = 'keys') AS store`))[0];
+  }
+
+  *select(where: string, values: string[], lastColumns = "'null' AS saga_data"): Steps<Instance[]> {
     const rows = yield [
       `SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress,
-         ${inputColumn} FROM ${this.instances} WHERE ${where}`,
+         ${lastColumns} FROM ${this.instances} WHERE ${where}`,
       values,
     ];
     return rows.map((row) => {
       const [id = "", saga = "", key = "", parentId, state, failureCode = "", stuckReason = "", version, rowVersion,
-        progress, input = "null"] = row.map((value) => (value === null ? undefined : textOf(value)));
+        progress, input = "null", store = ""] = row.map((value) => (value === null ? undefined : textOf(value)));
       return { id, saga, key, parentId, state: state as SagaState, failureCode, stuckReason, version: Number(version),
-        rowVersion: Number(rowVersion), progress: progressOf(progress), input };
+        rowVersion: Number(rowVersion), progress: progressOf(progress), input, store };
     });
   }
 
@@ -197,7 +205,8 @@ export class Journal {
     ];
     const stored: StoredSteps = { entries: [], values: new Map() };
     for (const [step = "", code = "", reply = ""] of rows.map((row) => row.map(textOf))) {
-      if (step.startsWith(STEP)) stored.entries.push(entryOf(step.slice(STEP.length), code, reply));
+      if (step === STEP + STORE_MARKER) stored.store = entryOf(STORE_MARKER, code, reply).code;
+      else if (step.startsWith(STEP)) stored.entries.push(entryOf(step.slice(STEP.length), code, reply));
       else stored.values.set(step, reply);
     }
     stored.entries.sort((left, right) => left.n - right.n);

@@ -4,7 +4,7 @@ import { Postponed } from "../postponed.js";
 import { errorText } from "../error_text.js";
 import type { Flow, Steps } from "../steps.js";
 import {
-  CANCEL, type Change, DEADLINE_TIMER, INPUT, type Journal, RESULT, type Row, rowOf, type StoredSteps,
+  CANCEL, type Change, DEADLINE_TIMER, INPUT, type Journal, RESULT, type Row, rowOf, STORE_MARKER, type StoredSteps,
 } from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
 import { Interrupted, Stop, Stuck, TurnBack } from "./stops.js";
@@ -39,6 +39,8 @@ export class Ledger {
   readonly displaced = new Set<string>();
   /** What the last fence has found. */
   isCancelled = false;
+  /** The identity in the saga's keys, if any. */
+  private readonly store: string;
   private resultBytes: number;
   private inputBytes = 0;
   private isSingle = false;
@@ -51,8 +53,9 @@ export class Ledger {
     readonly runtime: Runtime,
     private readonly code: { version: number; announce: boolean },
     public instance: Instance,
-    { entries, values }: StoredSteps,
+    { entries, values, store = "" }: StoredSteps,
   ) {
+    this.store = entries.length > 0 ? store : instance.store;
     this.remember(values);
     this.entries = new Map(entries.map((entry) => [entry.name, entry]));
     this.found = { reason: instance.stuckReason, mark: instance.progress.stuck };
@@ -65,6 +68,16 @@ export class Ledger {
 
   get isPastPivot(): boolean {
     return this.progress.pivot === true;
+  }
+
+  /** `progress.entries` also counts the marker of the store. */
+  get stepCount(): number {
+    return Math.max(this.progress.entries - (this.store ? 1 : 0), 0);
+  }
+
+  /** The step's name outside of this store. */
+  qualify(step: string): string {
+    return this.store ? `${step}@${this.store}` : step;
   }
 
   waitAt({ name }: Entry): Progress["wait"] {
@@ -162,7 +175,11 @@ export class Ledger {
     };
     if (entry) {
       this.written = entry;
-      progress.entries = Math.max(progress.entries, entry.n);
+      if (this.store && progress.entries === 0) {
+        rows.push(rowOf({ name: STORE_MARKER, n: 0, kind: "patch", status: "ok", code: this.store, undo: "",
+          attempts: 0, round: 0, result: "null" }));
+      }
+      progress.entries = Math.max(progress.entries, entry.n + (this.store ? 1 : 0));
     }
     yield* this.write(journal, this.liveState(alert), { rows, history, timer: delayMs }, alert);
     if (delayMs !== undefined) yield* journal.enqueueTimer(this.instance, delayMs);

@@ -130,7 +130,7 @@ export class Runner {
 
 /** Returns undefined if there is nothing to run. */
 function* load(journal: Journal, id: string): Steps<[Instance, StoredSteps] | undefined> {
-  const instance = yield* journal.instance(id);
+  const instance = yield* journal.instanceForTurn(id);
   if (!instance) return undefined;
   const { state, progress } = instance;
   const canReopen = state === "completed" && !progress.pivot && !progress.erased;

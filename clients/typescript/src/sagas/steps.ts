@@ -266,7 +266,7 @@ export class Call extends Bookkeeping {
   protected *write(journal: Journal, given: Entry, isUndo: boolean): Steps<void> {
     const { ledger, sagaId, command } = this;
     const wait = ledger.waitAt(given);
-    const commandId = derive(sagaId, this.name, `${isUndo ? "undo/" : ""}${given.round}`);
+    const commandId = derive(sagaId, ledger.qualify(this.name), `${isUndo ? "undo/" : ""}${given.round}`);
     const isDue = yield* ledger.isDue(journal, wait);
     const reply = (yield* journal.reply(sagaId, commandId)) ??
       (isDue ? yield* journal.replyInOutbox(this.replyType, commandId) : undefined);
@@ -293,7 +293,8 @@ export class Call extends Bookkeeping {
   }
 
   send(journal: Journal, type: string, commandId: string, round: number): Steps<void> {
-    return journal.emit(type, this.command.payload, { "saga-id": this.sagaId, "saga-step": this.name,
+    const step = this.ledger.qualify(this.name);
+    return journal.emit(type, this.command.payload, { "saga-id": this.sagaId, "saga-step": step,
       "saga-command-id": commandId, "saga-round": String(round), "saga-reply-type": this.replyType });
   }
 

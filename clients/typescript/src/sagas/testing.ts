@@ -182,9 +182,9 @@ function lackOf(runner: Runner | undefined, queue: string, served: ReadonlySet<s
 }
 
 async function replay(runner: Runner, instance: Instance, steps: StoredSteps): Promise<unknown> {
-  if (steps.entries.length > instance.progress.entries) return undefined; // It has added a step between the two reads.
-  const runtime = runner.runtimeFor(makeAttempt(`saga.${runner.name}`));
-  return new Turn(runner, new Ledger(runtime, runner, instance, steps), true).replay();
+  const ledger = new Ledger(runner.runtimeFor(makeAttempt(`saga.${runner.name}`)), runner, instance, steps);
+  if (steps.entries.length > ledger.stepCount) return undefined; // It has added a step between the two reads.
+  return new Turn(runner, ledger, true).replay();
 }
 
 class Rehearsal {

@@ -120,14 +120,14 @@ export class Turn {
   }
 
   async replay(): Promise<Ending> {
-    const { instance: { version }, entries, progress } = this.ledger;
+    const { instance: { version }, entries, stepCount } = this.ledger;
     if (version > this.runner.version) {
       return new Stuck("unknown_version", "",
         `The saga has version ${version}, but a worker has only ${this.runner.version}. Deploy the newer code.`);
     }
-    if (entries.size !== progress.entries) {
+    if (entries.size !== stepCount) {
       return new Stuck("journal_damaged", "",
-        `The journal has ${entries.size} of ${progress.entries} steps. Restore the saga's rows of saga_barrier.`);
+        `The journal has ${entries.size} of ${stepCount} steps. Restore the saga's rows of saga_barrier.`);
     }
     const stop = new Promise<Stop>((resolve) => (this.onStop = resolve));
     const call = this.callFunction();

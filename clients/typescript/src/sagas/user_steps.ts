@@ -290,7 +290,7 @@ export class OutsideStep extends UserStep {
   }
 
   private async call(entry: Entry, isUndo: boolean): Promise<unknown> {
-    return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.name, "action"));
+    return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.ledger.qualify(this.name), "action"));
   }
 
   /** If this worker was frozen, or after a timeout, the action may have taken effect after its undo. */

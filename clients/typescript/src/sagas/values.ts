@@ -161,6 +161,8 @@ export interface Instance {
   readonly parentId: string | undefined;
   readonly input: string;
   readonly progress: Progress;
+  /** The identity in its keys if it has no steps yet. Only a turn reads it. */
+  readonly store: string;
   state: SagaState;
   failureCode: string;
   stuckReason: string;

@@ -68,10 +68,12 @@ endforeach()
 # A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
 code_saga_test(python.sqlite.generated python sqlite "" generated_test)
 code_saga_test(python.sqlite.released python sqlite "" released_test.Stored)
+code_saga_test(python.sqlite.mixed_keys python sqlite "" mixed_keys_test)
 foreach(name IN ITEMS python.postgres typescript.sqlite go.mysql)
   string(REPLACE "." ";" pair ${name})
   code_saga_test(${name}.generated ${pair} "" PART saga-seeds generated_test)
   code_saga_test(${name}.side_by_side ${pair} "" PART released released_test.SideBySide)
+  code_saga_test(${name}.mixed_keys ${pair} "" PART released mixed_keys_test)
 endforeach()
 
 foreach(cell IN ITEMS postgres mysql sqlite:sagas mariadb:mariadb)

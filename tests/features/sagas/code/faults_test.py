@@ -257,7 +257,7 @@ class Large(Case):
 
     def test_a_saga_has_at_most_5000_steps(self):
         flow = self.flow(wait("s0")).start()
-        progress = json.loads(flow.waits_at("s0")["progress"]) | {"entries": 4999}
+        progress = json.loads(flow.waits_at("s0")["progress"]) | {"entries": 4999 + 1}  # with the store's marker
         flow.settles()
         entry = {"kind": "sleep", "status": "ok", "code": "", "undo": "", "attempts": 0, "round": 0}
         rows = ", ".join(f"('{flow.id}', 'local/step/s{n}', 'done', 0, '{json.dumps(entry | {'n': n + 1})}', 'null',"

@@ -190,7 +190,7 @@ class InTransaction(unittest.TestCase):
     def test_a_received_message_is_a_reply_too(self):
         self.define(lambda saga, _: saga.call("a", "a.do"))
         id = run_saga(self.worker, self.db, "flow", 1, replies={"a.do": None}).id
-        headers = {"saga-id": id, "saga-command-id": derive(id, "a", "0"), "saga-answer": "ok"}
+        headers = {"saga-id": id, "saga-command-id": derive(id, database.qualify("a"), "0"), "saga-answer": "ok"}
         run_handler(self.worker, MadeUpAttempt({"attempt": 1, "last_attempt": False, "event": {
             "id": "m", "type": "saga.flow.reply", "payload": "7", "headers": headers, "content_type": ""}}), self.db)
         self.assertEqual(run_saga(self.worker, self.db, "flow", 1).result, 7)

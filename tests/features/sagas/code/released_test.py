@@ -108,6 +108,7 @@ class SideBySide(Case):
 
     def setUp(self):
         super().setUp()
+        self.db.cli("identity", "disable")  # as in a store that a release has created
         self.queue = self.own_queue()
 
     def start_worker(self, is_new):

@@ -148,6 +148,10 @@ class Database:
             raise ValueError(response["error"])
         return response["result"]
 
+    def qualify(self, step):
+        """Returns the name that a step of a new saga has outside of this store."""
+        return f"{step}@{json.loads(self.cli('identity', '--format=json'))['id']}"
+
     def relay(self):
         self.cli("relay", "--drain", "--config=relay.toml")
 

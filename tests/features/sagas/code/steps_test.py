@@ -33,7 +33,7 @@ class Steps(Case):
         flow = self.flow(transaction("a"), step("b"), sleep("nap", 10), PIVOT, transaction("c")).start()
         self.assertEqual(flow.ends("completed"), ["A", "B", None, None, "C"])
         self.assertEqual((flow.calls, flow.effects), (["a", "b", "c"], ["a", "c"]))
-        self.assertEqual(flow.acts[1]["idempotency_key"], derive(flow.id, "b", "action"))
+        self.assertEqual(flow.acts[1]["idempotency_key"], derive(flow.id, self.db.qualify("b"), "action"))
         self.assertEqual(flow.events("saga.flow.completed")[0][0],
                          {"key": flow.key, "result": ["A", "B", None, None, "C"]})
         self.assertEqual(flow.history, [
@@ -533,9 +533,9 @@ class Cancellation(Case):
 class Participants(Case):
     def test_a_refused_call_is_not_undone_but_an_earlier_one_is(self):
         flow = self.flow(call("a"), call("b")).start()
-        command = flow.command("a.do")
+        command, a = flow.command("a.do"), self.db.qualify("a")
         self.assertEqual(command, {
-            "saga-id": flow.id, "saga-step": "a", "saga-command-id": derive(flow.id, "a", "0"), "saga-round": "0",
+            "saga-id": flow.id, "saga-step": a, "saga-command-id": derive(flow.id, a, "0"), "saga-round": "0",
             "saga-reply-type": "saga.flow.reply"})
         flow.reply(command, relay=False)
         flow.reply(command)
@@ -543,7 +543,7 @@ class Participants(Case):
         flow.reply(command, "refused", code="only the first reply counts", relay=False)
         flow.reply(second, "refused", code="full")
         undo = flow.command("a.undo")
-        self.assertEqual((undo["saga-command-id"], flow.row["state"]), (derive(flow.id, "a", "undo/0"), "compensating"))
+        self.assertEqual((undo["saga-command-id"], flow.row["state"]), (derive(flow.id, a, "undo/0"), "compensating"))
         flow.reply(undo)
         flow.ends("compensated", "full")
         self.assertEqual([payload for payload, _ in flow.events("a.undo") + flow.events("b.undo")], [{"for": "a"}])
@@ -721,6 +721,38 @@ class Deployments(Case):
         flow.signal("go")
         flow.is_stuck("journal_damaged")
         self.assertEqual(flow.calls, ["a", "b"])
+
+
+class Identity(Case):
+    def test_a_saga_keeps_the_identity_under_which_it_has_begun(self):
+        self.addCleanup(self.db.cli, "identity", "enable")
+        flows = {}
+        for change in ("disable", "enable", "renew"):
+            self.db.cli("identity", change)
+            flow = self.flow(step("a"), wait("go"), call("b")).start()
+            flow.waits_at("go")
+            flows["" if change == "disable" else self.db.qualify("")] = flow
+        self.assertEqual(len(flows), 3)
+        for suffix, flow in flows.items():
+            if suffix:
+                self.db.cli("identity", "disable")
+            flow.signal("go")
+            command, key = flow.command("b.do"), derive(flow.id, "a" + suffix, "action")
+            flow.reply(command, "refused", code="no")
+            flow.ends("compensated", "no")
+            self.assertEqual([act["idempotency_key"] for act in flow.acts], [key, key])
+            self.assertEqual((command["saga-step"], command["saga-command-id"]),
+                             ("b" + suffix, derive(flow.id, "b" + suffix, "0")))
+            shown = self.db.cli("saga", "show", flow.id, "--format=json")
+            self.assertEqual((key in shown, "@patch" in shown), (True, False))
+
+    def test_a_saga_that_has_lost_its_identity_uses_no_other_key(self):
+        flow = self.flow(step("a"), wait("go"), refuse("no")).start()
+        flow.waits_at("go")
+        self.db.sql("DELETE FROM @saga_barrier WHERE saga_id = ? AND step LIKE 'local/step/@patch/%'", flow.id)
+        flow.signal("go")
+        flow.is_stuck("journal_damaged")
+        self.assertEqual(flow.calls, ["a"])
 
 
 class RollingDeployments(Case):

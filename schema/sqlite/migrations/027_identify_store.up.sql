@@ -1,0 +1,20 @@
+-- Gives the store an identity, as row 0 of postrider_schema (ADR 0080). Its tasks always carry it. Its
+-- keys do so at once only if it shows no sign of use. `postrider migrate` knows whether it has created
+-- the store, and has written the row already.
+--
+-- Oldest version: 0.3.0
+-- Locks: none. At most one row of each table is read.
+INSERT INTO {prefix}postrider_schema (name, number)
+VALUES (
+  lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-' || hex(randomblob(2)) || '-'
+    || hex(randomblob(2)) || '-' || hex(randomblob(6))) ||
+  CASE
+    WHEN EXISTS (SELECT 1 FROM {prefix}outbox_events)
+      OR EXISTS (SELECT 1 FROM {prefix}outbox_workers)
+      OR EXISTS (SELECT 1 FROM {prefix}outbox_adoptions)
+      OR EXISTS (SELECT 1 FROM {prefix}saga_instances)
+      THEN ' tasks'
+    ELSE ' keys'
+  END,
+  0)
+ON CONFLICT DO NOTHING;
