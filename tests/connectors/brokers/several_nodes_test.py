@@ -71,7 +71,7 @@ class AmqpHosts(BrokerLedger):
         self.write()
         self.check_ledger()
 
-        proxy.tell("leave", "reset")
+        proxy.tell("leave", "both reset")
 
         self.write()
         self.check_ledger()
