@@ -13,8 +13,8 @@
 #include "connectors/common/server_url.hpp"
 #include "connectors/nats/jetstream_reply.hpp"
 #include "connectors/nats/nats_errors.hpp"
-#include "connectors/redis/redis_connection.hpp"
 #include "connectors/redis/redis_cluster.hpp"
+#include "connectors/redis/redis_connection.hpp"
 #include "connectors/redis/redis_errors.hpp"
 
 namespace postrider {
