@@ -49,7 +49,7 @@ using enum Disposition;
 const std::vector<ErrorCase> error_cases = {
     {"08P01", protocol, retry},
     {"08006", unavailable, retry},
-    {"0A000", conflict, retry},
+    {"0A000", unsupported, retry},
     {"22P02", invalid_argument, reject},
     {"23505", already_exists, reject},
     {"23514", invalid_argument, reject},
@@ -108,6 +108,16 @@ TEST(PostgresErrors, A_state_has_its_code_and_disposition_and_an_advice) {
     EXPECT_TRUE(error.message.ends_with('.')) << error.message;
     EXPECT_THAT(error.message, HasSubstr("events_claim"));
   }
+}
+
+TEST(PostgresErrors, Only_a_stale_plan_is_blamed_on_a_change_of_the_schema) {
+  const auto refusal = [](std::string_view said) {
+    return server_error("0A000", said, "", "events_claim", Stage::before_commit);
+  };
+
+  EXPECT_EQ(refusal("cached plan must not change result type").code, conflict);
+  const auto other = refusal("could not run distributed query with FOR UPDATE/SHARE commands");
+  EXPECT_THAT(other.message, HasSubstr("SHARE commands. The server does not support this."));
 }
 
 TEST(PostgresErrors, A_state_that_nobody_knows_is_tried_again) {

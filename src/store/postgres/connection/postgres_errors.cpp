@@ -18,13 +18,18 @@ constexpr std::string_view come_back =
     "It is retried automatically; check the server if this persists.";
 constexpr std::string_view repair_value = "Correct the value.";
 constexpr std::string_view migrate = "Run `postrider migrate`, and check schema and prefix.";
-constexpr std::string_view report = "Report this as a defect of Postrider.";
+constexpr std::string_view report =
+    "Check that the server is PostgreSQL itself, and that Postrider's tables were not altered or "
+    "distributed. If so, report this as a defect.";
 
 // Whole states stand before their class; the first match counts.
 constexpr ErrorRow rows[] = {
     {"08P01", protocol, retry, "Check any proxy or pooler between Postrider and the server.", true},
     {"08", unavailable, retry, come_back, true},
-    {"0A000", conflict, retry, "The schema changed under a prepared statement; call again.", true},
+    {"0A000", unsupported, retry,
+     "The server does not support this. With an extension such as Citus, keep Postrider's tables "
+     "local to the coordinator.",
+     true},
     {"22", invalid_argument, reject, repair_value, false},
     {"23505", already_exists, reject, "Nothing was written; use a unique value for each event.",
      false},
@@ -74,6 +79,10 @@ constexpr ErrorRow rows[] = {
     {"XX002", storage_failed, stop, "Rebuild the damaged index.", false},
 };
 
+// It has the state of every unsupported feature. In another language it counts as one of these,
+// which are therefore retried too.
+constexpr ErrorRow stale_plan_row = {
+    "0A000", conflict, retry, "The schema changed under a prepared statement; call again.", true};
 constexpr ErrorRow unknown_row = {"", internal, retry, "See the server's log.", false};
 
 // Only these prove that nothing was committed when they are the answer to COMMIT.
@@ -114,7 +123,9 @@ const ErrorRow& error_row(std::string_view state) {
 
 Error server_error(std::string_view state, std::string_view server_message,
                    std::string_view constraint, std::string_view doing, Stage stage) {
-  const auto& row = error_row(state);
+  const bool is_stale =
+      state == stale_plan_row.state && server_message.find("cached plan") != std::string_view::npos;
+  const auto& row = is_stale ? stale_plan_row : error_row(state);
   std::string what = fmt::format("{} was refused", doing);
   if (!constraint.empty()) what += fmt::format(" by {}", constraint);
   if (row.quotable && !server_message.empty()) what += ": " + first_line(server_message);
