@@ -68,8 +68,8 @@ func explained(err error, statement string) error {
 }
 
 var (
-	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213)|database is locked)\b`)
-	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1053|1290|1927|2006|2013)|` +
+	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213|3101)|database is locked)\b`)
+	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1047|1053|1290|1927|2006|2013)|` +
 		`conn closed)\b|\binvalid connection$`)
 )
 

@@ -6,9 +6,9 @@ from ._errors import Error, SchemaOutdated
 
 MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
 MYSQL_ACCESS_DENIED = {"1142", "1143"}
-CONFLICTS = {"40001", "40P01", "1020", "1205", "1213"}
-OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1053", "1290", "1927", "2006",
-           "2013"}
+CONFLICTS = {"40001", "40P01", "1020", "1205", "1213", "3101"}
+OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1047", "1053", "1290", "1927",
+           "2006", "2013"}
 TWO_SETS = "The search path has two sets of Postrider tables"
 SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
                 "outbox_job_schedules": 17, "postrider_emit(": 24,

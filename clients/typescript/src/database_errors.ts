@@ -34,10 +34,10 @@ export const isUnpreparable = (error: unknown) =>
 
 /** A deadlock, a lock that was not granted in time, or a failure to serialize. Prisma has the code in its message. */
 export const isConflict = (error: unknown) =>
-  /(^|Code: `)(40001|40P01|1020|1205|1213|P2034|SQLITE_BUSY\w*)($|`)/m.test(describe(error));
+  /(^|Code: `)(40001|40P01|1020|1205|1213|3101|P2034|SQLITE_BUSY\w*)($|`)/m.test(describe(error));
 
 const OUTAGE_CODES =
-  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1053|1290|1927|2006|2013|4031|450(09|13)|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
+  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1047|1053|1290|1927|2006|2013|4031|450(09|13)|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
 /** knex puts the statement and a dash before the driver's message. */
 const LOST_CONNECTION =
   /(^| - )(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|in closed state/m;
