@@ -116,6 +116,32 @@ TEST(MariadbReadMark, Nothing_is_missing_between_numbers_that_are_one_increment_
   EXPECT_TRUE(position.missing.empty());
 }
 
+TEST(MariadbReadMark, Ranges_are_joined_only_across_rows_that_are_settled) {
+  ReadPosition position{1, {}};
+  for (const std::int64_t seq : {8, 15, 22})
+    go_on_to(position, seq, 5);
+  auto settled = position;
+  go_on_to(position, 29, 5);
+  take_found(position, 10);
+
+  join_across_settled(position, settled);
+  EXPECT_EQ(encode_mark(position).text(), "29;2-9@5,11-21@5,23-28@5");
+
+  settled = position;
+  join_across_settled(position, settled);
+  EXPECT_EQ(encode_mark(position).text(), "29;2-28@5");
+}
+
+TEST(MariadbReadMark, Ranges_of_different_minutes_stay_apart_so_that_the_older_can_expire) {
+  ReadPosition position;
+  pass_over(position, 8, 1);
+  pass_over(position, 15, 2);
+  pass_over(position, 22, 60'000);
+  const auto settled = position;
+  join_across_settled(position, settled);
+  EXPECT_EQ(encode_mark(position).text(), "22;1-15@2,16-22@60000");
+}
+
 // Errors.
 
 TEST(MariadbErrors, MySQL_names_checks_and_keys_as_MariaDB_does) {
@@ -165,7 +191,8 @@ TEST(MariadbErrors, Each_error_of_MariaDB_gets_the_code_and_disposition_that_fit
         ER_BINLOG_CREATE_ROUTINE_NEED_SUPER}},
       {primary_not_writable,
        retry,
-       {ER_OPTION_PREVENTS_STATEMENT, ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION, ER_READ_ONLY_MODE}},
+       {ER_OPTION_PREVENTS_STATEMENT, ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION, ER_READ_ONLY_MODE,
+        ER_UNKNOWN_COM_ERROR}},
       {schema_mismatch, stop, {ER_BAD_FIELD_ERROR, ER_NO_SUCH_TABLE}},
       {not_found, stop, {ER_BAD_DB_ERROR}},
       {not_found, reject, {ER_ROW_IS_REFERENCED_2, ER_NO_REFERENCED_ROW_2}},
@@ -183,7 +210,9 @@ TEST(MariadbErrors, Each_error_of_MariaDB_gets_the_code_and_disposition_that_fit
       {auth_failed, stop, {CR_AUTH_PLUGIN_CANNOT_LOAD}},
       // MySQL's own numbers, which these headers do not have.
       {timeout, retry, {3024}},
+      {unsupported, reject, {3098}},
       {conflict, retry, {3101}},
+      {primary_not_writable, retry, {3796}},
       {invalid_argument, reject, {3157, 3819}},
       {unavailable, stop, {3159}},
       {busy, retry, {3572}},

@@ -12,7 +12,6 @@
 #include "base/try.hpp"
 #include "store/common/pool/host_choice.hpp"
 #include "store/common/sql_names.hpp"
-#include "store/mariadb/connection/mariadb_link.hpp"
 #include "store/mariadb/connection/mariadb_plugins.hpp"
 #include "store/mariadb/connection/mariadb_url.hpp"
 
@@ -45,6 +44,12 @@ constexpr const char* mariadb_settings =
 constexpr const char* mysql_settings =
     "transaction_isolation = 'READ-COMMITTED', range_optimizer_max_mem_size = 0,"
     " information_schema_stats_expiry = 0";
+/// With these, a statement sees all that other nodes have committed before it. Otherwise a relay
+/// that changes its node could miss the dead letter that it has just stored, and overtake it.
+constexpr const char* galera_settings = "SET SESSION wsrep_sync_wait = @@wsrep_sync_wait | 7";
+constexpr const char* group_settings =
+    "SET SESSION group_replication_consistency ="
+    " if(@@group_replication_consistency LIKE '%AFTER', 'BEFORE_AND_AFTER', 'BEFORE')";
 
 constexpr const char* restore_wait_timeout = "SET SESSION wait_timeout = DEFAULT";
 
@@ -115,7 +120,7 @@ Result<void> check_partition_option(int partitions) {
 MariadbConnection::MariadbConnection(MariadbOptions options)
     : options_(std::move(options)),
       open_link_(opener(options_)),
-      borrower_(options_.pool.get(), options_.url, open_link_),
+      borrower_(options_.pool.get(), options_.url, open_link_, options_.names),
       deadline_(Deadline::after(milliseconds::zero())) {}
 
 MariadbConnection::~MariadbConnection() = default;
@@ -145,6 +150,7 @@ Result<void> MariadbConnection::acquire() {
   if (session_ == 0 || borrower_.keeps_session() || node_ != link_->server.node) ++session_;
   node_ = link_->server.node;
   mysql_ = link_->mysql;
+  peers_ = link_->peers;
   if (link_->max_packet_bytes > 0)
     fit_trips_into(static_cast<std::size_t>(link_->max_packet_bytes));
   return {};
@@ -382,7 +388,7 @@ Result<void> MariadbConnection::set_up_session(bool identifies) {
       {"SELECT 'max_allowed_packet', @@max_allowed_packet", doing}};
   const auto required = all.size();
   for (const auto* const sql : server_fact_queries) {
-    if (identifies) all.push_back({sql, doing});
+    if (identifies || all.size() == required) all.push_back({sql, doing});
   }
   const auto reply = exchange(all, std::nullopt);
   // A proxy or a managed server may refuse SHOW.
@@ -396,8 +402,11 @@ Result<void> MariadbConnection::set_up_session(bool identifies) {
   }
   link_->mysql = mysql_;
   link_->max_packet_bytes = std::strtoll(values["max_allowed_packet"].c_str(), nullptr, 10);
+  link_->peers = peers_from(values);
   link_->server = server_facts_from(std::move(values));
-  return {};
+  if (!link_->peers.may_write()) return {};
+  all = {{link_->peers.galera ? galera_settings : group_settings, doing}};
+  return exchange(all, std::nullopt).result;
 }
 
 Result<void> MariadbConnection::check_server() {

@@ -29,6 +29,7 @@
 
 #include "store/common/pool/borrower.hpp"
 #include "store/mariadb/connection/mariadb_errors.hpp"
+#include "store/mariadb/connection/mariadb_link.hpp"
 #include "store/mariadb/connection/mariadb_query.hpp"
 
 struct st_mysql;
@@ -36,7 +37,6 @@ struct st_mysql;
 namespace postrider::store::mariadb {
 
 struct Address;
-struct MariadbLink;
 
 class MariadbConnection final : public Connection, private Executor, private TextQueue {
  public:
@@ -72,6 +72,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
 
   /// See `Borrower::keep_session`.
   void keep_session(Loan loan = Loan::session) noexcept { borrower_.keep_session(loan); }
+  bool keep_session_for_leases() noexcept { return borrower_.keep_session_for_leases(); }
   /// Requires: the connection is ready, and keeps its session.
   [[nodiscard]] st_mysql* handle() const noexcept;
   /// Another number for each session that is kept, and else for each server, from 1 on.
@@ -82,6 +83,8 @@ class MariadbConnection final : public Connection, private Executor, private Tex
 
   /// Whether the server is MySQL. Requires: the connection is ready.
   [[nodiscard]] bool mysql() const noexcept { return mysql_; }
+  /// Requires: the connection is ready.
+  [[nodiscard]] const Peers& peers() const noexcept { return peers_; }
 
   // The next two are called before the first connection, and apply to every session.
 
@@ -139,6 +142,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   std::string node_;  ///< of the last connection
   Deadline deadline_;
   bool mysql_ = false;
+  Peers peers_;
   bool orders_events_ = true;
   bool wants_brief_waits_ = false;
   int silence_limit_s_ = 0;  ///< 0: none

@@ -23,6 +23,8 @@ constexpr std::string_view grant =
 constexpr std::string_view migrate = "Run `postrider migrate`.";
 constexpr std::string_view keep_rule = "Change the row so that it satisfies the constraint.";
 constexpr std::string_view report_defect = "This is a defect of Postrider: please report it.";
+constexpr std::string_view other_node =
+    "Check that it belongs to the cluster's majority, and name the other nodes in the URL too.";
 constexpr std::string_view fewer_connections =
     "Raise max_connections on the server, or run fewer programs.";
 
@@ -36,6 +38,7 @@ constexpr std::array error_table = {
     ErrorRow{1040, "the server has too many connections", unavailable, retry, fewer_connections},
     ErrorRow{1044, "the user may not use this database", permission_denied, stop, grant},
     ErrorRow{1045, "user or password were refused", auth_failed, stop, check_login},
+    ErrorRow{1047, "the node is not ready for statements", primary_not_writable, retry, other_node},
     ErrorRow{1048, "a required column is NULL", invalid_argument, reject, keep_rule},
     ErrorRow{1049, "there is no such database", not_found, stop,
              "Create the database, or correct its name in the URL."},
@@ -107,6 +110,9 @@ constexpr std::array error_table = {
              "Install the plug-ins of libmariadb, or name their folder in MARIADB_PLUGIN_DIR."},
     // The numbers from 3000 to 3999, and 4031, are MySQL's.
     ErrorRow{3024, "the statement took too long", timeout, retry, "Try again with more time."},
+    ErrorRow{3098, "the replication group refuses writes to this table", unsupported, reject,
+             "Use single-primary mode, or turn group_replication_enforce_update_everywhere_checks "
+             "off. Your own tables also need a primary key."},
     ErrorRow{3101, "the replication group rolled the transaction back", conflict, retry,
              repeat_transaction, true},
     ErrorRow{3157, "a JSON document is nested too deeply", invalid_argument, reject, keep_rule},
@@ -114,6 +120,7 @@ constexpr std::array error_table = {
         3159, "the server requires TLS", unavailable, stop,
         "Add tls=verify to the URL, or tls=verify_ca for a certificate that MySQL has generated."},
     ErrorRow{3572, "a lock is held by another session", busy, retry, wait_and_repeat},
+    ErrorRow{3796, "the node is not online in its group", primary_not_writable, retry, other_node},
     ErrorRow{3819, "a constraint of the table is violated", invalid_argument, reject, keep_rule},
     ErrorRow{4025, "a constraint of the table is violated", invalid_argument, reject, keep_rule},
     ErrorRow{4031, "the server closed an idle connection", unavailable, retry, repeat_transaction},

@@ -37,6 +37,12 @@ bool MariadbLink::is_closed_by_server() {
   return ended.fd < 0 || ::poll(&ended, 1, 0) > 0;
 }
 
+Peers peers_from(std::map<std::string, std::string> values) {
+  const bool group = values["group_replication_single_primary_mode"] == "OFF";
+  return {values["wsrep_on"] == "ON", group,
+          group && values["group_replication_enforce_update_everywhere_checks"] == "ON"};
+}
+
 ServerFacts server_facts_from(std::map<std::string, std::string> values) {
   const auto number = [&](const char* name) {
     return std::strtoll(values[name].c_str(), nullptr, 10);
@@ -51,7 +57,10 @@ ServerFacts server_facts_from(std::map<std::string, std::string> values) {
   facts.node = facts.name + values["server_uid"] + values["datadir"];
   facts.cluster = values["wsrep_cluster_state_uuid"] + values["group_replication_group_name"];
   if (facts.cluster.find_first_not_of("0-") == std::string::npos) facts.cluster.clear();
-  facts.is_replica = is_on("read_only") || is_on("innodb_read_only");
+  const bool is_out_of_service =
+      is_on("wsrep_on") &&
+      (values["wsrep_ready"] == "OFF" || values["wsrep_reject_queries"].starts_with("ALL"));
+  facts.is_replica = is_on("read_only") || is_on("innodb_read_only") || is_out_of_service;
   facts.connections = number("Threads_connected");
   facts.max_connections = number("max_connections");
   const auto of_user = number("user_connections");

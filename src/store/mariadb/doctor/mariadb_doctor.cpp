@@ -85,13 +85,32 @@ void check_server_use(const ExaminedMariadb& server, const Examination& examinat
          "A relay that loses its connection may not get another.",
          "Raise max_connections, or run fewer programs."});
   }
+}
+
+void check_peers(const ExaminedMariadb& server, const Peers& peers, Findings& findings) {
   if (server.cluster_size > 1) {
     findings.push_back(
         {"galera_cluster", FindingSeverity::warning, "wsrep_cluster_size",
          fmt::format("the server is one of {} nodes of a Galera cluster.", server.cluster_size),
-         "Row locks are not shared between nodes, so leases, fencing and the order of events work "
-         "only if all clients write to one node.",
-         "Connect all applications and relays to the same node."});
+         "Transactions that write events or jobs on different nodes conflict with error 1213, "
+         "even if they are unrelated.",
+         "Send all writers to one node, and repeat a transaction after that error."});
+  }
+  if (peers.group) {
+    findings.push_back(
+        {"multi_primary", FindingSeverity::warning, "group_replication_single_primary_mode",
+         "the server is one of several primaries.",
+         "They share no locks, so an aggregate's events from different nodes can change places.",
+         "Send all writers to one node, or update the aggregate's own row before each event."});
+  }
+  if (peers.refuses_cascades) {
+    findings.push_back(
+        {"cascades_refused", FindingSeverity::warning,
+         "group_replication_enforce_update_everywhere_checks",
+         "the group refuses writes to tables with cascading foreign keys.",
+         "Jobs keep no results or history of failures, schedules of events do not fire, and very "
+         "large messages cannot be stored for a retry.",
+         "Use single-primary mode, or turn this setting off on all nodes."});
   }
 }
 
@@ -129,6 +148,7 @@ class MariadbDoctor final : public Doctor {
         {"connections", fmt::format("{} of {}", server.connected, server.connections)}};
     check_log(server, diagnosis.findings);
     check_server_use(server, examination, diagnosis.findings);
+    check_peers(server, connection_.peers(), diagnosis.findings);
     return {};
   }
 

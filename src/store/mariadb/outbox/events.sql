@@ -43,7 +43,8 @@ ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash;
 --   2  rows above the position, whether wanted or not, so that the position moves over those of
 --      others and missing numbers are seen.
 -- Wanted are rows of the caller's partitions that are neither routed nor held. Mostly nothing is
--- held, so part 2 asks that once, in place of a lookup for each row. Primary key.
+-- held, so part 2 asks that once, in place of a lookup for each row. Primary key; with :interleaved,
+-- part 1 returns only wanted rows, by outbox_events_unrouted_idx.
 SELECT
   0 AS part,
   0 AS wanted,
@@ -83,8 +84,10 @@ UNION ALL
       + coalesce(octet_length(e.headers), 0) <= :share, e.headers, NULL) AS headers,
     e.created_at, e.available_at,
     e.slot
-  FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
+  FROM {prefix}outbox_events AS e FORCE INDEX (:index)
   WHERE :missing
+    AND (NOT :interleaved OR e.routed_at IS NULL)
+  HAVING NOT :interleaved OR wanted
   ORDER BY e.seq
   LIMIT :limit
 )
@@ -124,11 +127,12 @@ UNION ALL
 
 -- name: events_probe
 -- Whether anybody writes a row with one of these numbers at this moment: then it is locked, and the
--- answer is the error of a lock that is held. Rows that are there are returned. Primary key.
+-- answer is the error of a lock that is held. Rows that are there are returned. Index: as above.
 -- Only here: PostgreSQL knows transactions by their xid, and SQLite has one writer.
 SELECT e.seq
-FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
+FROM {prefix}outbox_events AS e FORCE INDEX (:index)
 WHERE e.seq BETWEEN :first AND :last
+  AND (NOT :interleaved OR e.routed_at IS NULL)
 ORDER BY e.seq
 LIMIT 1
 /*M! LOCK IN SHARE MODE */ /*!80400 FOR SHARE */ NOWAIT;

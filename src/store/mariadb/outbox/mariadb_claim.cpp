@@ -73,12 +73,18 @@ ClaimReader::ClaimReader(MariadbConnection& connection, LineIndex& index,
       index_(index),
       request_(request),
       limit_(std::clamp<std::size_t>(request.limit, 1, most_events)),
-      partitions_(numbers_of(request.partitions)) {}
+      partitions_(numbers_of(request.partitions)),
+      interleaved_(connection.mysql() && connection.peers().may_write()) {}
 
 Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
   auto earliest = decode_earliest(request_.after);
   if (!earliest) return earliest.error();
   position_ = std::move(earliest).value();
+  if (interleaved_) {
+    const auto settled = decode_earliest(request_.settled);
+    if (!settled) return settled.error();
+    join_across_settled(position_, *settled);
+  }
   for (auto last = Look::again; last == Look::again && looks_ < max_looks;) {
     const auto look = this->look();
     if (!look) return look.error();
@@ -120,7 +126,14 @@ MariadbQuery ClaimReader::claim_query() {
   rows.bind(":partition_count", std::int64_t{connection_.options().partitions});
   rows.bind_sql(":missing", missing_condition(position_));
   if (request_.now) rows.bind(":now", *request_.now);
+  bind_late_index(rows);
   return rows;
+}
+
+void ClaimReader::bind_late_index(MariadbQuery& rows) const {
+  rows.bind_sql(":interleaved", interleaved_ ? "TRUE" : "FALSE");
+  rows.bind_sql(":index", interleaved_ ? connection_.names().prefix + "outbox_events_unrouted_idx"
+                                       : "PRIMARY");
 }
 
 /// Late rows come before new ones, and their numbers are lower: an aggregate's rows stay in order.
@@ -137,7 +150,7 @@ Result<ClaimReader::Look> ClaimReader::look() {
     const auto seq = rows.integer(event_column);
     if (part == server_part) {
       now_ = rows.time(event_column + event_created_column).value_or(Timestamp());
-      step = rows.integer(length_column);
+      if (!interleaved_) step = rows.integer(length_column);
       continue;
     }
     // No row behind one that was left may be taken: it could be of the same aggregate.
@@ -146,6 +159,8 @@ Result<ClaimReader::Look> ClaimReader::look() {
     ++(part == late_part ? late : fresh);
     if (part == late_part) {
       take_found(position_, seq, step);
+    } else if (interleaved_ && rows.integer(wanted_column) == 0) {
+      pass_over(position_, seq, now_ms());
     } else {
       go_on_to(position_, seq, now_ms(), step);
     }
@@ -191,7 +206,7 @@ Result<void> ClaimReader::fetch_large() {
 }
 
 Result<void> ClaimReader::give_up_missing() {
-  const auto patience = patience_for(position_).count();
+  const auto patience = (interleaved_ ? gap_grace : patience_for(position_)).count();
   int probes = 0;
   for (auto range = position_.missing.begin(); range != position_.missing.end();) {
     const bool old = now_ms() - range->since_ms >= patience;
@@ -211,7 +226,8 @@ Result<void> ClaimReader::give_up_missing() {
 Result<bool> ClaimReader::can_be_given_up(const Missing& missing) {
   auto rows = connection_.query(statements::events_probe);
   rows.bind(":first", missing.first).bind(":last", missing.last);
-  const bool found = rows.next();
+  bind_late_index(rows);
+  const bool found = rows.next() && !interleaved_;  // A joined range covers unwanted rows.
   if (auto read = rows.result(); !read) {
     if (read.error().code == ErrorCode::busy) return false;
     return read.error();

@@ -37,6 +37,7 @@ class ClaimReader {
 
   Result<Look> look();
   [[nodiscard]] MariadbQuery claim_query();
+  void bind_late_index(MariadbQuery& rows) const;
   /// One row of either kind; false when the batch is full without it.
   bool take(const MariadbQuery& row);
   Result<void> fetch_large();
@@ -50,6 +51,7 @@ class ClaimReader {
   const ClaimRequest& request_;
   std::size_t limit_;
   std::vector<std::int64_t> partitions_;
+  bool interleaved_;  ///< Several nodes draw numbers, so ranges are joined; see `pass_over`.
   ReadPosition position_;
   int looks_ = 0;
   std::size_t bytes_ = 0;

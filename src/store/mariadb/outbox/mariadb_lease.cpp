@@ -128,7 +128,9 @@ class Leasing {
 
   [[nodiscard]] bool looks_free(const PartitionRow& row) const {
     if (row.owner == request_.owner) return false;
-    return row.gone || !row.leased_until || *row.leased_until <= now_ ||
+    // An older relay names its lock even if it holds it on another node.
+    if (row.gone && !connection_.peers().may_write()) return true;
+    return !row.leased_until || *row.leased_until <= now_ ||
            *row.leased_until > now_ + most_lease_time;
   }
 

@@ -72,6 +72,22 @@ bool can_hold_a_row(const Missing& gap, std::int64_t step) {
   return gap.first <= gap.last && gap.last - gap.first != step - 2;
 }
 
+/// Ranges of different minutes stay apart, or the oldest numbers would never be given up.
+void append_range(std::vector<Missing>& ranges, const Missing& next, bool may_join) {
+  constexpr std::int64_t minute_ms = 60'000;
+  if (!may_join || ranges.back().since_ms / minute_ms != next.since_ms / minute_ms)
+    return ranges.push_back(next);
+  ranges.back().last = next.last;
+  ranges.back().since_ms = std::max(ranges.back().since_ms, next.since_ms);
+}
+
+bool lies_between_ranges(const ReadPosition& position, std::int64_t after, std::int64_t before) {
+  const auto& ranges = position.missing;
+  const auto next = std::ranges::lower_bound(ranges, before, {}, &Missing::first);
+  return next != ranges.begin() && next != ranges.end() && next->first == before &&
+         std::prev(next)->last == after;
+}
+
 }  // namespace
 
 Result<ReadPosition> decode_mark(const ReadMark& mark) {
@@ -163,6 +179,21 @@ void take_found(ReadPosition& position, std::int64_t seq, std::int64_t step) {
   auto next = missing.erase(range);
   if (can_hold_a_row(after, step)) next = missing.insert(next, after);
   if (can_hold_a_row(before, step)) missing.insert(next, before);
+}
+
+void pass_over(ReadPosition& position, std::int64_t seq, std::int64_t now_ms) {
+  auto& ranges = position.missing;
+  append_range(ranges, {position.seq + 1, seq, now_ms},
+               !ranges.empty() && ranges.back().last == position.seq);
+  position.seq = seq;
+}
+
+void join_across_settled(ReadPosition& position, const ReadPosition& settled) {
+  auto& ranges = position.missing;
+  for (const auto& range : std::exchange(ranges, {})) {
+    append_range(ranges, range,
+                 !ranges.empty() && lies_between_ranges(settled, ranges.back().last, range.first));
+  }
 }
 
 milliseconds patience_for(const ReadPosition& position) {

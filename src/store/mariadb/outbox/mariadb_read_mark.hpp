@@ -76,6 +76,16 @@ void go_on_to(ReadPosition& position, std::int64_t seq, std::int64_t now_ms, std
 /// A number that was missing has its row.
 void take_found(ReadPosition& position, std::int64_t seq, std::int64_t step = 1);
 
+// Where several nodes draw numbers, each leaves room for others, so every row follows a gap that
+// may still be filled. The next two keep the list short, by letting a range also cover rows that
+// need not be read. The reader must then ask only for the rows that it wants.
+
+/// Moves the position to a row that is not wanted.
+void pass_over(ReadPosition& position, std::int64_t seq, std::int64_t now_ms);
+
+/// Joins neighbouring ranges of the same minute if the rows between them are settled.
+void join_across_settled(ReadPosition& position, const ReadPosition& settled);
+
 /// How long a range has to be missed before it may be given up.
 [[nodiscard]] milliseconds patience_for(const ReadPosition& position);
 

@@ -62,7 +62,8 @@ class Settling {
   /// comparison alone would be true for a moment only.
   Result<void> lock_and_compare_tokens() {
     if (request_.leases.empty()) return read_clock();
-    const bool will_write = request_.mark || !request_.suspicions.empty();
+    const bool must_touch = connection_.peers().may_write();
+    const bool will_write = must_touch || request_.mark || !request_.suspicions.empty();
     std::map<std::int64_t, std::int64_t> tokens;
     auto rows = connection_.query(statements::partitions_fence);
     rows.bind_list(":partitions", leased_partitions());
@@ -77,7 +78,9 @@ class Settling {
       const bool ours = held != tokens.end() && held->second == lease.token.value();
       if (!ours) result_.lost.push_back(lease.partition);
     }
-    return {};
+    if (!must_touch || !result_.lost.empty()) return {};
+    auto touch = connection_.query(statements::partitions_touch);
+    return touch.bind_list(":partitions", leased_partitions()).run();
   }
 
   /// Leaves all other events in `singles_`.

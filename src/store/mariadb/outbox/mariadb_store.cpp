@@ -49,7 +49,7 @@ class MariadbStore final : public Store {
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    connection_.keep_session();
+    has_session_ = connection_.keep_session_for_leases();
     auto grant = renew_or_take(request, deadline);
     const bool continues = grant && renewed_in_ == session_state();
     idle_renewals_ = continues ? idle_renewals_ + 1 : 0;
@@ -125,20 +125,23 @@ class MariadbStore final : public Store {
     return {connection_.session(), held_session_ == connection_.session()};
   }
 
+  [[nodiscard]] bool uses_lock() const { return has_session_ && !connection_.peers().may_write(); }
+
   [[nodiscard]] std::optional<std::int32_t> held_lock() const {
     return session_state().second ? std::optional(session_lock_) : std::nullopt;
   }
 
   /// While events flow, all rows are renewed, because an older relay judges each row by itself. A
-  /// caller that supplies the time gets leases that end exactly when it has asked.
+  /// caller that supplies the time gets leases that end exactly when it has asked. A takeover on
+  /// another node conflicts only with the rows that a renewal has changed.
   [[nodiscard]] Renewal renewal_for(const LeaseRequest& request) const {
-    if (renewed_in_ != session_state()) return Renewal::all_rows;
+    if (renewed_in_ != session_state() || connection_.peers().may_write()) return Renewal::all_rows;
     return idle_renewals_ >= 3 && !request.now ? Renewal::seldom : Renewal::one_row;
   }
 
   Result<LeaseGrant> renew_or_take(const LeaseRequest& request, Deadline deadline) {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();
-    if (const auto lock = held_lock()) {
+    if (const auto lock = held_lock(); lock || !uses_lock()) {
       auto renewed = renew_leases(connection_, request, lock, renewal_for(request));
       // A transaction is repeated after a deadlock.
       if (!renewed && renewed.error().code != ErrorCode::conflict) return renewed.error();
@@ -151,9 +154,9 @@ class MariadbStore final : public Store {
   }
 
   /// Others see at once when this session is gone. While an earlier one of ours is not gone yet,
-  /// the lease goes by its time alone.
+  /// the lease goes by its time alone. It always does where other nodes would not see the lock.
   Result<void> hold_session() {
-    if (held_session_ == connection_.session()) return {};
+    if (held_session_ == connection_.session() || !uses_lock()) return {};
     auto lock = connection_.query(sql::store_mariadb::partitions_hold_session);
     lock.bind(":session_lock", std::int64_t{session_lock_});
     if (lock.next() && lock.integer(0) == 1) held_session_ = connection_.session();
@@ -162,6 +165,7 @@ class MariadbStore final : public Store {
 
   MariadbConnection connection_;
   std::int32_t session_lock_;
+  bool has_session_ = false;
   Sweep sweep_;
   LineIndex line_index_;
   DueFinder due_;

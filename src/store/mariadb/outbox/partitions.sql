@@ -118,6 +118,14 @@ WHERE p.`partition` IN :partitions
 ORDER BY p.`partition`
 :lock;
 
+-- name: partitions_touch
+-- Changes the rows that the fence holds, so that a takeover on another node conflicts with the settle.
+-- Primary key.
+-- Only here: the others have one node that writes.
+UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
+SET leased_until = leased_until + INTERVAL 1 MICROSECOND
+WHERE `partition` IN :partitions;
+
 -- name: partitions_store_mark
 -- How far everything is settled. The row :holder gets the whole mark, and the others its short form.
 -- The fence holds these rows already. Primary key.

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <deque>
+#include <thread>
 #include <utility>
 
 #include <postrider/store/mariadb.hpp>
 
+#include "base/try.hpp"
 #include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/mariadb/connection/mariadb_connection.hpp"
@@ -67,16 +69,8 @@ class MariadbMigrator final : public SqlMigrator {
 
  private:
   Result<AppliedSteps> read_steps(Deadline deadline) override {
-    if (auto opened = open(deadline); !opened) return opened.error();
+    if (auto opened = connection_.ready(deadline); !opened) return opened.error();
     return applied_steps(connection_);
-  }
-
-  Result<void> open(Deadline deadline) {
-    if (auto opened = connection_.ready(deadline); !opened) return opened;
-    if (connection_.mysql()) return {};
-    auto row = connection_.query(statements::schema_galera);
-    galera_ = row.next();
-    return row.result();
   }
 
   [[nodiscard]] StepScripts scripts_for(const Migration& step) const override {
@@ -87,11 +81,11 @@ class MariadbMigrator final : public SqlMigrator {
   [[nodiscard]] std::string render(std::string_view sql) const override {
     const auto& options = connection_.options();
     const auto text = with_partitions(substitute_names(sql, options.names), options.partitions);
-    return galera_ ? without_sequence_cache(text) : text;
+    return connection_.peers().galera ? without_sequence_cache(text) : text;
   }
 
   Result<void> around_all(Deadline deadline, const Work& work) override {
-    if (auto opened = open(deadline); !opened) return opened.error();
+    if (auto opened = connection_.ready(deadline); !opened) return opened.error();
     {
       auto lock = connection_.query(statements::schema_lock);
       lock.bind(":seconds", std::max<std::int64_t>(deadline.remaining().count() / 1000, 0));
@@ -104,11 +98,42 @@ class MariadbMigrator final : public SqlMigrator {
       }
     }
     auto result = connection_.run_text(std::string(mariadb_lock_wait_limit), "session settings");
-    if (result) result = work();
+    if (result) result = connection_.peers().may_write() ? on_one_node(deadline, work) : work();
     // A session that is gone has given the lock back by that.
     auto unlock = connection_.query(statements::schema_unlock);
     if (auto unlocked = unlock.run(); !unlocked && result) return unlocked.error();
     return result;
+  }
+
+  /// Other nodes do not see the session's lock, and the same CREATE TRIGGER on two of them hangs a
+  /// whole Galera cluster. A row of this node is left from a crash, because we hold that lock.
+  Result<void> on_one_node(Deadline deadline, const Work& work) {
+    POSTRIDER_TRY(connection_.query(statements::schema_node_create).run());
+    const auto patience =
+        Deadline::after(std::min(deadline.remaining() / 2, milliseconds(120'000)));
+    for (auto locked = lock_node(); !locked; locked = lock_node()) {
+      const auto code = locked.error().code;
+      if (patience.passed() || (code != ErrorCode::timeout && code != ErrorCode::conflict))
+        return locked;
+      std::this_thread::sleep_for(milliseconds(500));
+    }
+    const auto result = work();
+    const auto unlocked = connection_.query(statements::schema_node_unlock).run();
+    return result ? unlocked : result;
+  }
+
+  Result<void> lock_node() {
+    POSTRIDER_TRY(connection_.query(statements::schema_node_lock).run());
+    auto holder = connection_.query(statements::schema_node_holder);
+    const bool is_held = holder.next();
+    if (is_held && holder.integer(1) != 0) return {};
+    const auto node = is_held ? holder.text(0) : "another node";
+    POSTRIDER_TRY(holder.result());
+    return connection_.error(
+        ErrorCode::timeout, Disposition::retry,
+        fmt::format("another migration runs on {}. If it has died, migrate through that node, or "
+                    "delete the row of {}postrider_migration_lock.",
+                    node, connection_.names().prefix));
   }
 
   Result<void> run_script(std::string_view sql, const std::string& doing) override {
@@ -127,7 +152,6 @@ class MariadbMigrator final : public SqlMigrator {
   }
 
   MariadbConnection connection_;
-  bool galera_ = false;
 };
 
 }  // namespace

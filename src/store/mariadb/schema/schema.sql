@@ -12,6 +12,31 @@ SELECT get_lock(concat('postrider_', left(
 SELECT release_lock(concat('postrider_', left(
   /*M! md5( */ /*!80400 sha2( */ concat(database(), '{prefix}') /*!80400 , 256 */), 32)));
 
+-- name: schema_node_create
+-- Where several nodes accept writes, its one row names the node on which a migration runs.
+-- Only here: the others have one node that writes.
+CREATE TABLE IF NOT EXISTS {prefix}postrider_migration_lock (
+  id INT NOT NULL,
+  node VARBINARY(300) NOT NULL,
+  PRIMARY KEY (id)
+) ENGINE = InnoDB;
+
+-- name: schema_node_lock
+-- Only here: the others have one node that writes.
+INSERT IGNORE INTO {prefix}postrider_migration_lock (id, node)
+VALUES (1, concat(@@hostname, ':', @@port));
+
+-- name: schema_node_holder
+-- The node that has the row, and whether it is this one.
+-- Only here: the others have one node that writes.
+SELECT l.node, l.node = concat(@@hostname, ':', @@port)
+FROM {prefix}postrider_migration_lock AS l;
+
+-- name: schema_node_unlock
+-- Only here: the others have one node that writes.
+DELETE FROM {prefix}postrider_migration_lock
+WHERE node = concat(@@hostname, ':', @@port);
+
 -- name: schema_create
 -- Made before the first migration.
 CREATE TABLE IF NOT EXISTS {prefix}postrider_schema (
