@@ -26,16 +26,6 @@
 namespace postrider::app_parts {
 namespace {
 
-/// MySQL takes no statement while a result is unread, so it would look like a lost connection.
-struct DropUnreadResult {
-  void operator()(void* /*handle*/) const {}
-#ifdef POSTRIDER_APP_MARIADB
-  void operator()(MYSQL* handle) const {
-    if (handle->status == MYSQL_STATUS_GET_RESULT) mysql_free_result(mysql_use_result(handle));
-  }
-#endif
-};
-
 template <class Handle, class OwnTransaction>
 class NativeConnection final : public AppConnection {
  public:
@@ -46,7 +36,6 @@ class NativeConnection final : public AppConnection {
 
   void transact(const Work& work) override {
     auto open = OwnTransaction::begin(handle_.get()).value();
-    const std::unique_ptr<Handle, DropUnreadResult> before_rollback(handle_.get());
     const bool commits = work(handle_.get(), Transaction(handle_.get(), options_));
     if (commits) open.commit().value();
   }

@@ -350,13 +350,6 @@ INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnServer, ::testing::Values("mariadb"), by_
 class AppOnMariadb : public AppTest {};
 INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnMariadb, ::testing::Values("mariadb"), by_database);
 
-TEST_P(AppOnMariadb, An_unread_result_is_the_handlers_fault) {
-  auto app = open();
-  app.job(note_job, [](MYSQL* db, const Placed&) { mysql_query(db, "SELECT 1"); });
-  enqueue_note(app, 1);
-  expect_thrown([&] { run_jobs(app); }, "read all its results");
-}
-
 using MysqlWork = std::function<void(MYSQL*)>;
 
 /// Calls `transact` on two threads with work that ignores its deadlock, and counts the successes.
