@@ -69,4 +69,4 @@ class ClusterCase(Administered):
             raise
 
     def findings(self) -> set[str]:
-        return {each["code"] for each in json.loads(self.cli("doctor", "--json"))["findings"]}
+        return {each["code"] for each in json.loads(self.cli("doctor", "--format=json"))["findings"]}
