@@ -15,9 +15,9 @@ std::string identity_fault(const IdentityOptions& chosen) {
   return "";
 }
 
-void add_identity_command(Command program) {
-  auto& chosen = program.flags<IdentityOptions>();
-  auto identity = program.command(
+void add_identity_command(Command app) {
+  auto& chosen = app.flags<IdentityOptions>();
+  auto identity = app.command(
       "identity", "Show or change what tells this store's keys from those of others",
       "  postrider identity\n"
       "  postrider identity enable    use it in the keys of new sagas and adoptions\n"
