@@ -33,7 +33,7 @@ class Monitor final : public observe::Probes {
   /// Returns the store of this name, which it adds if it is new.
   Store add_store(const std::string& name);
   void remove_store(const std::string& name);
-  /// `error` is empty if the stores have been listed. Until the first call, the process is starting.
+  /// `error` is empty if the stores were listed. Until the first call, the process is starting.
   void set_discovery_error(std::string error);
   [[nodiscard]] std::optional<std::string> discovery_error() const;
   /// Returns null after `expect_stores`.
