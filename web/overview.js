@@ -21,13 +21,14 @@ function tiles({ status, history }) {
   const lag = lagOf(status);
   const failedJobs = status.jobs.reduce((sum, each) => sum + each.failed, 0);
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
+  const stored = `of ${status.estimated ? 'about ' : ''}${counted(events.total, 'event')}`;
   return h('div', { class: 'tiles' },
     tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
     tile('Throughput', rate, 'events per second'),
     tile('Backlog', number(events.unrouted + total.due),
       `${number(events.unrouted)} unrouted, ${number(total.due)} due`),
     tile('Dead letters', number(total.failed),
-      failedJobs ? `including ${counted(failedJobs, 'failed job')}` : `of ${counted(events.total, 'event')}`, total.failed > 0));
+      failedJobs ? `including ${counted(failedJobs, 'failed job')}` : stored, total.failed > 0));
 }
 
 function fullest(partitions) {

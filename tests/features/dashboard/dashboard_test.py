@@ -1,6 +1,7 @@
 """The dashboard in headless Chromium. Screenshots are kept in <build>/screenshots."""
 
 import json
+import re
 import subprocess
 import sys
 
@@ -396,7 +397,9 @@ class Dashboard(Browser, Sharded):
         job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels")["id"]
         serve = self.start("serve")
         self.open(serve)
-        self.see("10,000 dead letters", f"{self.cli_json('status')['events']['total']:,} events")
+        self.see("10,000 dead letters", "of about")
+        estimate = re.search(r"of about ([\d,]+) events", self.evaluate("document.body.innerText"))[1]
+        self.assertAlmostEqual(int(estimate.replace(",", "")), 1_000_000, delta=5_000)
         for size, screen in SCREENS:
             self.use_screen(*screen)
             for view in VIEWS:
