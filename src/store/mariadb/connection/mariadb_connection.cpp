@@ -117,9 +117,10 @@ Result<void> check_partition_option(int partitions) {
 
 }  // namespace
 
-MariadbConnection::MariadbConnection(MariadbOptions options)
+MariadbConnection::MariadbConnection(MariadbOptions options, AffectedRows affected)
     : options_(std::move(options)),
-      open_link_(opener(options_)),
+      affected_(affected),
+      open_link_(opener(options_, affected)),
       borrower_(options_.pool.get(), options_.url, open_link_, options_.names),
       deadline_(Deadline::after(milliseconds::zero())) {}
 
@@ -315,8 +316,8 @@ bool MariadbConnection::complete(int wanted, const std::function<int(int)>& resu
   return true;
 }
 
-OpenLink MariadbConnection::opener(const MariadbOptions& options) {
-  return [own = without_pool(options), is_pooled = options.pool != nullptr](
+OpenLink MariadbConnection::opener(const MariadbOptions& options, AffectedRows affected) {
+  return [own = without_pool(options), is_pooled = options.pool != nullptr, affected](
              std::size_t host, Deadline deadline) -> Result<std::unique_ptr<Link>> {
     const auto url = own.url_source ? own.url_source(deadline) : own.url;
     if (!url) return url.error();
@@ -324,7 +325,8 @@ OpenLink MariadbConnection::opener(const MariadbOptions& options) {
     auto made = connect_to_best_host(
         hosts.size(), host, std::nullopt, deadline,
         [&](std::size_t index, Deadline share) {
-          return MariadbConnection(own).connect(hosts[index], is_pooled || hosts.size() > 1, share);
+          return MariadbConnection(own, affected)
+              .connect(hosts[index], is_pooled || hosts.size() > 1, share);
         },
         [](const std::unique_ptr<Link>& link) { return !link->server.is_replica; });
     if (made) (*made)->host = host;
@@ -343,11 +345,12 @@ Result<std::unique_ptr<Link>> MariadbConnection::connect(const Address& address,
   const bool by_socket = !address.socket.empty();
   const char* const host = by_socket ? nullptr : address.host.c_str();
   const char* const socket = by_socket ? address.socket.c_str() : nullptr;
+  const unsigned long found_rows = affected_ == AffectedRows::matched ? CLIENT_FOUND_ROWS : 0;
   MYSQL* connected = nullptr;
   for (int wanted = mysql_real_connect_start(&connected, handle, host, address.user.c_str(),
                                              address.password.c_str(), address.database.c_str(),
                                              by_socket ? 0 : address.port, socket,
-                                             CLIENT_FOUND_ROWS | CLIENT_MULTI_STATEMENTS);
+                                             found_rows | CLIENT_MULTI_STATEMENTS);
        wanted != 0;) {
     const auto came = await(wanted);
     if (!came) {

@@ -38,9 +38,12 @@ namespace postrider::store::mariadb {
 
 struct Address;
 
+/// Which rows a statement reports as affected. The client library's own default is `changed`.
+enum class AffectedRows : std::uint8_t { matched, changed };
+
 class MariadbConnection final : public Connection, private Executor, private TextQueue {
  public:
-  explicit MariadbConnection(MariadbOptions options);
+  explicit MariadbConnection(MariadbOptions options, AffectedRows affected = AffectedRows::matched);
   ~MariadbConnection() override;
 
   /// Connects when there is no connection, or when the one there is was closed by the other side.
@@ -121,7 +124,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   Reply exchange(std::span<const TextStatement> statements, std::optional<std::size_t> commit);
   /// Continues a call of the client library. Returns false, and closes, at the deadline.
   bool complete(int wanted, const std::function<int(int)>& resume);
-  [[nodiscard]] static OpenLink opener(const MariadbOptions& options);
+  [[nodiscard]] static OpenLink opener(const MariadbOptions& options, AffectedRows affected);
   Result<std::unique_ptr<Link>> connect(const Address& address, bool identifies, Deadline deadline);
   Result<void> check_server();
   Result<void> set_up_session(bool identifies);
@@ -136,6 +139,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   Error failed(std::string_view doing, Phase phase);
 
   MariadbOptions options_;
+  AffectedRows affected_;
   OpenLink open_link_;
   Borrower borrower_;
   MariadbLink* link_ = nullptr;
