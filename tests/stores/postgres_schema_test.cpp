@@ -37,9 +37,10 @@ std::string schema_text(PostgresSession& session) {
   add("options",
       "SELECT relname, reloptions::text FROM pg_class WHERE relnamespace = 'public'::regnamespace "
       "AND reloptions IS NOT NULL ORDER BY relname");
+  // PostgreSQL 18 also lists NOT NULL here, which the columns show already.
   add("constraints",
       "SELECT conrelid::regclass::text, conname, pg_get_constraintdef(oid) FROM pg_constraint "
-      "WHERE connamespace = 'public'::regnamespace ORDER BY 1, 2");
+      "WHERE connamespace = 'public'::regnamespace AND contype <> 'n' ORDER BY 1, 2");
   add("indexes",
       "SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' ORDER BY tablename, indexname");
   add("triggers",
