@@ -59,9 +59,10 @@ Result<void> share_stored_routes(Store& store, LeaseGrant& grant, std::vector<Le
   std::vector<Lease> leases;
   std::ranges::transform(grant.leases, std::back_inserter(leases), &GrantedLease::lease);
   if (leases.empty() || leases == known) return {};
-  const auto text = POSTRIDER_TRY(store.stored_routes(deadline));
-  if (!text.empty()) {
-    const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+  const auto text = store.stored_routes(deadline);
+  if (!text && text.error().code != ErrorCode::permission_denied) return text.error();
+  if (text && !text->empty()) {
+    const auto stored = POSTRIDER_TRY(decode_stored_routes(*text));
     auto& routes = grant.shared_routes.emplace();
     for (const auto& [owner, group] : stored)
       routes.insert(routes.end(), group.routes.begin(), group.routes.end());

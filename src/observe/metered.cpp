@@ -94,6 +94,9 @@ class MeteredStore final : public Store {
 
   StoreTraits traits() const override { return inner_->traits(); }
   Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return inner_->stored_routes(deadline);
+  }
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
     return inner_->add(events, deadline);
   }

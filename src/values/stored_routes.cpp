@@ -14,7 +14,8 @@ struct nlohmann::adl_serializer<std::chrono::milliseconds> {
 namespace postrider {
 namespace {
 
-/// Visits what decides whether an event gets a row, and what that row holds.
+/// Visits what decides whether an event gets a row, and what that row holds. The keys, and the
+/// numbers of the enumerators, are a stored format.
 template <class AnyRoute, class Visit>
 void visit_stored_fields(AnyRoute& route, const Visit& visit) {
   visit("name", route.name);
@@ -23,8 +24,8 @@ void visit_stored_fields(AnyRoute& route, const Visit& visit) {
   visit("match_headers", route.match_headers);
   visit("order", route.order);
   visit("on_failed", route.on_failed);
-  visit("retry_delays", route.retry_delays);
-  visit("timeout", route.timeout);
+  visit("retry_delays_ms", route.retry_delays);
+  visit("timeout_ms", route.timeout);
   if (!route.job) return;
   auto& job = *route.job;
   visit("job", job.job);
@@ -36,8 +37,8 @@ void visit_stored_fields(AnyRoute& route, const Visit& visit) {
   visit("serial_limit", job.serial_limit);
   visit("unique_key", job.unique_key);
   visit("fairness_key", job.fairness_key);
-  visit("timeout_limit", job.timeout_limit);
-  visit("expires_after", job.expires_after);
+  visit("timeout_limit_ms", job.timeout_limit);
+  visit("expires_after_ms", job.expires_after);
   visit("completed_event", job.hooks.completed_event);
   visit("retry_event", job.hooks.retry_event);
   visit("failed_event", job.hooks.failed_event);
@@ -89,12 +90,12 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
 }
 
 Result<StoredRoutes> decode_stored_routes(const std::string& text) {
+  if (text.empty()) return StoredRoutes();
   if (auto stored = parse_stored_routes(text)) return *std::move(stored);
-  return Error{
-      ErrorCode::config_invalid, Disposition::stop,
-      "the stored routes of C++ apps cannot be read. Stop the relays, delete the row of the year "
-      "9999 from outbox_route_history, and restart the apps.",
-      "routes", ""};
+  return Error{ErrorCode::config_invalid, Disposition::stop,
+               "the stored routes of C++ apps cannot be read. Stop the relays, delete the row of "
+               "outbox_stored_routes, and restart the apps.",
+               "routes", ""};
 }
 
 }  // namespace postrider

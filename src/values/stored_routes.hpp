@@ -11,10 +11,6 @@
 
 namespace postrider {
 
-/// The routes are one row of the history, which lies after all that any version reads or trims.
-inline constexpr Timestamp stored_routes_key{
-    std::chrono::sys_days(std::chrono::year(9999) / 1 / 1)};
-
 /// The routes of an app's handlers, or those that a relay has besides.
 struct RouteGroup {
   std::vector<Route> routes;  ///< Their destinations are not stored.
@@ -36,6 +32,7 @@ inline constexpr const char* program_relays = "postrider relay";
 /// Returns JSON. `only_routes` leaves out what does not affect routing, for a comparison.
 [[nodiscard]] std::string encode_stored_routes(const StoredRoutes& stored,
                                                bool only_routes = false);
+/// An empty text has no routes.
 [[nodiscard]] Result<StoredRoutes> decode_stored_routes(const std::string& text);
 
 }  // namespace postrider

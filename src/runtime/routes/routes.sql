@@ -74,16 +74,22 @@ LIMIT 1 OFFSET :kept;
 DELETE FROM {schema}{prefix}outbox_route_history
 WHERE started_at <= :at;
 
+-- name: stored_routes_granted
+-- No row without the table, and 0 without its grant. Reads the record of migrations.
+SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END
+WHERE {has_step 'create_stored_routes'};
+
 -- name: stored_routes_get
 -- Primary key.
 SELECT routes
-FROM {schema}{prefix}outbox_route_history
-WHERE started_at = :at;
+FROM {schema}{prefix}outbox_stored_routes
+WHERE id = 1;
 
--- name: stored_routes_delete
+-- name: stored_routes_set
 -- Primary key.
-DELETE FROM {schema}{prefix}outbox_route_history
-WHERE started_at = :at;
+INSERT INTO {schema}{prefix}outbox_stored_routes (id, routes)
+VALUES (1, :routes)
+{or_update id} routes = :routes;
 
 -- name: stored_routes_lock
 -- Waits for other changes and for settles, in the order in which relays lock. Primary key.
@@ -93,7 +99,9 @@ ORDER BY p.partition
 {for_update};
 
 -- name: stored_routes_fence
--- Each relay keeps its partitions, but cannot settle what it has read so far. All rows.
+-- Each relay keeps its partitions, but cannot settle what it has read so far. Free rows change too,
+-- because only a write conflicts with a relay that takes them on another primary. The token 0
+-- tells housekeeping that no relay has ever run. All rows.
 UPDATE {schema}{prefix}outbox_partitions
 SET token = token + 1
-WHERE owner IS NOT NULL;
+WHERE token > 0;

@@ -51,20 +51,18 @@ class SharingStore final : public Store {
     auto grant = POSTRIDER_TRY(store_->lease(asked, deadline));
     LeaseHolders holders(grant);
     const bool stands_in = !holders.own.empty() && request_of_better_relay();
-    if (holders == known_ && !stands_in && !(should_ask(holders) && asks_at_.passed()))
+    if (holders == known_ && may_read_ && !stands_in && !(should_ask(holders) && asks_at_.passed()))
       return grant;
 
-    Tables tables(session_.backend().table_reader(), deadline.remaining());
-    stored_ = POSTRIDER_TRY(read_stored_routes(tables));
+    POSTRIDER_TRY(read(deadline));
     if (should_store()) {
       POSTRIDER_TRY(change(&SharingStore::store_own_routes, deadline));
-      has_stored_ = true;
       grant = POSTRIDER_TRY(store_->lease(asked, deadline));
       holders = LeaseHolders(grant);
-      stored_ = POSTRIDER_TRY(read_stored_routes(tables));
+      POSTRIDER_TRY(read(deadline));
     }
     if (should_ask(holders)) POSTRIDER_TRY(change(&SharingStore::ask_for_leases, deadline));
-    POSTRIDER_TRY(yield_if_asked(tables, grant, deadline));
+    POSTRIDER_TRY(yield_if_asked(grant, deadline));
     grant.shared_routes = routes_of_others();
     if (!grant.leases.empty()) warn_of_unsent(*grant.shared_routes);
     known_.emplace(grant);
@@ -108,7 +106,7 @@ class SharingStore final : public Store {
   }
 
   [[nodiscard]] bool should_store() const {
-    return !has_stored_ && (sharing_.owner != program_relays || !stored_.empty());
+    return !has_stored_ && may_write_ && (sharing_.owner != program_relays || !stored_.empty());
   }
 
   [[nodiscard]] bool should_ask(const LeaseHolders& holders) const {
@@ -127,12 +125,35 @@ class SharingStore final : public Store {
     return until_ms;
   }
 
+  /// A relay whose role is older than the table goes on without it, but an app cannot.
+  Result<void> tolerate_denial(const Error& error, bool& is_allowed) const {
+    if (error.code != ErrorCode::permission_denied || sharing_.owner != program_relays)
+      return error;
+    if (std::exchange(is_allowed, false) && sharing_.loops && sharing_.log != nullptr) {
+      sharing_.log->write(
+          Severity::warning, "routes_not_shared",
+          {{"detail", error.message + " This matters only if a C++ app uses the database."}});
+    }
+    return {};
+  }
+
+  Result<void> read(Deadline deadline) {
+    const auto text = store_->stored_routes(deadline);
+    if (!text) return tolerate_denial(text.error(), may_read_);
+    stored_ = POSTRIDER_TRY(decode_stored_routes(*text));
+    may_read_ = true;
+    known_.reset();
+    return {};
+  }
+
   Result<void> change(Change how, Deadline deadline) {
     const auto work = [&](Tables& tables) {
       return change_stored_routes(tables,
                                   [&](auto& stored) { return (this->*how)(tables, stored); });
     };
-    POSTRIDER_TRY(transact(*session_.backend().saga_store(), deadline, work));
+    const auto changed = transact(*session_.backend().saga_store(), deadline, work);
+    if (!changed) POSTRIDER_TRY(tolerate_denial(changed.error(), may_write_));
+    has_stored_ = changed.ok();
     return {};
   }
 
@@ -163,9 +184,10 @@ class SharingStore final : public Store {
     return {};
   }
 
-  Result<void> yield_if_asked(Tables& tables, LeaseGrant& grant, Deadline deadline) {
+  Result<void> yield_if_asked(LeaseGrant& grant, Deadline deadline) {
     const auto until_ms = request_of_better_relay();
     if (grant.leases.empty() || until_ms.value_or(0) <= expired_ms_) return {};
+    Tables tables(session_.backend().table_reader(), deadline.remaining());
     const auto now_ms = POSTRIDER_TRY(database_ms(tables));
     if (until_ms > now_ms) {
       POSTRIDER_TRY(store_->release(LeaseHolders(grant).own, deadline));
@@ -207,6 +229,8 @@ class SharingStore final : public Store {
   StoredRoutes stored_;
   std::optional<LeaseHolders> known_;
   bool has_stored_ = false;
+  bool may_read_ = true;
+  bool may_write_ = true;  ///< A refused write is not repeated, because the server logs each one.
   std::int64_t expired_ms_ = 0;  ///< Requests up to this one have been dealt with.
   Deadline asks_at_ = Deadline::after(milliseconds(0));
   Deadline yields_until_ = asks_at_;

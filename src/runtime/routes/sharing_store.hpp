@@ -20,8 +20,8 @@ struct RouteSharing {
 /// Returns `store` with leases that carry `LeaseGrant::shared_routes`, in place of its
 /// `stored_routes`. It gives the leases up when a relay asks that can send on more routes.
 ///
-/// Cost: one query when the leases or their owners change. A relay that stands in for another also
-/// makes one with each renewal. Ownership: borrows `session` and the log.
+/// Cost: two queries when the leases or their owners change. A relay that stands in for another, or
+/// lacks the grant, also asks with each renewal. Ownership: borrows `session` and the log.
 [[nodiscard]] std::unique_ptr<Store> sharing_routes(std::unique_ptr<Store> store,
                                                     const Session& session, RouteSharing sharing);
 

@@ -5,10 +5,35 @@
 namespace postrider::runtime {
 namespace {
 
+Error stored_routes_unavailable(ErrorCode code) {
+  return {code, Disposition::stop,
+          code == ErrorCode::schema_mismatch
+              ? "the routes of C++ apps need the table outbox_stored_routes. Run `postrider "
+                "migrate`, or call App::migrate."
+              : "this user may not store routes in outbox_stored_routes. Run `postrider migrate "
+                "--grants`, and give it the role relay.",
+          "routes", ""};
+}
+
 Result<StoredRoutes> select_stored_routes(Tables& tables) {
-  const auto text =
-      POSTRIDER_TRY(tables.first<std::string>("stored_routes_get", {{":at", stored_routes_key}}));
-  return decode_stored_routes(text.value_or("{}"));
+  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("stored_routes_granted"));
+  if (!granted) return stored_routes_unavailable(ErrorCode::schema_mismatch);
+  if (*granted == 0) return stored_routes_unavailable(ErrorCode::permission_denied);
+  const auto text = POSTRIDER_TRY(tables.first<std::string>("stored_routes_get"));
+  return decode_stored_routes(text.value_or(""));
+}
+
+Result<StoredRoutes> rewrite_stored_routes(
+    Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change) {
+  POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
+  auto stored = POSTRIDER_TRY(select_stored_routes(tables));
+  const auto before = encode_stored_routes(stored, true);
+  POSTRIDER_TRY(change(stored));
+  if (encode_stored_routes(stored, true) != before)
+    POSTRIDER_TRY(tables.execute("stored_routes_fence"));
+  const auto text = encode_stored_routes(stored);
+  POSTRIDER_TRY(tables.execute("stored_routes_set", {{":routes", text}}));
+  return decode_stored_routes(text);  // What no relay could read is not committed.
 }
 
 }  // namespace
@@ -21,23 +46,14 @@ Result<StoredRoutes> read_stored_routes(Tables& tables) {
 
 Result<StoredRoutes> change_stored_routes(
     Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change) {
-  POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
-  auto stored = POSTRIDER_TRY(select_stored_routes(tables));
-  const auto before = encode_stored_routes(stored, true);
-  POSTRIDER_TRY(change(stored));
-  if (encode_stored_routes(stored, true) != before)
-    POSTRIDER_TRY(tables.execute("stored_routes_fence"));
-  const auto text = encode_stored_routes(stored);
-  POSTRIDER_TRY(tables.execute("stored_routes_delete", {{":at", stored_routes_key}}));
-  POSTRIDER_TRY(tables.execute(
-      "history_insert",
-      {{":started_at", stored_routes_key}, {":relay", std::string()}, {":routes", text}}));
-  return decode_stored_routes(text);  // What no relay could read is not committed.
+  auto stored = rewrite_stored_routes(tables, change);
+  if (!stored && stored.error().code == ErrorCode::permission_denied)
+    return stored_routes_unavailable(ErrorCode::permission_denied);
+  return stored;
 }
 
 Result<void> add_last_relay(Tables& tables, StoredRoutes& stored) {
-  if (POSTRIDER_TRY(tables.first<std::string>("stored_routes_get", {{":at", stored_routes_key}})))
-    return {};
+  if (POSTRIDER_TRY(tables.first<std::string>("stored_routes_get"))) return {};
   const auto now = POSTRIDER_TRY(tables.now());
   const auto last = POSTRIDER_TRY(inspect::routes_at(tables, now));
   for (const auto& each : last.value_or(inspect::RecordedRoutes())) {

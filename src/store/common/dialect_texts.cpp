@@ -78,6 +78,10 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
         "EXISTS (SELECT 1 FROM {schema}{prefix}postrider_schema WHERE {first_word name} = @)"),
     {"{first_word}", "substr(@, 1, instr(@ || ' ', ' ') - 1)", "split_part(@, ' ', 1)",
      "substring_index(@, ' ', 1)"},
+    // The same for a table's grant. MariaDB lists only the tables on which a user has a privilege.
+    {"{may_read}", "1", "has_table_privilege(to_regclass('{schema}{prefix}@'), 'SELECT')",
+     "EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = database() "
+     "AND table_name = '{prefix}@')"},
 
     // Differences between the schemas.
     routed_at_placeholder,

@@ -289,6 +289,20 @@ TEST_P(AppTest, An_app_keeps_the_events_of_a_stopped_relay_and_gives_way_to_it) 
   EXPECT_TRUE(comes_true([&] { return sent == 1234 && notes_of(app).size() == 3; })) << sent;
 }
 
+TEST_P(AppTest, An_app_on_an_older_schema_says_what_to_run) {
+  std::atomic<int> sent = 0;
+  auto sender = open();
+  auto app = open();
+  app.transact([](const Transaction& tx) {
+    execute(tx, "DELETE FROM postrider_schema WHERE abs(number) >= 28");
+  });
+  expect_thrown([&] { sending(sender, sent).run(); }, "Run `postrider migrate`");
+  expect_thrown([&] { app.message(note).subscribe(); }, "Run `postrider migrate`");
+  app.migrate();
+  place(app, 1);
+  EXPECT_EQ(run_jobs(app).size(), 1U);
+}
+
 TEST_P(AppTest, A_raw_rollback_is_not_taken_for_a_commit) {
   auto app = open();
   const auto start_over = [](const Transaction& tx) {

@@ -5,6 +5,15 @@ import re
 
 import servers
 from harness import SCHEDULE, SOURCE, eventually
+from round_trips import Wire
+
+# What an app of version 0.4.0 stores, which every later version must read.
+APP_ROUTES = json.dumps({"app": {"program": "shop", "asks_until_ms": 0, "routes": [{
+    "name": "app.message", "sends": False, "events": ["order.placed"], "aggregate_types": [], "match_headers": [],
+    "order": 2, "on_failed": 1, "retry_delays_ms": [1000], "timeout_ms": 30000, "job": "app.message", "queue": "app",
+    "on_worker_death": 1, "max_deaths": 3, "priority": 0, "serial_key": "", "serial_limit": 1, "unique_key": "",
+    "fairness_key": "", "timeout_limit_ms": 0, "expires_after_ms": 0, "completed_event": "", "retry_event": "",
+    "failed_event": "", "death_event": ""}]}})
 
 
 def documented_rights():
@@ -82,6 +91,45 @@ class Grants:
         self.assertEqual(relay.stop(), 0)
         self.assertEqual(self.receiver.accepted, ["canary"])
         self.assertNotIn("denied", relay.log.read_text())
+
+    def test_a_relay_works_without_the_routes_of_apps_until_it_may_read_them(self):
+        def deliver():
+            count = len(self.receiver.accepted)
+            self.emit()
+            eventually(lambda: len(self.receiver.accepted) > count)
+            return self.sql("SELECT 1 FROM outbox_deliveries WHERE job = 'app.message'")
+
+        self.environment["POSTRIDER_RELAY_LEASE_RENEWAL"] = "200ms"
+        self.sql(f"REVOKE ALL ON outbox_stored_routes FROM {self.name}_relay")
+        self.cli("migrate", "--down-to=27")
+        as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
+        self.act_as(self.login("relay"))
+        wire = self.enterContext(Wire.before(self.environment["POSTRIDER_STORE"]))
+        self.environment["POSTRIDER_STORE"] = wire.url
+        self.emit()
+        self.cli("relay")
+        self.assertEqual(len(self.receiver.accepted), 1)
+        self.assertIn("Run `postrider migrate`", self.cli("route", "forget", "app.message", code=78))
+
+        self.cli("migrate", as_owner)
+        self.sql("INSERT INTO outbox_stored_routes VALUES (1, ?)", APP_ROUTES)
+        relay = self.start("relay", "--loop")
+        self.assertIn("migrate --grants", relay.await_record("routes_not_shared")["detail"])
+        self.assertFalse(deliver())
+        self.assertIn("migrate --grants", self.cli("route", "forget", "app.message", code=77))
+        self.assertNotRegex(b"".join(wire.in_order), rb"(FROM|INTO) \S*outbox_stored_routes")
+
+        self.sql(f"GRANT SELECT ON outbox_stored_routes TO {self.name}_relay")
+        eventually(deliver, 0.2)
+        self.assertEqual(relay.stop(), 0)
+        self.assertEqual(relay.log.read_text().count("routes_not_shared"), 2)  # for reading, and for writing
+
+        self.cli("migrate", "--grants", as_owner)
+        self.cli("relay")
+        self.act_as(self.login("operator"))
+        self.cli("route", "forget", "app.message")
+        [(stored,)] = self.sql("SELECT routes FROM outbox_stored_routes")
+        self.assertEqual(list(json.loads(stored)), ["postrider relay"])
 
     def test_a_worker_recovers_jobs_with_its_own_role_and_says_what_it_may_not_do(self):
         self.configure(SCHEDULE + '[worker]\nheartbeat = "200ms"\ndead_after = "3s"')

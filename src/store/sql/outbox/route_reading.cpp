@@ -1,19 +1,32 @@
 #include "store/sql/outbox/route_reading.hpp"
 
-#include "values/stored_routes.hpp"
+#include "base/try.hpp"
 
 namespace postrider::store {
+namespace {
+
+Result<bool> has_stored_routes_table(Connection& connection) {
+  auto granted = connection.named("routes_stored_granted");
+  if (!granted.next()) {
+    POSTRIDER_TRY(granted.result());
+    return false;
+  }
+  if (granted.integer(0) == 1) return true;
+  return connection.error(
+      ErrorCode::permission_denied, Disposition::stop,
+      "this user may not read outbox_stored_routes. Run `postrider migrate --grants`.");
+}
+
+}  // namespace
 
 Result<std::string> stored_routes_of(Connection& connection, Deadline deadline) {
-  if (auto opened = connection.ready(deadline); !opened) return opened.error();
+  POSTRIDER_TRY(connection.ready(deadline));
+  const bool has_table = POSTRIDER_TRY(has_stored_routes_table(connection));
+  if (!has_table) return std::string();
   auto row = connection.named("routes_stored");
-  if (row.bind(":at", stored_routes_key).next()) return row.text(0);
-  // An old schema lacks the table, and a role of that time may not read it.
-  const auto read = row.result();
-  if (read || read.error().code == ErrorCode::schema_mismatch ||
-      read.error().code == ErrorCode::permission_denied)
-    return std::string();
-  return read.error();
+  if (row.next()) return row.text(0);
+  POSTRIDER_TRY(row.result());
+  return std::string();
 }
 
 }  // namespace postrider::store

@@ -6,11 +6,16 @@ SELECT r.route
 FROM {schema}{prefix}outbox_routes AS r
 ORDER BY r.route;
 
+-- name: routes_stored_granted
+-- No row without the table, and 0 without its grant. Reads the record of migrations.
+SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END
+WHERE {has_step 'create_stored_routes'};
+
 -- name: routes_stored
 -- Primary key.
-SELECT h.routes
-FROM {schema}{prefix}outbox_route_history AS h
-WHERE h.started_at = :at;
+SELECT routes
+FROM {schema}{prefix}outbox_stored_routes
+WHERE id = 1;
 
 -- name: routes_pause
 -- Lets a route wait; one that waits already stays as it is. Primary key.

@@ -5,4 +5,4 @@ from postrider.django._operations import ApplySteps
 
 class Migration(migrations.Migration):
     dependencies = (("postrider", "0002_step_23"),)
-    operations = (ApplySteps(to=27),)
+    operations = (ApplySteps(to=28),)
