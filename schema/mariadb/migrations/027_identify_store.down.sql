@@ -1,2 +1,2 @@
 -- The identity stays, so that a second upgrade does not change it. Older versions ignore its row.
-DO 0;
+DROP TABLE IF EXISTS {prefix}outbox_store_names;

@@ -22,3 +22,10 @@ INTO @postrider_identity;
 INSERT INTO {prefix}postrider_schema (name, number)
 VALUES (@postrider_identity, 0)
 ON DUPLICATE KEY UPDATE number = number;
+
+-- The name among [stores] to which an identity belongs. A copy has the name of its original here.
+CREATE TABLE IF NOT EXISTS {prefix}outbox_store_names (
+  id CHAR(36) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  name VARCHAR(63) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (id)
+) ENGINE = InnoDB;

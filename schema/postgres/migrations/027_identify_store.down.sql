@@ -1,2 +1,2 @@
 -- The identity stays, so that a second upgrade does not change it. Older versions ignore its row.
-SELECT 1;
+DROP TABLE {schema}{prefix}outbox_store_names;

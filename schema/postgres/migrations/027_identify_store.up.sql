@@ -17,3 +17,10 @@ VALUES (
   END,
   0)
 ON CONFLICT DO NOTHING;
+
+-- The name among [stores] to which an identity belongs. A copy has the name of its original here.
+CREATE TABLE {schema}{prefix}outbox_store_names (
+  id text NOT NULL,
+  name text NOT NULL,
+  CONSTRAINT {prefix}outbox_store_names_pkey PRIMARY KEY (id)
+);

@@ -18,3 +18,10 @@ VALUES (
   END,
   0)
 ON CONFLICT DO NOTHING;
+
+-- The name among [stores] to which an identity belongs. A copy has the name of its original here.
+CREATE TABLE {prefix}outbox_store_names (
+  id TEXT NOT NULL,
+  name TEXT NOT NULL,
+  PRIMARY KEY (id)
+) STRICT, WITHOUT ROWID;
