@@ -6,7 +6,11 @@
 #include <array>
 #include <cerrno>
 #include <climits>
+#include <map>
+#include <utility>
+#include <vector>
 
+#include "base/mutex.hpp"
 #include "base/sigpipe_guard.hpp"
 #include "connectors/file/file_errors.hpp"
 #include "connectors/file/line_sink.hpp"
@@ -17,32 +21,75 @@ namespace {
 // Standard output has no O_NONBLOCK, and setting it would change it for everybody who shares the
 // terminal. A pipe that is reported as writable takes this much without blocking.
 constexpr std::size_t chunk_bytes = PIPE_BUF;
+constexpr std::int64_t turn_retry_ms = 2;
+
+/// The routes and stores of a process take turns at a stream, so that their lines do not mix.
+struct SharedStream {
+  Mutex mutex;
+  std::vector<const LineSink*> queue POSTRIDER_GUARDED_BY(mutex);  ///< The first one may write.
+  bool is_inside_line = false;  ///< Only the first of the queue uses it.
+};
+
+std::shared_ptr<SharedStream> shared_stream(int descriptor) {
+  static Mutex mutex;
+  static std::map<std::pair<dev_t, ino_t>, std::weak_ptr<SharedStream>> streams;
+  struct stat status {};
+  ::fstat(descriptor, &status);  // The first write reports a bad descriptor.
+  const MutexLock lock(mutex);
+  std::erase_if(streams, [](const auto& entry) { return entry.second.expired(); });
+  auto& known = streams[{status.st_dev, status.st_ino}];
+  auto stream = known.lock();
+  if (!stream) known = stream = std::make_shared<SharedStream>();
+  return stream;
+}
 
 class StreamSink final : public LineSink {
  public:
   StreamSink(int descriptor, std::string shown_name, FileCalls calls)
       : descriptor_(descriptor), shown_name_(std::move(shown_name)), calls_(calls) {}
+  ~StreamSink() override { leave_queue(); }
+  StreamSink(const StreamSink&) = delete;
+  StreamSink& operator=(const StreamSink&) = delete;
 
   Result<void> open() override { return {}; }
 
   Appended append(std::string_view text, Deadline deadline, int wake_fd) override {
     const SigpipeGuard guard;
-    if (torn_) {
-      const auto closed = write_all("\n", deadline, wake_fd);
-      if (closed.accepted == 0) return {0, 0, closed.error};
-      torn_ = false;
+    Appended appended;
+    if (!is_writing_ && await_turn(deadline, wake_fd)) {
+      if (stream_->is_inside_line) appended.error = write_all("\n", deadline, wake_fd).error;
+      is_writing_ = !stream_->is_inside_line;
     }
-    auto appended = write_all(text, deadline, wake_fd);
-    if (appended.error) tear_after(text.substr(0, appended.accepted));
+    if (is_writing_) appended = write_all(text, deadline, wake_fd);
+    if (!is_writing_ || appended.error || !stream_->is_inside_line) leave_queue();
     return appended;
   }
 
-  void abandon_line() override { torn_ = true; }
+  void abandon_line() override { leave_queue(); }
   void close() override {}
 
  private:
-  void tear_after(std::string_view written) {
-    if (!written.empty()) torn_ = written.back() != '\n';
+  bool await_turn(Deadline deadline, int wake_fd) {
+    while (!join_queue()) {
+      pollfd wake{wake_fd, POLLIN, 0};
+      const auto left = std::min(deadline.remaining().count(), turn_retry_ms);
+      if (left == 0 || ::poll(&wake, 1, static_cast<int>(left)) > 0) return false;
+      if (!wait_writable(deadline, wake_fd)) return false;
+    }
+    return true;
+  }
+
+  /// Returns whether this sink is the first.
+  bool join_queue() {
+    const MutexLock lock(stream_->mutex);
+    if (std::ranges::count(stream_->queue, this) == 0) stream_->queue.push_back(this);
+    return stream_->queue.front() == this;
+  }
+
+  void leave_queue() {
+    is_writing_ = false;
+    const MutexLock lock(stream_->mutex);
+    std::erase(stream_->queue, this);
   }
 
   Appended write_all(std::string_view text, Deadline deadline, int wake_fd) {
@@ -50,7 +97,10 @@ class StreamSink final : public LineSink {
     while (appended.accepted < text.size() && wait_writable(deadline, wake_fd)) {
       const auto chunk = text.substr(appended.accepted, chunk_bytes);
       const auto count = calls_.write(descriptor_, chunk.data(), chunk.size());
-      if (count > 0) appended.accepted += static_cast<std::size_t>(count);
+      if (count > 0) {
+        appended.accepted += static_cast<std::size_t>(count);
+        stream_->is_inside_line = text[appended.accepted - 1] != '\n';
+      }
       if (count < 0 && errno != EINTR && errno != EAGAIN) {
         appended.error = file_error(errno, shown_name_);
         break;
@@ -70,7 +120,8 @@ class StreamSink final : public LineSink {
   const int descriptor_;
   const std::string shown_name_;
   const FileCalls calls_;
-  bool torn_ = false;
+  const std::shared_ptr<SharedStream> stream_ = shared_stream(descriptor_);
+  bool is_writing_ = false;  ///< It keeps its turn between calls until its line is complete.
 };
 
 }  // namespace
