@@ -252,7 +252,22 @@ class Loader {
               "or name this store with POSTRIDER_STORE_NAME.");
     }
     loaded_.settings.pool.serves_many_stores = request_->among_many || loaded_.for_each_store;
+    loaded_.shares_database =
+        request_->among_many && (varies("schema") || varies("prefix") || schema_is_in_url_);
     check_stores(*request_, loaded_);
+    check_own_archive();
+  }
+
+  /// A line of an archive does not say which store has written it.
+  void check_own_archive() {
+    const auto& settings = loaded_.settings;
+    const bool is_alone = settings.stores.query.empty() && listed_stores(settings.stores).empty();
+    if (is_alone || settings.archive_file.empty() ||
+        varying_.contains({find_key("retention", "archive_file"), -1}))
+      return;
+    problem(origin_of(*request_, loaded_, "retention", "archive_file"),
+            "all [stores] would share one archive, so a replay would send the events of other "
+            "stores. Put {store} into retention.archive_file.");
   }
 
   void describe_process() {
@@ -367,6 +382,13 @@ class Loader {
       auto expansion = expand(text, request_->environment);
       if (!expansion) {
         problem(origin, fmt::format("{}: {}", full_name(key), expansion.error().message));
+        return false;
+      }
+      if (store_name_ && (put_store_name(expansion->text, *store_name_) ||
+                          expansion->text.find("%7Bstore%7D") != std::string::npos)) {
+        problem(origin, full_name(key) +
+                            ": {store} is not replaced inside a variable or a file, or when it is "
+                            "percent-encoded. Write it directly into this key's value.");
         return false;
       }
       for (const auto& path : references_in(text, "${file:"))
@@ -505,10 +527,8 @@ class Loader {
     auto& settings = loaded_.settings;
     // A listener for each store would cost a connection, and the notifications of a whole server
     // commit one by one. Hundreds of schemas are also too many to poll quickly.
-    if (request_->among_many && !is_given("source")) {
-      const bool shares_database = varies("schema") || varies("prefix") || schema_is_in_url_;
-      settings.read.source = shares_database ? EventSource::poll : EventSource::adaptive;
-    }
+    if (request_->among_many && !is_given("source"))
+      settings.read.source = loaded_.shares_database ? EventSource::poll : EventSource::adaptive;
     if (is_given("sleep") && !is_given("source")) settings.read.source = EventSource::poll;
     settings.worker.store_timeout = settings.relay.store_timeout;
   }

@@ -62,6 +62,7 @@ struct Loaded {
   /// It is set if there are many stores and none is chosen. The settings then have no store, and
   /// only describe the process. With a `store_name`, this request loads a store from the same text.
   std::shared_ptr<const LoadRequest> for_each_store = {};
+  bool shares_database = false;  ///< with other stores that the process serves
 };
 
 /// The value of a key, if it was set.

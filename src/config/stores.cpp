@@ -53,18 +53,24 @@ std::optional<std::string> store_name_fault(std::string_view name) {
       may_be_url ? std::string(secret_mask) : clean_text(name, 100), max_store_name_bytes);
 }
 
-bool put_store_name(Value& value, std::string_view name) {
+bool put_store_name(std::string& text, std::string_view name) {
   constexpr std::string_view placeholder = "{store}";
+  bool found = false;
+  for (auto at = text.find(placeholder); at != name.npos; at = text.find(placeholder, at + 1)) {
+    if (at > 0 && text[at - 1] == '$') continue;  // It is an environment variable.
+    text.replace(at, placeholder.size(), name);
+    found = true;
+  }
+  return found;
+}
+
+bool put_store_name(Value& value, std::string_view name) {
   bool found = false;
   if (auto* const list = std::get_if<std::vector<Value>>(&value.content)) {
     for (auto& element : *list)
       found |= put_store_name(element, name);
   } else if (auto* const text = std::get_if<std::string>(&value.content)) {
-    for (auto at = text->find(placeholder); at != name.npos; at = text->find(placeholder, at + 1)) {
-      if (at > 0 && (*text)[at - 1] == '$') continue;  // It is an environment variable.
-      text->replace(at, placeholder.size(), name);
-      found = true;
-    }
+    found = put_store_name(*text, name);
   }
   return found;
 }

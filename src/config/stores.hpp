@@ -21,6 +21,7 @@ inline constexpr std::size_t max_stores = 1000;
 
 /// Replaces `{store}` in all strings of `value`. Returns whether there was one.
 bool put_store_name(Value& value, std::string_view name);
+bool put_store_name(std::string& text, std::string_view name);
 
 /// Returns the names in `stores.names` and `stores.urls`.
 [[nodiscard]] std::vector<std::string> listed_stores(const StoresSettings& stores);

@@ -18,6 +18,7 @@ if(POSTRIDER_HAS_POSTGRES AND POSTRIDER_HAS_MARIADB)
 endif()
 
 postrider_python_test(many_stores_test.Files)
+postrider_python_test(stores_apart_test)
 if(POSTRIDER_HAS_POSTGRES)
   postrider_database_test(many_stores_test.OnPostgres)
   postrider_python_test(many_stores_test.Hundreds PART stores)
