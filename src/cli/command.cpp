@@ -106,7 +106,8 @@ void Command::add_database() {
   };
   auto& chosen = database();
   add("--config", "FILE", chosen.config, "Configuration file [default: postrider.toml]");
-  add("--store", "URL", chosen.store, "Database URL; overrides the configuration");
+  add("--store", "STORE", chosen.store,
+      "Database URL to use instead, or the name of one of [stores]");
   add("--schema", "NAME", chosen.schema, "PostgreSQL schema that contains the tables");
   add("--prefix", "TEXT", chosen.prefix, "Prefix of the table names");
 }

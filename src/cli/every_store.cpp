@@ -11,10 +11,10 @@
 
 #include "base/mutex.hpp"
 #include "base/text.hpp"
+#include "cli/identity_holder.hpp"
 #include "cli/json_text.hpp"
 #include "cli/store_list.hpp"
 #include "cli/table.hpp"
-#include "tables/store_identity.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -28,7 +28,7 @@ constexpr milliseconds store_patience{500};
 struct StoreResult {
   ExitCode code = ExitCode::ok;
   Transcript said;
-  std::string identity;
+  HeldIdentity identity;
 };
 using StoreResults = std::map<std::string, StoreResult>;
 
@@ -94,9 +94,7 @@ class StoreRound {
     const auto failed = session.open_store(all_, name, needs, own);
     result.code = failed ? *failed : work_(session, own);
     if (how_.compares_identities && result.code <= ExitCode::exceeded) {
-      auto tables = tables_of(session);
-      if (const auto read = read_store_identity(tables); read && *read)
-        result.identity = (*read)->id;
+      if (const auto read = read_held_identity(session)) result.identity = *read;
     }
     return result;
   }
@@ -122,15 +120,14 @@ class StoreRound {
 };
 
 void report_equal_identities(StoreResults& results, Console& console) {
-  std::map<std::string, std::string> owners;
+  IdentitiesByStore identities;
+  for (const auto& [name, result] : results)
+    identities[name] = result.identity;
   for (auto& [name, result] : results) {
-    const auto [owner, is_first] = owners.emplace(result.identity, name);
-    if (is_first || result.identity.empty()) continue;
+    const auto conflict = identity_conflict(name, identities);
+    if (!conflict) continue;
     result.code = ExitCode::exceeded;
-    result.said.complaints = fmt::format(
-        "it has the same identity as the store {}, so a relay serves only one of them. If one is a "
-        "copy, run `postrider identity renew` on it. Otherwise, remove one of the names.",
-        owner->second);
+    result.said.complaints = *conflict;
     console.complain("store " + name, result.said.complaints);
   }
 }

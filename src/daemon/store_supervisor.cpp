@@ -3,8 +3,10 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <condition_variable>
 #include <future>
 #include <map>
+#include <mutex>
 #include <set>
 #include <utility>
 
@@ -17,6 +19,8 @@ namespace postrider::cli {
 namespace {
 
 constexpr service::Backoff store_restart{milliseconds(1000), milliseconds(10'000)};
+/// Stores that started together would overload a database that they share, and then poll in step.
+constexpr milliseconds store_start_gap{25};
 
 /// What a reload replaces.
 struct Generation {
@@ -26,8 +30,17 @@ struct Generation {
                                  Console().errors_are_terminal()),
             system_clock()) {}
 
+  void await_start(const std::stop_token& stop) {
+    std::unique_lock lock(mutex);
+    const auto start = last_start =
+        std::max(last_start + store_start_gap, std::chrono::steady_clock::now());
+    std::condition_variable_any().wait_until(lock, stop, start, [] { return false; });
+  }
+
   const std::shared_ptr<AdminSite> site;
   observe::Log log;
+  std::mutex mutex;
+  std::chrono::steady_clock::time_point last_start;
 };
 
 /// Each step is one run of the store.
@@ -49,6 +62,8 @@ class SupervisedStore final : public service::Service {
     const auto generation = begin(stop);
     if (!generation) return service::Next::done();
     const std::stop_callback forward(context.stop, [&stop] { stop.request_stop(); });
+    generation->await_start(stop.get_token());
+    if (stop.stop_requested()) return service::Next::at_once();
     observe::Log log(generation->log, name());
     const auto begun_at = context.now();
     const auto why = run(generation->site->session(), log, stop.get_token());
@@ -129,14 +144,18 @@ class StoreSupervisor final : public service::Service {
       if (!stays) generation_->log.write(Severity::info, "store_removed", {{"store", entry.first}});
       return !stays;
     });
-    for (const auto& store : wanted) {
-      // One that comes back while it is still ending waits for the next step.
-      if (!stores_.contains(store) && !runner_.is_running(store)) add(store);
-    }
+    // One that comes back while it is still ending waits for the next step.
+    std::erase_if(wanted, [&](const auto& store) {
+      return stores_.contains(store) || runner_.is_running(store);
+    });
+    // The first to start already sees the others, with which it may have to compare its identity.
+    for (const auto& store : wanted)
+      daemon_.monitor().add_store(store);
+    for (const auto& store : wanted)
+      add(store);
   }
 
   void add(const std::string& store) {
-    daemon_.monitor().add_store(store);
     auto supervised = std::make_shared<SupervisedStore>(store, daemon_.monitor(), work_);
     supervised->follow(generation_);
     if (const auto started = runner_.start(supervised); !started)

@@ -27,6 +27,18 @@ SELECT name
 FROM {schema}{prefix}postrider_schema
 WHERE number = 0;
 
+-- name: identity_holder
+-- The name of the store to which an identity belongs. Primary key.
+SELECT name
+FROM {schema}{prefix}outbox_store_names
+WHERE id = :id;
+
+-- name: identity_holder_set
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_store_names (id, name)
+VALUES (:id, :name)
+{or_update id} name = :name;
+
 -- name: search_path_is_chosen_postgres
 -- 1 if the URL or the role has a search path of its own. The server's settings.
 SELECT count(*)

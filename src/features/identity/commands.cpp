@@ -10,7 +10,7 @@ namespace {
 std::string identity_fault(const IdentityOptions& chosen) {
   if (chosen.id && chosen.action != "renew") return "--id needs the action renew";
   if (chosen.id && !Uuid::parse(*chosen.id)) return "--id must be a UUID";
-  if (chosen.with_adoptions && chosen.action == "show")
+  if (chosen.with_adoptions && (chosen.action == "show" || chosen.action == "claim"))
     return "--with-adoptions needs the action enable, disable or renew";
   return "";
 }
@@ -21,10 +21,11 @@ void add_identity_command(Command app) {
       "identity", "Show or change what tells this store's keys from those of others",
       "  postrider identity\n"
       "  postrider identity enable    use it in the keys of new sagas and adoptions\n"
-      "  postrider identity renew     give a clone its own identity, and enable it\n\n"
+      "  postrider identity renew     give a clone its own identity, and enable it\n"
+      "  postrider identity claim     keep it after a store's name in [stores] has changed\n\n"
       "A saga that has begun keeps its keys. A change needs the privileges of `migrate`.");
   identity.runs(run_identity);
-  identity.choice("action", "show|enable|disable|renew", chosen.action, "What to do");
+  identity.choice("action", "show|enable|disable|renew|claim", chosen.action, "What to do");
   identity.option("--id", "UUID", chosen.id, "With renew, take this identity instead of a new one");
   identity.flag("--with-adoptions", chosen.with_adoptions,
                 "Also change the ids of rows of adopted tables");

@@ -5,10 +5,12 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/identity_holder.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/identity/commands.hpp"
+#include "runtime/adoption/reading_session.hpp"
 #include "store/adoption/plan.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
@@ -24,7 +26,8 @@ struct IdentityReport {
 
 Result<StoreIdentity> change_identity(Tables& tables, const StoreIdentity& before,
                                       const IdentityOptions& wanted) {
-  StoreIdentity after{before.id, wanted.action != "disable"};
+  StoreIdentity after{before.id,
+                      wanted.action == "claim" ? before.is_in_keys : wanted.action != "disable"};
   if (wanted.action == "renew") {
     const auto random = system_random();
     after.id = (wanted.id ? *Uuid::parse(*wanted.id) : IdGenerator(system_clock(), *random).next())
@@ -52,7 +55,8 @@ Result<bool> follows_identity(SqlSession& session, const std::string& name,
   return rows == 0 && adopted->row_security() != adoption::RowSecurity::hides_rows;
 }
 
-Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wanted) {
+Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wanted,
+                                      const std::string& store) {
   const auto found = POSTRIDER_TRY(read_store_identity(tables));
   if (!found) {
     return Error{ErrorCode::schema_mismatch, Disposition::stop,
@@ -61,6 +65,9 @@ Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wan
   IdentityReport report{*found};
   if (wanted.action != "show")
     report.identity = POSTRIDER_TRY(change_identity(tables, *found, wanted));
+  // An identity that is given with --id may belong to another store.
+  if (!store.empty() && (wanted.action == "claim" || (wanted.action == "renew" && !wanted.id)))
+    POSTRIDER_TRY(hold_identity(tables, store));
   const auto in_keys = report.identity.is_in_keys ? report.identity.id : "";
   auto records = POSTRIDER_TRY(adoption::list_adoptions(tables.session()));
   for (auto& record : records) {
@@ -75,6 +82,14 @@ Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wan
     }
   }
   return report;
+}
+
+/// It takes no write lock.
+Result<IdentityReport> show_identity(const Session& session) {
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, session.deadline());
+  Tables tables(reading);
+  return apply_identity(tables, {}, {});
 }
 
 std::string identity_text(const IdentityReport& report) {
@@ -96,9 +111,16 @@ std::string identity_text(const IdentityReport& report) {
 ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto& store = session.settings().store_name;
+  if (options.flags.action == "claim" && store.empty()) {
+    console.complain("usage", "claim needs one of the [stores]. Choose it with --store NAME.");
+    return ExitCode::usage;
+  }
   const auto report =
-      transact(*session.backend().saga_store(), session.deadline(),
-               [&](Tables& tables) { return apply_identity(tables, options.flags); });
+      options.flags.action == "show"
+          ? show_identity(session)
+          : transact(*session.backend().saga_store(), session.deadline(),
+                     [&](Tables& tables) { return apply_identity(tables, options.flags, store); });
   if (!report) return console.fail(options.command, report.error());
   console.print(options.flags.json ? printed({{"id", report->identity.id},
                                               {"enabled", report->identity.is_in_keys},

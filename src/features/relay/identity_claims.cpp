@@ -1,45 +1,51 @@
 #include "features/relay/identity_claims.hpp"
 
-#include <fmt/format.h>
-
-#include "tables/store_identity.hpp"
-
 namespace postrider::cli {
 
-Result<bool> IdentityClaims::claim(const Session& session) {
-  const auto& store = session.settings().store_name;
-  auto tables = tables_of(session);
-  const auto identity = POSTRIDER_TRY(read_store_identity(tables));
-  auto holder = identity ? take(identity->id, store, {}) : store;
-  if (identity && holder != store && !still_has(holder, identity->id))
-    holder = take(identity->id, store, holder);
-  if (holder != store) {
-    return runtime::config_error(
-        fmt::format("the stores {} and {} have the same identity. If one is a copy of the other, "
-                    "run `postrider identity renew --store NAME` on the copy. If both names lead "
-                    "to the same tables, remove one.",
-                    holder, store));
-  }
-  return identity && identity->is_in_keys;
-}
-
-std::string IdentityClaims::take(const std::string& id, const std::string& store,
-                                 const std::string& former) {
+Result<HeldIdentity> IdentityClaims::look_at(const Session& session) {
+  auto held = POSTRIDER_TRY(read_held_identity(session));
   const MutexLock lock(mutex_);
-  if (find_) std::erase_if(holders_, [&](const auto& held) { return !find_(held.second); });
-  auto& holder = holders_[id];
-  if (holder.empty() || holder == former) holder = store;
-  return holder;
+  if (find_) std::erase_if(seen_, [&](const auto& entry) { return !find_(entry.first); });
+  seen_[session.settings().store_name] = held;
+  return held;
 }
 
-/// The holder may be the copy, and have been given a new identity since.
-bool IdentityClaims::still_has(const std::string& store, const std::string& id) const {
-  if (!find_) return true;
-  const auto session = find_(store);
-  if (!session) return false;
-  auto tables = tables_of(*session);
-  const auto identity = read_store_identity(tables);
-  return !identity || identity->value_or(StoreIdentity()).id == id;
+Result<bool> IdentityClaims::claim(const Session& session,
+                                   const std::function<Result<void>()>& await_others) {
+  const auto& store = session.settings().store_name;
+  const auto own = POSTRIDER_TRY(look_at(session));
+  if (own.identity.id.empty()) return false;
+  if (own.holder.empty()) POSTRIDER_TRY(await_others());
+  auto all = rivals_of(store, own);
+  all[store] = own;
+  if (const auto conflict = identity_conflict(store, all)) return runtime::config_error(*conflict);
+  if (own.holder.empty()) {
+    const auto held = hold_identity(session);
+    if (!held && !is_table_unavailable(held.error())) return held.error();
+  }
+  return own.identity.is_in_keys;
+}
+
+IdentitiesByStore IdentityClaims::seen() const {
+  const MutexLock lock(mutex_);
+  return seen_;
+}
+
+/// They are read again, because one may have been given a new identity since.
+IdentitiesByStore IdentityClaims::rivals_of(const std::string& store, const HeldIdentity& own) {
+  IdentitiesByStore rivals;
+  for (const auto& [name, earlier] : seen()) {
+    if (name == store || earlier.identity.id != own.identity.id) continue;
+    const auto session = find_ ? find_(name) : nullptr;
+    const auto current = session ? look_at(*session) : Result<HeldIdentity>(earlier);
+    rivals[name] = current ? *current : earlier;
+  }
+  return rivals;
+}
+
+bool IdentityClaims::has_seen(const std::string& store) const {
+  const MutexLock lock(mutex_);
+  return seen_.contains(store);
 }
 
 }  // namespace postrider::cli

@@ -1,39 +1,42 @@
 #pragma once
 /// \file
-/// Keeps a relay from serving two stores with one identity. The first to claim it keeps it, so that
-/// a new copy cannot stop its original.
+/// Keeps a relay from serving the copy of a store.
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "base/mutex.hpp"
-#include "cli/session.hpp"
+#include "cli/identity_holder.hpp"
 
 namespace postrider::cli {
 
 /// Thread safety: any thread.
 class IdentityClaims {
  public:
-  /// `find` returns the session of a store, or null if it has been removed. Without it, a claim
-  /// never ends.
+  /// `find` returns the session of a store, or null if it has been removed. Without it, the stores
+  /// are taken not to change.
   using Find = std::function<std::shared_ptr<const Session>(const std::string& store)>;
   explicit IdentityClaims(Find find = {}) : find_(std::move(find)) {}
 
-  /// Returns whether the identity is part of the store's keys.
-  /// Errors: those of the database, or `config_invalid` if another store has the identity.
-  [[nodiscard]] Result<bool> claim(const Session& session);
+  /// Reads and remembers a store's identity.
+  Result<HeldIdentity> look_at(const Session& session);
+  [[nodiscard]] bool has_seen(const std::string& store) const;
+
+  /// Returns whether the identity is part of the store's keys. If it has no holder yet, this first
+  /// calls `await_others`, which returns once every other store has been looked at or has failed.
+  /// Errors: those of the database and of `await_others`, or `config_invalid` for a possible copy.
+  [[nodiscard]] Result<bool> claim(const Session& session,
+                                   const std::function<Result<void>()>& await_others);
 
  private:
-  /// Gives `id` to `store` if it is free or belongs to `former`. Returns its holder.
-  std::string take(const std::string& id, const std::string& store, const std::string& former);
-  [[nodiscard]] bool still_has(const std::string& store, const std::string& id) const;
+  [[nodiscard]] IdentitiesByStore seen() const;
+  [[nodiscard]] IdentitiesByStore rivals_of(const std::string& store, const HeldIdentity& own);
 
   const Find find_;
-  Mutex mutex_;
-  std::map<std::string, std::string> holders_ POSTRIDER_GUARDED_BY(mutex_);
+  mutable Mutex mutex_;
+  IdentitiesByStore seen_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
 }  // namespace postrider::cli

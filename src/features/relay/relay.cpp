@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <atomic>
+#include <mutex>
 #include <stop_token>
 
 #include <fmt/format.h>
@@ -288,6 +289,15 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
                            setup.destinations);
 }
 
+/// The pass itself reports the stores that fail.
+void look_at_all_stores(const DatabaseOptions& database, IdentityClaims& identities) {
+  Transcript unheard;
+  Console quiet(unheard);
+  static_cast<void>(for_every_store(database, {}, quiet, [&](const Session& session, Console&) {
+    return identities.look_at(session) ? ExitCode::ok : ExitCode::unavailable;
+  }));
+}
+
 ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
                     StopSignals& signals) {
   std::stop_source stop;
@@ -298,12 +308,17 @@ ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
                        .overrides = overrides_of(options.flags),
                        .output_is_taken = &output_is_taken};
   IdentityClaims identities;
+  std::once_flag surveyed;
+  const auto survey = [&]() -> Result<void> {
+    std::call_once(surveyed, [&] { look_at_all_stores(options.database, identities); });
+    return {};
+  };
   return for_every_store(options.database, how, console, [&](const Session& session, Console& own) {
     Setup setup{session, {}};
     RelayStore store;
     if (const auto failed = open_relay(options.flags, own, setup, store)) return *failed;
     if (session.settings().pool.serves_many_stores) {
-      if (const auto claimed = identities.claim(session); !claimed)
+      if (const auto claimed = identities.claim(session, survey); !claimed)
         return own.fail("relay", claimed.error());
     }
     if (setup.destinations.standard_output) output_is_taken = true;

@@ -13,8 +13,10 @@
 #include "base/mutex.hpp"
 #include "cli/api_call.hpp"
 #include "cli/every_store.hpp"
+#include "cli/identity_holder.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "config/stores.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
 #include "features/schema/commands.hpp"
@@ -238,6 +240,11 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
     if (const auto packed = pack_event_pages(session); !packed)
       return console.fail("migrate", packed.error());
   }
+  // A store that has just been created cannot be a copy.
+  if (schema_of(steps) == 0 && !session.settings().store_name.empty()) {
+    if (const auto held = hold_identity(session); !held)
+      return console.fail("migrate", held.error());
+  }
   console.print(!*applied ? "The tables are up to date.\n"
                           : "The tables are ready. Next: write events, then postrider relay\n");
   return ExitCode::ok;
@@ -268,9 +275,29 @@ bool rolls_back_adoptions(const Steps& steps, int target) {
   });
 }
 
+/// Returns whether the table's name has `{store}`.
+bool put_store_into_adoption(AdoptOptions& chosen, const std::string& store) {
+  if (store.empty()) return false;
+  bool found = false;
+  for (auto* const table : {&chosen.adopt, &chosen.release}) {
+    if (*table) found |= config::put_store_name(**table, store);
+  }
+  for (auto& field : chosen.map)
+    config::put_store_name(field, store);
+  config::put_store_name(chosen.renamed_from, store);
+  return found;
+}
+
 ExitCode migrate_store(const Call<MigrateOptions>& options, const Session& session,
                        Console& console) {
-  const auto& chosen = options.flags;
+  auto chosen = options.flags;
+  const bool has_own_table = put_store_into_adoption(chosen, session.settings().store_name);
+  if (chosen.adopt && session.loaded().shares_database && !has_own_table) {
+    console.complain("migrate",
+                     "the stores share a database, so they would all adopt the same table. Put "
+                     "{store} into its name, as in tenant_{store}.events, or use --store NAME.");
+    return ExitCode::usage;
+  }
   if (chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants)) {
     return export_sql(chosen, session, console);
   }

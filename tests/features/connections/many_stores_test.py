@@ -111,17 +111,45 @@ class Files(Stores):
             self.assertIn("cannot be the name of a store", record["detail"])
         self.assertNotIn("c4n4ry", relay.log.read_text())
 
-    def test_a_copy_is_refused_until_either_store_has_a_new_identity(self) -> None:
+    def test_a_copy_never_takes_the_place_of_its_original(self) -> None:
         self.write(FILES, names("ab"))
-        self.create("a")
-        shutil.copy(self.folder / "a.db", self.folder / "b.db")
+        self.create("b")
+        shutil.copy(self.folder / "b.db", self.folder / "a.db")
+        self.assertIn("problems found: a\n", self.cli("check", code=1))
+        self.run_in("b", "ALTER TABLE postrider_schema RENAME TO away")
         relay = self.start("relay", "--loop")
-        refused, served = relay.await_record("store_not_served"), relay.await_record("store_started")["store"]
-        self.assertIn("the same identity", refused["detail"])
-        self.await_events(served, 1)
-        self.assertEqual(self.delivered(refused["store"]), 0)
-        self.cli("identity", "renew", "--store", served)
+        relay.await_record("store_not_served", 2)
+        self.assertIn("a has the same identity as the store b", relay.log.read_text())
+        self.run_in("b", "ALTER TABLE away RENAME TO postrider_schema")
+        self.await_events("b", 1)
+        self.assertEqual(self.delivered("a"), 0)
+        self.cli("identity", "renew", "--store", "a")
         self.await_events("ab", 1)
+
+    def test_both_are_refused_if_the_original_is_unknown(self) -> None:
+        self.write(FILES, names("ab"))
+        self.cli("migrate", "--store", "sqlite:b.db")
+        self.run_in("b")
+        shutil.copy(self.folder / "b.db", self.folder / "a.db")
+        self.assertIn("failed (78): a, b\n", self.cli("relay", code=78))
+        relay = self.start("relay", "--loop")
+        relay.await_record("store_not_served", 2)
+        self.assertEqual([self.delivered(store) for store in "ab"], [0, 0])
+        self.cli("identity", "renew", "--store", "a")
+        self.await_events("ab", 1)
+
+    def test_a_store_that_has_been_served_claims_its_identity_under_a_new_name(self) -> None:
+        self.write("", 'urls = ["old=sqlite:1.db"]')
+        self.cli("migrate", "--store", "sqlite:1.db")
+        before = self.cli("identity", "disable", "--store", "old")
+        self.cli("relay")
+        self.write("", 'urls = ["new=sqlite:1.db"]')
+        self.run_in("1")
+        self.assertIn("identity claim --store new", self.cli("relay", code=78))
+        self.assertIn("--store NAME", self.cli("identity", "claim", "--store", "sqlite:1.db", code=64))
+        self.assertEqual(self.cli("identity", "claim", "--store", "new"), before)
+        self.cli("relay")
+        self.assertEqual(self.delivered("new"), 1)
 
     def test_a_reload_changes_stores_and_routes_unless_it_breaks_a_store(self) -> None:
         self.write(FILES, names("abc"))
@@ -199,7 +227,8 @@ class OneDatabase(Stores):
         self.session.run("CREATE TABLE tenants (id integer)")
         self.session.run("INSERT INTO tenants VALUES " + ",".join(f"({store})" for store in stores))
         self.write(f'store = "{database.url()}"\n{self.KEY}\n{more}', QUERY)
-        self.cli("migrate")
+        # Hundreds of stores take longer than `cli` waits.
+        self.assertEqual(self.spawn(servers.PROGRAM, "migrate", stderr=None).wait(), 0)
         return stores
 
     def deliver(self, stores: Sequence[str], total: int, connections: int) -> None:
@@ -243,7 +272,8 @@ class OnMariadb(OneDatabase):
     CONNECTIONS = "information_schema.processlist WHERE db = database() AND id <> connection_id()"
 
     def test_prefixes_share_a_pool_and_a_standby_takes_over(self) -> None:
-        stores = self.create(self.DATABASE(self.shared_port("POSTRIDER_TEST_MARIADB")), 4, "pool.max_connections = 4")
+        database = self.DATABASE(self.shared_port("POSTRIDER_TEST_MARIADB"))
+        stores = self.create(database, 4, 'pool.max_connections = 4\nrelay.lease_time = "5s"')
         relay = self.start("relay", "--loop")
         self.deliver(stores, 1, 4)
         standby = self.start("relay", "--loop")
