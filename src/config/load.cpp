@@ -529,6 +529,11 @@ class Loader {
     // commit one by one. Hundreds of schemas are also too many to poll quickly.
     if (request_->among_many && !is_given("source"))
       settings.read.source = loaded_.shares_database ? EventSource::poll : EventSource::adaptive;
+    // Renewals go before deliveries, and would be most of what idle stores cost their database.
+    if (request_->among_many && loaded_.shares_database && !is_given("lease_time")) {
+      settings.relay.lease_time *= 3;
+      if (!is_given("lease_renewal")) settings.relay.lease_renewal *= 3;
+    }
     if (is_given("sleep") && !is_given("source")) settings.read.source = EventSource::poll;
     settings.worker.store_timeout = settings.relay.store_timeout;
   }

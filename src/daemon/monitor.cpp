@@ -39,7 +39,7 @@ Monitor::Store Monitor::add_store(const std::string& name) {
   const MutexLock lock(mutex_);
   auto& store = stores_[name];
   if (!store) store = std::make_shared<StoreMonitor>(name, stall_after_, sampling_);
-  sampling_.stores = static_cast<int>(stores_.size());
+  sampling_.stores.count = static_cast<int>(stores_.size());
   return store;
 }
 
@@ -48,7 +48,7 @@ void Monitor::remove_store(const std::string& name) {
   if (store && store->session()) store->sampler().retire();
   const MutexLock lock(mutex_);
   stores_.erase(name);
-  sampling_.stores = static_cast<int>(stores_.size());
+  sampling_.stores.count = static_cast<int>(stores_.size());
 }
 
 Monitor::Store Monitor::find_store(const std::string& name) const {

@@ -20,7 +20,7 @@ namespace postrider::cli {
 struct Sampling {
   bool decides_readiness = false;
   std::atomic<bool> keeps_history = false;
-  std::atomic<int> stores = 1;
+  observe::SampledStores stores;
   service::Runner runner{system_clock()};
 };
 

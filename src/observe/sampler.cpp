@@ -17,6 +17,8 @@ constexpr std::chrono::minutes longest_rest{1};  // and the greatest interval
 constexpr int unwatched_rest_factor = 100;
 constexpr std::chrono::minutes longest_unwatched_rest{15};
 constexpr std::size_t most_history = 720;  // an hour at the default interval
+constexpr int most_counts_together = 16;
+constexpr milliseconds longest_turn{200};
 
 }  // namespace
 
@@ -72,7 +74,7 @@ Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOper
       options_(std::move(options)),
       clock_(clock),
       // The first count that nobody has asked for does not compete with the start of the process.
-      due_{{}, {}, clock.steady() + options_.interval} {
+      due_{{}, {}, clock.steady() + options_.interval + (stores() - 1) * longest_turn} {
   if (options_.health != nullptr) {
     wanted_until_ = Instant::max();
     invalidate();
@@ -142,13 +144,22 @@ Result<service::Next> Sampler::step(const service::Context& /*context*/) {
 
 std::variant<Sampler::Turn, service::Next> Sampler::take_turn() {
   const MutexLock lock(mutex_);
-  if (std::exchange(requested_, false)) return Turn::full_count;
-  const bool watched = !has_passed(wanted_until_);
+  const bool watched = requested_ || !has_passed(wanted_until_);
   if (!watched && !keeps_history_) return service::Next::when_woken();
   auto next = watched ? due_.watched : due_.unwatched;
   if (!has_passed(followed_until_)) next = due_.followed;
-  if (!has_passed(next)) return service::Next::at(next);
+  if (!requested_ && !has_passed(next)) return service::Next::at(next);
+  if (!may_begin()) return service::Next::at(clock_.steady() + stores() * milliseconds(1) / 2);
+  requested_ = false;
   return watched ? Turn::full_count : Turn::history_only;
+}
+
+/// Hundreds of counts at once would all time out. One that hangs delays the next only briefly.
+bool Sampler::may_begin() {
+  if (stores() <= most_counts_together || !has_passed(followed_until_)) return true;
+  auto until = options_.stores->busy_until.load();
+  return has_passed(until) &&
+         options_.stores->busy_until.compare_exchange_strong(until, clock_.steady() + longest_turn);
 }
 
 void Sampler::count(Turn turn) {
@@ -165,9 +176,10 @@ void Sampler::count(Turn turn) {
   const auto rest = [&](int factor, std::chrono::minutes longest) {
     return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);
   };
-  const int stores = options_.stores == nullptr ? 1 : options_.stores->load();
-  due_ = {ended + rest(rest_factor, longest_rest), ended + rest(rest_factor * stores, longest_rest),
-          ended + rest(unwatched_rest_factor * stores, longest_unwatched_rest)};
+  if (options_.stores != nullptr) options_.stores->busy_until = ended;
+  due_ = {ended + rest(rest_factor, longest_rest),
+          ended + rest(rest_factor * stores(), longest_rest),
+          ended + rest(unwatched_rest_factor * stores(), longest_unwatched_rest)};
   is_failing_ = !sample;
   if (options_.health != nullptr) options_.health->call_finished(sample.ok());
   publish(std::move(sample), turn);

@@ -82,6 +82,12 @@ struct Trend {
 
 [[nodiscard]] Trend trend_between(const Sample& earlier, const Sample& later);
 
+/// What the samplers of a process's stores share.
+struct SampledStores {
+  std::atomic<int> count = 1;
+  std::atomic<Instant> busy_until = Instant();  ///< by the count that has begun last
+};
+
 struct SamplerOptions {
   milliseconds interval;
   milliseconds store_timeout;
@@ -93,8 +99,7 @@ struct SamplerOptions {
   const Metrics* metrics = nullptr;
   /// Adds the figures of the features to a full count. It needs `tables`.
   std::function<void(const std::shared_ptr<TableReader>&, Deadline, Sample&)> add_figures = {};
-  /// The number of stores that the process samples. It is borrowed.
-  const std::atomic<int>* stores = nullptr;
+  SampledStores* stores = nullptr;  ///< It is borrowed.
 };
 
 /// Ownership: borrows the clock. Thread safety: any thread.
@@ -137,6 +142,8 @@ class Sampler final : public service::Service {
 
   /// Returns the count that is due, or else when to ask again.
   [[nodiscard]] std::variant<Turn, service::Next> take_turn();
+  [[nodiscard]] bool may_begin() POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] int stores() const { return options_.stores ? options_.stores->count.load() : 1; }
   void count(Turn turn);
   [[nodiscard]] bool has_passed(Instant instant) const { return clock_.steady() >= instant; }
   void publish(Result<Sample> sample, Turn turn);

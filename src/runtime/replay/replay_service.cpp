@@ -64,7 +64,8 @@ class ReplayService final : public service::Service {
       : Service("replay"),
         relay_name_(session.settings().relay.name),
         poll_interval_(
-            std::clamp(session.settings().relay.sleep, milliseconds(250), milliseconds(2000))),
+            std::clamp(session.settings().relay.sleep, milliseconds(250), milliseconds(2000)) *
+            (session.settings().pool.serves_many_stores ? 5 : 1)),
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),

@@ -34,7 +34,7 @@ class Borrower {
   void keep_session(Loan loan = Loan::session) noexcept { request_.loan = loan; }
   /// For a relay's store. It keeps a session unless the pool serves many stores, and says which.
   bool keep_session_for_leases() noexcept {
-    request_.tables = 0;  // Deliveries never wait for their store's other duties.
+    request_.delivers = true;
     if (!pool_ || !pool_->serves_many_stores()) keep_session();
     return keeps_session();
   }

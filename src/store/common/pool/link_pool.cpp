@@ -29,6 +29,15 @@ constexpr milliseconds optional_connect_timeout{4000};
 /// How many new connections in a row must miss the known server before the pool leaves it.
 constexpr int misses_before_leaving = 4;
 constexpr std::size_t max_reported = 16;
+/// Every connection can cache what this many stores need.
+constexpr std::size_t max_stores_without_homes = 16;
+constexpr milliseconds wait_for_home{250};
+/// Hundreds of waiters wake less often, or they would leave no time to those they wait for.
+constexpr milliseconds tick_per_waiter{5};
+
+bool is_background(const LinkRequest& request) {
+  return request.tables != 0 && !request.delivers && request.loan == Loan::ordinary;
+}
 
 Instant pool_time() {
   return system_clock().steady();
@@ -84,23 +93,28 @@ std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) 
   const auto loan = waiter.request.loan;
   if (loan == Loan::listener && refusal_ && pool_time() < failed_at_ + growth_pause_)
     waiter.answer.emplace(*refusal_);
-  const auto is_behind = [&](const Waiter* other) {
-    return loan != Loan::ordinary && other->request.loan == Loan::ordinary;
-  };
-  const auto place = waiters_.insert(std::ranges::find_if(waiters_, is_behind), &waiter);
+  const auto is_behind = [](const Waiter* other) { return other->request.loan == Loan::ordinary; };
+  const auto place = waiters_.insert(
+      loan == Loan::ordinary ? waiters_.end() : std::ranges::find_if(waiters_, is_behind), &waiter);
+  waiter.home = home_of(waiter.request);
+  // A call that began too late would time out, and close a connection that many stores rely on.
+  const auto patience = has_homes_ ? Deadline::after(deadline.remaining() * 2 / 3) : deadline;
   for (serve_waiters(); !waiter.answer && !may_open(waiter, pool_time()); serve_waiters()) {
-    if (deadline.passed()) break;
+    if (patience.passed()) break;
     const auto before = pool_time();
-    waiter.answered.wait_for(mutex_, std::min(waiter_tick, deadline.remaining()));
+    const auto crowd = serves_many_stores() ? std::ssize(waiters_) : 0;
+    const auto tick = std::clamp<milliseconds>(crowd * tick_per_waiter, waiter_tick, overdue_after);
+    waiter.answered.wait_for(mutex_, std::min(tick, patience.remaining()));
     const auto now = pool_time();
     if (now > waited_since_ + wait_window) {
       waited_since_ = before;
       waited_ = {};
     }
     if (!exceeds_share(waiter.request)) waited_ += now - std::max(before, waited_since_);
+    if (waiter.answer) break;
   }
   waiters_.erase(place);
-  if (!waiter.answer && deadline.passed()) waiter.answer.emplace(refusal_.value_or(all_in_use()));
+  if (!waiter.answer && patience.passed()) waiter.answer.emplace(refusal_.value_or(all_in_use()));
   if (waiter.answer) return std::nullopt;
   ++opening_;
   if (loan == Loan::listener || shared() == 0) return deadline;
@@ -111,24 +125,70 @@ std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) 
 }
 
 void LinkPool::serve_waiters() {
+  serve(/*lets_stores_move=*/false);
+  if (has_homes_) serve(/*lets_stores_move=*/true);
+}
+
+/// Stores move in a second pass, to a connection for which none of its own stores is waiting.
+void LinkPool::serve(bool lets_stores_move) {
+  const auto long_ago = pool_time() - wait_for_home;
+  const bool skips_background = is_background_full();
   for (auto* const waiter : waiters_) {
     const auto& request = waiter->request;
+    if (skips_background && is_background(request)) continue;
     if (waiter->answer || request.loan == Loan::listener) continue;
-    auto* const entry = leaves_reserve(request.loan) ? idle_entry_for(request) : nullptr;
-    if (entry == nullptr) return;
-    if (exceeds_share(request)) continue;
-    entry->loan = request.loan;
-    entry->request = request;
-    entry->since = pool_time();
-    waiter->answer.emplace(entry->link.get());
-    waiter->answered.notify_one();
+    auto* entry = entry_of(waiter->home);
+    if (entry == nullptr || entry->loan) {
+      const bool is_soon_free = entry != nullptr && entry->since > long_ago;
+      if (is_soon_free && (!lets_stores_move || waiter->since > long_ago)) continue;
+      entry = idle_entry_for(request);
+    }
+    if (entry == nullptr || !leaves_reserve(request.loan)) return;
+    if (!exceeds_share(request)) lend(*entry, *waiter);
   }
+}
+
+void LinkPool::lend(Entry& entry, Waiter& waiter) {
+  const auto& request = waiter.request;
+  entry.loan = request.loan;
+  entry.request = request;
+  entry.since = pool_time();
+  if (request.tables != 0 && entry.is_shared() && entry.stores.insert(request.tables).second) {
+    std::size_t stores = 0;
+    for (auto& other : entries_) {
+      if (&other != &entry) other.stores.erase(request.tables);
+      stores += other.stores.size();
+    }
+    has_homes_ |= stores > max_stores_without_homes;
+    for (auto* const other : waiters_) {
+      if (other->request.tables == request.tables) other->home = home_of(request);
+    }
+  }
+  entry.link->stores = entry.stores.size();
+  waiter.answer.emplace(entry.link.get());
+  waiter.answered.notify_one();
+}
+
+const Link* LinkPool::home_of(const LinkRequest& request) const {
+  for (const auto& entry : entries_) {
+    if (has_homes_ && entry.stores.contains(request.tables)) return entry.link.get();
+  }
+  return nullptr;
+}
+
+LinkPool::Entry* LinkPool::entry_of(const Link* link) {
+  for (auto& entry : entries_) {
+    if (entry.link.get() == link) return &entry;
+  }
+  return nullptr;
 }
 
 LinkPool::Entry* LinkPool::idle_entry_for(const LinkRequest& request) {
   Entry* found = nullptr;
   for (auto& entry : entries_) {
-    if (!entry.loan && (found == nullptr || entry.request.borrower == request.borrower))
+    if (entry.loan) continue;
+    if (found == nullptr || (has_homes_ ? entry.stores.size() < found->stores.size()
+                                        : entry.request.borrower == request.borrower))
       found = &entry;
   }
   return found;
@@ -141,6 +201,8 @@ bool LinkPool::may_open(const Waiter& waiter, Instant now) const {
   if (!is_overdue && now < failed_at_ + reconnect_pause) return false;
   if (loan == Loan::listener) return true;
   if (exceeds_share(waiter.request)) return false;
+  const auto is_idle = [](const Entry& entry) { return !entry.loan; };
+  if (has_homes_ && std::ranges::any_of(entries_, is_idle)) return false;
   if (loan != Loan::session) {
     if (existing + opening_ >= max_shared() || !leaves_reserve(loan)) return false;
   }
@@ -162,15 +224,27 @@ bool LinkPool::leaves_reserve(Loan loan) const {
 /// All duties of a store hang while its tables are locked. So together they get a second connection
 /// only while most of the pool is free.
 bool LinkPool::exceeds_share(const LinkRequest& request) const {
-  if (request.tables == 0 || request.loan != Loan::ordinary) return false;
+  if (!is_background(request)) return false;
+  if (is_background_full()) return true;
   std::size_t lent = 0;
   bool has_one = false;
   for (const auto& entry : entries_) {
     if (entry.loan != Loan::ordinary) continue;
     ++lent;
-    has_one |= entry.request.tables == request.tables;
+    has_one |= is_background(entry.request) && entry.request.tables == request.tables;
   }
   return has_one && lent >= max_shared() / 4;
+}
+
+/// The background work of all stores leaves most connections to deliveries. Work that hangs does
+/// not count, or it would stop that of the other stores.
+bool LinkPool::is_background_full() const {
+  if (!has_homes_) return false;
+  const auto long_ago = pool_time() - wait_for_home;
+  const auto running = std::ranges::count_if(entries_, [&](const Entry& entry) {
+    return entry.loan && is_background(entry.request) && entry.since > long_ago;
+  });
+  return static_cast<std::size_t>(running) > options_.max_connections / 4;
 }
 
 std::size_t LinkPool::shared() const {
@@ -207,9 +281,9 @@ void LinkPool::end_opening(Waiter& waiter, Result<std::unique_ptr<Link>> opened,
   growth_pause_ = {};
   refusal_.reset();
   const bool is_lent = leaves_reserve(loan) && !exceeds_share(waiter.request);
-  if (is_lent) waiter.answer.emplace(opened->get());
-  entries_.push_back({std::move(opened).value(), std::move(socket),
-                      is_lent ? std::optional(loan) : std::nullopt, waiter.request, now, now});
+  entries_.push_back(
+      {std::move(opened).value(), std::move(socket), std::nullopt, waiter.request, now, now});
+  if (is_lent) lend(entries_.back(), waiter);
 }
 
 void LinkPool::fail(Waiter& waiter, const Error& error, Instant begun_at) {

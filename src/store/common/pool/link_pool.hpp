@@ -9,12 +9,16 @@
 /// Every new connection shows where the URL leads now. If that is another server, the sockets of
 /// all others are shut down, and their users see an ordinary lost connection.
 ///
+/// A server caches plans and tables for each connection. Among many stores, each therefore has a
+/// home connection, and moves only when it has waited for that one for too long.
+///
 /// Thread safety: any thread.
 
 #include <cstdint>
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include <postrider/connection_pool.hpp>
 
@@ -36,7 +40,8 @@ enum class Loan : std::uint8_t {
 struct LinkRequest {
   Loan loan = Loan::ordinary;
   std::uint64_t borrower = 0;  ///< It gets its previous connection again if that is free.
-  std::size_t tables = 0;      ///< The set of tables whose share it counts against, or 0 for none.
+  std::size_t tables = 0;      ///< Which of many stores asks, or 0 if there is only one.
+  bool delivers = false;       ///< It is the relay itself, and not its background work.
 };
 
 class LinkPool {
@@ -69,6 +74,7 @@ class LinkPool {
     Instant measured_since;
     Duration used{};  ///< since `measured_since`
     bool is_retired = false;
+    std::set<std::size_t> stores = {};  ///< whose home it is
 
     [[nodiscard]] bool is_shared() const { return loan != Loan::session && loan != Loan::listener; }
     void cut() noexcept;
@@ -81,6 +87,7 @@ class LinkPool {
     Instant overdue_at;
     std::optional<Result<Link*>> answer = {};
     Condition answered = {};
+    const Link* home = nullptr;  ///< It may be closed, so it is only compared.
   };
 
   /// Returns the deadline for opening a connection, or nothing once `waiter` has its answer.
@@ -89,6 +96,11 @@ class LinkPool {
   Result<std::unique_ptr<Link>> connect(const OpenLink& open, bool prefers_node, Deadline deadline);
 
   void serve_waiters() POSTRIDER_REQUIRES(mutex_);
+  void serve(bool lets_stores_move) POSTRIDER_REQUIRES(mutex_);
+  void lend(Entry& entry, Waiter& waiter) POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] const Link* home_of(const LinkRequest& request) const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] bool is_background_full() const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] Entry* entry_of(const Link* link) POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] Entry* idle_entry_for(const LinkRequest& request) POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] bool may_open(const Waiter& waiter, Instant now) const POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] bool leaves_reserve(Loan loan) const POSTRIDER_REQUIRES(mutex_);
@@ -107,6 +119,7 @@ class LinkPool {
   Mutex mutex_;
   std::list<Entry> entries_ POSTRIDER_GUARDED_BY(mutex_);
   std::list<Waiter*> waiters_ POSTRIDER_GUARDED_BY(mutex_);  ///< Ordinary ones are last.
+  bool has_homes_ POSTRIDER_GUARDED_BY(mutex_) = false;  ///< Stores wait for their own connection.
   std::size_t opening_ POSTRIDER_GUARDED_BY(mutex_) = 0;
   Duration waited_ POSTRIDER_GUARDED_BY(mutex_){};
   Instant waited_since_ POSTRIDER_GUARDED_BY(mutex_);
