@@ -1,11 +1,13 @@
 """Relays, workers and writers on different nodes, which share no locks."""
 
+import shutil
+import subprocess
 import sys
 
 import database_clusters as clusters
 import pymysql
 from cluster_case import JOB_ROUTE, MULTI_PRIMARY, ClusterCase
-from own_servers import PATIENCE
+from own_servers import PATIENCE, SOURCE, need
 
 UNROUTED = "outbox_events WHERE routed_at IS NULL"
 FAIL_THEN_RETURN = r"""
@@ -15,6 +17,13 @@ answers = [{"outcome": "fail"}, {"outcome": "done", "result": "7"}]
 for frame in map(json.loads, sys.stdin):
     if frame["type"] == "run":
         print("\x1e" + json.dumps({"type": "result", "id": frame["id"], **answers.pop(0)}))
+"""
+MIGRATE_IN_JAVA = """
+class Migrate {
+  public static void main(String[] urls) throws Exception {
+    new io.postrider.Postrider().migrate(java.sql.DriverManager.getConnection(urls[0]));
+  }
+}
 """
 
 
@@ -33,10 +42,14 @@ class SeveralPrimaries(ClusterCase):
         self.until(lambda: self.sql.count(UNROUTED) == 0)
         self.assertEqual(self.delivered(), list(range(11)))
 
-    def test_migrations_on_two_nodes_take_turns(self) -> None:
+    def use_empty_database(self) -> None:
         self.database = self.cluster.DATABASE(self.cluster.ports[0]).__enter__()
-        self.cluster.await_answer(1, f"SELECT count(*) FROM information_schema.schemata "
-                                     f"WHERE schema_name = '{self.database.name}'", 1)
+        for node in range(self.cluster.SIZE):
+            self.cluster.await_answer(node, f"SELECT count(*) FROM information_schema.schemata "
+                                            f"WHERE schema_name = '{self.database.name}'", 1)
+
+    def test_migrations_on_two_nodes_take_turns(self) -> None:
+        self.use_empty_database()
         for migration in [self.start("migrate", "--store", self.url(node)) for node in (0, 1)]:
             self.assertEqual(migration.wait(2 * PATIENCE), 0, migration.log())
         self.assertEqual(self.enterContext(self.session(1)).count("postrider_migration_lock"), 0)
@@ -86,6 +99,34 @@ class Galera(SeveralPrimaries):
         self.write(1, session=slow)
         self.assert_all_arrive_in_order(2)
         self.assertIn("galera_cluster", self.findings())
+
+    def test_an_event_that_has_been_overtaken_in_its_aggregate_cannot_commit(self) -> None:
+        self.write(0)  # From now on, writers only lock the aggregate's row.
+        slow = self.enterContext(self.session(1))
+        slow.run("BEGIN")
+        self.write(9, session=slow)
+        self.write(3, 6)
+        with self.assertRaisesRegex(pymysql.OperationalError, "1213"):
+            slow.run("COMMIT")
+        self.write(9, session=slow)
+        self.cli("relay", "--drain")
+        self.assertEqual(self.delivered(), [0, 3, 6, 9])
+
+    def test_java_applications_that_start_on_all_nodes_apply_each_step_once(self) -> None:
+        (self.folder / "Migrate.java").write_text(MIGRATE_IN_JAVA)
+        subprocess.run([need("javac"), "-encoding", "UTF-8", "-sourcepath", SOURCE / "clients/java/core/src/main/java",
+                        "-d", ".", "Migrate.java"], cwd=self.folder, check=True)
+        shutil.copytree(SOURCE / "clients/python/postrider/_schema", self.folder / "io/postrider/schema")
+        self.use_empty_database()
+        applications = [self.start("-cp", ".:/usr/share/java/mariadb-java-client.jar", "Migrate",
+                                   f"jdbc:mariadb://127.0.0.1:{port}/{self.database.name}?user=app", program="java")
+                        for port in self.cluster.ports]
+        for application in applications:
+            self.assertEqual(application.wait(2 * PATIENCE), 0, application.log())
+        sql = self.enterContext(self.session(1))
+        self.assertEqual(sum(each.log().count("Applying step") for each in applications),
+                         sql.count("postrider_schema WHERE number <> 0"))
+        self.assertEqual(sql.count("postrider_migration_lock"), 0)
 
     def test_daemons_leave_a_node_that_is_out_of_service(self) -> None:
         self.set_up(self.url(0), JOB_ROUTE)

@@ -20,6 +20,8 @@ final class Migrator {
   private static final String VERSION = "0.4.0";
   private static final System.Logger LOG = System.getLogger(Migrator.class.getName());
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String NODE = "concat(@@hostname,':',@@port)";
+  private static final List<Integer> LOCK_CONFLICTS = List.of(1205, 1213, 3101);
   private static final Pattern TABLE =
       Pattern.compile("CREATE TABLE (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>(\\w+)");
   private static final Pattern VIEW =
@@ -95,14 +97,64 @@ final class Migrator {
     }
     try {
       sql.execute("SET lock_wait_timeout = 2");
-      for (Step step : missingSteps()) {
-        for (String statement : step.begin()) {
-          executeOnMysql(statement);
-        }
+      List<Step> missing = missingSteps();
+      if (!missing.isEmpty() && hasOtherPrimaries()) {
+        migrateOnOneNode();
+      } else {
+        applyOnMysql(missing);
       }
     } finally {
       sql.execute("SET lock_wait_timeout = " + lockTimeout);
       sql.execute("DO release_lock(" + lock + ")");
+    }
+  }
+
+  private boolean hasOtherPrimaries() throws SQLException {
+    return !sql.strings("SHOW GLOBAL VARIABLES WHERE (variable_name = 'wsrep_on' AND value = 'ON')"
+        + " OR (variable_name = 'group_replication_single_primary_mode' AND value = 'OFF')").isEmpty();
+  }
+
+  /** Other nodes do not see the session's lock, and the same CREATE TRIGGER on two of them hangs a Galera cluster. */
+  private void migrateOnOneNode() throws SQLException {
+    String table = sql.prefix + "postrider_migration_lock";
+    executeOnMysql("CREATE TABLE IF NOT EXISTS " + table
+        + " (id INT NOT NULL, node VARBINARY(300) NOT NULL, PRIMARY KEY (id)) ENGINE = InnoDB");
+    while (!lockNode(table)) {
+      if (mustGiveUp()) {
+        throw new SQLException("Another migration runs on the node that " + table + " names. If it has died, migrate"
+            + " through that node, or delete the row.");
+      }
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+    }
+    try {
+      applyOnMysql(missingSteps());
+    } finally {
+      executeOnMysql("DELETE FROM " + table + " WHERE node = " + NODE);
+    }
+  }
+
+  /** A row of this node is left from a crash, because the caller holds the session's lock. */
+  private boolean lockNode(String table) throws SQLException {
+    try {
+      sql.execute("INSERT IGNORE INTO " + table + " (id, node) VALUES (1, " + NODE + ")");
+      return !sql.strings("SELECT id FROM " + table + " WHERE node = " + NODE).isEmpty();
+    } catch (SQLException error) {
+      if (LOCK_CONFLICTS.contains(error.getErrorCode())) {
+        return false;
+      }
+      throw error;
+    }
+  }
+
+  private boolean mustGiveUp() {
+    return System.nanoTime() - started > TIMEOUT.toNanos() || Thread.currentThread().isInterrupted();
+  }
+
+  private void applyOnMysql(List<Step> missing) throws SQLException {
+    for (Step step : missing) {
+      for (String statement : step.begin()) {
+        executeOnMysql(statement);
+      }
     }
   }
 
@@ -120,7 +172,7 @@ final class Migrator {
   /** A statement that waits for a table's lock makes writers wait behind it, so it gives up soon and is repeated. */
   private void letWritersThrough(SQLException error) throws SQLException {
     boolean isLocked = sql.isPostgres ? "55P03".equals(error.getSQLState()) : error.getErrorCode() == 1205;
-    if (!isLocked || System.nanoTime() - started > TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
+    if (!isLocked || mustGiveUp()) {
       throw new SQLException("Postrider's migration has failed, and the next one continues it. " + error.getMessage(),
           error.getSQLState(), error.getErrorCode(), error);
     }
