@@ -93,8 +93,9 @@ void check_peers(const ExaminedMariadb& server, const Peers& peers, Findings& fi
         {"galera_cluster", FindingSeverity::warning, "wsrep_cluster_size",
          fmt::format("the server is one of {} nodes of a Galera cluster.", server.cluster_size),
          "Transactions that write events or jobs on different nodes conflict with error 1213, "
-         "even if they are unrelated.",
-         "Send all writers to one node, and repeat a transaction after that error."});
+         "even if they are unrelated, because one sequence keeps their order.",
+         "Send all writers to one node, including relays and workers with schedules or hooks, and "
+         "repeat a transaction after that error."});
   }
   if (peers.group) {
     findings.push_back(
