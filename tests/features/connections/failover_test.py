@@ -79,6 +79,28 @@ class Failover:
 class Postgres(Failover, Daemons):
     DATABASE, UNROUTED, PROMOTE = servers.Postgres, "outbox_unrouted", "SELECT pg_promote()"
 
+    def test_a_relay_that_is_stopped_before_it_has_followed_releases_only_its_own_leases(self) -> None:
+        primary, replica = self.start_servers()
+        self.use(self.enterContext(self.DATABASE(primary)))
+        address = self.enterContext(Address(primary))
+        relay = self.start_daemon("relay", address, "--loop")
+        eventually(lambda: self.sql.count("outbox_partitions WHERE owner IS NULL") == 0)
+        self.catch_up_and_detach(self.enterContext(servers.Session(self.DATABASE(replica).connect(None))))
+        promoted = copy.copy(self.database)
+        promoted.port = replica
+        sql = self.enterContext(promoted.session())
+        sql.run(self.PROMOTE)
+        sql.run("UPDATE outbox_partitions SET owner = 'other', session_lock = NULL, "
+                "leased_until = now() + interval '5 min' WHERE partition = 0")
+        sql.run("ALTER TABLE outbox_partitions ADD CHECK (token = 1)")  # This keeps the relay backing off.
+
+        address.move(None)
+        eventually(lambda: '"store_failed"' in relay.log())
+        address.move(replica)
+        self.stop(relay)
+
+        self.assertEqual(sql.run("SELECT owner FROM outbox_partitions WHERE owner IS NOT NULL"), [("other",)])
+
     def start_servers(self):
         primary = self.enterContext(postgres_server())
         return primary, self.enterContext(postgres_server(primary))

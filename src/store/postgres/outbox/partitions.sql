@@ -183,8 +183,8 @@ FROM (
 WHERE p.partition = held.partition;
 
 -- name: partitions_release
--- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order.
--- Primary key.
+-- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order. If $3
+-- is not null, only the leases of that owner end. Primary key.
 UPDATE {schema}{prefix}outbox_partitions AS p
 SET owner = NULL,
   leased_until = NULL,
@@ -196,6 +196,8 @@ FROM (
   FROM {schema}{prefix}outbox_partitions AS o
     INNER JOIN unnest($1::integer[], $2::bigint[]) AS n (partition, token)
       ON n.partition = o.partition AND n.token = o.token
+  WHERE $3::text IS NULL
+    OR o.owner = $3::text
   ORDER BY o.partition
   FOR NO KEY UPDATE OF o) AS held
 WHERE p.partition = held.partition;

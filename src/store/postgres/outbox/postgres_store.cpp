@@ -141,10 +141,11 @@ class PostgresStore final : public Store {
   }
 
   /// Leases, and what is known under them, are of one server. On another one (a standby that was
-  /// promoted, a restored dump) a number may belong to another event, so nothing is said to it
+  /// promoted, a restored dump) a number may belong to another event, so it gets only a release
   /// before all leases are gained anew there, under tokens that were never ours.
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
     connection_->hold_to(std::nullopt);
+    owner_ = request.owner;
     auto grant = lease_anywhere(request, deadline);
     if (grant.ok()) leased_on_ = connection_->identity();
     connection_->hold_to(leased_on_);
@@ -165,8 +166,15 @@ class PostgresStore final : public Store {
     std::vector<Call> calls;
     // The one row that was renewed may be among those that are given up.
     if (whole_renewal_) calls.push_back(*whole_renewal_);
-    calls.push_back(std::move(call));
-    const auto released = connection_->write(calls, deadline);
+    calls.emplace_back(call).parameters.null();
+    auto released = connection_->write(calls, deadline);
+    if (!released && leased_elsewhere()) {
+      // This server may have given the same tokens to another relay.
+      call.parameters.text(owner_);
+      connection_->hold_to(std::nullopt);
+      released = connection_->write({&call, 1}, deadline);
+      connection_->hold_to(leased_on_);
+    }
     if (!released) return released.error();
     return {};
   }
@@ -289,10 +297,13 @@ class PostgresStore final : public Store {
     return std::optional(std::move(grant));
   }
 
+  [[nodiscard]] bool leased_elsewhere() const {
+    return leased_on_ && *leased_on_ != connection_->identity();
+  }
+
   [[nodiscard]] Call lease_call(const LeaseRequest& request,
                                 std::optional<std::int32_t> session_lock) const {
     const auto most = static_cast<std::size_t>(connection_->options().partitions);
-    const bool elsewhere = leased_on_ && *leased_on_ != connection_->identity();
     Call call{"partitions_lease"};
     call.parameters.time_if(request.now).text(request.owner);
     call.parameters.integer(request.lease_time.count());
@@ -302,13 +313,14 @@ class PostgresStore final : public Store {
     } else {
       call.parameters.null();
     }
-    call.parameters.boolean(elsewhere).integer(highest_token_);
+    call.parameters.boolean(leased_elsewhere()).integer(highest_token_);
     return call;
   }
 
   const std::shared_ptr<PostgresConnection> connection_;
   const Mark mark_;
   std::optional<ServerIdentity> leased_on_;  // by the last lease
+  std::string owner_;                        // likewise
   std::vector<std::string> paused_routes_;   // likewise
   Deadline lease_end_ = Deadline::after(milliseconds::zero());
   Deadline idle_from_ = Deadline::after(idle_renewal_after);
