@@ -458,6 +458,18 @@ CREATE TABLE `outbox_service_failures` (
   PRIMARY KEY (`service`,`relay`)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 
+CREATE TABLE `outbox_store_names` (
+  `id` char(36) COLLATE ascii_bin NOT NULL,
+  `name` varchar(63) COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
+CREATE TABLE `outbox_stored_routes` (
+  `id` int(11) NOT NULL,
+  `routes` mediumtext COLLATE utf8mb4_general_ci NOT NULL,
+  PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
 CREATE TABLE `outbox_targets` (
   `destination` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
   `target` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,

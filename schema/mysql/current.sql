@@ -455,6 +455,18 @@ CREATE TABLE `outbox_service_failures` (
   PRIMARY KEY (`service`,`relay`)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
 
+CREATE TABLE `outbox_store_names` (
+  `id` char(36) COLLATE ascii_bin NOT NULL,
+  `name` varchar(63) COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
+CREATE TABLE `outbox_stored_routes` (
+  `id` int NOT NULL,
+  `routes` mediumtext COLLATE utf8mb4_0900_ai_ci NOT NULL,
+  PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
 CREATE TABLE `outbox_targets` (
   `destination` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
   `target` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,

@@ -1534,6 +1534,20 @@ CREATE TABLE public.outbox_service_failures (
 ALTER TABLE ONLY public.outbox_service_failures
     ADD CONSTRAINT outbox_service_failures_pkey PRIMARY KEY (service, relay);
 
+CREATE TABLE public.outbox_store_names (
+    id text NOT NULL,
+    name text NOT NULL
+);
+ALTER TABLE ONLY public.outbox_store_names
+    ADD CONSTRAINT outbox_store_names_pkey PRIMARY KEY (id);
+
+CREATE TABLE public.outbox_stored_routes (
+    id integer NOT NULL,
+    routes text NOT NULL
+);
+ALTER TABLE ONLY public.outbox_stored_routes
+    ADD CONSTRAINT outbox_stored_routes_pkey PRIMARY KEY (id);
+
 CREATE TABLE public.outbox_targets (
     destination text NOT NULL,
     target text NOT NULL,

@@ -682,6 +682,18 @@ CREATE TABLE outbox_service_failures (
   PRIMARY KEY (service, relay)
 ) STRICT, WITHOUT ROWID;
 
+CREATE TABLE outbox_store_names (
+  id TEXT NOT NULL,
+  name TEXT NOT NULL,
+  PRIMARY KEY (id)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE outbox_stored_routes (
+  id INTEGER NOT NULL,
+  routes TEXT NOT NULL,
+  PRIMARY KEY (id)
+) STRICT;
+
 CREATE TABLE outbox_targets (
   destination TEXT NOT NULL,
   target TEXT NOT NULL,
