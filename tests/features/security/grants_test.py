@@ -12,7 +12,7 @@ APP_ROUTES = json.dumps({"app": {"program": "shop", "asks_until_ms": 0, "routes"
     "name": "app.message", "sends": False, "events": ["order.placed"], "aggregate_types": [], "match_headers": [],
     "order": 2, "on_failed": 1, "retry_delays_ms": [1000], "timeout_ms": 30000, "job": "app.message", "queue": "app",
     "on_worker_death": 1, "max_deaths": 3, "priority": 0, "serial_key": "", "serial_limit": 1, "unique_key": "",
-    "fairness_key": "", "timeout_limit_ms": 0, "expires_after_ms": 0, "completed_event": "", "retry_event": "",
+    "fairness_key": "", "timeout_limit_ms": 30000, "expires_after_ms": 0, "completed_event": "", "retry_event": "",
     "failed_event": "", "death_event": ""}]}})
 
 
