@@ -41,6 +41,8 @@ class Redirections(BrokerLedger):
         cluster = RedisCluster(self, replicas=1)
         self.route_to(cluster.replicas[0].url, 'redis.stream = "a"', ["a"])
         self.assertIn("The stream a exists", self.cli("route", "test", "orders"))
+        self.route_to(cluster.primaries[0].url + "/3", 'redis.stream = "a"', ["a"])
+        self.assertIn("only database 0", self.cli("route", "test", "orders", code=1))
 
         for node in cluster.nodes:
             node.call("ACL", "SETUSER", "app", "-cluster", "-asking")
