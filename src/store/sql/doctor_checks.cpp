@@ -70,8 +70,9 @@ Result<void> OtherTables::check_one(Session& session, const std::string& qualifi
                    events ? "events that no relay serves" : ""),
        "This configuration does not read those tables, so the work waits unseen. A search path for "
        "each tenant, or a writer with another schema or prefix, can cause this.",
-       "Give writers, workers and relays the same schema and prefix. Then run a worker and a relay "
-       "with the names of the second set until it is empty."});
+       "Run a worker and a relay with the names of the second set. Unless it is a store of its "
+       "own, "
+       "also give all writers the schema and prefix of this one."});
   return {};
 }
 
