@@ -10,6 +10,8 @@
 namespace postrider::amqp {
 namespace {
 
+constexpr milliseconds replacement_interval{3'000};
+
 Instant now() {
   return system_clock().steady();
 }
@@ -17,6 +19,16 @@ Instant now() {
 Error link_timeout() {
   return {ErrorCode::timeout, Disposition::retry,
           "The connection to RabbitMQ timed out; check host, port and network.", "amqp", ""};
+}
+
+// Other queues may confirm meanwhile, so `unavailable` would get the message blamed.
+Outcome nack_outcome(bool in_election) {
+  constexpr std::string_view detail =
+      "RabbitMQ refused the message (basic.nack); a queue may be full or unavailable.";
+  if (!in_election) return Outcome::refused("nacked", detail);
+  auto outcome = Outcome::target_throttled(replacement_interval, detail);
+  outcome.code = "nacked";
+  return outcome;
 }
 
 }  // namespace
@@ -47,7 +59,6 @@ bool Mailbox::link_is_doubtful() const {
 // A channel that first used a quorum queue during an election can refuse its messages for ever. A
 // full queue gives the same answer, so replacements are some seconds apart.
 bool Mailbox::drained_after_refusal(Deadline deadline) {
-  constexpr milliseconds replacement_interval{3'000};
   constexpr milliseconds drain_timeout{500};
   if (!has_refused_ || blocked_ || now() < next_replacement_) return false;
   next_replacement_ = now() + replacement_interval;
@@ -238,6 +249,7 @@ bool Mailbox::link_opened(DriverNumber number, std::size_t frame_max) {
   link_ = Link::up;
   frame_max_ = frame_max;
   has_refused_ = false;
+  if (std::exchange(had_outage_, false)) election_until_ = now() + limits_.election_time;
   blocked_ = false;
   changed_.notify_all();
   return true;
@@ -248,6 +260,7 @@ void Mailbox::link_failed(DriverNumber number, Error error) {
   if (number != driver_) return;
   driver_opening_ = false;
   link_ = Link::down;
+  had_outage_ = true;
   link_error_ = std::move(error);
   changed_.notify_all();
 }
@@ -279,9 +292,7 @@ bool Mailbox::settle(std::uint64_t tag, bool multiple, bool acknowledged) {
   for (const auto& [attempt, returned] : settlement.settled) {
     if (!acknowledged) {
       has_refused_ = true;
-      push(attempt, Outcome::refused("nacked",
-                                     "RabbitMQ refused the message (basic.nack); a queue "
-                                     "may be full or unavailable."));
+      push(attempt, nack_outcome(now() < election_until_));
     } else {
       push(attempt, returned ? limits_.unroutable : Outcome::confirmed());
     }
@@ -315,6 +326,8 @@ void Mailbox::drop_link(std::string_view detail, const Outcome* offender, const 
 
 void Mailbox::link_lost(std::string_view detail, const Outcome& queued) {
   const MutexLock lock(mutex_);
+  // A replacement after a refusal is no outage, or a full queue would never use an attempt.
+  if (link_ == Link::up || window_.forgotten() > 0) had_outage_ = true;
   drop_link(detail, nullptr, queued);
 }
 

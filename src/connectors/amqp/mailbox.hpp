@@ -44,6 +44,8 @@ class Mailbox {
     std::size_t window;
     milliseconds stuck_after;  ///< a turn of the driver that takes longer is cut
     Outcome unroutable;        ///< of a message that the broker returned
+    /// For this long after an outage, a nack is blamed on the election of a queue's leader.
+    milliseconds election_time{30'000};
   };
   explicit Mailbox(Limits limits) : limits_(std::move(limits)) {}
 
@@ -131,6 +133,8 @@ class Mailbox {
   std::size_t frame_max_ POSTRIDER_GUARDED_BY(mutex_) = 0;
   bool blocked_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool has_refused_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  bool had_outage_ POSTRIDER_GUARDED_BY(mutex_) = false;  ///< since a link was last opened
+  Instant election_until_ POSTRIDER_GUARDED_BY(mutex_) = Instant::min();
   Instant next_replacement_ POSTRIDER_GUARDED_BY(mutex_) = Instant::min();
 
   std::deque<OutgoingMessage> queue_ POSTRIDER_GUARDED_BY(mutex_);

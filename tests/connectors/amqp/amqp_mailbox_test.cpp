@@ -123,6 +123,37 @@ TEST_F(MailboxTest, WhatIsNotYetWrittenWhenTheLinkGoesIsUnavailable) {
   EXPECT_EQ(outcomes[1].outcome, lost());
 }
 
+Outcome nack_on_new_link(Mailbox& mailbox) {
+  std::vector<OutgoingMessage> messages(1);
+  messages[0].event = std::make_shared<Event>();
+  messages[0].expires_at = Instant::max();
+  EXPECT_TRUE(mailbox.link_opened(first, 131072));
+  EXPECT_TRUE(mailbox.enqueue(messages));
+  EXPECT_TRUE(mailbox.next_to_write().has_value());
+  EXPECT_TRUE(mailbox.settle(1, false, false));
+  return mailbox.collect(Deadline::after(seconds(1))).at(0).outcome;
+}
+
+TEST_F(MailboxTest, ANackIsPutOffAfterAnOutageButNotAfterAReplacement) {
+  EXPECT_EQ(nack_on_new_link(mailbox_).kind, OutcomeKind::refused);
+  EXPECT_FALSE(mailbox_.await_link(Deadline::after(milliseconds(1))).ok());
+  mailbox_.link_lost("replaced", lost());
+  EXPECT_EQ(nack_on_new_link(mailbox_).kind, OutcomeKind::refused);
+
+  mailbox_.link_lost("gone", lost());
+  const auto outcome = nack_on_new_link(mailbox_);
+  EXPECT_EQ(outcome.kind, OutcomeKind::throttled);
+  EXPECT_TRUE(outcome.target_only);
+  EXPECT_EQ(outcome.code, "nacked");
+}
+
+TEST_F(MailboxTest, ANackIsARefusalAgainWhenTheElectionTimeHasPassed) {
+  Mailbox mailbox({10, seconds(60), lost(), milliseconds(0)});
+  mailbox.begin(first, guard_);
+  mailbox.link_failed(first, Error{});
+  EXPECT_EQ(nack_on_new_link(mailbox).kind, OutcomeKind::refused);
+}
+
 TEST_F(MailboxTest, ALinkThatWentAwayTakesNoMessages) {
   open_link();
   mailbox_.link_lost("gone", lost());

@@ -135,7 +135,7 @@ TEST(AmqpFaults, A_full_queue_does_not_cost_a_connection_for_each_message) {
   ScriptedAmqpServer server([](int, std::uint64_t tag) { return nack(tag); });
   AmqpSender sender(options_for(server.url()));
   for (int sent = 0; sent < 30; ++sent)
-    EXPECT_EQ(sender.send(make_event(1)).code, "nacked");
+    EXPECT_EQ(sender.send(make_event(1)).kind, OutcomeKind::refused);
   EXPECT_LT(server.connections(), 10);
 }
 

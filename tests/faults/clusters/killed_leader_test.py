@@ -107,9 +107,9 @@ class OnRabbitmq(BrokerLedger):
                 connection.channel().queue_declare(queue, durable=True, arguments={"x-queue-type": "quorum"})
             connection.channel().queue_declare("classic", durable=True)
         self.assertEqual(self.leaders(), {"rabbit0@localhost"})
-        # During an election RabbitMQ can refuse a message as a full queue would, which uses an attempt.
+        # A message uses an attempt if it is the only one that is lost with the connection.
         self.route_to("amqp://" + ",".join(f"127.0.0.1:{port}" for port in self.ports),
-                      'amqp.routing_key = "{aggregate_type}"', ["orders"], retries=20)
+                      'amqp.routing_key = "{aggregate_type}"', ["orders"], retries=1)
         self.start_daemons()
         # This receiver keeps its connection, and loses only its queue's leader.
         self.url, self.queues = f"amqp://127.0.0.1:{self.ports[2]}", ["orders", "invoices"]
@@ -118,6 +118,7 @@ class OnRabbitmq(BrokerLedger):
         with self.writing():
             nodes[0].kill()
 
+        self.assertLessEqual(self.sql.count("outbox_deliveries WHERE attempts > 0"), 1)
         self.assertIn("Connected", self.cli("route", "test", "orders"))
         self.start_receiver("classic")
         eventually(lambda: self.handled("events") and "has the queue is down" in self.log("classic"), interval=0.2)
