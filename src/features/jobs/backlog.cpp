@@ -25,8 +25,9 @@ std::string advice_for_unknown_job(const std::string& job, const JobStatus* stat
     if (counts.completed > 0 && counts.job != job) known.push_back(counts.job);
   }
   const auto near = config::nearest(job, known);
-  return fmt::format("{}Deploy its handler, or cancel what `postrider job list --job {}` shows.",
-                     near ? "Did you mean " + *near + "? " : "", job);
+  return fmt::format(
+      "{}Deploy its handler, or cancel what `postrider job list --job {} --code no_handler` shows.",
+      near ? "Did you mean " + *near + "? " : "", job);
 }
 
 observe::Backlog refused_backlog(const std::string& job, std::string_view code,
