@@ -18,6 +18,9 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
+namespace app_parts {
+class HandlerConnections;
+}
 
 /// An attempt has begun, or waits for something that it needs before it can begin.
 struct StartReport {
@@ -50,6 +53,10 @@ struct LastAttempt {
 };
 
 /// One attempt of a job, as its handler sees it. Exists while the handler runs.
+///
+/// If an `App` gives the handler a transaction, no checkpoint is saved, because a retry finds none
+/// of the work. On SQLite that transaction has the only write lock, so no progress is saved either,
+/// and `extend` fails as `unsupported`.
 ///
 /// Thread safety: any thread.
 class Attempt {
@@ -98,11 +105,16 @@ class Attempt {
   Result<AttemptState> checkpoint(std::string_view cursor);
 
  private:
+  friend class app_parts::HandlerConnections;
+
   [[nodiscard]] AttemptUpdate update() const;
+  [[nodiscard]] Result<AttemptState> touch(AttemptUpdate asked);
 
   const Task& task_;
   AttemptDesk& desk_;
   const std::stop_token stop_;
+  bool in_transaction_ = false;
+  bool locks_database_ = false;
 };
 
 }  // namespace postrider

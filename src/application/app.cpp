@@ -1,6 +1,5 @@
 #include <postrider/app.hpp>
 
-#include <postrider/app/lending.hpp>
 #include <utility>
 #include "application/state.hpp"
 #include "store/common/schema_change.hpp"
@@ -9,9 +8,9 @@ namespace postrider {
 
 using app_parts::State;
 
-JobOutcome app_parts::apply_once(State& state, const Attempt& attempt, const Event& event,
+JobOutcome app_parts::apply_once(State& state, Attempt& attempt, const Event& event,
                                  const Effect& effect) {
-  return state.connections.apply(effect, event, client::receipt_of(attempt.job(), event));
+  return state.connections.apply_job(effect, event, attempt);
 }
 
 AppOptions load_config(std::string file) {

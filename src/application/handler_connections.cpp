@@ -19,8 +19,9 @@ bool has_lost_database(AppConnection& connection, const std::exception_ptr& thro
     std::rethrow_exception(thrown);
   } catch (const Exception& exception) {
     const auto& origin = exception.error().origin;
-    if (exception.code() == ErrorCode::unavailable && (origin == "postgres" || origin == "mariadb"))
-      return true;
+    const bool is_outage = exception.code() == ErrorCode::unavailable ||
+                           exception.code() == ErrorCode::primary_not_writable;
+    if (is_outage && (origin == "postgres" || origin == "mariadb")) return true;
   } catch (...) {
   }
   try {
@@ -90,22 +91,25 @@ void HandlerConnections::transact(const AppConnector& connector, const AppConnec
   check(connector);
   // After an ignored deadlock, MySQL silently begins a new transaction. No driver notices a raw
   // ROLLBACK that is followed by BEGIN, and libpqxx notices none at all.
-  const auto guarded = [&](void* handle, const Transaction& tx) {
+  const auto mark = [](const Transaction& tx) {
     client::set_marker(tx);
+    return true;
+  };
+  const auto guarded = [&](void* handle, const Transaction& tx) {
     if (!work(handle, tx)) return false;
     client::check_marker(tx).value();
     return true;
   };
   bool is_lost = false;
-  run(connector.connect, guarded, is_lost);
+  run(connector.connect, mark, guarded, is_lost);
 }
 
 JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
                                      const std::optional<InboxMessage>& receipt) {
   auto outcome = JobOutcome::done();
   bool may_have_committed = false;
+  const auto is_new = [&](const Transaction& tx) { return !receipt || claim(tx, *receipt); };
   const auto work = [&](void* handle, const Transaction& tx) {
-    if (receipt && !claim(tx, *receipt)) return false;
     const bool is_marked = receipt && client::mark_unfinished(tx, *receipt);
     const auto handler = [&] { return effect.apply(handle, tx, event); };
     outcome = run_guarded(tx, handler, may_have_committed);
@@ -115,7 +119,7 @@ JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
   };
   bool is_lost = false;
   try {
-    run(effect.connector.connect, work, is_lost);
+    run(effect.connector.connect, is_new, work, is_lost);
   } catch (...) {
     outcome = outcome_of_thrown(std::current_exception());
   }
@@ -129,6 +133,13 @@ JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
                             "data, and delete its row in inbox_receipts before a retry.");
   }
   return outcome;
+}
+
+JobOutcome HandlerConnections::apply_job(const Effect& effect, const Event& event,
+                                         Attempt& attempt) {
+  attempt.in_transaction_ = true;
+  attempt.locks_database_ = dialect_ == SqlDialect::sqlite;
+  return apply(effect, event, client::receipt_of(attempt.job(), event));
 }
 
 bool HandlerConnections::is_stored(const InboxMessage& receipt) {
@@ -151,21 +162,27 @@ void HandlerConnections::close_idle() {
   closing.swap(idle_);
 }
 
-void HandlerConnections::run(Driver driver, const AppConnection::Work& work, bool& is_lost) {
+void HandlerConnections::run(Driver driver, const std::function<bool(const Transaction&)>& prepare,
+                             const AppConnection::Work& work, bool& is_lost) {
   bool has_begun = false;
+  bool is_prepared = false;
   const auto noting_begin = [&](void* handle, const Transaction& tx) {
     has_begun = true;
+    if (!prepare(tx)) return false;
+    is_prepared = true;
     const client::LentHandle lent(handle, names_);
     return work(handle, tx);
   };
-  // The server may have closed an idle connection, so a new one gets a second try.
+  // An idle connection may be closed, lead to a former primary, or have the settings of an earlier
+  // handler, so a new one gets a second try.
   for (auto open = take_idle(driver);; open = {}) {
     const bool was_idle = open.connection != nullptr;
+    has_begun = false;
     try {
       if (!was_idle) open = connect(driver);
       open.connection->transact(noting_begin);
     } catch (...) {
-      if (was_idle && !has_begun) continue;
+      if (was_idle && !is_prepared) continue;
       is_lost = !has_begun || has_lost_database(*open.connection, std::current_exception());
       if (!is_lost) keep(driver, std::move(open));
       throw;

@@ -28,6 +28,7 @@ class HandlerConnections {
   /// `receipt` is empty for an effect that recognises duplicates by itself.
   [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event,
                                  const std::optional<InboxMessage>& receipt = {});
+  [[nodiscard]] JobOutcome apply_job(const Effect& effect, const Event& event, Attempt& attempt);
   void close_idle();
 
  private:
@@ -39,8 +40,10 @@ class HandlerConnections {
   };
 
   [[nodiscard]] bool is_stored(const InboxMessage& receipt);
-  /// `is_lost` says whether the database is the cause of what it throws.
-  void run(Driver driver, const AppConnection::Work& work, bool& is_lost);
+  /// `is_lost` says whether the database is the cause of what it throws. `prepare` is repeatable,
+  /// and returns whether `work` follows in its transaction.
+  void run(Driver driver, const std::function<bool(const Transaction&)>& prepare,
+           const AppConnection::Work& work, bool& is_lost);
   Open connect(Driver driver) const;
   /// Returns no connection if none is idle that has not expired.
   Open take_idle(Driver driver);

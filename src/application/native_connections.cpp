@@ -18,6 +18,7 @@
 #include "store/postgres/connection/postgres_conninfo.hpp"
 #endif
 #ifdef POSTRIDER_APP_MARIADB
+#include <errmsg.h>
 #include <mysql.h>
 
 #include "store/mariadb/connection/mariadb_connection.hpp"
@@ -107,15 +108,42 @@ std::shared_ptr<PGconn> open_postgres(const std::string& conninfo) {
 std::shared_ptr<MYSQL> open_mariadb(const std::string& url) {
   MariadbOptions options;
   options.url = url;
-  const auto owner = std::make_shared<store::mariadb::MariadbConnection>(options);
+  const auto owner = std::make_shared<store::mariadb::MariadbConnection>(
+      options, store::mariadb::AffectedRows::changed);
   owner->keep_session();
   owner->ready(Deadline::after(std::chrono::seconds(10))).value();
+  // A handler's SQL must mean the same as on the application's other connections.
+  const auto* const settings = "SET SESSION time_zone = DEFAULT, sql_mode = DEFAULT";
   // Without autocommit, what a handler writes after an ignored deadlock can still be rolled back.
   if (mysql_set_server_option(owner->handle(), MYSQL_OPTION_MULTI_STATEMENTS_OFF) != 0 ||
-      mysql_autocommit(owner->handle(), 0) != 0)
+      mysql_query(owner->handle(), settings) != 0 || mysql_autocommit(owner->handle(), 0) != 0)
     throw_unreachable("mariadb", mysql_error(owner->handle()));
   return {owner, owner->handle()};
 }
+
+/// A connection with an unread result refuses even a rollback. It is replaced, so that it neither
+/// keeps its locks nor looks like an outage.
+class MysqlAppConnection final : public AppConnection {
+ public:
+  MysqlAppConnection(std::string url, SchemaNames names)
+      : url_(std::move(url)), names_(std::move(names)) {}
+
+  void transact(const Work& work) override {
+    if (!handle_) handle_ = open_mariadb(url_);
+    const std::unique_ptr<MysqlAppConnection, decltype(&close_if_stuck)> closing(this,
+                                                                                 close_if_stuck);
+    NativeConnection<MYSQL, MariadbTransaction>(handle_, names_).transact(work);
+  }
+
+ private:
+  static void close_if_stuck(MysqlAppConnection* self) {
+    if (mysql_errno(self->handle_.get()) == CR_COMMANDS_OUT_OF_SYNC) self->handle_.reset();
+  }
+
+  const std::string url_;
+  const SchemaNames names_;
+  std::shared_ptr<MYSQL> handle_;
+};
 #endif
 
 }  // namespace
@@ -141,9 +169,7 @@ std::unique_ptr<AppConnection> connect_natively([[maybe_unused]] SqlDialect dial
                                                                            names);
 #endif
 #ifdef POSTRIDER_APP_MARIADB
-  if (dialect == SqlDialect::mariadb)
-    return std::make_unique<NativeConnection<MYSQL, MariadbTransaction>>(open_mariadb(address),
-                                                                         names);
+  if (dialect == SqlDialect::mariadb) return std::make_unique<MysqlAppConnection>(address, names);
 #endif
   throw Exception(runtime::config_error("this build lacks the store's client library."));
 }

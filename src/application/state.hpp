@@ -40,7 +40,7 @@ class State {
   const AppOptions options;
   const runtime::Session session;
   HandlerConnections connections{session};
-  Subscriptions subscriptions{connections, session.settings().receive};
+  Subscriptions subscriptions{connections, session};
   Handlers handlers;
   std::set<std::string> queues;
   std::vector<ScheduledJob> schedules;

@@ -23,10 +23,10 @@ std::set<std::string> event_types_of(const std::vector<Route>& routes) {
 
 /// Without a name, only the executable and the types can tell a replica from another service.
 Result<void> check_is_replica(const RouteGroup& group, const std::set<std::string>& types) {
-  const auto is_handled = [&](const std::string& type) { return types.contains(type); };
-  if (group.routes.empty() || (group.program == executable_name() &&
-                               std::ranges::any_of(event_types_of(group.routes), is_handled)))
-    return {};
+  const auto stored = event_types_of(group.routes);
+  const bool is_nested =
+      std::ranges::includes(stored, types) || std::ranges::includes(types, stored);
+  if (group.routes.empty() || (group.program == executable_name() && is_nested)) return {};
   return runtime::config_error(fmt::format(
       "another app without a name, in the program '{}', handles events of this database, and the "
       "two would take each other's. Set receive.consumer to a name for this service, or to 'app' "

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 #include "base/digest.hpp"
+#include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -39,9 +40,10 @@ std::set<std::string> types_in(const std::map<std::string, Effect>& effects) {
 
 }  // namespace
 
-Subscriptions::Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings)
+Subscriptions::Subscriptions(HandlerConnections& connections, const runtime::Session& session)
     : connections_(connections),
-      settings_(std::move(settings)),
+      session_(session),
+      settings_(session.settings().receive),
       name_(app_name(settings_.consumer)) {
   orchestrator_.apply = [this](void*, const Transaction& tx, const Event& event) {
     static_cast<void>(sagas_.handle(tx, event).value());
@@ -81,14 +83,15 @@ std::vector<Route> Subscriptions::routes(bool has_broker) const {
 void Subscriptions::bind(Handlers& handlers) const {
   handlers.bind(message_job_, [this](const Event& event) {
     const auto* const effect = message_handler(event.type);
-    if (effect == nullptr) return await_handler();
+    if (effect == nullptr) return without_handler(message_job_, event.type);
     const auto& consumer = name_ == "app" ? message_job_ : settings_.consumer;
     return connections_.apply(*effect, event,
                               client::receipt_of(consumer, event, settings_.source));
   });
   handlers.bind(saga_job_, [this](const Event& event) {
     const auto* const effect = saga_handler(event.type);
-    return effect == nullptr ? await_handler() : connections_.apply(*effect, event);
+    return effect == nullptr ? without_handler(saga_job_, event.type)
+                             : connections_.apply(*effect, event);
   });
 }
 
@@ -131,6 +134,19 @@ Route Subscriptions::route_for(const std::string& job, const std::set<std::strin
   route.retry_delays = settings_.retry_delays;
   route.timeout = settings_.timeout;
   return route;
+}
+
+// No replica will come for a forgotten type, and its job delays the aggregate's later messages.
+JobOutcome Subscriptions::without_handler(const std::string& route, const std::string& type) const {
+  auto tables = tables_of(session_);
+  auto stored = runtime::read_stored_routes(tables);
+  const auto has_type = [&](const Route& each) {
+    return each.name == route && matches(each, type);
+  };
+  if (!stored || std::ranges::any_of((*stored)[name_].routes, has_type)) return await_handler();
+  return JobOutcome::fail("handler_retired",
+                          "no version of this app handles the event's type any more. Discard the "
+                          "job, or restore the handler and retry it.");
 }
 
 const Effect* Subscriptions::message_handler(const std::string& type) const {

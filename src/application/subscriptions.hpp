@@ -18,8 +18,8 @@ namespace postrider::app_parts {
 /// Thread safety: the const functions from any thread, after the last change.
 class Subscriptions {
  public:
-  /// Ownership: borrows `connections`.
-  Subscriptions(HandlerConnections& connections, config::ReceiveSettings settings);
+  /// Ownership: borrows both.
+  Subscriptions(HandlerConnections& connections, const runtime::Session& session);
 
   void add_message(const std::string& type, Effect effect);
   void add_command(const std::string& type, Effect effect);
@@ -41,10 +41,12 @@ class Subscriptions {
 
   void add(Effects& effects, const std::string& type, Effect effect) const;
   [[nodiscard]] Route route_for(const std::string& job, const std::set<std::string>& types) const;
+  [[nodiscard]] JobOutcome without_handler(const std::string& route, const std::string& type) const;
   [[nodiscard]] const Effect* message_handler(const std::string& type) const;
   [[nodiscard]] const Effect* saga_handler(const std::string& type) const;
 
   HandlerConnections& connections_;
+  const runtime::Session& session_;
   const config::ReceiveSettings settings_;
   const std::string name_;
   const std::string message_job_ = name_ + ".message";

@@ -11,7 +11,7 @@ Attempt::Attempt(const Task& task, AttemptDesk& desk, std::stop_token stop)
     : task_(task), desk_(desk), stop_(std::move(stop)) {}
 
 Result<bool> Attempt::is_current() {
-  const auto state = desk_.touch(update());
+  const auto state = touch(update());
   if (!state) return state.error();
   return state->current;
 }
@@ -23,7 +23,7 @@ Result<AttemptState> Attempt::extend(milliseconds duration) {
   }
   auto asked = update();
   asked.extend = duration;
-  return desk_.touch(std::move(asked));
+  return touch(std::move(asked));
 }
 
 Result<AttemptState> Attempt::progress(int percent, std::string_view note) {
@@ -35,7 +35,7 @@ Result<AttemptState> Attempt::progress(int percent, std::string_view note) {
   auto told = update();
   told.percent = percent;
   told.note = utf8_prefix(note, AttemptUpdate::most_note_bytes);
-  return desk_.touch(std::move(told));
+  return touch(std::move(told));
 }
 
 Result<AttemptState> Attempt::checkpoint(std::string_view cursor) {
@@ -46,7 +46,17 @@ Result<AttemptState> Attempt::checkpoint(std::string_view cursor) {
   }
   auto told = update();
   told.checkpoint = cursor;
-  return desk_.touch(std::move(told));
+  return touch(std::move(told));
+}
+
+Result<AttemptState> Attempt::touch(AttemptUpdate asked) {
+  if (in_transaction_) asked.checkpoint.reset();
+  if (!locks_database_) return desk_.touch(std::move(asked));
+  if (!asked.extend) return AttemptState{.current = true, .locked = true};
+  return Error{ErrorCode::unsupported, Disposition::reject,
+               "an attempt cannot be extended while its transaction locks the SQLite database. "
+               "Give the job a longer timeout.",
+               "sqlite", ""};
 }
 
 AttemptUpdate Attempt::update() const {

@@ -58,7 +58,7 @@ struct Effect {
 };
 
 /// Applies `effect` together with the job's receipt, unless that exists.
-[[nodiscard]] JobOutcome apply_once(State& state, const Attempt& attempt, const Event& event,
+[[nodiscard]] JobOutcome apply_once(State& state, Attempt& attempt, const Event& event,
                                     const Effect& effect);
 
 /// Returns a function for `Handlers`, which supplies the parameters after the transaction.

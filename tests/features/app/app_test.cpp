@@ -312,6 +312,46 @@ TEST_P(AppTest, A_raw_rollback_is_not_taken_for_a_commit) {
   expect_thrown([&] { app.transact(start_over); }, "leave COMMIT and ROLLBACK to the app");
 }
 
+TEST_P(AppTest, A_checkpoint_does_not_outlive_the_rollback_of_its_work) {
+  auto app = open();
+  app.job(note_job, [&](const Transaction& tx, Attempt& attempt) {
+    if (attempt.last_checkpoint().empty()) note(tx, {1});
+    EXPECT_TRUE(attempt.checkpoint("1")->current);
+    EXPECT_TRUE(attempt.progress(50)->current);
+    EXPECT_EQ(attempt.extend(1min).ok(), GetParam() != "sqlite");
+    if (attempt.number() == 1) throw RetryableError("later");
+    note(tx, {2});
+  });
+  enqueue_note(app, 0);
+  run_jobs(app, {.advance = 1h});
+  EXPECT_THAT(notes_of(app), ElementsAre(1, 2));
+}
+
+TEST_P(AppOnServer, An_idle_connection_that_cannot_write_is_replaced) {
+  auto app = open();
+  app.job(note_job, note);
+  const auto spoilers =
+      GetParam() == "postgres"
+          ? std::vector{"SET default_transaction_read_only = on", "SET search_path = nowhere"}
+          : std::vector{"SET SESSION TRANSACTION READ ONLY", "USE information_schema"};
+  for (const auto* const sql : spoilers) {
+    enqueue_note(app, 1);
+    app.transact([sql](const Transaction& tx) { execute(tx, sql); });
+    EXPECT_EQ(run_jobs(app).at(0).status, DeliveryStatus::completed) << sql;
+  }
+}
+
+TEST_P(AppOnServer, A_database_that_turns_read_only_uses_no_attempt) {
+  auto app = open();
+  app.job(note_job, [](const Transaction& tx) {
+    if (GetParam() != "postgres") execute(tx, "ROLLBACK");
+    execute(tx, "SET TRANSACTION READ ONLY");
+    note(tx, {1});
+  });
+  enqueue_note(app, 1);
+  EXPECT_EQ(run_jobs(app).at(0).outcome.code, job_code::database_failed);
+}
+
 TEST_P(AppOnServer, A_lost_connection_uses_no_attempt) {
   auto app = open();
   std::vector<int> attempts;
@@ -363,6 +403,34 @@ INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnServer, ::testing::Values("mariadb"), by_
 
 class AppOnMariadb : public AppTest {};
 INSTANTIATE_TEST_SUITE_P(Mariadb, AppOnMariadb, ::testing::Values("mariadb"), by_database);
+
+TEST_P(AppOnMariadb, An_unread_result_is_the_handlers_error) {
+  auto app = open();
+  mariadb->open_session()->run("CREATE PROCEDURE one() SELECT 1");
+  app.job(note_job, [](MYSQL* db, const Placed& placed, Attempt& attempt) {
+    note(db, placed);
+    if (attempt.number() > 1) return;
+    ASSERT_EQ(mysql_query(db, placed.n == 1 ? "SELECT 1" : "CALL one()"), 0);
+    if (placed.n == 2) mysql_free_result(mysql_store_result(db));  // The call's status is left.
+  });
+  for (const int n : {1, 2}) {
+    enqueue_note(app, n);
+    expect_thrown([&] { run_jobs(app); }, "read all its results");
+    run_jobs(app, {.advance = 1h});
+  }
+  EXPECT_THAT(notes_of(app), ElementsAre(1, 2));
+}
+
+TEST_P(AppOnMariadb, A_handlers_sql_means_the_same_as_on_a_plain_connection) {
+  open().transact([](MYSQL* db) {
+    execute(db, "UPDATE postrider_schema SET name = name");
+    EXPECT_EQ(mysql_affected_rows(db), 0U);
+    execute(db,
+            "SELECT 1 FROM DUAL WHERE @@time_zone = @@global.time_zone AND @@sql_mode = "
+            "@@global.sql_mode");
+    EXPECT_EQ(mysql_affected_rows(db), 1U);
+  });
+}
 
 using MysqlWork = std::function<void(MYSQL*)>;
 
@@ -426,9 +494,27 @@ TEST_F(AppOnSqlite, An_older_replica_routes_the_events_of_a_newer_one) {
   EXPECT_THAT(notes_of(newer), UnorderedElementsAre(1, 2));
 }
 
+TEST_F(AppOnSqlite, The_jobs_of_a_forgotten_type_do_not_delay_their_aggregate) {
+  open().message(note).message("pay", note).transact([](sqlite3* db) {
+    add_all(db, std::vector<Pay>{{1}, {2}}, {.aggregate = {"order", "a"}});
+  });
+  auto app = open();
+  place(app.message(note), 3);
+  expect_thrown([&] { run_jobs(app); }, "has no handler");
+  app.transact([](sqlite3* db) { execute(db, "DELETE FROM outbox_stored_routes"); });
+  open().message(note).subscribe();
+  const auto runs = run_jobs(app, {.advance = 1h, .throw_failures = false});
+  EXPECT_EQ(runs.at(1).outcome.code, "handler_retired");
+  EXPECT_EQ(runs.at(1).status, DeliveryStatus::failed);
+  EXPECT_THAT(notes_of(app), ElementsAre(3));
+}
+
 TEST_F(AppOnSqlite, A_second_service_needs_a_name) {
   open().message(note).subscribe();
   expect_thrown([&] { open().saga(payment()).subscribe(); }, "Set receive.consumer");
+  open().message(note).message("shipped", note).subscribe();
+  expect_thrown([&] { open().message(note).message("refunded", note).subscribe(); },
+                "Set receive.consumer");
   open({{"receive.consumer", "Billing"}}).saga(payment()).subscribe();
   open({{"receive.consumer", "app"}}).saga(payment()).subscribe();
 }
