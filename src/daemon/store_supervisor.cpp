@@ -20,7 +20,7 @@ namespace {
 
 constexpr service::Backoff store_restart{milliseconds(1000), milliseconds(10'000)};
 /// Stores that started together would overload a database that they share, and then poll in step.
-constexpr milliseconds store_start_gap{25};
+constexpr milliseconds store_start_gap{100};
 
 /// What a reload replaces.
 struct Generation {

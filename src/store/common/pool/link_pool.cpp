@@ -131,10 +131,13 @@ void LinkPool::serve_waiters() {
 
 /// Stores move in a second pass, to a connection for which none of its own stores is waiting.
 void LinkPool::serve(bool lets_stores_move) {
+  if (waiters_.empty() || idle_entry_for({}) == nullptr) return;
   const auto long_ago = pool_time() - wait_for_home;
-  const bool skips_background = is_background_full();
+  bool skips_background = is_background_full();
+  bool serves_ordinary = leaves_reserve(Loan::ordinary);
   for (auto* const waiter : waiters_) {
     const auto& request = waiter->request;
+    if (request.loan == Loan::ordinary && !serves_ordinary) break;
     if (skips_background && is_background(request)) continue;
     if (waiter->answer || request.loan == Loan::listener) continue;
     auto* entry = entry_of(waiter->home);
@@ -143,8 +146,11 @@ void LinkPool::serve(bool lets_stores_move) {
       if (is_soon_free && (!lets_stores_move || waiter->since > long_ago)) continue;
       entry = idle_entry_for(request);
     }
-    if (entry == nullptr || !leaves_reserve(request.loan)) return;
-    if (!exceeds_share(request)) lend(*entry, *waiter);
+    if (exceeds_share(request)) continue;
+    lend(*entry, *waiter);
+    if (idle_entry_for({}) == nullptr) return;
+    skips_background = is_background_full();
+    serves_ordinary = leaves_reserve(Loan::ordinary);
   }
 }
 
