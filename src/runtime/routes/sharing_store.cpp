@@ -46,6 +46,8 @@ class SharingStore final : public Store {
 
   // The routes are read after the lease, so any later change has outdated its tokens.
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
+    // An app that cannot store its routes must fail before it holds leases.
+    if (should_store()) POSTRIDER_TRY(change(&SharingStore::store_own_routes, deadline));
     auto asked = request;
     if (!yields_until_.passed()) asked.at_most = 0;
     auto grant = POSTRIDER_TRY(store_->lease(asked, deadline));
