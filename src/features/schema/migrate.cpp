@@ -206,10 +206,13 @@ Result<void> check_no_unnamed_second_set(const Session& session) {
   auto checked = session.backend().store()->check_schema(session.deadline());
   if (checked || checked.error().native_code != store::tables_are_elsewhere) return {};
   auto tables = tables_of(session);
-  if (tables.dialect() != SqlDialect::postgres) return checked;
-  const auto chosen = POSTRIDER_TRY(tables.first<std::int64_t>("search_path_is_chosen"));
-  if (chosen == 1) return {};
-  return checked;
+  if (tables.dialect() == SqlDialect::postgres) {
+    const auto chosen = POSTRIDER_TRY(tables.first<std::int64_t>("search_path_is_chosen"));
+    if (chosen == 1) return {};
+  }
+  auto refusal = checked.error();
+  refusal.message += " To confirm that you want a new, empty store, add --second-set.";
+  return refusal;
 }
 
 void warn_of_table_rebuild(const Session& session, const Steps& steps, Console& console) {

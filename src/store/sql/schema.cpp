@@ -55,9 +55,9 @@ Result<void> check_no_other_set(Session& session) {
         (prefix.empty() ? "without a prefix" : fmt::format("with the prefix {}", prefix)));
   }
   auto error = schema_mismatch_in(
-      session, fmt::format("Postrider's tables are not where this configuration looks, but the "
-                           "database has them {}. Set `schema` and `prefix` to match. If you want "
-                           "a separate, empty set, run `postrider migrate` with --second-set.",
+      session, fmt::format("Postrider's tables are not where this configuration looks. If this is "
+                           "a new store, such as a tenant's, run `postrider migrate`. Otherwise, "
+                           "set `schema` and `prefix` to match the tables {}.",
                            fmt::join(sets, ", and ")));
   if (may_be_meant) error.native_code = tables_are_elsewhere;
   return error;
