@@ -175,8 +175,12 @@ ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
   Session session(database);
   if (const auto failed = session.load(how.needs, console, how.overrides)) return *failed;
   if (!session.has_many_stores()) {
-    const auto failed = session.open_loaded(how.needs, console);
-    return failed ? *failed : work(session, console);
+    if (const auto failed = session.open_loaded(how.needs, console)) return *failed;
+    const auto code = work(session, console);
+    if (!how.compares_identities || code > ExitCode::exceeded) return code;
+    const auto own = check_chosen_store(session);
+    if (!own) console.complain("store", own.error().message);
+    return own ? code : ExitCode::exceeded;
   }
   const auto list = list_stores(session);
   auto worst = list.skipped.empty() ? ExitCode::ok : ExitCode::data;

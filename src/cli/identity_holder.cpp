@@ -52,4 +52,17 @@ std::optional<std::string> identity_conflict(const std::string& store,
   return std::nullopt;
 }
 
+Result<void> check_chosen_store(const Session& session) {
+  const auto& store = session.settings().store_name;
+  if (store.empty() || session.settings().pool.serves_many_stores) return {};
+  const auto held = read_held_identity(session);
+  if (!held) return {};
+  const auto conflict = identity_conflict(store, {{store, *held}});
+  if (!conflict) return {};
+  return runtime::config_error(
+      fmt::format("{} But first check with `postrider config show --store {}` that no variable or "
+                  "flag overrides its store, schema or prefix.",
+                  *conflict, store));
+}
+
 }  // namespace postrider::cli

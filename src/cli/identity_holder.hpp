@@ -29,4 +29,8 @@ using IdentitiesByStore = std::map<std::string, HeldIdentity>;
 [[nodiscard]] std::optional<std::string> identity_conflict(const std::string& store,
                                                            const IdentitiesByStore& all);
 
+/// Fails if one store was chosen by its name, and its tables carry another. A database that cannot
+/// be read passes, because the caller reports that or waits for it.
+[[nodiscard]] Result<void> check_chosen_store(const Session& session);
+
 }  // namespace postrider::cli

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/mutex.hpp"
+#include "cli/identity_holder.hpp"
 #include "cli/table.hpp"
 
 namespace postrider::cli {
@@ -87,7 +88,9 @@ void Session::print_warnings(Console& console) const {
 std::optional<ExitCode> Session::open(Needs needs, Console& console,
                                       std::vector<config::Override> overrides) {
   if (const auto failed = load(needs, console, std::move(overrides))) return failed;
-  return open_loaded(needs, console);
+  if (const auto failed = open_loaded(needs, console)) return failed;
+  if (const auto own = check_chosen_store(*this); !own) return console.fail("store", own.error());
+  return std::nullopt;
 }
 
 std::optional<ExitCode> Session::open_store(const Session& all, const std::string& name,

@@ -31,7 +31,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_route_health",     {"",    "SIUD", "",    "",     "",     "S", "S", "S",    ""}},
   {"outbox_route_history",    {"",    "SID",  "",    "",     "",     "",  "S", "S",    ""}},
   {"outbox_stored_routes",    {"",    "SIU",  "",    "",     "",     "",  "S", "SIU",  ""}},
-  {"outbox_store_names",      {"",    "SIU",  "",    "",     "",     "S", "S", "S",    ""}},
+  {"outbox_store_names",      {"",    "SIU",  "S",   "S",    "S",    "S", "S", "S",    "S"}},
   {"outbox_throttles",        {"",    "SIU",  "",    "",     "",     "S", "S", "SD",   ""}},
   {"outbox_targets",          {"",    "SIU",  "",    "",     "",     "",  "S", "SD",   ""}},
   {"outbox_job_failures",     {"",    "SID",  "SID", "",     "",     "S", "S", "SID",  "SID"}},

@@ -110,7 +110,9 @@ std::string identity_text(const IdentityReport& report) {
 
 ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
   Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  // `open` would refuse the copies that this command repairs.
+  if (const auto failed = session.load(Needs::store, console)) return *failed;
+  if (const auto failed = session.open_loaded(Needs::store, console)) return *failed;
   const auto& store = session.settings().store_name;
   if (options.flags.action == "claim" && store.empty()) {
     console.complain("usage", "claim needs one of the [stores]. Choose it with --store NAME.");

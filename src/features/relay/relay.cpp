@@ -10,6 +10,7 @@
 
 #include <functional>
 #include "cli/every_store.hpp"
+#include "cli/identity_holder.hpp"
 #include "cli/session.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
@@ -285,6 +286,7 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
       return console.fail("relay", usable.error());
     setup.refusal = usable.error();
   }
+  if (const auto own = check_chosen_store(session); !own) return console.fail("relay", own.error());
   return open_destinations(session, !flags.loop, flags.stdout_is_taken, console,
                            setup.destinations);
 }

@@ -2,6 +2,7 @@
 
 import collections
 import json
+import shutil
 
 import own_servers as servers
 from harness import BUILD
@@ -60,3 +61,43 @@ class Files(Stores):
         self.cli("relay", "--drain")
         self.assertEqual([sorted(self.types_in(store)) for store in "ab"], [["mail_a"], ["mail", "mail_b"]])
         self.assertEqual(self.cli("migrate", "--release", "mail_{store}").count("was released"), 2)
+
+    def test_a_new_tenant_is_told_to_migrate(self) -> None:
+        self.write('store = "sqlite:app.db"\nprefix = "{store}_"', names("ab"))
+        self.cli("migrate", "--store", "a")
+        for words in (["relay"], ["worker", "--store", "b", "--queue", "default", "--exec", "true"]):
+            said = self.cli(*words, code=78)
+            self.assertNotIn("--second-set", said)
+            self.assertIn("run `postrider migrate`.", said)
+        self.cli("migrate")
+        self.cli("relay")
+        (self.folder / "postrider.toml").unlink()
+        self.assertIn("add --second-set", self.cli("migrate", "--store", "sqlite:app.db", code=78))
+
+    def create_a_with_event(self) -> None:
+        self.write(FILES, names("ab"))
+        self.cli("migrate", "--store", "a")
+        self.run_in("a", "INSERT INTO outbox_events (type, payload) VALUES ('a', '{}')")
+
+    def assert_b_is_refused(self) -> None:
+        for line in ("relay", "relay --loop", "worker --queue default --exec true", "emit --type b", "purge",
+                     "check", "doctor"):
+            command, *words = line.split()
+            said = self.cli(command, "--store", "b", *words, code=1 if command in ("check", "doctor") else 78)
+            self.assertIn("b has the same identity as the store a", said)
+        self.assertEqual(self.delivered("b"), 0)
+
+    def test_a_copy_is_also_refused_when_it_is_chosen_by_name(self) -> None:
+        self.create_a_with_event()
+        shutil.copy(self.folder / "a.db", self.folder / "b.db")
+        self.assert_b_is_refused()
+        self.cli("identity", "renew", "--store", "b")
+        self.cli("relay", "--store", "b")
+        self.assertEqual(self.delivered("b"), 1)
+
+    def test_a_variable_does_not_lead_a_name_to_another_store(self) -> None:
+        self.create_a_with_event()
+        self.environment["POSTRIDER_STORE"] = "sqlite:a.db"
+        self.assert_b_is_refused()
+        self.cli("relay", "--store", "a")
+        self.assertEqual(self.types_in("a"), ["a"])
