@@ -23,6 +23,7 @@ postrider_library(base
     repeated_headers.hpp
     shortage.hpp shortage.cpp
     sigpipe_guard.hpp
+    stop_source.hpp
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     try.hpp

@@ -10,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "base/stop_source.hpp"
 #include "cli/store_list.hpp"
 #include "config/stores.hpp"
 #include "runtime/monitoring/logging.hpp"
@@ -58,7 +59,7 @@ class SupervisedStore final : public service::Service {
   }
 
   Result<service::Next> step(const service::Context& context) override {
-    std::stop_source stop;
+    auto stop = make_stop_source();
     const auto generation = begin(stop);
     if (!generation) return service::Next::done();
     const std::stop_callback forward(context.stop, [&stop] { stop.request_stop(); });

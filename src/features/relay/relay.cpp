@@ -9,6 +9,7 @@
 #include <postrider/relay.hpp>
 
 #include <functional>
+#include "base/stop_source.hpp"
 #include "cli/every_store.hpp"
 #include "cli/identity_holder.hpp"
 #include "cli/session.hpp"
@@ -302,7 +303,7 @@ void look_at_all_stores(const DatabaseOptions& database, IdentityClaims& identit
 
 ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
                     StopSignals& signals) {
-  std::stop_source stop;
+  auto stop = make_stop_source();
   signals.on_stop([stop]() mutable { stop.request_stop(); });
   std::atomic<bool> output_is_taken = false;
   const EveryStore how{.needs = Needs::store_and_routes,
