@@ -31,6 +31,7 @@ Deadline in_a_minute() {
 }
 
 /// Runs `sql` in a transaction, and `meanwhile` while that is open. Returns the first value.
+/// Requires: `sql` is in static storage, because a store may recognise it by its address.
 Result<std::string> ask(SagaStore& store, std::string_view sql, milliseconds timeout = 1min,
                         const std::function<void()>& meanwhile = {}) {
   std::string value;
@@ -185,14 +186,14 @@ TEST(MariadbPool, The_last_connection_of_a_user_is_spared) {
   POSTRIDER_NEEDS_MARIADB();
   const MariadbDatabase database;
   auto options = database.options();
-  const auto admin = make_mariadb_saga_store(options);
-  const auto name = ask(*admin, "SELECT database()").value();
+  const auto admin = database.open_session();
+  const auto& name = database.name();
   const auto user = name + "@'127.0.0.1'";
-  ASSERT_TRUE(ask(*admin, "CREATE USER " + user + " WITH MAX_USER_CONNECTIONS 5").ok());
-  ASSERT_TRUE(ask(*admin, "GRANT SELECT ON " + name + ".* TO " + user).ok());
+  admin->run("CREATE USER " + user + " WITH MAX_USER_CONNECTIONS 5");
+  admin->run("GRANT SELECT ON " + name + ".* TO " + user);
   options.url = "mariadb://" + name + options.url.substr(options.url.find('@'));
   expect_the_last_connection_to_be_spared(options, make_mariadb_saga_store);
-  EXPECT_TRUE(ask(*admin, "DROP USER " + user).ok());
+  admin->run("DROP USER " + user);
 }
 
 TEST(MariadbPool, A_borrower_leaves_neither_settings_nor_table_locks_to_the_next) {
