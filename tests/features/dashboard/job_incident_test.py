@@ -1,6 +1,7 @@
 """A deployment breaks one job, and an operator repairs it in the dashboard."""
 
 import json
+import re
 import subprocess
 import sys
 from unittest import mock
@@ -66,6 +67,9 @@ class JobIncident:
               86400000, 'retry', 2 {self.SLOT}
             FROM outbox_events; ANALYZE""")
 
+    def see_completed(self, count):
+        self.see(f"{count:,} completed")
+
     def test_a_broken_job_is_explained_found_and_retried(self):
         self.fill()
         broken = self.deploy("amount_due")
@@ -73,7 +77,8 @@ class JobIncident:
         self.enqueue("charge_card", range(2000, 2060))
         serve = self.start("serve")
         self.open(serve)
-        self.see(f"{INVOICES} failed send_invoice jobs in the queue billing.", f"{self.JOBS + 60:,} completed")
+        self.see(f"{INVOICES} failed send_invoice jobs in the queue billing.")
+        self.see_completed(self.JOBS + 60)
         self.assertNotIn("relay", self.evaluate("document.body.innerText"))
         eventually(lambda: self.chart_total("Failed") == INVOICES)
         self.photograph("jobs-overview")
@@ -118,7 +123,8 @@ class JobIncident:
         self.use('//div[h1]/span[.="active"]')
         self.photograph("jobs-recovered")
         self.go("Overview")
-        self.see("Nothing needs attention.", f"{self.JOBS + 60 + INVOICES:,} completed")
+        self.see("Nothing needs attention.")
+        self.see_completed(self.JOBS + 60 + INVOICES)
 
         # The customer's job has kept its address and its attempts.
         self.browser.get(address)
@@ -170,3 +176,8 @@ class MillionOnPostgres(JobIncident, Browser, empty_databases.Postgres):
         super().setUp()
         # After a slow count, the dashboard's figures rest for up to a minute.
         self.enterContext(mock.patch("harness.PATIENCE", 2 * PATIENCE))
+
+    def see_completed(self, count):
+        """So many jobs are estimated."""
+        shown = eventually(lambda: re.search(r"about ([\d,]+) completed", self.evaluate("document.body.innerText")))
+        self.assertAlmostEqual(int(shown[1].replace(",", "")), count, delta=count / 200)
