@@ -73,10 +73,12 @@ class StdioRunner final : public JobRunner {
   StdioRunner& operator=(const StdioRunner&) = delete;
 
   Result<void> await_hello() {
-    const MutexLock lock(mutex_);
-    while (!greeting_ && !shutting_down())
+    while (true) {
+      const bool gives_up = shutting_down();  // It takes the caller's locks, so ours must be free.
+      const MutexLock lock(mutex_);
+      if (greeting_ || gives_up) return greeting_.value_or(Result<void>());
       changed_.wait_for(mutex_, milliseconds(100));
-    return greeting_.value_or(Result<void>());
+    }
   }
 
   JobRunnerTraits traits() const override {
