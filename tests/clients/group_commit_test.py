@@ -204,7 +204,8 @@ class Postgres(unittest.TestCase):
 
     def test_a_relay_that_is_refused_the_lock_asks_more_often_than_it_renews_its_lease(self):
         def count(statement):
-            return len(re.findall(f"execute {statement}", pathlib.Path(self.folder, "log").read_text()))
+            # A pooled connection puts a number before the name if another service has used it first.
+            return len(re.findall(rf"execute \d*{statement}", pathlib.Path(self.folder, "log").read_text()))
 
         self.db.execute(ASK_FOR_EVENTS.replace("_lock", "_lock_shared"))
         self.db.execute(f"ALTER DATABASE {self.db.info.dbname} SET log_statement = 'all'")
