@@ -31,6 +31,9 @@ endif()
 # Some hundred test programs are linked again after each change of a library.
 if(PROJECT_IS_TOP_LEVEL)
   include(CheckLinkerFlag)
+  if(NOT POSTRIDER_HAS_MOLD)
+    unset(POSTRIDER_HAS_MOLD CACHE) # `make test` installs it after `make demo` has configured.
+  endif()
   check_linker_flag(CXX -fuse-ld=mold POSTRIDER_HAS_MOLD)
 endif()
 

@@ -2,6 +2,7 @@
 
 # Their time is spent in the library; optimising their own code would only make `make demo` wait.
 add_compile_options(-O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
+add_link_options($<$<BOOL:${POSTRIDER_HAS_MOLD}>:-fuse-ld=mold>)
 
 # postrider_example(<name> SOURCES <file>... [DEPENDS <target>...])
 #
