@@ -134,9 +134,10 @@ foreach(name IN ITEMS spdlog toml prometheus)
     postrider_linked_library(${name} row)
     set(POSTRIDER_HAS_APP OFF)
     set(postrider_why_no_APP "${row_module} was not found; the Debian package is ${row_debian}")
-    if(POSTRIDER_BUILD_PROGRAM)
-      list(APPEND postrider_missing ${name})
+    if(NOT POSTRIDER_BUILD_PROGRAM)
+      break() # A parent project gets no targets for libraries that nothing uses.
     endif()
+    list(APPEND postrider_missing ${name})
   endif()
 endforeach()
 
