@@ -3,6 +3,7 @@
 //
 //   postrider-manual man|markdown FOLDER
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -24,6 +25,7 @@ namespace {
 struct Term {
   std::string name;
   std::string meaning;
+  friend bool operator==(const Term&, const Term&) = default;
 };
 using Terms = std::vector<Term>;
 using Files = std::map<std::string, std::string>;
@@ -161,12 +163,44 @@ std::string markdown_table(std::string_view heading, const Terms& terms) {
   return text;
 }
 
+/// The options that many commands have with the same meaning. The page explains them once.
+Terms common_options() {
+  constexpr int many = 30;
+  Terms seen;
+  Terms common;
+  for (const auto& [name, command] : command_help()) {
+    for (const auto& term : option_terms(command)) {
+      seen.push_back(term);
+      if (std::count(seen.begin(), seen.end(), term) == many) common.push_back(term);
+    }
+  }
+  return common;
+}
+
+std::string markdown_options(const CommandHelp& command, const Terms& common) {
+  Terms own;
+  std::string names;
+  for (const auto& term : option_terms(command)) {
+    if (std::find(common.begin(), common.end(), term) == common.end()) {
+      own.push_back(term);
+    } else {
+      names += fmt::format("{}`{}`", names.empty() ? "" : ", ",
+                           term.name.substr(0, term.name.find(' ')));
+    }
+  }
+  return markdown_table("argument", own) +
+         (names.empty() ? "" : fmt::format("\n[Common options](#common-options): {}.\n", names));
+}
+
 Files markdown_pages() {
-  auto commands = markdown_head("Commands and options", "cli.md");
+  const auto common = common_options();
+  auto commands = markdown_head("Commands and options", "cli.md") +
+                  "\n## Common options\n\nEach command lists which of these it accepts.\n" +
+                  markdown_table("option", common);
   for (const auto& [name, command] : command_help()) {
     if (name.empty()) continue;
     commands += fmt::format("\n## {}\n\n{}.\n\n```text\n{}\n```\n{}", name, command.purpose,
-                            synopsis(command), markdown_table("argument", option_terms(command)));
+                            synopsis(command), markdown_options(command, common));
   }
   auto keys = markdown_head("Configuration keys", "configuration.md");
   for (const auto& [section, terms] : keys_by_section())
