@@ -224,12 +224,14 @@ class Outages(Case):
 
 class Large(Case):
     def patiently(self, flow):
-        """Waits for as long as there is progress."""
+        """Waits while there is progress, or the saga's own turn runs: it starts all children in one transaction."""
         while flow.row["state"] not in FINISHED and not flow.row["stuck_reason"]:
             count = self.db.sql("SELECT count(*) FROM @saga_history")
             time.sleep(1)  # Counting without a pause would take the server's CPU from the saga.
             eventually(lambda count=count: flow.row["state"] in FINISHED or flow.row["stuck_reason"]
-                       or self.db.sql("SELECT count(*) FROM @saga_history") != count, 0.5)
+                       or self.db.sql("SELECT count(*) FROM @saga_history") != count
+                       or self.db.sql("SELECT 1 FROM @outbox_deliveries WHERE status = 'dispatched' AND serial_key = ?",
+                                      flow.id), 0.5)
 
     def test_a_thousand_children_cost_their_parent_few_turns(self):
         flow = self.flow()
