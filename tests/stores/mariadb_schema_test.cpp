@@ -44,9 +44,11 @@ std::string schema_text(MariadbSession& session) {
       "FROM information_schema.columns "
       "WHERE table_schema = database() ORDER BY table_name, ordinal_position");
   // MySQL prints different character sets for the same literal, by its version and after an ALTER.
+  // Versions also differ in which implicit conversions of columns they print.
   add("rules",
       "SELECT table_name, constraint_name, "
-      "replace(replace(check_clause, '_binary', '_utf8mb4'), '_ascii', '_utf8mb4') "
+      "regexp_replace(replace(replace(check_clause, '_binary', '_utf8mb4'), '_ascii', '_utf8mb4'), "
+      "'convert[(](?=`)|(?<=`) using utf8mb4[)]', '') "
       "FROM information_schema.check_constraints "
       "/*!80400 JOIN information_schema.table_constraints USING (constraint_schema, "
       "constraint_name) */ "

@@ -42,7 +42,8 @@ class Redirections(BrokerLedger):
         self.route_to(cluster.replicas[0].url, 'redis.stream = "a"', ["a"])
         self.assertIn("The stream a exists", self.cli("route", "test", "orders"))
         self.route_to(cluster.primaries[0].url + "/3", 'redis.stream = "a"', ["a"])
-        self.assertIn("only database 0", self.cli("route", "test", "orders", code=1))
+        # A cluster of Valkey 9 can have several databases, so it answers like a single server.
+        self.assertRegex(self.cli("route", "test", "orders", code=1), "only database 0|no database of this number")
 
         for node in cluster.nodes:
             node.call("ACL", "SETUSER", "app", "-cluster", "-asking")
