@@ -41,7 +41,7 @@ def block(name: str, contestants: list[str], measure: Callable[[Bench, str], Fig
                  profile="production")
 
 
-GO, TYPESCRIPT = "Postrider, Go, tuned", "Postrider, TypeScript, tuned"
+CPP, GO, TYPESCRIPT = "Postrider, C++, tuned", "Postrider, Go, tuned", "Postrider, TypeScript, tuned"
 RIVER, GRAPHILE = "River, tuned", "graphile-worker, tuned"
 BLOCKS = [
     block("writers", ["Postrider", "poller, equal delay", UNREAD], event_writers,
@@ -57,7 +57,8 @@ BLOCKS = [
     block("drain", ["Postrider", "poller, tuned", "Debezium, tuned"], Bench.drain,
           Goal("backlog to Kafka", "per_s", "Postrider", ["poller, tuned"], "1.5 or more"),
           Goal("backlog to Kafka", "per_s", "Postrider", ["Debezium, tuned"])),
-    block("jobs", [GO, TYPESCRIPT, "Postrider, Python, tuned", RIVER, GRAPHILE, "Procrastinate, tuned"], jobs,
+    block("jobs", [CPP, GO, TYPESCRIPT, "Postrider, Python, tuned", RIVER, GRAPHILE, "Procrastinate, tuned"], jobs,
+          Goal("jobs", "per_s", CPP, [RIVER, GRAPHILE]),
           Goal("jobs", "per_s", GO, [RIVER]),
           Goal("jobs", "per_s", TYPESCRIPT, [GRAPHILE]),
           Goal("jobs", "per_s", "Postrider, Python, tuned", ["Procrastinate, tuned"])),

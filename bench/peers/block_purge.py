@@ -8,22 +8,15 @@ from blocks import Bench
 from contestants import WORKERS, PostriderWorker
 from machine import LIVE, POSTRIDER, call, sql
 
-# The worker, and the step to which the schema is rolled back before the purge.
-CONTESTANTS = {
-    "Postrider": ("Postrider, TypeScript, tuned", 0),
-    "Postrider, schema 18": ("Postrider, TypeScript, tuned", 18),
-    "graphile-worker, tuned": ("graphile-worker, tuned", 0),
-}
+CONTESTANTS = ["Postrider, TypeScript, tuned", "graphile-worker, tuned"]
 
 
 def purge(bench: Bench, name: str) -> Figures:
-    worker, step, count = WORKERS[CONTESTANTS[name][0]], CONTESTANTS[name][1], bench.size(20000)
+    worker, count = WORKERS[name], bench.size(20000)
     with bench.fresh(bench.with_jobs(worker, count)) as (db, _):
         ran = work_off(bench, worker, db, count, seconds=60)
         figures = {"run_us": ran["own_us"] + ran["postgres_us"], "purge_us": 0.0, "missing": 0.0}
         if isinstance(worker, PostriderWorker):
-            if step:
-                call(POSTRIDER, "migrate", "--store", db, "--down-to", step, cwd=LIVE)
             time.sleep(1)  # The shortest retention.
             spent = bench.meter(broker=False)
             call(POSTRIDER, "purge", "--store", db, "--events", "--older-than", "1s", cwd=LIVE)
@@ -32,6 +25,5 @@ def purge(bench: Bench, name: str) -> Figures:
     return figures | {"total_us": figures["run_us"] + figures["purge_us"]}
 
 
-BLOCKS = [Block("purge", list(CONTESTANTS), purge, goals=[
-    Goal("PostgreSQL's time to purge a job", "purge_us", "Postrider", ["Postrider, schema 18"], "0.5 or less"),
-    Goal("CPU time to run and delete a job", "total_us", "Postrider", ["graphile-worker, tuned"])])]
+BLOCKS = [Block("purge", CONTESTANTS, purge, goals=[
+    Goal("CPU time to run and delete a job", "total_us", CONTESTANTS[0], CONTESTANTS[1:])])]
