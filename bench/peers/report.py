@@ -132,7 +132,8 @@ def summary(found: Medians, blocks: dict[str, Block], version: str) -> str:
             others = [value for value in values if not value.startswith("Postrider")]
             rows.append([f"{workload} ({unit})", "<br>".join(ours), "<br>".join(others)])
     measured = [(block, name, each) for block in found for name, each in found[block].items()]
-    rounds = " or ".join(map(number, sorted({each["runs"] for _, _, each in measured})))
+    counts = [each["runs"] for _, _, each in measured]
+    rounds = " to ".join(map(number, sorted({min(counts), max(counts)})))
     faults = [f"In `{block}`, {name} had {number(each[count])} {count}."
               for block, name, each in measured for count in WORST_COUNTS if each.get(count)]
     return "\n".join([f"These figures come from one run of version {version}. Rounds per figure: {rounds}.",
