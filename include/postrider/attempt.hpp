@@ -72,6 +72,10 @@ class Attempt {
   [[nodiscard]] const DispatchId& dispatch_id() const noexcept { return task_.dispatch_id; }
   [[nodiscard]] const std::string& job() const noexcept { return task_.job.job; }
   [[nodiscard]] const std::string& queue() const noexcept { return task_.job.queue; }
+  /// Returns the name of the job's store if the configuration has `[stores]`, or an empty string.
+  [[nodiscard]] std::string_view store() const noexcept {
+    return task_.store ? std::string_view(task_.store->name) : std::string_view();
+  }
   /// 1 for the first one.
   [[nodiscard]] int number() const noexcept { return task_.job.attempts + 1; }
   [[nodiscard]] LastAttempt last_attempt() const noexcept { return {task_.job.last_attempt()}; }

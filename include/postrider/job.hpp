@@ -180,6 +180,13 @@ struct TaskReceipt {
   std::string content_hash;  ///< in hexadecimal
 };
 
+/// The store of a job, for a worker whose configuration has `[stores]`.
+struct TaskStore {
+  std::string name;
+  std::string schema;  ///< It is empty unless the configuration sets one.
+  std::string prefix;
+};
+
 /// One attempt of a job, in the hands of a worker.
 struct Task {
   Job job;
@@ -191,6 +198,8 @@ struct Task {
   /// Set if the task is a received message and not a job.
   std::shared_ptr<const TaskReceipt> receipt = {};
   bool expired = false;  ///< The job's expiry time has passed, so it must not be started.
+  /// Set if the job belongs to one of many stores.
+  std::shared_ptr<const TaskStore> store = {};
 };
 
 /// What a handler says of its attempt.

@@ -144,6 +144,8 @@ struct ClaimRequest {
   /// The caller has long been idle. A store may then first ask whether anything is new, which is
   /// cheaper than a claim but costs another round trip if something is.
   bool expects_nothing = false;
+  /// The caller's leases of `partitions`. See `ClaimedBatch::lost`.
+  std::vector<Lease> leases = {};
 };
 
 struct ClaimedEvent {
@@ -180,6 +182,10 @@ struct ClaimedBatch {
   std::vector<OpenHead> open_heads;
   /// When set, this batch and the following ones may repeat events that are not settled yet.
   std::optional<PositionCorrection> correction = std::nullopt;
+  /// Those of `ClaimRequest::leases` that have another token, in the events' snapshot or a later
+  /// one. A store that keeps owed events must fill this whenever it returns events, because the new
+  /// owner may have left their predecessors owed.
+  std::vector<Partition> lost = {};
 };
 
 struct DueRequest {
