@@ -27,6 +27,7 @@ postrider_library(store_common
     pool/link.hpp
     pool/link_pool.hpp pool/link_pool.cpp
     finders/route_lines.hpp finders/route_lines.cpp
+    lost_leases.hpp
     route_lease_plan.hpp
     schema_change.hpp schema_change.cpp
     finders/serial_backlog.hpp
