@@ -22,7 +22,7 @@ enum class EventSource : std::uint8_t {
   poll,      ///< reads the table once per `RelayOptions::sleep` when idle
   adaptive,  ///< see `RelayOptions::adaptive_polling`
   notify,    ///< as `adaptive`, and is woken by writers while they write little
-  wal,       ///< receives events by logical replication
+  wal,       ///< uses PostgreSQL's logical replication, or is woken by the binary log
   /// As `notify` where that needs no setup, and else as `adaptive`; "auto" as text.
   automatic,
 };
@@ -42,8 +42,8 @@ enum class Mark : std::uint8_t {
 struct ReadOptions {
   EventSource source = EventSource::poll;
   Mark mark = Mark::row;
-  /// With `wal`: how often the table is read as well, 10 ms to 1 h. A larger value leaves more rows
-  /// to pass over after a restart.
+  /// With `wal` on PostgreSQL: how often the table is read as well, 10 ms to 1 h. A larger value
+  /// leaves more rows to pass over after a restart.
   milliseconds wal_sweep{1000};
   /// With `wal`: after so much silence either end drops the replication connection, 1 s to 1 h.
   milliseconds wal_timeout{30'000};

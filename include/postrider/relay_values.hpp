@@ -52,6 +52,11 @@ struct RelayOptions {
   /// The loop of a relay that has a roster takes only its share of the partitions. Not with routes
   /// of global order, which send only while one relay owns them all.
   bool share = false;
+  /// The longest pause of adaptive polling while no wake-ups arrive, 5 to 100 ms.
+  milliseconds max_poll_pause{100};
+  /// Set this on MySQL and MariaDB, where asking for news is far cheaper than a claim. A loop then
+  /// asks before most claims, and also after a wake-up, which can precede its commit there.
+  bool cheap_polls = false;
 };
 
 /// A relay's place among those that share an outbox.

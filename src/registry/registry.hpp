@@ -70,6 +70,10 @@ struct Backend {
   std::function<Result<bool>(Deadline)> behind_transaction_pooler = {};
   /// Null where each object has a connection of its own, as on SQLite.
   std::shared_ptr<ConnectionPool> pool = {};
+  /// These two serve `EventSource::wal` where the log only wakes the relay, and are else empty.
+  std::function<std::shared_ptr<Waker>(const ReadOptions&)> log_waker = {};
+  std::function<Result<Diagnosis>(Deadline)> examine_log = {};
+  bool cheap_polls = false;  ///< See `RelayOptions::cheap_polls`.
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,

@@ -42,6 +42,9 @@ class StatementQueue {
     return answer;
   }
 
+  /// Queues a statement that only reads, also outside a transaction.
+  Answer read_later(Statement statement) { return append(std::move(statement)); }
+
   Result<Rows> await_answer(const Answer& answer) {
     if (!answer->has_value()) send_queued(Reason::flush);
     return std::move(**answer);
