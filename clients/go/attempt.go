@@ -31,6 +31,8 @@ type Attempt struct {
 	Properties map[string]string
 	// Name and Queue are those of the job. They are empty for a message.
 	Name, Queue string
+	// Store is the job's store. It is zero unless the configuration has [stores].
+	Store Store
 
 	run       *frame
 	worker    *Worker
@@ -60,7 +62,7 @@ func attemptOf(run *frame, receiver updateReceiver) *Attempt {
 		Event:  Event{event.ID, event.Type, aggregate, event.ContentType, event.Headers, body},
 		Number: run.Attempt, IsLast: run.LastAttempt, JobID: run.DeliveryID, Checkpoint: run.Checkpoint,
 		Topic: event.Topic, Properties: event.Properties, Name: run.Job, Queue: run.Queue,
-		run: run, session: receiver,
+		Store: run.Store, run: run, session: receiver,
 	}
 }
 

@@ -37,6 +37,7 @@ type frame struct {
 	KeepErrors  *bool  `json:"keep_errors"`
 	Place       int64  `json:"place"`
 	Share       bool   `json:"share"`
+	Store       Store  `json:"store"`
 	Receipt     *struct {
 		Consumer    string `json:"consumer"`
 		Source      string `json:"source"`
@@ -60,6 +61,7 @@ type frame struct {
 	CancelRequested bool     `json:"cancel_requested"`
 	Error           string   `json:"error"`
 	Features        []string `json:"features"`
+	Stores          string   `json:"stores"`
 }
 
 // outgoing has the fields of all frames that a handler sends.
@@ -82,6 +84,7 @@ type outgoing struct {
 	Result      string     `json:"result,omitempty"`
 
 	IDs              []int64        `json:"ids,omitempty"`
+	Stores           bool           `json:"stores,omitempty"`
 	Starts           bool           `json:"starts,omitempty"`
 	QueueConcurrency map[string]int `json:"queue_concurrency,omitempty"`
 	Schedules        []*scheduleRow `json:"schedules,omitempty"`

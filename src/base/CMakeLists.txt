@@ -17,6 +17,7 @@ postrider_library(base
     http_url.hpp http_url.cpp
     id_table.hpp
     ids.cpp
+    keyed_calls.hpp keyed_calls.cpp
     mutex.hpp
     percent_encoding.hpp
     random.cpp

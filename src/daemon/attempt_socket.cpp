@@ -71,17 +71,23 @@ std::string attempt_line(const AttemptMessage& message) {
   return message.dump(-1, ' ', false, AttemptMessage::error_handler_t::replace) + "\n";
 }
 
-std::string encode_attempt_update(const AttemptUpdate& update) {
+std::string encode_attempt_update(const AttemptUpdate& update, std::string_view store) {
   AttemptMessage message{{"delivery", update.delivery_id.value().to_string()},
                          {"dispatch", update.dispatch_id.value().to_string()},
                          {"checkpoint", update.checkpoint.has_value()}};
+  if (!store.empty()) message["store"] = store;
   if (update.extend) message["extend_ms"] = update.extend->count();
   if (update.percent) message["percent"] = *update.percent;
   if (update.note) message["note"] = *update.note;
   return attempt_line(message) + update.checkpoint.value_or("");
 }
 
-std::optional<AttemptUpdate> decode_attempt_update(std::string_view request) try {
+struct AttemptRequest {
+  AttemptUpdate update;
+  std::string store;
+};
+
+std::optional<AttemptRequest> decode_attempt_update(std::string_view request) try {
   const auto line = request.substr(0, request.find('\n'));
   const auto message = AttemptMessage::parse(line);
   const auto delivery = Uuid::parse(message.at("delivery").get<std::string>());
@@ -96,7 +102,7 @@ std::optional<AttemptUpdate> decode_attempt_update(std::string_view request) try
   if (message.contains("percent")) update.percent = message.at("percent").get<int>();
   if (message.contains("note")) update.note = message.at("note").get<std::string>();
   if (message.at("checkpoint").get<bool>()) update.checkpoint = request.substr(line.size() + 1);
-  return update;
+  return AttemptRequest{std::move(update), message.value("store", "")};
 } catch (const AttemptMessage::exception&) {
   return std::nullopt;
 }
@@ -167,9 +173,10 @@ void AttemptServer::stop() {
   bell_.ring();
   if (thread_.joinable()) thread_.join();
   if (echo_thread_.joinable()) echo_thread_.join();
+  updates_.close();
 }
 
-void AttemptServer::answer_one(AttemptDesk& desk) const {
+void AttemptServer::answer_one(AttemptDesk& desk) {
   std::string request(max_attempt_message_bytes, '\0');
   AbstractAddress sender;
   const auto size = ::recvfrom(socket_.get(), request.data(), request.size(), MSG_DONTWAIT,
@@ -177,21 +184,24 @@ void AttemptServer::answer_one(AttemptDesk& desk) const {
   if (size < 0) return;
   request.resize(static_cast<std::size_t>(size));
   if (!request.starts_with(token_)) return;
-  const auto update = decode_attempt_update(std::string_view(request).substr(token_.size()));
-  if (!update) return;
-  const auto answer = encode_attempt_state(desk.touch(*update));
-  ::sendto(socket_.get(), answer.data(), answer.size(), MSG_DONTWAIT | MSG_NOSIGNAL, sender.get(),
-           sender.size);
+  auto asked = decode_attempt_update(std::string_view(request).substr(token_.size()));
+  if (!asked) return;
+  updates_.post(asked->store, [this, &desk, sender, update = std::move(asked->update)]() mutable {
+    const auto answer = encode_attempt_state(desk.touch(std::move(update)));
+    ::sendto(socket_.get(), answer.data(), answer.size(), MSG_DONTWAIT | MSG_NOSIGNAL, sender.get(),
+             sender.size);
+  });
 }
 
 std::optional<Result<AttemptState>> ask_worker(std::string_view address,
-                                               const AttemptUpdate& update) {
+                                               const AttemptUpdate& update,
+                                               std::string_view store) {
   const auto colon = address.find(':');
   if (colon == std::string_view::npos) return std::nullopt;
   const auto name = address.substr(0, colon);
   const auto own = connected_datagram_socket(name);
   if (!own) return std::nullopt;
-  auto message = std::string(address.substr(colon + 1)) + encode_attempt_update(update);
+  auto message = std::string(address.substr(colon + 1)) + encode_attempt_update(update, store);
   if (message.size() > max_attempt_message_bytes) {
     return Result<AttemptState>(Error{
         ErrorCode::limit_exceeded, Disposition::reject,

@@ -18,6 +18,7 @@
 
 #include "base/bell.hpp"
 #include "base/descriptor.hpp"
+#include "base/keyed_calls.hpp"
 
 namespace postrider::cli {
 
@@ -34,14 +35,14 @@ class AttemptServer {
 
   /// The socket's name and the token. Empty if the system has refused the socket.
   [[nodiscard]] std::string address() const;
-  /// Answers requests in a thread. Ownership: borrows `desk` until `stop`.
+  /// Answers requests in the background. Ownership: borrows `desk` until `stop`.
   void start(AttemptDesk& desk);
-  /// Waits for the request that is being answered. Idempotent.
+  /// Waits for the requests that are being answered. Idempotent.
   void stop();
 
  private:
   void serve(const Descriptor& socket, const std::function<void()>& answer) const;
-  void answer_one(AttemptDesk& desk) const;
+  void answer_one(AttemptDesk& desk);
   void echo_one() const;
 
   const std::string name_;
@@ -52,11 +53,13 @@ class AttemptServer {
   std::atomic<bool> stopping_ = false;
   std::thread thread_;
   std::thread echo_thread_;
+  KeyedCalls updates_;  // by store, so that one which hangs delays no other
 };
 
 /// Sends `update` to the worker at `address` and waits for the answer. Returns nothing if that
 /// worker is frozen or cannot be reached, for example from another network namespace.
 [[nodiscard]] std::optional<Result<AttemptState>> ask_worker(std::string_view address,
-                                                             const AttemptUpdate& update);
+                                                             const AttemptUpdate& update,
+                                                             std::string_view store = {});
 
 }  // namespace postrider::cli

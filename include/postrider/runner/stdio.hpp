@@ -54,6 +54,12 @@ struct StdioOptions {
   bool keep_errors = true;
   /// Called before `request_shutdown` if the handler stops because it has had no work.
   std::function<void()> on_idle = {};
+
+  /// The tasks come from many stores, so a handler is refused unless its `hello` says that it keeps
+  /// them apart.
+  bool needs_stores = false;
+  /// With `needs_stores`: all stores have one URL, so a handler may reach them through one pool.
+  bool stores_share_database = false;
 };
 
 /// Starts or connects to the handler, and waits for its `hello` or for a shutdown.

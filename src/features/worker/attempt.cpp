@@ -71,7 +71,7 @@ std::optional<Result<AttemptState>> touch_through_worker(const AttemptUpdate& up
                                                          const DatabaseOptions& database) {
   const auto address = environment(attempt_socket_variable);
   if (!address || !database.config.empty() || !database.store.empty()) return std::nullopt;
-  return ask_worker(*address, update);
+  return ask_worker(*address, update, environment("POSTRIDER_STORE_NAME").value_or(""));
 }
 
 ExitCode touch(std::string_view command, const AttemptUpdate& update,

@@ -57,6 +57,11 @@ std::vector<std::string> environment_of(const Task& task) {
                                            "POSTRIDER_SOURCE=" + receipt->source,
                                            "POSTRIDER_CONTENT_HASH=" + receipt->content_hash});
   }
+  if (const auto& store = task.store) {
+    environment.insert(environment.end(), {"POSTRIDER_STORE_NAME=" + store->name,
+                                           "POSTRIDER_STORE_SCHEMA=" + store->schema,
+                                           "POSTRIDER_STORE_PREFIX=" + store->prefix});
+  }
   return environment;
 }
 
@@ -179,8 +184,10 @@ class ExecRunner final : public JobRunner {
     }
     request.command.arguments = options_.command;
     request.command.environment = environment_of(task);
-    request.command.environment.insert(request.command.environment.end(), environment_.begin(),
-                                       environment_.end());
+    for (const auto& variable : environment_) {
+      if (!task.store || !variable.starts_with("POSTRIDER_STORE_NAME="))
+        request.command.environment.push_back(variable);
+    }
     request.command.limits = limits_;
     request.command.inherit_output = options_.output == ExecOutput::inherit;
     request.input = std::move(line);

@@ -91,6 +91,11 @@ class HttpRunner final : public JobRunner {
     request.add_header("Postrider-Event-Id", field_value(event_id_text(task)));
     request.add_header("Postrider-Dispatch-Id", task.dispatch_id.value().to_string());
     request.add_header("Postrider-Last-Attempt", task.job.last_attempt() ? "true" : "false");
+    if (const auto& store = task.store) {
+      request.add_header("Postrider-Store-Name", field_value(store->name));
+      request.add_header("Postrider-Store-Schema", field_value(store->schema));
+      request.add_header("Postrider-Store-Prefix", field_value(store->prefix));
+    }
     if (const auto& receipt = task.receipt) {
       request.add_header("Postrider-Consumer", field_value(receipt->consumer));
       request.add_header("Postrider-Source", field_value(receipt->source));

@@ -202,6 +202,12 @@ std::string encode_frame(const Task& task) {
   out.text(task.malformed);
   out.number(task.event ? 1 : 0);
   if (task.event) write_event(out, *task.event);
+  out.number(task.store ? 1 : 0);
+  if (task.store) {
+    out.text(task.store->name);
+    out.text(task.store->schema);
+    out.text(task.store->prefix);
+  }
   return std::move(out).frame();
 }
 
@@ -213,6 +219,8 @@ Task read_task(Reader& in) {
   task.until_timeout = in.duration();
   task.malformed = in.text();
   if (in.flag()) task.event = std::make_shared<const Event>(read_event(in));
+  if (in.flag())  // Braces evaluate from left to right.
+    task.store = std::make_shared<const TaskStore>(TaskStore{in.text(), in.text(), in.text()});
   return task;
 }
 

@@ -123,10 +123,19 @@ void Conversation::on(const Hello& frame) {
   if (phase_ != Phase::awaiting_hello) return on(Malformed{"Send hello only once."});
   if (frame.protocol != protocol_version) {
     phase_ = Phase::refused;
+    refusal_ = "The handler speaks another version of the protocol. Update the older side.";
     return complain("unsupported_protocol",
                     fmt::format("The handler speaks protocol {}, and this postrider speaks {}. Use "
                                 "a client and a postrider of the same release.",
                                 frame.protocol, protocol_version));
+  }
+  if (options_.needs_stores && !frame.keeps_stores_apart) {
+    phase_ = Phase::refused;
+    refusal_ =
+        "The configuration has many [stores], but the handler's hello lacks \"stores\":true, so it "
+        "could write one store's work into another. Upgrade its client, or choose one store with "
+        "--store NAME or POSTRIDER_STORE_NAME.";
+    return complain("stores_unsupported", refusal_);
   }
   if (slots_ == 0) {
     starts_expected_ = frame.reports_starts;
@@ -136,7 +145,7 @@ void Conversation::on(const Hello& frame) {
   phase_ = Phase::ready;
   hello_ = frame;
   if (options_.declare_schedules) options_.declare_schedules(frame.schedules);
-  outgoing_ += ready_frame(slots_);
+  outgoing_ += ready_frame(slots_, options_);
   for (auto& task : std::exchange(waiting_, {}))
     start(std::move(task));
 }
@@ -168,7 +177,8 @@ void Conversation::on(const Update& frame) {
   auto change = *frame.change;
   change.delivery_id = attempt->second.task.job.delivery_id;
   change.dispatch_id = attempt->second.task.dispatch_id;
-  effects_.updates.push_back({frame.id, std::move(change)});
+  const auto& store = attempt->second.task.store;
+  effects_.updates.push_back({frame.id, std::move(change), store ? store->name : std::string()});
 }
 
 void Conversation::on(const Starts& frame) {
@@ -207,6 +217,7 @@ void Conversation::finish(Attempts::iterator attempt, AttemptEnd end) {
 
 void Conversation::log_exception(const Task& task, const HandlerException& exception) const {
   StdioOptions::LogFields fields;
+  if (task.store && options_.needs_stores) fields.emplace_back("store", task.store->name);
   if (task.receipt) {
     fields.emplace_back("route", task.receipt->consumer);
     fields.emplace_back("event_id", task.receipt->message_id);

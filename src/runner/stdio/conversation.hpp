@@ -22,6 +22,7 @@ namespace postrider::runner::stdio {
 struct PendingUpdate {
   AttemptId id = 0;
   AttemptUpdate change;
+  std::string store;  ///< the name of the job's store, or empty
 };
 
 /// What the caller has to pass on.
@@ -42,6 +43,8 @@ class Conversation {
   explicit Conversation(const StdioOptions& options) : options_(options) {}
 
   [[nodiscard]] Phase phase() const { return phase_; }
+  /// Says why the phase is `refused`.
+  [[nodiscard]] const std::string& refusal() const { return refusal_; }
   /// Zero before the first `hello`. A restarted handler cannot change it.
   [[nodiscard]] std::size_t slots() const { return slots_; }
   /// What the current handler has said of itself.
@@ -106,6 +109,7 @@ class Conversation {
 
   const StdioOptions& options_;
   Phase phase_ = Phase::awaiting_hello;
+  std::string refusal_;
   Hello hello_;
   std::size_t slots_ = 0;
   bool starts_expected_ = false;  // because the first handler has promised them

@@ -140,6 +140,8 @@ HandlerFrame hello_of(FrameFields& fields) {
   const auto* const starts = fields.find("starts");
   hello.reports_starts = starts != nullptr && *starts == true;
   if (hello.reports_starts && !hello.answers_pings) fields.refuse("starts needs ping. Set both.");
+  const auto* const stores = fields.find("stores");
+  hello.keeps_stores_apart = stores != nullptr && *stores == true;
   hello.queue_concurrency = queue_concurrency_of(fields);
   hello.pid = fields.integer("pid").value_or(0);
   if (const auto* const schedules = fields.find("schedules")) {
@@ -266,6 +268,12 @@ void append_identity(std::string& out, const Task& task) {
   out.append(R"(","dispatch_id":")").append(task.dispatch_id.value().to_string()).append("\"");
 }
 
+void append_store(std::string& out, const TaskStore& store) {
+  out.append(R"(,"store":{"name":)").append(json_string(store.name));
+  out.append(R"(,"schema":)").append(json_string(store.schema));
+  out.append(R"(,"prefix":)").append(json_string(store.prefix)).append("}");
+}
+
 }  // namespace
 
 HandlerFrame parse_frame(std::string_view text) {
@@ -301,6 +309,7 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool k
   if (!record) return record.error();
   out.append(R"({"type":"run","id":)").append(std::to_string(id)).append(",");
   append_identity(out, task);
+  if (task.store) append_store(out, *task.store);
   out.append(R"(,"attempt":)").append(std::to_string(task.job.attempts + 1));
   out.append(R"(,"last_attempt":)").append(task.job.last_attempt() ? "true" : "false");
   out.append(R"(,"timeout_ms":)").append(std::to_string(task.until_timeout.count()));
@@ -316,11 +325,13 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool k
   return {};
 }
 
-std::string ready_frame(std::size_t concurrency) {
+std::string ready_frame(std::size_t concurrency, const StdioOptions& options) {
+  const auto* const stores = options.stores_share_database ? R"(,"stores":"one_database")"
+                                                           : R"(,"stores":"many_databases")";
   return fmt::format(
       "{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{},"
-      "\"features\":[\"starts\",\"queue_concurrency\"]}}\n",
-      protocol_version, concurrency);
+      "\"features\":[\"starts\",\"queue_concurrency\"]{}}}\n",
+      protocol_version, concurrency, options.needs_stores ? stores : "");
 }
 
 std::string cancel_frame(AttemptId id) {

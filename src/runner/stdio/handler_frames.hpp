@@ -15,6 +15,7 @@
 #include <postrider/job.hpp>
 #include <postrider/job_store_values.hpp>
 #include <postrider/result.hpp>
+#include <postrider/runner/stdio.hpp>
 
 namespace postrider::runner::stdio {
 
@@ -31,6 +32,7 @@ struct Hello {
   std::string schedules;  ///< as JSON, or empty
   bool reports_starts = false;
   std::map<std::string, std::size_t> queue_concurrency = {};
+  bool keeps_stores_apart = false;
 };
 struct HandlerException {
   std::string type;
@@ -64,7 +66,7 @@ using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Start
 /// Errors: `invalid_argument` if JSON cannot hold the task. `out` is then unchanged.
 Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors = true,
                         AttemptId place = 0);
-[[nodiscard]] std::string ready_frame(std::size_t concurrency);
+[[nodiscard]] std::string ready_frame(std::size_t concurrency, const StdioOptions& options);
 [[nodiscard]] std::string cancel_frame(AttemptId id);
 [[nodiscard]] std::string recall_frame(AttemptId id);
 [[nodiscard]] std::string state_frame(AttemptId id, const Result<AttemptState>& state);

@@ -1,5 +1,5 @@
 // One thread owns the handler process and its pipes, and moves all frames that are ready in one
-// read and one write. A second thread takes updates to the database, so that they delay no result.
+// read and one write. Other threads take updates to the databases, so that they delay no result.
 
 #include <poll.h>
 
@@ -8,7 +8,6 @@
 #include <atomic>
 #include <chrono>
 #include <csignal>
-#include <deque>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -19,6 +18,7 @@
 
 #include "base/bell.hpp"
 #include "base/bounded_queue.hpp"
+#include "base/keyed_calls.hpp"
 #include "base/mutex.hpp"
 #include "base/sigpipe_guard.hpp"
 #include "runner/common/handler_process.hpp"
@@ -66,7 +66,6 @@ class StdioRunner final : public JobRunner {
   StdioRunner(StdioOptions options, AttemptDesk& desk) : options_(std::move(options)), desk_(desk) {
     if (!options_.command.empty()) guard_.emplace(1);
     pipes_ = std::thread([this] { serve_pipes(); });
-    updater_ = std::thread([this] { serve_updates(); });
   }
   ~StdioRunner() override { close(); }
   StdioRunner(const StdioRunner&) = delete;
@@ -119,12 +118,7 @@ class StdioRunner final : public JobRunner {
     if (!pipes_.joinable()) return;
     request([](Requests& all) { all.close = true; });
     pipes_.join();
-    {
-      const MutexLock lock(mutex_);
-      closed_ = true;
-    }
-    changed_.notify_all();
-    updater_.join();
+    updates_.close();
   }
 
  private:
@@ -150,21 +144,11 @@ class StdioRunner final : public JobRunner {
     return options_.shutting_down && options_.shutting_down();
   }
 
-  void serve_updates() {
-    while (auto update = next_update()) {
-      UpdateAnswer answer{update->id, desk_.touch(std::move(update->change))};
+  void store_update(PendingUpdate update) {
+    updates_.post(update.store, [this, id = update.id, change = std::move(update.change)] {
+      UpdateAnswer answer{id, desk_.touch(change)};
       request([&](Requests& all) { all.answers.push_back(std::move(answer)); });
-    }
-  }
-
-  std::optional<PendingUpdate> next_update() {
-    const MutexLock lock(mutex_);
-    while (updates_.empty() && !closed_)
-      changed_.wait(mutex_);
-    if (closed_) return std::nullopt;
-    auto update = std::move(updates_.front());
-    updates_.pop_front();
-    return update;
+    });
   }
 
   // The rest runs on the thread that owns the pipes.
@@ -229,8 +213,7 @@ class StdioRunner final : public JobRunner {
 
   void check_link() {
     using enum Conversation::Phase;
-    if (conversation_.phase() == refused)
-      return end_link("The handler speaks another version of the protocol. Update the older side.");
+    if (conversation_.phase() == refused) return end_link(conversation_.refusal());
     if (conversation_.phase() == ready && hello_by_) {
       hello_by_.reset();
       slots_ = conversation_.slots();
@@ -359,11 +342,8 @@ class StdioRunner final : public JobRunner {
     // The stop comes first, so that no job is fetched for a slot that these reports free.
     if (effects.stop) request_shutdown();
     reports_.push(std::move(effects.reports));
-    if (!effects.updates.empty()) {
-      const MutexLock lock(mutex_);
-      std::ranges::move(effects.updates, std::back_inserter(updates_));
-      changed_.notify_all();
-    }
+    for (auto& update : effects.updates)
+      store_update(std::move(update));
     if (parent_gone_ && conversation_.slots() > 0) request_shutdown();
   }
 
@@ -383,10 +363,8 @@ class StdioRunner final : public JobRunner {
   Condition changed_;
   Requests requests_ POSTRIDER_GUARDED_BY(mutex_);
   bool bell_rung_ POSTRIDER_GUARDED_BY(mutex_) = false;
-  std::deque<PendingUpdate> updates_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Result<void>> greeting_ POSTRIDER_GUARDED_BY(mutex_);
   Hello first_hello_ POSTRIDER_GUARDED_BY(mutex_);
-  bool closed_ POSTRIDER_GUARDED_BY(mutex_) = false;
 
   // These belong to the thread that owns the pipes.
   Conversation conversation_{options_};
@@ -407,7 +385,7 @@ class StdioRunner final : public JobRunner {
 
   Mutex close_mutex_;
   std::thread pipes_;
-  std::thread updater_;
+  KeyedCalls updates_;  // by store, so that one which hangs delays no other
 };
 
 }  // namespace

@@ -36,6 +36,8 @@ TEST_F(ExecRunner, the_event_stands_on_standard_input_as_file_destinations_write
 TEST_F(ExecRunner, ids_and_the_last_attempt_stand_in_the_environment) {
   auto with_checkpoint = task(1);
   with_checkpoint.checkpoint = "page 7\nof 9";
+  with_checkpoint.store =
+      std::make_shared<const TaskStore>(TaskStore{"acme", "tenant_acme", "app_"});
   with_checkpoint.job.retry_delays = {milliseconds(1)};
   auto& runner = use("env | grep ^POSTRIDER_ | grep -v TEST | sort > $FOLDER/variables");
   runner.start(with_checkpoint);
@@ -45,6 +47,8 @@ TEST_F(ExecRunner, ids_and_the_last_attempt_stand_in_the_environment) {
   EXPECT_THAT(variables, HasSubstr("POSTRIDER_QUEUE=shipping\n"));
   EXPECT_THAT(variables, HasSubstr("POSTRIDER_LAST_ATTEMPT=false\n"));
   EXPECT_THAT(variables, HasSubstr("POSTRIDER_CHECKPOINT=page 7\n"));
+  EXPECT_THAT(variables, HasSubstr("POSTRIDER_STORE_NAME=acme\nPOSTRIDER_STORE_PREFIX=app_\n"
+                                   "POSTRIDER_STORE_SCHEMA=tenant_acme\n"));
   const auto& job = with_checkpoint.job;
   for (const auto& line :
        {"POSTRIDER_DELIVERY_ID=" + job.delivery_id.value().to_string(),

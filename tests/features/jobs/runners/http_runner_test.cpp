@@ -49,7 +49,8 @@ TEST(HttpRunner, posts_the_event_with_the_ids_as_headers) {
   options.headers = {{"Authorization", "Bearer canary"}};
   ASSERT_THAT(validate(options), IsEmpty());
   const auto runner = make_http_runner(options);
-  const auto sent = task(1);
+  auto sent = task(1);
+  sent.store = std::make_shared<const TaskStore>(TaskStore{"acme", "tenant_acme", "app_"});
   runner->start(sent);
   EXPECT_EQ(words_of(next_report(*runner).end), "done");
 
@@ -64,7 +65,9 @@ TEST(HttpRunner, posts_the_event_with_the_ids_as_headers) {
         "Postrider-Delivery-Id: " + delivery,
         "Postrider-Event-Id: " + sent.job.event_id.value().to_string(),
         "Postrider-Dispatch-Id: " + sent.dispatch_id.value().to_string(),
-        std::string("Postrider-Last-Attempt: true")}) {
+        std::string("Postrider-Store-Name: acme"),
+        std::string("Postrider-Store-Schema: tenant_acme"),
+        std::string("Postrider-Store-Prefix: app_"), std::string("Postrider-Last-Attempt: true")}) {
     EXPECT_THAT(request, HasSubstr("\r\n" + header + "\r\n"));
   }
 }

@@ -42,6 +42,7 @@ Task whole_task() {
   task.dispatch_id = DispatchId(uuid(3));
   task.checkpoint = std::string("\0c", 2);
   task.until_timeout = 30s;
+  task.store = std::make_shared<const TaskStore>(TaskStore{"acme", "tenant_acme", "app_"});
   task.event = std::make_shared<const Event>(std::move(event));
   return task;
 }
@@ -66,6 +67,10 @@ TEST(ProcessFrames, A_task_arrives_as_it_was_sent) {
   const auto frame = through_socket(encode(FrameToChild(sent)), decode_to_child);
   ASSERT_TRUE(frame);
   const auto& task = std::get<Task>(*frame);
+  ASSERT_TRUE(task.store);
+  EXPECT_EQ(task.store->name, "acme");
+  EXPECT_EQ(task.store->schema, "tenant_acme");
+  EXPECT_EQ(task.store->prefix, "app_");
   EXPECT_EQ(task.job.delivery_id, sent.job.delivery_id);
   EXPECT_EQ(task.job.event_id, sent.job.event_id);
   EXPECT_EQ(task.job.event_seq, sent.job.event_seq);

@@ -111,6 +111,51 @@ TEST_F(StdioRunnerTest, A_handler_that_crashed_or_was_killed_is_started_again) {
   EXPECT_THAT(results_of(1), ElementsAre(Pair("done", 1)));
 }
 
+TEST_F(StdioRunnerTest, A_handler_that_does_not_keep_stores_apart_is_refused_for_many_stores) {
+  StdioOptions options;
+  options.command = {"/bin/sh", "-c",
+                     R"(printf '\036{"type":"hello","protocol":1}\n'; read -r end)"};
+  options.needs_stores = true;
+  const auto made = make_stdio_runner(std::move(options), desk_);
+  ASSERT_FALSE(made);
+  EXPECT_EQ(made.error().code, ErrorCode::config_invalid);
+  EXPECT_THAT(made.error().message, ::testing::HasSubstr("POSTRIDER_STORE_NAME"));
+}
+
+TEST_F(StdioRunnerTest, An_update_that_hangs_in_one_store_delays_none_of_another) {
+  struct HangingDesk final : AttemptDesk {
+    std::promise<void> released;
+    Result<AttemptState> touch(AttemptUpdate update) override {
+      if (update.dispatch_id == dispatch(1)) released.get_future().wait();
+      return AttemptState{};
+    }
+  } desk;
+  StdioOptions options;
+  options.command = {"/bin/sh", "-c", R"(
+      printf '\036{"type":"hello","protocol":1,"stores":true}\n'
+      read -r ready && read -r first && read -r second
+      case $ready$second in
+        *'"stores":"many_databases"'*'"store":{"name":"s2","schema":"","prefix":"p_"}'*) ;;
+        *) exit 1
+      esac
+      printf '\036{"type":"update","id":%d}\n\036{"type":"result","id":%d,"outcome":"done"}\n' \
+        1 1 2 2
+      cat > /dev/null)"};
+  options.needs_stores = true;
+  const auto runner = make_stdio_runner(std::move(options), desk).value();
+  for (const int number : {1, 2}) {
+    auto attempt = task(number);
+    attempt.store =
+        std::make_shared<const TaskStore>(TaskStore{number == 1 ? "s1" : "s2", "", "p_"});
+    runner->start(std::move(attempt));
+  }
+  const auto early = runner->poll(Deadline::after(report_patience));
+  desk.released.set_value();
+  ASSERT_THAT(early, SizeIs(1));
+  EXPECT_EQ(early[0].dispatch_id, dispatch(2));
+  EXPECT_EQ(words_of(next_report(*runner).end), "done");
+}
+
 // Otherwise the worker would fetch another job for the slot that the result frees.
 TEST_F(StdioRunnerTest, A_stop_is_passed_on_before_the_result_that_follows_it) {
   std::promise<std::size_t> earlier_reports;
