@@ -31,7 +31,7 @@ type Attempt struct {
 	Properties map[string]string
 	// Name and Queue are those of the job. They are empty for a message.
 	Name, Queue string
-	// Store is the job's store. It is zero unless the configuration has [stores].
+	// Store is the job's store. It is zero unless the configuration has many.
 	Store Store
 
 	run       *frame
@@ -43,6 +43,9 @@ type Attempt struct {
 	oneUpdate sync.Mutex
 	state     chan *frame // receives the answer to the update in flight; guarded by session.mutex
 	start     startState
+	// layout and keepsTables are those of the storeScope.
+	layout      string
+	keepsTables bool
 	// isRecallable is true if none of the job's own code runs before its first transaction.
 	isRecallable, hasTransacted atomic.Bool
 }

@@ -31,6 +31,11 @@ type verdict struct {
 func (c *Client[Tx]) SagaStep(kind StepKind,
 	handler func(ctx context.Context, tx Tx, command *Attempt) (any, error)) Handler {
 	return func(ctx context.Context, command *Attempt) error {
+		ctx = command.inStore(ctx)
+		c, err := c.ofJob(ctx, command)
+		if err != nil {
+			return err
+		}
 		return c.inWatchedTransaction(ctx, command, func(tx Tx, watch *outageWatch) error {
 			return c.Answer(ctx, tx, &command.Event, kind, func() (payload any, err error) {
 				watch.hasCalledHandler = true

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
@@ -47,6 +48,7 @@ type NewEvent struct {
 // It is safe for concurrent use once its fields are set.
 type Client[Tx any] struct {
 	// Schema and Prefix say where the tables are, if not in the default schema without a prefix.
+	// Unless they name other tables, the client follows the store of its context.
 	Schema, Prefix string
 	// Inject adds the trace context of ctx to the headers of whatever is written.
 	Inject func(ctx context.Context, headers map[string]string)
@@ -60,12 +62,18 @@ type Client[Tx any] struct {
 	functions *emitFunctions
 	// marksReceipts is true if the last receipt could be updated, so that the next is inserted with its mark.
 	marksReceipts *atomic.Bool
+
+	// choose and chosen are set by NewClientPerStore. The clients in chosen have the name of their store.
+	choose    func(Store) (Driver[Tx], error)
+	chosen    *sync.Map
+	store     string
+	isChecked *atomic.Bool
 }
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}, functions: &emitFunctions{},
-		marksReceipts: &atomic.Bool{}}
+	return &Client[Tx]{driver: driver, slots: &slots{held: map[string]int{}}, groups: &groupLine[Tx]{},
+		functions: &emitFunctions{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
 }
 
 // Driver returns the driver that NewClient was given.
@@ -149,7 +157,9 @@ func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, e
 }
 
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
-	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix, prefix: c.Prefix, functions: c.functions}
+	c, err := c.withDriver(ctx)
+	schema, prefix := c.namesIn(ctx)
+	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: prefix, prefix: prefix, functions: c.functions, err: err}
 	if c.driver.Database != nil {
 		sql.database = func() any { return c.driver.Database(tx) }
 	}
@@ -161,10 +171,10 @@ func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
 			return c.driver.Exec(ctx, tx, text, args...)
 		}
 	}
-	if c.Schema != "" {
-		sql.tables = `"` + c.Schema + `".` + c.Prefix
+	if schema != "" {
+		sql.tables = `"` + schema + `".` + prefix
 	}
-	if !tablesPattern.MatchString(c.Schema) || !tablesPattern.MatchString(c.Prefix) {
+	if !tablesPattern.MatchString(schema) || !tablesPattern.MatchString(prefix) {
 		sql.fail(invalid("Schema and Prefix may contain a-z, 0-9 and _, and must not start with a digit"))
 	}
 	return sql

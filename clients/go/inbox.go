@@ -23,8 +23,12 @@ var unfinishedHash = make([]byte, 32)
 //go:noinline
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
+		ctx = attempt.inStore(ctx)
+		c, err := c.ofJob(ctx, attempt)
+		if err != nil {
+			return err
+		}
 		own := inboxMember[Tx]{ctx, attempt, func(tx Tx) error { return handler(ctx, tx, attempt) }}
-		var err error
 		if c.mayShare(attempt) {
 			err = c.share(own)
 		} else {

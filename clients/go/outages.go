@@ -31,7 +31,11 @@ func (c *Client[Tx]) inWatchedTransaction(ctx context.Context, attempt *Attempt,
 	if !isLost {
 		return err
 	}
-	return &databaseFailure{&outcome{kind: "snooze", code: "database_failed", delay: time.Second}, firstError(failure, err)}
+	return databaseFailed(firstError(failure, err))
+}
+
+func databaseFailed(cause error) error {
+	return &databaseFailure{&outcome{kind: "snooze", code: "database_failed", delay: time.Second}, cause}
 }
 
 // mayBeOutage is false for an outcome that was chosen, and in a test's transaction.

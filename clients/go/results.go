@@ -46,7 +46,9 @@ func (w *Worker) logf(format string, values ...any) {
 }
 
 func (a *Attempt) describe() string {
-	if a.Name != "" {
+	if a.Name != "" && a.Store.Name != "" {
+		return fmt.Sprintf("Job %s %s of the store %s (attempt %d)", a.Name, a.JobID, a.Store.Name, a.Number)
+	} else if a.Name != "" {
 		return fmt.Sprintf("Job %s %s (attempt %d)", a.Name, a.JobID, a.Number)
 	}
 	return fmt.Sprintf("Message %q %q (attempt %d)", a.Type, a.ID, a.Number)

@@ -79,7 +79,15 @@ func HandleSaga[Tx, In, Out any](worker *Worker, client *Client[Tx], definition 
 		panic("postrider: HandleSaga needs a worker, a client, a function, and a definition that comes from DefineSaga")
 	}
 	h := &sagaHandler{SagaOptions: definition.options, name: definition.name, worker: worker}
+	h.connect = func(ctx context.Context, attempt *Attempt) error {
+		_, err := client.ofJob(ctx, attempt)
+		return err
+	}
 	h.transact = func(ctx context.Context, attempt *Attempt, body func(*journal) error) error {
+		client, err := client.withDriver(ctx)
+		if err != nil {
+			return err
+		}
 		return client.inTransaction(ctx, attempt, func(tx Tx) error { return body(client.journal(ctx, tx)) })
 	}
 	h.call = func(t *sagaTurn) (any, error) {
@@ -90,6 +98,10 @@ func HandleSaga[Tx, In, Out any](worker *Worker, client *Client[Tx], definition 
 			if err := validate(&input); err != nil {
 				return nil, t.misused("The saga's input is invalid.", err)
 			}
+		}
+		client, err := client.withDriver(valuesOnly{t.ctx})
+		if err != nil {
+			return nil, err
 		}
 		return function(&Saga[Tx]{ID: t.instance.id, Name: h.name, Key: t.instance.key,
 			Version: orDefault(t.instance.version, h.Version), turn: t, client: client}, input)
@@ -108,6 +120,7 @@ type sagaHandler struct {
 	SagaOptions
 	name     string
 	worker   *Worker
+	connect  func(ctx context.Context, attempt *Attempt) error
 	transact func(ctx context.Context, attempt *Attempt, body func(*journal) error) error
 	call     func(*sagaTurn) (any, error)
 }
@@ -117,6 +130,10 @@ func (h *sagaHandler) replyType() string { return "saga." + h.name + ".reply" }
 // handle runs a turn, fires a timer or stores a reply.
 func (h *sagaHandler) handle(ctx context.Context, attempt *Attempt) error {
 	attempt.isRecallable.Store(true)
+	ctx = attempt.inStore(ctx)
+	if err := h.connect(ctx, attempt); err != nil {
+		return err
+	}
 	t := newTurn(ctx, h, attempt)
 	var job sagaJob
 	switch {

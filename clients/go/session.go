@@ -99,6 +99,7 @@ type session struct {
 	wake   chan struct{} // tells the writer that unsent is not empty
 	closed chan struct{}
 	ready  atomic.Bool
+	layout string // says how the stores differ, if the worker serves many
 
 	middlewareWarning sync.Once
 
@@ -117,7 +118,7 @@ func runSession(ctx context.Context, worker *Worker, program *os.Process, input 
 	s := &session{worker: worker, values: ctx, wake: make(chan struct{}, 1),
 		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
 	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true,
-		Starts: true, QueueConcurrency: worker.QueueConcurrency, Schedules: worker.schedules}
+		Starts: true, Stores: true, QueueConcurrency: worker.QueueConcurrency, Schedules: worker.schedules}
 	if !worker.KeepProcess {
 		hello.Pid = os.Getpid()
 	}
@@ -223,6 +224,7 @@ func (s *session) dispatch(received *frame) {
 	case "run":
 		s.start(received)
 	case "ready":
+		s.layout = received.Stores
 		s.onReady(received.Features)
 	case "ping":
 		s.send(&outgoing{Type: "pong"})
@@ -280,7 +282,8 @@ func (s *session) ask(attempt *Attempt, update *outgoing) *frame {
 
 func (s *session) start(run *frame) {
 	attempt := attemptOf(run, s)
-	attempt.context = newAttemptContext(s.values, attempt)
+	attempt.layout, attempt.keepsTables = s.layout, s.layout == "" && s.worker.Schema+s.worker.Prefix != ""
+	attempt.context = newAttemptContext(attempt.inStore(s.values), attempt)
 	s.mutex.Lock()
 	s.running[run.ID] = attempt
 	s.noteStart(attempt)

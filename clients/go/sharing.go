@@ -66,7 +66,8 @@ func (l *groupLine[Tx]) join(own inboxMember[Tx]) (joined *messageGroup[Tx], lea
 // mayShare needs PostgreSQL, because elsewhere a handler could commit the receipts of messages that
 // have not run.
 func (c *Client[Tx]) mayShare(attempt *Attempt) bool {
-	return attempt.run != nil && attempt.run.Share && attempt.isRecallable.Load() && c.driver.Dialect == Postgres
+	return attempt.run != nil && attempt.run.Share && attempt.layout == "" &&
+		attempt.isRecallable.Load() && c.driver.Dialect == Postgres
 }
 
 // share runs the message together with others, or else alone.

@@ -92,9 +92,9 @@ func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt, wait 
 // transactor calls body in a transaction, and commits if it returns nil.
 type transactor[Tx any] func(ctx context.Context, body func(Tx) error) error
 
-func (c *Client[Tx]) releasingSlot(begin transactor[Tx]) transactor[Tx] {
+func (c *Client[Tx]) releasingSlot(attempt *Attempt, begin transactor[Tx]) transactor[Tx] {
 	return func(ctx context.Context, body func(Tx) error) error {
-		defer c.slots.give()
+		defer c.slots.give(attempt.storeInPool())
 		return begin(ctx, body)
 	}
 }
@@ -122,6 +122,10 @@ func (c *Client[Tx]) beginner(ctx context.Context) (begin transactor[Tx], isJoin
 // InTransaction calls body in a new transaction of the driver, and commits if it returns nil. In a
 // handler that postridertest runs in a test's transaction, it uses a savepoint of that one instead.
 func (c *Client[Tx]) InTransaction(ctx context.Context, body func(tx Tx) error) error {
+	c, err := c.connected(ctx)
+	if err != nil {
+		return err
+	}
 	begin, _ := c.beginner(ctx)
 	return begin(ctx, body)
 }
@@ -133,7 +137,7 @@ func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body f
 		if err := c.takeSlot(ctx, attempt); err != nil {
 			return err
 		}
-		begin = c.releasingSlot(begin)
+		begin = c.releasingSlot(attempt, begin)
 	}
 	attempt.hasTransacted.Store(true)
 	held := &heldProgress{holdsAll: c.driver.Dialect == SQLite && attempt.JobID != "", stopped: ctx.Err}

@@ -29,9 +29,10 @@ from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
 from ._sagas.reading import SagaFailed, SagaPage
 from ._sagas.values import SagaInfo, SendOutcome, Signal, StepFailed, StepInfo
+from ._stores import Store, current_store, per_store
 from ._worker import Worker
 
-# These functions use the tables of the default schema, without a prefix.
+# These functions use the tables of the default schema, without a prefix. In a handler, they follow its job's store.
 _default = Client()
 migrate = _default.migrate
 emit, aemit = _default.emit, _default.aemit
@@ -61,10 +62,11 @@ __all__ = [
     "EventType", "Fail", "InvalidPayload", "Job", "JobError", "JobFailed", "JobInfo", "JobPage", "JsonCodec",
     "KeyReused", "NoTransaction", "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition",
     "SagaFailed", "SagaInfo", "SagaPage", "SchemaOutdated", "SendOutcome", "Signal", "Snooze", "StepFailed", "StepInfo",
-    "TransactionEnded", "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit",
-    "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "aget_saga", "alist_jobs", "alist_sagas", "answer",
+    "Store", "TransactionEnded", "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule",
+    "aemit", "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "aget_saga", "alist_jobs", "alist_sagas", "answer",
     "areschedule_job", "aset_schedule", "asignal", "astart_saga", "atry_enqueue", "await_for_job", "await_for_saga",
-    "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection", "emit", "emit_many", "enqueue",
-    "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "list_sagas", "migrate", "reschedule_job", "saga_step",
-    "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook", "wait_for_job", "wait_for_saga",
+    "cancel_job", "cancel_saga", "claim", "current_store", "delete_schedule", "django_connection", "emit", "emit_many",
+    "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "list_sagas", "migrate", "per_store",
+    "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
+    "wait_for_job", "wait_for_saga",
 ]

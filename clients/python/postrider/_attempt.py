@@ -11,6 +11,7 @@ from ._errors import Duration, Error, milliseconds
 from ._event import UNSET_HEADER, Event, content_hash
 from ._progress import HeldProgress
 from ._statements import Receipt
+from ._stores import Scope, Store
 
 if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this module with them.
     import typing_extensions
@@ -45,6 +46,9 @@ class Attempt(Event, Generic[AttemptPayload]):
 
     if TYPE_CHECKING:
         payload: AttemptPayload
+    store: Store | None = None
+    """The job's store, if the configuration has [stores]."""
+    _scope: Scope | None = None
     _joins_transaction = False
     """True in a test, where `inbox` may use a transaction that is already open."""
     _test_connection: object = None
@@ -148,6 +152,8 @@ class Attempt(Event, Generic[AttemptPayload]):
 
     def _describe(self) -> str:
         subject = f"Job {self._run['job']} {self.job_id}" if self.job_id else f"Message {self.type!r} {self.id!r}"
+        if self.store:
+            subject += f" of the store {self.store.name}"
         return f"{subject} (attempt {self.number})"
 
 

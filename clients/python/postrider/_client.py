@@ -267,12 +267,12 @@ class Client(SagaCalls):
         connection or session: `pool.connection`, a `sessionmaker`, or `postrider.django_connection`. The
         handler's own commits and its checkpoints take effect when that transaction commits.
         """
-        return functools.partial(with_inbox, self._tables, connect, self._once, self._aonce)
+        return functools.partial(with_inbox, self._place, connect, self._once, self._aonce)
 
     def saga_step(self, connect: Connect[Tx], kind: StepKind = "action",
                   ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:
         """Decorates the handler of a saga command, so that `answer` runs it in a transaction. See `inbox`."""
-        return functools.partial(in_transaction, self._tables, connect, functools.partial(self._answer, kind=kind),
+        return functools.partial(in_transaction, self._place, connect, functools.partial(self._answer, kind=kind),
                                  functools.partial(self._aanswer, kind=kind))
 
     def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:

@@ -162,6 +162,14 @@ class DatabaseFailed(Postponed):
         super().__init__("database_failed", 1)
 
 
+class WrongStore(Postponed):
+    """A handler would write to another store than its job's, so the job waits for a corrected worker."""
+
+    def __init__(self, advice: str) -> None:
+        super().__init__("wrong_store", 15)
+        self.__cause__ = Error(advice)
+
+
 class Cancelled(Outcome):
     """Reports that the handler has stopped because `Attempt.cancelled` was set."""
 

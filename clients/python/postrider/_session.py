@@ -50,6 +50,7 @@ class Session:
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
         self.lines: dict[object, object] = {}
+        self.stores: str | None = None
         self.starts = Starts(self.send)
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
         self.pid = os.getpid()
@@ -59,7 +60,7 @@ class Session:
         """`hello` has the worker's own fields of that frame."""
         reader = asyncio.StreamReader(limit=sys.maxsize // 4)
         self.pipes = await _pipes.connect(reader, input, output)
-        self.output.insert(0, encode({"type": "hello", "protocol": 1, "ping": True, "starts": True,
+        self.output.insert(0, encode({"type": "hello", "protocol": 1, "ping": True, "starts": True, "stores": True,
                                       "pid": None if self.keep_process else self.pid, **hello}))
         self.limits_queues = bool(hello["queue_concurrency"])
         self.flush()
@@ -106,6 +107,7 @@ class Session:
             case "exit":
                 self.exit_if_busy()
             case "ready":
+                self.stores = frame.get("stores")
                 self.on_ready(frame.get("features") or [])
 
     def on_ready(self, features: list[str]) -> None:

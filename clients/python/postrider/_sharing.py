@@ -19,6 +19,7 @@ from ._drivers import SYNC, Operation, Psycopg, adapt
 from ._errors import Cancelled, Fail, NotStarted, hook_failed
 from ._event import current_event
 from ._statements import Statements, Steps
+from ._stores import Tables
 from ._transactions import in_transaction
 
 MAX_WAIT_SECONDS = 0.1
@@ -134,14 +135,14 @@ async def acall_all(leader: Attempt, tx: Any) -> None:
                 tx.expunge_all()
 
 
-def with_inbox(tables: str, connect: Callable[[], Any], run: Callable[..., None], arun: Callable[..., Awaitable[None]],
-               handler: Callable[[Attempt, Any], Any]) -> Handler:
+def with_inbox(tables: Tables, connect: Callable[[], Any], run: Callable[..., None],
+               arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any]) -> Handler:
     """Takes the arguments of `in_transaction`."""
     is_async = inspect.iscoroutinefunction(handler)
     alone: Any = in_transaction(tables, connect, run, arun, handler, is_inbox=True)
     together: Any = in_transaction(tables, connect, run, arun, acall_all if is_async else call_all, is_inbox=True)
     # A method such as `pool.connection` is a new object each time.
-    database = id(getattr(connect, "__self__", connect)), getattr(connect, "__name__", ""), tables, is_async
+    database = id(getattr(connect, "__self__", connect)), getattr(connect, "__name__", ""), tables.own, is_async
     make_event = asyncio.Event if is_async else threading.Event
 
     def line_in(lines: dict[object, Any]) -> Line:

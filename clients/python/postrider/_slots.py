@@ -14,11 +14,16 @@ from ._errors import NotStarted
 
 
 class Slots:
-    """A semaphore for threads and tasks alike. It serves them in order, and an attempt needs at most one slot."""
+    """A semaphore for threads and tasks alike. It serves them in order, and an attempt needs at most one slot.
+
+    One of many stores holds at most twice as many slots as it leaves free, plus one. If its transactions hang, the
+    other stores go on.
+    """
 
     def __init__(self, count: int) -> None:
         self._free, self._lock = count, threading.Lock()
-        self._turns: collections.deque[tuple[int, Future[None]]] = collections.deque()
+        self._turns: collections.deque[tuple[int, Future[None], str]] = collections.deque()
+        self._held: collections.Counter[str] = collections.Counter()
         self._holders: set[int] = set()
 
     def is_held_by(self, attempt: Attempt) -> bool:
@@ -27,15 +32,15 @@ class Slots:
     def ask(self, attempt: Attempt) -> Future[None] | None:
         """Takes a slot, or returns a future that completes when one has been handed over."""
         with self._lock:
-            if self._free:
-                self._free -= 1
+            if self._admits(store := _store_of(attempt)):
+                self._count(store, 1)
                 return None
             place, turn, at = attempt._run.get("id", 0), Future[None](), len(self._turns)
             if "place" in attempt._run and not attempt._has_transacted:  # It was recalled, and keeps its place.
                 self._turns = collections.deque(each for each in self._turns if not each[1].cancelled())
                 place = attempt._run["place"]
-                at = next((i for i, (other, _) in enumerate(self._turns) if other > place), len(self._turns))
-            self._turns.insert(at, (place, turn))
+                at = next((i for i, other in enumerate(self._turns) if other[0] > place), len(self._turns))
+            self._turns.insert(at, (place, turn, store))
             return turn
 
     @contextmanager
@@ -48,7 +53,7 @@ class Slots:
             yield
         except BaseException:
             if not turn.cancel():
-                self._give()
+                self._give(attempt)
             elif attempt._recall:
                 raise NotStarted from None
             raise
@@ -64,14 +69,34 @@ class Slots:
             yield
         finally:
             self._holders.discard(id(attempt))
-            self._give()
+            self._give(attempt)
 
-    def _give(self) -> None:
+    def _admits(self, store: str) -> bool:
+        return self._free > 0 and (not store or self._held[store] <= 2 * (self._free - 1))
+
+    def _count(self, store: str, taken: int) -> None:
+        self._free -= taken
+        self._held[store] += taken
+
+    def _give(self, attempt: Attempt) -> None:
         with self._lock:
-            while self._turns:
-                if (turn := self._turns.popleft()[1]).set_running_or_notify_cancel():
-                    return turn.set_result(None)
-            self._free += 1
+            self._count(_store_of(attempt), -1)
+            at = 0
+            while self._free and at < len(self._turns):
+                _, turn, store = self._turns[at]
+                if not turn.cancelled() and not self._admits(store):
+                    at += 1
+                    continue
+                del self._turns[at]
+                if turn.set_running_or_notify_cancel():
+                    self._count(store, 1)
+                    turn.set_result(None)
+
+
+def _store_of(attempt: Attempt) -> str:
+    """It is empty unless several stores share the pool."""
+    scope = attempt._scope
+    return scope.store.name if scope and scope.layout == "one_database" else ""
 
 
 @contextmanager
@@ -98,13 +123,16 @@ async def aslot(slots: Slots | None, attempt: Attempt) -> AsyncIterator[None]:
         yield
 
 
-_sqlite_turn = Slots(1)
+_sqlite_turns: dict[str, Slots] = {}
 _slots_by_pool: "weakref.WeakKeyDictionary[object, Slots]" = weakref.WeakKeyDictionary()
 
 
-def turn_of(dialect: str) -> Slots | None:
+def turn_of(dialect: str, attempt: Attempt) -> Slots | None:
     """SQLite has one writer. Handlers wait here, because its own wait ends with "database is locked" after 5 s."""
-    return _sqlite_turn if dialect == "sqlite" else None
+    if dialect != "sqlite":
+        return None
+    file = scope.store.name if (scope := attempt._scope) and scope.has_own_database else ""
+    return _sqlite_turns.get(file) or _sqlite_turns.setdefault(file, Slots(1))
 
 
 def slots_of_method(connect: object) -> Slots | None:

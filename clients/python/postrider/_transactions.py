@@ -21,10 +21,12 @@ from ._attempt import Attempt, Handler
 from ._calls import finished
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
+from ._event import current_event
 from ._inbox import can_merge
 from ._outages import OutageWatch
 from ._progress import HeldProgress
 from ._slots import aslot, slot, slots_of, slots_of_method, turn_of
+from ._stores import Tables, connect_of
 
 Tx = TypeVar("Tx")
 Connect = Callable[[], AbstractContextManager[Tx] | AbstractAsyncContextManager[Tx]]
@@ -53,7 +55,7 @@ def holding_progress(attempt: Attempt, held: HeldProgress) -> Iterator[None]:
         attempt._held = outer
 
 
-def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., None],
+def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[..., None],
                    arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any], *,
                    is_inbox: bool = False) -> Handler:
     """`run` and `arun` take the attempt, the connection, and a function that calls the handler with a connection."""
@@ -64,7 +66,12 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             return driver.rolling_back()
         return driver.transaction(attempt._joins_transaction)
 
-    def call_in_transaction(attempt: Attempt, manager: Callable[[], Any], call: Callable[[Any], object]) -> None:
+    def enter_store(attempt: Attempt, stack: ExitStack | AsyncExitStack) -> tuple[str, Callable[[], Any]]:
+        if attempt._scope:  # A decorator may have moved the handler to a thread without its context.
+            stack.callback(current_event.reset, current_event.set(attempt))
+        return tables.of_job(attempt._scope), connect_of(attempt._scope, connect)
+
+    def call_in_transaction(attempt: Attempt, manager: Any, call: Callable[[Any], object]) -> None:
         def watched(given: object) -> object:
             watch.is_in_handler = True
             result = call(given)
@@ -72,12 +79,15 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             return result
 
         with OutageWatch(attempt) as watch, ExitStack() as stack:
-            stack.enter_context(slot(slots_of_method(connect), attempt))
-            tx = stack.enter_context(unsuppressed(manager()))
-            driver = adapt(SYNC, tx, tables)
+            own_tables, own_connect = enter_store(attempt, stack)
+            stack.enter_context(slot(slots_of_method(own_connect), attempt))
+            if manager is None:
+                manager = connection_for(attempt, own_connect, SYNC)
+            tx = stack.enter_context(unsuppressed(manager))
+            driver = adapt(SYNC, tx, own_tables)
             if is_async and not isinstance(driver, Django):
                 raise TypeError(NEEDS_ASYNC_CONNECTION)
-            stack.enter_context(slot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
+            stack.enter_context(slot(turn_of(driver.dialect, attempt) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
             stack.enter_context(holding_progress(attempt, held))
             with transaction(driver, attempt), watch.begun(driver.watch()):
@@ -88,7 +98,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
                 attempt.update(**held.fields)
 
     def wrapper(attempt: Attempt) -> None:
-        call_in_transaction(attempt, lambda: connection_for(attempt, connect, SYNC), lambda tx: handler(attempt, tx))
+        call_in_transaction(attempt, None, lambda tx: handler(attempt, tx))
 
     async def call_in_django(attempt: Attempt, manager: Any) -> None:
         """Django has no asynchronous transactions. A thread holds this one, and runs the handler's queries."""
@@ -98,7 +108,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         if not _django.configured_db():
             raise TypeError(NEEDS_ASYNC_CONNECTION)
         on_loop = importlib.import_module("asgiref.sync").async_to_sync
-        await _django.in_thread(lambda: call_in_transaction(attempt, lambda: manager, on_loop(call)))
+        await _django.in_thread(lambda: call_in_transaction(attempt, manager, on_loop(call)))
 
     async def async_wrapper(attempt: Attempt) -> None:
         async def watched(given: object) -> object:
@@ -108,13 +118,14 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             return result
 
         async with AsyncExitStack() as stack:
-            await stack.enter_async_context(aslot(slots_of_method(connect), attempt))
-            if not hasattr(manager := connection_for(attempt, connect, ASYNC), "__aenter__"):
+            own_tables, own_connect = enter_store(attempt, stack)
+            await stack.enter_async_context(aslot(slots_of_method(own_connect), attempt))
+            if not hasattr(manager := connection_for(attempt, own_connect, ASYNC), "__aenter__"):
                 return await call_in_django(attempt, manager)
             watch = stack.enter_context(OutageWatch(attempt))
             tx = await stack.enter_async_context(aunsuppressed(manager))
-            driver = adapt(ASYNC, tx, tables)
-            await stack.enter_async_context(aslot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
+            driver = adapt(ASYNC, tx, own_tables)
+            await stack.enter_async_context(aslot(turn_of(driver.dialect, attempt) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
             stack.enter_context(holding_progress(attempt, held))
             async with transaction(driver, attempt):

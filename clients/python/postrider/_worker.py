@@ -20,6 +20,7 @@ from ._sagas.api import SagaDecorator, SagaDefinition
 from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
+from ._stores import Scope, Store
 from ._transactions import Connect, Tx, is_transactional
 from ._writer import Writer
 
@@ -230,9 +231,13 @@ class Worker:
 
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
         attempt, handler = Attempt(run, session), self._find(run)
+        if store := run.get("store"):
+            attempt.store = Store(store["name"], store["schema"], store["prefix"])
+            if session.stores or not any(self._names):  # Otherwise the application has named its one store's tables.
+                attempt._scope = Scope(attempt.store, session.stores)
         if is_transactional(handler):
             attempt._is_recallable = True
-            if run.get("share") and self._may_share():
+            if run.get("share") and not session.stores and self._may_share():
                 attempt._lines = session.lines
         return attempt, None if handler is None else self._pipeline.around(handler)
 

@@ -16,6 +16,7 @@ from ._job_writes import Enqueued
 from ._jobs import Job, event_of, new_job, options_of
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
 from ._statements import Due, Key, NewJob, Steps, check_names
+from ._stores import Tables, current_scope
 from ._values import encode
 
 MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
@@ -62,7 +63,11 @@ class Writer:
         if not all(re.fullmatch(r"([a-z_][a-z0-9_]*)?", name) for name in (schema, prefix)):
             raise ValueError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.")
         self.schema, self.prefix, self._inject = schema, prefix, inject
-        self._tables = f'"{schema}".{prefix}' if schema else prefix
+        self._place = Tables(schema, prefix)
+
+    @property
+    def _tables(self) -> str:
+        return self._place.within(current_scope())
 
     def _trace(self, cause: Event | None) -> dict[str, str]:
         headers = trace_headers(cause)

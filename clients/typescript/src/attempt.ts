@@ -5,6 +5,7 @@ import { PostriderError } from "./errors.js";
 import { contentHash, Event } from "./event.js";
 import type { HeldProgress, Update } from "./progress.js";
 import type { Receipt } from "./statements.js";
+import type { Scope, Store } from "./stores.js";
 
 const MAX_CHECKPOINT_BYTES = 64 * 1024;
 
@@ -21,6 +22,7 @@ export interface RunFrame {
   keep_errors?: boolean;
   place?: number;
   share?: boolean;
+  store?: Store | null;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
   event: {
     id: string;
@@ -62,6 +64,10 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly jobId: string | undefined;
   /** What an earlier attempt has saved with {@link update}. */
   readonly checkpoint: string | undefined;
+  /** The job's store, if the configuration has [stores]. */
+  readonly store?: Store | undefined;
+  /** @internal */
+  scope: Scope | undefined;
   /** @internal False if a saga must not store the errors of its steps. */
   readonly keepsErrors: boolean;
   /** @internal */
@@ -102,6 +108,7 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     this.isLast = run.last_attempt;
     this.keepsErrors = run.keep_errors !== false;
     this.mayShare = run.share === true;
+    this.store = run.store ?? undefined;
     this.job = run.job;
     this.queue = run.queue;
     this.jobId = run.delivery_id ?? undefined;
@@ -178,7 +185,7 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     const { job } = this.#run;
     const quoted = JSON.stringify;
     const subject = job ? `Job ${job} ${this.jobId}` : `Message ${quoted(this.type)} ${quoted(this.id)}`;
-    return `${subject} (attempt ${this.number})`;
+    return `${subject}${this.store ? ` of the store ${this.store.name}` : ""} (attempt ${this.number})`;
   }
 
   /** @internal */

@@ -37,9 +37,10 @@ import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "
 import { callAll, Line, type Member } from "./sharing.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
-import { type Dialect, drive, type Flow, type Steps, wait } from "./steps.js";
+import { drive, type Flow, type Steps, wait } from "./steps.js";
+import { PerStore, scopeOf, tablesWithin } from "./stores.js";
 import { warnOfLostSuccessor } from "./successors.js";
-import { type Database, type Merging, type Proof, Transactions } from "./transactions.js";
+import { type Database, type Merging, type Proof, type TransactionOf, Transactions } from "./transactions.js";
 import {
   type AnyEventType, type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS,
   type EventBatchOptions, type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf,
@@ -70,10 +71,12 @@ export interface WaitOptions {
 
 export type TransactionalHandler<Payload, Tx> = (attempt: Attempt<Payload>, tx: Tx) => unknown;
 
+type Source<Tx> = Database<Tx> | Orm<Tx> | PerStore<Database<Tx> | Orm<Tx>>;
+
 /** Writes to Postrider's tables in transactions that the application has opened. */
 export class Client {
   readonly #options: ClientOptions;
-  readonly #tables: string;
+  readonly #names: Names;
   readonly #transactions: Transactions;
   readonly #lines = new WeakMap<object, Line>();
 
@@ -84,9 +87,9 @@ export class Client {
       throw new RangeError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
     }
     if (!within(options.maxTransactions ?? 1, 1, Infinity)) throw new RangeError("maxTransactions must be 1 or more.");
-    this.#transactions = new Transactions(options.maxTransactions);
+    this.#names = { schema, prefix };
+    this.#transactions = new Transactions(options.maxTransactions, this.#names);
     this.#options = options;
-    this.#tables = schema ? `"${schema}".${prefix}` : prefix;
   }
 
   /** Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db". */
@@ -265,21 +268,21 @@ export class Client {
   startSaga<Tx extends Transaction>(
     tx: Tx, name: string, key: SagaKey, input?: unknown, options?: StartOptions): Result<Tx, string>;
   startSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, input?: unknown, options: StartOptions = {}) {
-    return this.run(tx, ({ dialect }) => startSaga(this.journal(dialect), saga, key, input, options));
+    return this.run(tx, (sql) => startSaga(this.journal(sql), saga, key, input, options));
   }
 
   /** Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start. */
   signal<Tx extends Transaction>(
     tx: Tx, saga: AnySaga, key: SagaKey, name: string, value: unknown = true, options: SignalOptions = {},
   ): Result<Tx, SendOutcome> {
-    return this.run(tx, ({ dialect }) => sendSignal(this.journal(dialect), saga, key, name, value, options));
+    return this.run(tx, (sql) => sendSignal(this.journal(sql), saga, key, name, value, options));
   }
 
   /** Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished. */
   cancelSaga<Tx extends Transaction>(
     tx: Tx, saga: AnySaga, key: SagaKey, options: SendOptions = {},
   ): Result<Tx, SendOutcome> {
-    return this.run(tx, ({ dialect }) => cancelSaga(this.journal(dialect), saga, key, options));
+    return this.run(tx, (sql) => cancelSaga(this.journal(sql), saga, key, options));
   }
 
   /** Returns undefined for a saga that has not started or is purged. It needs no transaction, and also takes a pool. */
@@ -287,12 +290,12 @@ export class Client {
     db: Db, saga: SagaDefinition<never, Output>, key: SagaKey): Result<Db, SagaInfo<Stored<Output>> | undefined>;
   getSaga<Db extends Transaction>(db: Db, name: string, key: SagaKey): Result<Db, SagaInfo | undefined>;
   getSaga<Db extends Transaction>(db: Db, saga: AnySaga, key: SagaKey): unknown {
-    return this.runAnywhere(db, ({ dialect }) => this.journal(dialect).info(idOf(saga, key)));
+    return this.runAnywhere(db, (sql) => this.journal(sql).info(idOf(saga, key)));
   }
 
   /** Returns a page of the sagas that match, newest first. It needs no transaction, and also takes a pool. */
   listSagas<Db extends Transaction>(db: Db, filter: SagaFilter = {}): Result<Db, SagaPage> {
-    return this.runAnywhere(db, ({ dialect }) => listSagas(this.journal(dialect), filter));
+    return this.runAnywhere(db, (sql) => listSagas(this.journal(sql), filter));
   }
 
   /**
@@ -310,7 +313,7 @@ export class Client {
       throw new PostriderError("waitForSaga cannot see a saga's progress from within a transaction. Commit first.");
     }
     for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.5, 500)) {
-      const info = await this.runAnywhere(db, ({ dialect }) => this.journal(dialect).info(id));
+      const info = await this.runAnywhere(db, (sql) => this.journal(sql).info(id));
       if (!info) throw new SagaNotFound(`There is no saga ${id}. Its start was not committed, or it has been purged.`);
       if (info.state === "completed") return info.result;
       if (info.finished) throw new SagaFailed(info);
@@ -338,16 +341,20 @@ export class Client {
    * Wraps a handler in a transaction with a receipt, so that its changes happen once per job or message.
    * The handler's own commits and its checkpoints take effect when that transaction commits.
    */
+  inbox<Db extends object, Payload = unknown>(
+    database: PerStore<Db>, handler: TransactionalHandler<Payload, TransactionOf<Db>>): Handler<Payload>;
   inbox<Tx, Payload = unknown>(database: Orm<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
-  inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
+  inbox<Tx extends Transaction, Payload>(database: Source<Tx>, handler: TransactionalHandler<Payload, Tx>) {
     const previous = {};
     const alone = this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
       (merging?.isOn ? this.#onceMerged(tx, attempt, call)
         : this.#once(tx, attempt, call, proof, new Inbox(attempt.receipt, previous), merging)), true);
     const wrapped: Handler<Payload> = (attempt) => {
-      if (!attempt.mayShare || !attempt.isRecallable) return alone(attempt);
+      if (!attempt.mayShare || !attempt.isRecallable || attempt.scope || database instanceof PerStore) {
+        return alone(attempt);
+      }
       const line = this.#lines.get(database) ?? new Line();
       this.#lines.set(database, line);
       const call = (tx: Transaction) => handler(attempt, isOrm(database) ? (tx as Orm<Tx>).native : (tx as Tx));
@@ -358,12 +365,15 @@ export class Client {
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
+  sagaStep<Db extends object, Payload = unknown>(
+    database: PerStore<Db>, handler: TransactionalHandler<Payload, TransactionOf<Db>>, kind?: StepKind,
+  ): Handler<Payload>;
   sagaStep<Tx, Payload = unknown>(
     database: Orm<Tx>, handler: TransactionalHandler<Payload, Tx>, kind?: StepKind): Handler<Payload>;
   sagaStep<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>, kind?: StepKind): Handler<Payload>;
   sagaStep<Tx extends Transaction, Payload>(
-    database: Database<Tx> | Orm<Tx>,
+    database: Source<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
     kind: StepKind = "action",
   ) {
@@ -382,18 +392,23 @@ export class Client {
   }
 
   /** @internal */
-  journal(dialect: Dialect): Journal {
-    return new Journal(new Statements(dialect, this.#tables), (event) => this.#addTrace(event));
+  tablesOf(tx: Transaction, scope = scopeOf(tx)): string {
+    return tablesWithin(scope, this.#names);
+  }
+
+  /** @internal */
+  journal({ dialect, tables }: Pick<Statements, "dialect" | "tables">): Journal {
+    return new Journal(new Statements(dialect, tables), (event) => this.#addTrace(event));
   }
 
   /** @internal */
   run<Tx extends Transaction, T>(tx: Tx, operation: (sql: Statements) => Steps<T>): Result<Tx, T> {
-    return run(tx, (dialect) => operation(new Statements(dialect, this.#tables, emitFunctionsOf(tx))));
+    return run(tx, (dialect) => operation(new Statements(dialect, this.tablesOf(tx), emitFunctionsOf(tx))));
   }
 
   /** @internal */
   runAnywhere<Db extends Transaction, T>(db: Db, operation: (sql: Statements) => Steps<T>): Result<Db, T> {
-    return runAnywhere(db, (dialect) => operation(new Statements(dialect, this.#tables)));
+    return runAnywhere(db, (dialect) => operation(new Statements(dialect, this.tablesOf(db))));
   }
 
   *#enqueue(sql: Statements, job: AnyJob, payload: unknown, given: JobOptions, reports: boolean): Steps<unknown> {
@@ -434,20 +449,21 @@ export class Client {
   }
 
   #transactional<Tx extends Transaction, Payload>(
-    database: Database<Tx> | Orm<Tx>,
+    source: Source<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
     flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown, proof: Proof, merging?: Merging) => Flow<unknown>,
     isInbox = false,
   ): Handler<Payload> {
     checkFunction("The handler", handler);
-    const own = (tx: Tx) => (isOrm(database) ? (tx as Orm<Tx>).native : tx);
     const wrapped: Handler<Payload> = async (attempt) => {
+      const database = attempt.scope || source instanceof PerStore
+        ? await this.#transactions.choose<Database<Tx> | Orm<Tx>>(source, attempt) : source;
       const proof: Proof = {};
       const merging = isInbox ? {} : undefined;
       const watch = new OutageWatch(attempt);
       const call = (given: Tx) => {
         watch.hasCalledHandler = true;
-        return handler(attempt, own(given));
+        return handler(attempt, isOrm(database) ? (given as Orm<Tx>).native : given);
       };
       try {
         const body = (tx: Tx) => watch.around(tx, flow(tx, attempt, call, proof, merging));
@@ -464,7 +480,7 @@ export class Client {
 
   #together<Tx extends Transaction>(database: Database<Tx> | Orm<Tx>, leader: Attempt, members: Member[]) {
     const [proof, merging]: [Proof, Merging] = [{}, {}];
-    const body = (tx: Tx) => callAll(tx, this.#tables, members, proof, merging);
+    const body = (tx: Tx) => callAll(tx, this.tablesOf(tx), members, proof, merging);
     return this.#transactions.run(database, leader, body, proof, merging);
   }
 
@@ -474,7 +490,7 @@ export class Client {
   ): Flow<unknown> {
     const connection = connectionOf(tx);
     if (connection instanceof Mysql) connection.isOwnTransaction = merging?.isPooled === true;
-    const sql = new Statements(connection.dialect, this.#tables);
+    const sql = new Statements(connection.dialect, this.tablesOf(tx));
     attempt.wasDuplicate = !(yield* perform(connection, inbox.enter(sql)));
     if (attempt.wasDuplicate) return;
     try {
@@ -489,7 +505,7 @@ export class Client {
   }
 
   *#onceMerged<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<unknown> {
-    const sql = new Statements("postgres", this.#tables);
+    const sql = new Statements("postgres", this.tablesOf(tx));
     attempt.wasDuplicate = (yield* wait(beginMerged(tx as MergingClient, sql, [attempt.receipt]))) === 0;
     if (!attempt.wasDuplicate) return finished(yield* deferringCommits(tx, handler));
     return yield* perform(connectionOf(tx), sql.requireDuplicate(attempt.receipt), true);
@@ -501,7 +517,7 @@ export class Client {
     if ("saga-replay" in command.headers) return;
     const barrier = new Barrier(command, kind, this.#trace(command.headers));
     const connection = connectionOf(tx);
-    const sql = new Statements(connection.dialect, this.#tables);
+    const sql = new Statements(connection.dialect, this.tablesOf(tx));
     if (!(yield* perform(connection, barrier.enter(sql)))) return;
     let reply: Reply;
     try {

@@ -21,6 +21,8 @@ function describe(error: unknown, depth = 0): string {
 
 export const isDenied = (error: unknown) => /^114[23]$/m.test(describe(error));
 
+export const isDeniedOnPostgres = (error: unknown) => /^42501$/m.test(describe(error));
+
 export const isOutsideTransaction = (error: unknown) =>
   /^(25P01|1305)$|ER_SP_DOES_NOT_EXIST|used in transaction|postrider_probe does not exist/m.test(describe(error));
 

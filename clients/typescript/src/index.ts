@@ -41,10 +41,12 @@ export type { SendOptions, SignalOptions, StartOptions } from "./sagas/senders.j
 export { defineSaga, SagaSuspended, StepFailed } from "./sagas/values.js";
 export type { SagaDefinition, SagaInfo, SagaKey, SagaState, SendOutcome, StepInfo, Stored } from "./sagas/values.js";
 export type { ScheduleOptions } from "./schedules.js";
+export { currentStore, perStore } from "./stores.js";
+export type { PerStore, Store } from "./stores.js";
 export { Worker } from "./worker.js";
 export type { ReceiveOptions, WorkerOptions, WorkOptions } from "./worker.js";
 
-// These functions use the tables of the default schema, without a prefix.
+// These functions use the tables of the default schema, without a prefix. In a handler, they follow its job's store.
 export const migrate = client.migrate.bind(client);
 export const emit = client.emit.bind(client);
 export const emitMany = client.emitMany.bind(client);

@@ -1,6 +1,6 @@
 /** The outcomes with which the client itself puts a job off. docs/reference/handler-protocol.md lists their codes. */
 
-import { Snooze } from "./errors.js";
+import { PostriderError, Snooze } from "./errors.js";
 import { OUTCOME } from "./reasons.js";
 
 /** A snooze that tells operators its reason. `trouble` is the error of the database, if there was one. */
@@ -19,6 +19,16 @@ export class Postponed extends Snooze {
 export class NotStarted extends Postponed {
   constructor() {
     super("not_started", 1);
+  }
+}
+
+/** A handler would write to another store than its job's, so the job waits for a corrected worker. */
+export class WrongStore extends Postponed {
+  override readonly cause: unknown;
+
+  constructor(advice: string) {
+    super("wrong_store", 15_000);
+    this.cause = new PostriderError(advice);
   }
 }
 

@@ -6,6 +6,7 @@ import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
 import { doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 import { Starts } from "./starts.js";
+import { currentScope } from "./stores.js";
 import { runningJobs } from "./successors.js";
 
 const FIRST_FETCH_MS = 10_000;
@@ -21,7 +22,7 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; features?: string[] }
+  | { type: "ready"; features?: string[]; stores?: string | null }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
@@ -36,6 +37,8 @@ interface SessionOptions {
 
 export class Session {
   ready = false;
+  /** Says how the stores differ, if the worker serves many. */
+  stores: string | undefined;
   stopWasRequested = false;
   /** The attempts whose handlers have not been called, because an earlier one blocks the event loop. */
   private readonly queued = new Map<number, RunFrame>();
@@ -120,6 +123,7 @@ export class Session {
       case "run":
         return void this.queued.set(frame.id, frame);
       case "ready":
+        this.stores = frame.stores ?? undefined;
         return this.onReady(frame.features ?? []);
       case "cancel":
       case "recall":
@@ -158,7 +162,8 @@ export class Session {
       }
       this.starts.start(id);
       if (wasBlocked) this.flush();
-      void this.call(id, attempt, handler);
+      const { scope } = attempt;
+      void this.call(id, attempt, scope ? () => currentScope.run(scope, handler, attempt) : handler);
       if (attempt.isCalledLater && this.queued.size > 0) await afterMicrotasks();
       wasBlocked = performance.now() - turnBegan >= MAX_TURN_MS;
       if (!wasBlocked) continue;
@@ -186,6 +191,7 @@ export class Session {
       const { isUnreadable, ...failure } = resultOf(error, attempt, logger);
       end = !isUnreadable ? failure : { ...failure, ...(attempt.job ? FOR_A_NEWER_WORKER : { outcome: "retry" }) };
     }
+    if (attempt.scope) attempt.scope.hasEnded = true;
     this.starts.end(id);
     this.send({ type: "result", id, ...end });
     if (logger.debug && end.code !== NOT_STARTED.code) {

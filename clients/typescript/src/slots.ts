@@ -15,15 +15,23 @@ export function recallableIfTransactional(handler: Handler): Handler {
   };
 }
 
+/** It is empty unless several stores share the pool. */
+const storeOf = ({ scope }: Attempt) => (scope?.layout === "one_database" ? scope.store.name : "");
+
+/**
+ * One of many stores holds at most twice as many slots as it leaves free, plus one. If its transactions hang, the other
+ * stores go on.
+ */
 export class Slots {
-  private readonly waiting: { place: number; wake: () => void }[] = [];
+  private readonly waiting: { place: number; store: string; wake: () => void }[] = [];
+  private readonly held = new Map<string, number>();
 
   /** With `canExtend`, a wait that Postrider is not told of moves the attempt's deadline instead. */
   constructor(private free: number, private readonly canExtend = true) {}
 
   /** Rejects with {@link NotStarted} if the attempt is recalled while it waits. */
   async take(attempt: Attempt): Promise<void> {
-    if (this.free > 0) return void this.free--;
+    if (this.admit(storeOf(attempt))) return;
     if (attempt.hasTransacted || !attempt.reportWait(true)) return this.waitInJob(attempt);
     try {
       await new Promise<void>((resolve, reject) => {
@@ -36,16 +44,31 @@ export class Slots {
     attempt.reportWait(false);
   }
 
-  give(): void {
-    const next = this.waiting.shift();
-    if (!next) return void this.free++;
-    next.wake();
+  give(attempt: Attempt): void {
+    this.count(storeOf(attempt), -1);
+    while (this.free > 0) {
+      const at = this.waiting.findIndex(({ store }) => this.admit(store));
+      if (at < 0) return;
+      this.waiting.splice(at, 1)[0]?.wake();
+    }
+  }
+
+  /** Takes a slot if the store may have one. */
+  private admit(store: string): boolean {
+    if ((this.held.get(store) ?? 0) > 2 * (this.free - 1)) return false;
+    this.count(store, 1);
+    return true;
+  }
+
+  private count(store: string, taken: number): void {
+    this.free -= taken;
+    if (store) this.held.set(store, (this.held.get(store) ?? 0) + taken);
   }
 
   private join(attempt: Attempt, wake: () => void): void {
     const { number: place, isKept } = attempt.place;
     const at = isKept ? this.waiting.findIndex((other) => other.place > place) : -1;
-    this.waiting.splice(at < 0 ? this.waiting.length : at, 0, { place, wake });
+    this.waiting.splice(at < 0 ? this.waiting.length : at, 0, { place, store: storeOf(attempt), wake });
   }
 
   private leave(wake: () => void): boolean {

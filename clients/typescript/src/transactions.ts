@@ -1,13 +1,17 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
 import type { Attempt } from "./attempt.js";
+import { isDenied, isDeniedOnPostgres } from "./database_errors.js";
 import { isOnSqlite, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { commitMerged } from "./merged_inbox.js";
+import { DatabaseFailed, Postponed } from "./postponed.js";
+import type { Names } from "./program.js";
 import { HeldProgress } from "./progress.js";
 import { Slots, slotsFor, slotsOfPool } from "./slots.js";
 import { withTurn } from "./sqlite_turns.js";
-import { drive, type Flow, type Steps } from "./steps.js";
+import { drive, type Flow, type Steps, wait } from "./steps.js";
+import { compareName, currentScope, hasOwnDatabase, PerStore, requireStore, tie } from "./stores.js";
 
 /**
  * Where a handler gets its transaction from: a pool of pg or mysql2/promise, a database of better-sqlite3, or a
@@ -18,6 +22,10 @@ export type Database<Tx> =
   | { getConnection(): Promise<Tx> }
   | (Tx & SqliteDatabase)
   | ((body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>);
+
+/** What a handler gets from this kind of database. */
+export type TransactionOf<Db> =
+  Db extends Orm<infer Tx> ? Tx : Db extends SqliteDatabase ? Db : Db extends Database<infer Tx> ? Tx : never;
 
 /** The body of a transaction sets `find` to a query that tells whether its work was committed. */
 export interface Proof {
@@ -36,7 +44,29 @@ export type Content = "user_code" | "own_statements" | "one_statement";
 
 /** The transactions of one client's handlers. */
 export class Transactions {
-  constructor(private readonly limit: number | undefined) {}
+  /** Stores with a database of their own share no limit. */
+  private readonly owners = new Map<string, object>();
+
+  constructor(private readonly limit: number | undefined, private readonly names: Names) {}
+
+  /** Returns the database of the attempt's store. The first call for a store checks that it leads there. */
+  async choose<Db extends object>(given: Db | PerStore<Db>, attempt: Attempt): Promise<Db> {
+    const { scope, store, testTransaction } = attempt;
+    if (scope) requireStore(scope, this.names, given);
+    if (!(given instanceof PerStore)) return given;
+    if (testTransaction) return testTransaction as Db;
+    const database = await given.get(store);
+    if (!store || given.checked.has(store.name)) return database;
+    try {
+      const body = (tx: Transaction) => wait(runAnywhere(tx, () => compareName(store)));
+      await this.run(database as Database<Transaction>, attempt, body, {}, undefined, "own_statements");
+    } catch (error) {
+      if (error instanceof Postponed) throw error;
+      if (!isDenied(error) && !isDeniedOnPostgres(error)) throw new DatabaseFailed(error); // A role need not see it.
+    }
+    given.checked.add(store.name);
+    return database;
+  }
 
   /**
    * Runs `body` in a new transaction, and commits unless it throws. The application's own transaction function may
@@ -52,32 +82,37 @@ export class Transactions {
   ): Promise<T> {
     let held: HeldProgress | undefined;
     let result: T | undefined;
+    const { scope } = attempt;
     function* holdingProgress(tx: Tx): Flow<void> {
       const outer = attempt.held;
       attempt.hasTransacted = true;
       attempt.held = held = new HeldProgress(isOnSqlite(tx) && attempt.jobId !== undefined);
+      const untie = scope && tie(tx, scope);
       try {
         result = yield* body(tx);
       } finally {
+        untie?.();
         attempt.held = outer;
       }
     }
-    const start = async (tx: Transaction) => drive(holdingProgress(tx as Tx));
+    // A pool may call back in the context of the job that has released the connection.
+    const driveInStore = (flow: Flow<void>) => (scope ? currentScope.run(scope, () => drive(flow)) : drive(flow));
+    const start = async (tx: Transaction) => driveInStore(holdingProgress(tx as Tx));
     if (attempt.testTransaction) {
       await inTestTransaction(database, attempt.testTransaction, start);
     } else {
       attempt.isCalledLater ||= isSqlite(database);
-      const slots = this.slotsOf(database);
+      const slots = this.slotsOf(database, databaseNameOf(attempt));
       await slots.take(attempt);
       try {
         if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
         if (isSqlite(database)) {
-          await withTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
+          await withTurn(database, () => driveInStore(inSqliteTransaction(database, holdingProgress(database as Tx))));
         } else if (typeof database === "function") await inFunction(database, attempt, start, proof);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
         else await inPooledTransaction(database, start, merging, content);
       } finally {
-        slots.give();
+        slots.give(attempt);
       }
     }
     // The work is committed, whatever becomes of its progress.
@@ -85,13 +120,17 @@ export class Transactions {
     return result as T;
   }
 
-  private slotsOf(database: object): Slots {
+  private slotsOf(database: object, name: string): Slots {
     if (isSqlite(database)) return slotsFor(database, 1, false); // A transaction would block the extension.
-    if (this.limit) return slotsFor(this, this.limit);
-    if (typeof database === "function") return slotsOfPool(undefined, this);
-    return isOrm(database) ? slotsOfPool(database.pool?.(), this) : slotsOfPool(database, database);
+    const owner = this.owners.get(name) ?? {};
+    this.owners.set(name, owner);
+    if (this.limit) return slotsFor(owner, this.limit);
+    if (typeof database === "function") return slotsOfPool(undefined, owner);
+    return isOrm(database) ? slotsOfPool(database.pool?.(), owner) : slotsOfPool(database, database);
   }
 }
+
+const databaseNameOf = ({ scope }: Attempt) => (scope && hasOwnDatabase(scope) ? scope.store.name : "");
 
 function* inSqliteTransaction(db: SqliteDatabase, body: Flow<void>): Flow<void> {
   db.exec("BEGIN IMMEDIATE");
@@ -147,8 +186,8 @@ async function inFunction<Tx extends Transaction>(
     "The transaction function has returned, but nothing was committed. It must await its commit, and pass errors on.");
 }
 
-const turn = new Slots(1);
-let turnHolder: Attempt | undefined;
+/** Each store with a database of its own has its own turn. */
+const turns = new Map<string, { slots: Slots; holder?: Attempt | undefined }>();
 /** The transaction functions that are known to use PostgreSQL or MySQL. */
 const concurrentFunctions = new WeakSet<object>();
 
@@ -163,13 +202,15 @@ async function inTurn<Tx extends Transaction>(
   body: (tx: Tx) => Promise<void>,
   ignoresCancellation = attempt.writesAfterCancellation,
 ): Promise<void> {
-  if (concurrentFunctions.has(transaction) || turnHolder === attempt) return inOwnTransaction(transaction, body);
-  await turn.take(attempt);
-  turnHolder = attempt;
+  const turn = turns.get(databaseNameOf(attempt)) ?? { slots: new Slots(1) };
+  turns.set(databaseNameOf(attempt), turn);
+  if (concurrentFunctions.has(transaction) || turn.holder === attempt) return inOwnTransaction(transaction, body);
+  await turn.slots.take(attempt);
+  turn.holder = attempt;
   const endTurn = () => {
-    if (turnHolder !== attempt) return;
-    turnHolder = undefined;
-    turn.give();
+    if (turn.holder !== attempt) return;
+    turn.holder = undefined;
+    turn.slots.give(attempt);
   };
   try {
     if (!ignoresCancellation) attempt.signal.throwIfAborted();

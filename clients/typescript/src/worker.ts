@@ -16,7 +16,8 @@ import type { AnySaga, SagaDefinition } from "./sagas/values.js";
 import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
 import { Session } from "./session.js";
 import { recallableIfTransactional } from "./slots.js";
-import type { Database } from "./transactions.js";
+import { type PerStore, qualified } from "./stores.js";
+import type { Database, TransactionOf } from "./transactions.js";
 import type { AnyEventType, AnyJob } from "./writes.js";
 
 const MAX_SCHEDULES = 1000;
@@ -132,6 +133,10 @@ export class Worker {
    * Registers a function as a saga. `database` is what `inbox` takes. Pass the result to `startSaga` and to
    * `saga.map`, to have inputs and results typed.
    */
+  saga<Db extends object, Input = void, Output = void>(
+    saga: SagaDefinition<Input, Output> | string, database: PerStore<Db>,
+    body: SagaFunction<TransactionOf<Db>, Input, Output>, options?: SagaOptions,
+  ): SagaDefinition<Input, Output>;
   saga<Tx, Input = void, Output = void>(
     saga: SagaDefinition<Input, Output> | string, database: Orm<Tx>, body: SagaFunction<Tx, Input, Output>,
     options?: SagaOptions,
@@ -206,6 +211,10 @@ export class Worker {
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
+        if (attempt.store) {
+          const layout = session.stores;
+          attempt.scope = { store: attempt.store, layout, isFollowed: Boolean(layout) || !qualified(this.#options) };
+        }
         return [attempt, this.handlerOf(attempt)];
       },
       logger: this.logger,
@@ -216,7 +225,7 @@ export class Worker {
     const schedules = this.#schedules.size > 0 ? [...this.#schedules.values()] : undefined;
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
-      starts: true, pid, schedules });
+      starts: true, stores: true, pid, schedules });
     const removeExitHook = atExit((isBySignal) => (isBySignal ? session.stop() : session.flush()));
     const signals = new StopSignals((hurry) => {
       if (hurry && session.ready) program?.hurry();

@@ -14,6 +14,7 @@ from .._payloads import is_record, reader_of
 from .._pipeline import Pipeline
 from .._policy import duration_ms, whole_number
 from .._statements import Steps, check_names
+from .._stores import PerStore, connect_of
 from .._writer import Writer
 from .journal import Journal, parse_reply
 from .runtime import AsyncRuntime, Runtime, run_now
@@ -50,7 +51,8 @@ class SagaDefinition(Generic[In, Out]):
         self._deadline_ms = None if deadline is None else duration_ms("deadline", deadline, 1, 3650)
         if not callable(connect):
             raise TypeError("`connect` must return a context manager for a connection, as `pool.connection` does.")
-        if is_async(function) and str(getattr(connect, "__module__", "")).startswith("postrider."):
+        is_ours = str(getattr(connect, "__module__", "")).startswith("postrider.")
+        if is_async(function) and is_ours and not isinstance(connect, PerStore):
             raise TypeError("Django has no asynchronous transactions. Define the saga with `def`, not `async def`.")
         inspect.signature(function).bind("saga", "input")
         self.function, self._connect, self._client = function, connect, client
@@ -69,7 +71,8 @@ class SagaDefinition(Generic[In, Out]):
         return self._handle if self._is_async else plain
 
     def _runtime(self, attempt: Attempt) -> Runtime:
-        return (AsyncRuntime if self._is_async else Runtime)(attempt, self._connect, self._client._tables)
+        tables, connect = self._client._place.of_job(attempt._scope), connect_of(attempt._scope, self._connect)
+        return (AsyncRuntime if self._is_async else Runtime)(attempt, connect, tables)
 
     async def _handle(self, attempt: Attempt) -> None:
         attempt._is_recallable = True

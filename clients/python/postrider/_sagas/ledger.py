@@ -8,7 +8,7 @@ from typing import Any, Protocol, TypeVar
 from .._calls import log
 from .._database_errors import is_conflict, is_outage
 from .._error_text import error_text
-from .._errors import Error, NotStarted, Outcome, Postponed, Refused
+from .._errors import Error, NotStarted, Outcome, Postponed, Refused, WrongStore
 from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Steps
@@ -41,6 +41,9 @@ class NeedsFence(BaseException):
 
 def database_trouble(error: Exception) -> Interrupted:
     if isinstance(error, NotStarted):
+        return Interrupted(error)
+    if isinstance(error, WrongStore):
+        log.error("A saga waits for a corrected worker. %s", error.__cause__)
         return Interrupted(error)
     if is_conflict(error):
         return Interrupted(Postponed("database_conflict", 0.2))

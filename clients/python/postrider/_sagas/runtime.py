@@ -69,7 +69,7 @@ class Runtime:
             if self.driver.dialect != "sqlite":
                 self._stack.enter_context(slot(slots_of(self.driver.pool()), self.attempt))
         with ExitStack() as stack:
-            stack.enter_context(slot(turn_of(self.driver.dialect), self.attempt))
+            stack.enter_context(slot(turn_of(self.driver.dialect, self.attempt), self.attempt))
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
             stack.enter_context(self.driver.single_statement() if self._skips_begin(is_single)
                                 else self.driver.transaction(self.attempt._joins_transaction))
@@ -150,7 +150,7 @@ class AsyncRuntime(Runtime):
             self.driver = adapt(ASYNC, self.connection, self.tables)
             if self.driver.dialect != "sqlite":
                 await self._async_stack.enter_async_context(aslot(slots_of(self.driver.pool()), self.attempt))
-        async with aslot(turn_of(self.driver.dialect), self.attempt):
+        async with aslot(turn_of(self.driver.dialect, self.attempt), self.attempt):
             with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
                 async with (self.driver.single_statement() if (skips := self._skips_begin(is_single))
                             else self.driver.transaction(self.attempt._joins_transaction)):

@@ -13,8 +13,9 @@ from .. import _django, middleware
 from .._attempt import Frame, Handler
 from .._client import Client
 from .._drivers import django_connection
-from .._errors import NoTransaction
+from .._errors import NoTransaction, WrongStore
 from .._jobs import Job
+from .._stores import PerStore, current_scope, current_store
 from .._worker import Worker
 from .._writer import JobOptions
 from ._settings import options
@@ -71,9 +72,26 @@ def loaded_worker() -> Worker:
     return worker()
 
 
+def database() -> str:
+    """The alias of the database that has Postrider's tables. In a handler, these are the tables of its job's store."""
+    chosen, scope = options(), current_scope()
+    client()._place.of_job(scope)
+    if (store := current_store()) and chosen.STORE_DATABASE:
+        if (alias := chosen.STORE_DATABASE.replace("{store}", store.name)) not in connections:
+            raise WrongStore(f"The store {store.name} needs the database {alias!r}. Add it to DATABASES.")
+        return alias
+    if scope and scope.has_own_database:
+        raise WrongStore(f"The store {scope.store.name} has a database of its own. Name its alias in"
+                         ' POSTRIDER["STORE_DATABASE"], as in "tenant_{store}".')
+    return chosen.DATABASE
+
+
 def connect() -> AbstractContextManager[Any]:
     """The `connect` argument of `inbox` and `saga`, for the database that has Postrider's tables."""
-    return django_connection(options().DATABASE)
+    return django_connection(database())
+
+
+vars(connect)["_for_store"] = PerStore(lambda _: connect)._for_store
 
 
 @overload
@@ -84,7 +102,7 @@ def enqueue(job: Job[None], **job_options: "Unpack[JobOptions]") -> str: ...
 def enqueue(job: str, payload: object = None, **job_options: "Unpack[JobOptions]") -> str: ...
 def enqueue(job: Any, payload: object = None, **job_options: "Unpack[JobOptions]") -> str:
     """Writes a job as `save` writes a row: in the open transaction, or else in one of its own. Returns its id."""
-    connection = connections[options().DATABASE]
+    connection = connections[database()]
     aliases = [each.alias for each in _django.atomic_connections()
                if not all(getattr(block, "_from_testcase", False) for block in each.atomic_blocks)]
     if aliases and connection.alias not in aliases:

@@ -26,6 +26,7 @@ class Options:
     SCHEMA: str = ""
     PREFIX: str = ""
     STORE: str | None = None
+    STORE_DATABASE: str = ""
     QUEUES: Sequence[str] = ()
     CONCURRENCY: int = 10
     QUEUE_CONCURRENCY: Mapping[str, int] | None = None

@@ -8,6 +8,7 @@ import { checkFunction, checkOptions, integerIn, numberIn } from "../options.js"
 import type { Pipeline } from "../pipeline.js";
 import type { Logger } from "../results.js";
 import type { Steps } from "../steps.js";
+import { PerStore } from "../stores.js";
 import { type Journal, replyOf, type StoredSteps, UNDO } from "./journal.js";
 import { parseStored } from "../json.js";
 import { Ledger } from "./ledger.js";
@@ -55,7 +56,7 @@ export class Runner {
   constructor(
     readonly host: Host,
     saga: AnySaga,
-    private readonly database: AnyDatabase,
+    private readonly database: AnyDatabase | PerStore<AnyDatabase>,
     private readonly body: SagaFunction<never, never, unknown>,
     options: SagaOptions,
   ) {
@@ -77,7 +78,9 @@ export class Runner {
 
   async handle(attempt: Attempt): Promise<void> {
     attempt.isRecallable = true;
-    const runtime = this.runtimeFor(attempt);
+    const { client, database } = this;
+    const runtime = this.runtimeFor(attempt, attempt.scope || database instanceof PerStore
+      ? await client.transactions.choose<AnyDatabase>(database, attempt) : database);
     try {
       await (attempt.type === `saga.${this.name}.reply` ? this.storeReply(runtime) : this.wake(runtime));
     } catch (error) {
@@ -85,8 +88,9 @@ export class Runner {
     }
   }
 
-  runtimeFor(attempt: Attempt): Runtime {
-    return new Runtime(this.client, this.database, attempt, this.host.logger);
+  /** A replay leaves the database out, because it opens no transaction. */
+  runtimeFor(attempt: Attempt, database = this.database): Runtime {
+    return new Runtime(this.client, database as AnyDatabase, attempt, this.host.logger);
   }
 
   call(turn: Turn): unknown {

@@ -135,7 +135,10 @@ export class Runtime {
         throw error;
       }
     }
-    const journal = this.client.journal(connection.dialect);
+    const { scope } = this.attempt;
+    // A step that has timed out stores its outcome after its attempt has ended.
+    const tables = this.client.tablesOf(tx, scope && { ...scope, hasEnded: false });
+    const journal = this.client.journal({ dialect: connection.dialect, tables });
     return { journal, run, call, runForUser: (steps) => perform(connection, steps, true) };
   }
 

@@ -214,7 +214,7 @@ class Rehearsal {
   async run(input: unknown): Promise<SagaRun> {
     const { runner, tx, errors, commands, failure } = this;
     const advanceMs = numberIn("advanceMs", this.options.advanceMs ?? A_YEAR_MS, 0, MAX_DELAY_MS);
-    await runner.client.run(tx, ({ dialect }) => this.begin(runner.client.journal(dialect), input));
+    await runner.client.run(tx, (sql) => this.begin(runner.client.journal(sql), input));
     const runners = [...runner.host.sagas.values()];
     for (const each of runners) each.rehearsal = this;
     const info = await this.play(advanceMs).finally(() => runners.forEach((each) => (each.rehearsal = undefined)));
@@ -306,7 +306,7 @@ function sagasOf(worker: Worker): ReadonlyMap<string, Runner> {
 }
 
 const on = async <T>({ client }: Runner, db: Transaction, operation: (journal: Journal) => Steps<T>): Promise<T> =>
-  client.runAnywhere(db, ({ dialect }) => operation(client.journal(dialect)));
+  client.runAnywhere(db, (sql) => operation(client.journal(sql)));
 
 /** Returns the time until the next job of any saga is due, with a margin. */
 function* nextTimer({ sql }: Journal): Steps<number | undefined> {

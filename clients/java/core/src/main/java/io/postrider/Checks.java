@@ -37,4 +37,10 @@ final class Checks {
         what + " must be from " + minimumMs + " ms to " + maximumDays + " days.");
     return value.toMillis();
   }
+
+  static void tableNames(String schema, String prefix) {
+    String pattern = "([a-z_][a-z0-9_]*)?";
+    require(schema.matches(pattern) && prefix.matches(pattern),
+        "Postrider's schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
+  }
 }

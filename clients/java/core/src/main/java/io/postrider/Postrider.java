@@ -41,8 +41,7 @@ public final class Postrider {
 
   private Postrider(String schema, String prefix, Function<Object, String> serializer,
       Consumer<Map<String, String>> tracing) {
-    Checks.require(List.of(schema, prefix).stream().allMatch(name -> name.matches("([a-z_][a-z0-9_]*)?")),
-        "Postrider's schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
+    Checks.tableNames(schema, prefix);
     this.schema = schema;
     this.prefix = prefix;
     this.serializer = serializer;
@@ -105,10 +104,20 @@ public final class Postrider {
   /**
    * Stores the receipt and runs the handler, or returns false for a duplicate. Commit afterwards, and only then
    * acknowledge the message. If this throws, roll back. What the handler writes inherits the event's trace context.
+   * If the receipt has a store, the handler {@linkplain Store#run runs in it}, and another store's tables are refused.
    */
   public <E extends Throwable> boolean once(Connection transaction, Receipt receipt, Work<E> handler)
       throws SQLException, E {
-    return new Receipts(join(transaction)).once(receipt, handler);
+    Store outer = enterStoreOf(receipt);
+    try {
+      Sql sql = join(transaction);
+      if (receipt.store().isPresent()) {
+        receipt.store().get().compareName(sql);
+      }
+      return new Receipts(sql).once(receipt, handler);
+    } finally {
+      Store.enter(outer);
+    }
   }
 
   /**
@@ -117,12 +126,15 @@ public final class Postrider {
    */
   public void requireReceipt(Connection transaction, Receipt receipt) {
     SQLException cause = null;
+    Store outer = enterStoreOf(receipt);
     try {
       if (new Receipts(join(transaction)).exists(receipt)) {
         return;
       }
     } catch (SQLException error) {
       cause = error;
+    } finally {
+      Store.enter(outer);
     }
     throw new PostriderException(PostriderException.Reason.TRANSACTION_ENDED, "The transaction has failed or was rolled"
         + " back after the handler, so the message has not been processed. Do not ignore database errors.", cause);
@@ -130,23 +142,23 @@ public final class Postrider {
 
   /** Creates the tables or brings them up to date. It commits, so give it a connection without unfinished work. */
   public void migrate(Connection connection) throws SQLException {
-    new Migrator(new Sql(connection, schema, prefix)).migrate();
+    new Migrator(on(connection)).migrate();
   }
 
   /** Returns the statements that {@link #migrate} would run, for a migration tool of your own. */
   public List<String> missingStatements(Connection connection) throws SQLException {
-    return new Migrator(new Sql(connection, schema, prefix)).missingStatements();
+    return new Migrator(on(connection)).missingStatements();
   }
 
   /** Returns the position of the newest event or job that the connection sees. It is meant for tests. */
   public long position(Connection connection) throws SQLException {
-    return new Sql(connection, schema, prefix).query(row -> row.getLong(1), "SELECT max(seq) FROM @outbox_events")
+    return on(connection).query(row -> row.getLong(1), "SELECT max(seq) FROM @outbox_events")
         .get(0);
   }
 
   /** Returns the events and jobs after a {@link #position}, in order. It is meant for tests. */
   public List<Event> writtenAfter(Connection connection, long position) throws SQLException {
-    Sql sql = new Sql(connection, schema, prefix);
+    Sql sql = on(connection);
     // A MySQL driver may decode a string in the connection's character set.
     String strings = Stream.of("type", "aggregate_type", "aggregate_id", "content_type", "headers")
         .map(column -> sql.pick(column, "CAST(" + column + " AS BINARY)")).collect(Collectors.joining(", "));
@@ -189,7 +201,16 @@ public final class Postrider {
       throw new PostriderException(PostriderException.Reason.NO_TRANSACTION, "The connection is in auto-commit mode,"
           + " so this write would not commit together with your data. Begin a transaction first.");
     }
-    return new Sql(transaction, schema, prefix);
+    return on(transaction);
+  }
+
+  private Sql on(Connection connection) throws SQLException {
+    Store store = Store.current().filter(current -> current.fits(schema, prefix)).orElse(null);
+    return store == null ? new Sql(connection, schema, prefix) : new Sql(connection, store.schema(), store.prefix());
+  }
+
+  private static Store enterStoreOf(Receipt receipt) {
+    return Store.enter(receipt.store().or(Store::current).orElse(null));
   }
 
   private Event eventOf(NewEvent given) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** An event that a consumer has received, and the values with which the inbox recognizes its duplicates. */
@@ -15,15 +16,17 @@ public final class Receipt {
   final byte[] contentHash;
   final boolean comparesContent;
   private final Event event;
+  private final Store store;
 
   private Receipt(String consumer, String source, String messageId, byte[] contentHash, boolean comparesContent,
-      Event event) {
+      Event event, Store store) {
     this.consumer = Checks.name("The consumer", consumer);
     this.source = Checks.name("The source", source);
     this.messageId = Checks.name("The message's id", messageId);
     this.contentHash = contentHash;
     this.comparesContent = comparesContent;
     this.event = event;
+    this.store = store;
   }
 
   /** Each consumer processes an event once. */
@@ -33,7 +36,11 @@ public final class Receipt {
 
   /** The source names the sender, within which ids are unique. */
   public static Receipt of(String consumer, String source, Event event) {
-    return new Receipt(consumer, source, event.id(), event.withHeaders(Map.of()).contentHash(), true, event);
+    return of(consumer, source, event, null);
+  }
+
+  private static Receipt of(String consumer, String source, Event event, Store store) {
+    return new Receipt(consumer, source, event.id(), event.withHeaders(Map.of()).contentHash(), true, event, store);
   }
 
   /**
@@ -51,17 +58,23 @@ public final class Receipt {
         (String) fields.get("aggregate_type"), (String) fields.get("aggregate_id"), (String) fields.get("content_type"),
         Json.strings(fields.get("headers")), payload);
     String hash = header.apply("Postrider-Content-Hash");
+    Store store = Store.ofRequest(header);
     if (hash == null) {
-      return of(header.apply("Postrider-Job"), "queue:" + header.apply("Postrider-Queue"), event);
+      return of(header.apply("Postrider-Job"), "queue:" + header.apply("Postrider-Queue"), event, store);
     }
     // The body has the id unchanged, whereas servers differ in how they decode a header.
     return new Receipt(header.apply("Postrider-Consumer"), header.apply("Postrider-Source"), event.id(),
-        HexFormat.of().parseHex(hash), true, event);
+        HexFormat.of().parseHex(hash), true, event, store);
   }
 
   /** Makes any message with a known id a duplicate, for senders whose copies differ in their encoding. */
   public Receipt ignoringContent() {
-    return new Receipt(consumer, source, messageId, contentHash, false, event);
+    return new Receipt(consumer, source, messageId, contentHash, false, event, store);
+  }
+
+  /** Returns the job's store, if the worker's configuration has many. */
+  public Optional<Store> store() {
+    return Optional.ofNullable(store);
   }
 
   public Event event() {

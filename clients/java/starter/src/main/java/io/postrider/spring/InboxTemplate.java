@@ -10,6 +10,7 @@ import io.postrider.Receipt;
 import io.postrider.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -35,9 +36,19 @@ public class InboxTemplate {
 
   /**
    * Stores the receipt and runs the handler in one transaction, or returns false for a duplicate. It joins the open
-   * transaction, if there is one. After any exception, that transaction can no longer commit.
+   * transaction, if there is one. After any exception, that transaction can no longer commit. A new one begins
+   * in the receipt's store, so a routing data source can ask {@link io.postrider.Store#current}.
    */
   public <E extends Throwable> boolean once(Receipt receipt, Work<E> handler) throws E {
+    if (receipt.store().isEmpty()) {
+      return inTransaction(receipt, handler);
+    }
+    AtomicBoolean isNew = new AtomicBoolean();
+    receipt.store().get().<E>run(() -> isNew.set(inTransaction(receipt, handler)));
+    return isNew.get();
+  }
+
+  private <E extends Throwable> boolean inTransaction(Receipt receipt, Work<E> handler) throws E {
     // A new transaction within one of another database would commit the receipt before the handler's work.
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       return join(receipt, handler);
