@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -38,12 +39,9 @@ type frame struct {
 	Place       int64  `json:"place"`
 	Share       bool   `json:"share"`
 	Store       Store  `json:"store"`
-	Receipt     *struct {
-		Consumer    string `json:"consumer"`
-		Source      string `json:"source"`
-		MessageID   string `json:"message_id"`
-		ContentHash string `json:"content_hash"`
-	} `json:"receipt"`
+
+	Receipt *frameReceipt `json:"receipt"`
+
 	Event struct {
 		ID            string            `json:"id"`
 		Type          string            `json:"type"`
@@ -62,6 +60,13 @@ type frame struct {
 	Error           string   `json:"error"`
 	Features        []string `json:"features"`
 	Stores          string   `json:"stores"`
+}
+
+type frameReceipt struct {
+	Consumer    string `json:"consumer"`
+	Source      string `json:"source"`
+	MessageID   string `json:"message_id"`
+	ContentHash string `json:"content_hash"`
 }
 
 // outgoing has the fields of all frames that a handler sends.
@@ -128,14 +133,14 @@ func runSession(ctx context.Context, worker *Worker, program *os.Process, input 
 	defer s.close()
 	reader := bufio.NewReaderSize(input, 1<<16)
 	for {
-		line, err := reader.ReadBytes('\n')
+		line, err := readLine(reader)
 		if err == io.EOF {
 			return nil
 		} else if err != nil {
 			return err
 		}
-		received := new(frame)
-		if err := json.Unmarshal(line, received); err != nil {
+		received, err := decodeFrame(line)
+		if err != nil {
 			return fmt.Errorf("postrider: cannot read a frame: %w", err)
 		}
 		s.dispatch(received)
@@ -159,13 +164,25 @@ func (s *session) write(output io.Writer) {
 			s.mutex.Unlock()
 			for _, message := range batch {
 				encoded.WriteByte(0x1e)
-				_ = encoder.Encode(message) // It cannot fail for these fields, and ends with a newline.
+				if message.Outcome == "done" && message.Code == "" && message.Result == "" {
+					writePlainSuccess(&encoded, *message.ID)
+				} else {
+					_ = encoder.Encode(message) // It cannot fail for these fields, and ends with a newline.
+				}
 			}
 			if _, err := encoded.WriteTo(output); err != nil {
 				return // Postrider has gone, which the end of the input reports.
 			}
 		}
 	}
+}
+
+// writePlainSuccess writes the most common frame without reflection.
+func writePlainSuccess(encoded *bytes.Buffer, id int64) {
+	var digits [20]byte
+	encoded.WriteString(`{"type":"result","id":`)
+	encoded.Write(strconv.AppendInt(digits[:0], id, 10))
+	encoded.WriteString(`,"outcome":"done"}` + "\n")
 }
 
 func (s *session) send(message *outgoing) {
