@@ -95,11 +95,18 @@ class Attempt(Event, Generic[AttemptPayload]):
         """A message's topic, subject, routing key, stream or queue. It is None for a job."""
         self.properties: dict[str, str] = event.get("properties") or {}
         """What the broker says about a message, such as its `partition` or `correlation_id`."""
-        self.cancelled: threading.Event = Flag()
-        """True when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
         self._run, self._session = run, session
-        self._one_update = asyncio.Lock()
         self._held: HeldProgress | None = None
+
+    @cached_property
+    def cancelled(self) -> threading.Event:
+        """True when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
+        flag: threading.Event = vars(self).setdefault("cancelled", Flag())  # Two threads may ask at once.
+        return flag
+
+    @cached_property
+    def _one_update(self) -> asyncio.Lock:
+        return asyncio.Lock()
 
     @cached_property
     def receipt(self) -> Receipt:

@@ -9,6 +9,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
+from types import FunctionType
 from typing import Any
 
 from . import _django
@@ -18,6 +19,8 @@ from ._errors import ContentConflict, Fail, InvalidPayload, Outcome, Refused
 from ._values import write
 
 MAX_RESULT_BYTES = 256 * 1024
+DONE: Frame = {"outcome": "done"}
+RECEIPT_WRITTEN: Frame = {"outcome": "done", "code": "receipt_written"}
 # During a rolling deployment, a newer worker may have the handler or be able to read the payload.
 FOR_A_NEWER_WORKER: Frame = {"outcome": "snooze", "delay_ms": 15_000}
 log = logging.getLogger("postrider")
@@ -51,11 +54,15 @@ class Threads:
 
 
 def is_async(handler: Callable[..., object]) -> bool:
+    if type(handler) is FunctionType:  # This runs for each attempt, and `inspect` is slow.
+        return bool(handler.__code__.co_flags & inspect.CO_COROUTINE) or inspect.iscoroutinefunction(handler)
     return inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
 
 
 def finished(result: object, *, awaited: bool = False) -> object:
     """Returns a handler's result, unless it must not count as done: code that has yet to run, or another outcome."""
+    if result is None:
+        return None
     if isinstance(result, Outcome | Refused):
         raise result
     if inspect.isgenerator(result) or inspect.isasyncgen(result):
@@ -72,8 +79,11 @@ def call_sync(handler: Callable[[Attempt], object], attempt: Attempt) -> Frame:
     started = time.monotonic()
     with _sentry_scope():
         try:
-            with _django.job_scope():
+            _django.before_job()
+            try:
                 value = finished(handler(attempt))
+            finally:
+                _django.after_job()
         except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
             return _logged(_failed(error, attempt), attempt, started)
         return _logged(done(value, attempt), attempt, started)
@@ -83,7 +93,10 @@ async def call_async(handler: Callable[[Attempt], Any], attempt: Attempt) -> Fra
     started = time.monotonic()
     with _sentry_scope():
         try:
-            async with _django.async_job_scope():
+            if db := _django.configured_db():
+                async with _django.async_job_scope(db):
+                    value = finished(await handler(attempt), awaited=True)
+            else:
                 value = finished(await handler(attempt), awaited=True)
         except (KeyboardInterrupt, GeneratorExit):
             raise
@@ -108,10 +121,10 @@ def _logged(result: Frame, attempt: Attempt, started: float) -> Frame:
 def done(returned: object, attempt: Attempt) -> Frame:
     """A value that cannot be stored does not fail the job, whose work is done."""
     if attempt._has_receipt and "receipt" in attempt._run:
-        return {"outcome": "done", "code": "receipt_written"}
+        return RECEIPT_WRITTEN
     value = attempt._result_of(returned)
     if attempt.job is None or (value is None and not attempt._was_skipped):
-        return {"outcome": "done"}
+        return DONE
     if value is None:
         return {"outcome": "done", "code": "result_not_json"}
     try:

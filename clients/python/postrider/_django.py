@@ -69,8 +69,7 @@ def _run_commit_hooks(connection: Any, start: int) -> None:
                 logging.getLogger("postrider").exception("A robust on_commit callback has failed.")
 
 
-@contextmanager
-def job_scope() -> Iterator[None]:
+def before_job() -> None:
     """Closes connections that are broken or older than CONN_MAX_AGE, and returns pooled ones to their pool."""
     if db := configured_db():
         db.reset_queries()
@@ -79,19 +78,16 @@ def job_scope() -> Iterator[None]:
         # one job could spend all of its attempts on them.
         for connection in _used_connections():
             connection.health_check_enabled = True
-    try:
-        yield
-    finally:
-        if db := configured_db():
-            db.close_old_connections()
+
+
+def after_job() -> None:
+    if db := configured_db():
+        db.close_old_connections()
 
 
 @asynccontextmanager
-async def async_job_scope() -> AsyncIterator[None]:
+async def async_job_scope(db: Any) -> AsyncIterator[None]:
     """As under ASGI, the handler's queries get a thread of their own, whose connections end with it."""
-    if not (db := configured_db()):
-        yield
-        return
     sync = importlib.import_module("asgiref.sync")
     async with sync.ThreadSensitiveContext():
         try:

@@ -10,7 +10,7 @@ from ._database_errors import codes_of, is_denied, is_unavailable
 from ._deferral import SET, Calls
 from ._drivers import Psycopg
 from ._errors import DatabaseFailed, Error, TransactionEnded
-from ._merging import Script, merged_begin
+from ._merging import Script, can_begin_in_script, merged_begin
 from ._statements import COMMIT_GUARD, UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed, transaction_ended
 
 PSYCOPG_IN_ERROR = 3
@@ -82,14 +82,15 @@ class MergedInbox(Inbox):
         self.connection = connection
 
     def enter(self, sql: Statements) -> Steps[bool]:
-        script = Script("; ".join([str(merged_begin(self.connection)), sql.receipts_insert(self.receipts),
+        script = Script("; ".join([merged_begin(self.connection), sql.receipts_insert(self.receipts),
                                    COMMIT_GUARD.format("postrider_inbox"), SET]))
         try:
-            _, (count,), *_ = yield script, ()
+            _, (inserted,), *_ = yield script, ()
         except Exception as error:
             if self.connection.pgconn.transaction_status != PSYCOPG_IN_ERROR and is_unavailable(error):
                 raise DatabaseFailed from error  # The transaction has not begun.
             raise
+        count = inserted.command_tuples
         if self.is_shared:
             self.require_all(count)
         elif not count:
@@ -106,7 +107,7 @@ class MergedInbox(Inbox):
 
 
 def can_merge(driver: Any) -> bool:
-    return type(driver) in (Psycopg, AsyncPsycopg) and merged_begin(driver.connection) is not None
+    return type(driver) in (Psycopg, AsyncPsycopg) and can_begin_in_script(driver.connection)
 
 
 def inbox_for(attempt: Attempt, driver: Any) -> Inbox:

@@ -1,6 +1,7 @@
 """Sends several statements in one round trip. Only psycopg 3 can include BEGIN, and returns the result of each."""
 
 import importlib
+import sys
 from collections.abc import Generator
 from typing import Any
 
@@ -11,13 +12,15 @@ PSYCOPG_FATAL_ERROR = 7
 
 
 class Script(str):
-    """Statements without placeholders. Its result has a row for each, with the number of rows that it has changed."""
+    """Statements without placeholders. Its result has a row for each, with psycopg's `PGresult`."""
 
 
-def merged_begin(connection: Any) -> str | None:
-    """Returns the BEGIN that psycopg would send, or None if the connection cannot start a script with it."""
-    if connection.pgconn.transaction_status != PSYCOPG_IDLE or connection.pgconn.pipeline_status:
-        return None
+def can_begin_in_script(connection: Any) -> bool:
+    return bool(connection.pgconn.transaction_status == PSYCOPG_IDLE and not connection.pgconn.pipeline_status)
+
+
+def merged_begin(connection: Any) -> str:
+    """Returns the BEGIN that psycopg would send."""
     words = ["BEGIN"]
     if connection.isolation_level is not None:
         words.append(f"ISOLATION LEVEL {connection.isolation_level.name.replace('_', ' ')}")
@@ -35,8 +38,8 @@ def running(connection: Any, script: Script) -> Generator[Any, Any, Rows]:
     writes after a ROLLBACK statement.
     """
     connection.pgconn.send_query(script.encode())
-    results = yield from importlib.import_module("psycopg.generators").execute(connection.pgconn)
+    results = yield from sys.modules["psycopg.generators"].execute(connection.pgconn)
     for result in results:
         if result.status == PSYCOPG_FATAL_ERROR:
             raise importlib.import_module("psycopg.errors").error_from_result(result, connection.info.encoding)
-    return [(result.command_tuples,) for result in results]
+    return [(result,) for result in results]

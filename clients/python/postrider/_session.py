@@ -15,7 +15,7 @@ from typing import IO
 
 from . import _pipes
 from ._attempt import Attempt, Frame, Handler
-from ._calls import FOR_A_NEWER_WORKER, Threads, call_async, call_sync, is_async, log, result_of
+from ._calls import DONE, FOR_A_NEWER_WORKER, RECEIPT_WRITTEN, Threads, call_async, call_sync, is_async, log, result_of
 from ._errors import Duration, Fail, NotStarted, milliseconds
 from ._event import current_event
 from ._process import StopRequests, end_process, flush_output
@@ -46,7 +46,7 @@ class Session:
         self.pipes: _pipes.Pipes | None = None
         self.threads = Threads()
         self.thread_results: collections.deque[tuple[int, Frame]] = collections.deque()
-        self.loop_is_woken = False
+        self.loop_is_woken = self.flush_is_due = False
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
         self.lines: dict[object, object] = {}
@@ -67,7 +67,7 @@ class Session:
         atexit.register(self.on_exit)
         try:
             while (line := await self.read_line(reader)).endswith(b"\n"):
-                self.dispatch(json.loads(line))
+                self.dispatch(DECODER.raw_decode(line.decode().lstrip())[0])
         finally:
             self.closed = True
             atexit.unregister(self.on_exit)
@@ -183,8 +183,12 @@ class Session:
     def finish_threads(self) -> None:
         """Results share one system call that wakes the loop. The flag is cleared first, so that none is left behind."""
         self.loop_is_woken = False
-        while self.thread_results:
-            self.finish(*self.thread_results.popleft())
+        self.flush_is_due = True  # Another turn of the loop would compete with the threads for the global lock.
+        try:
+            while self.thread_results:
+                self.finish(*self.thread_results.popleft())
+        finally:
+            self.flush()
 
     def finish_task(self, attempt_id: int) -> None:
         try:
@@ -198,7 +202,7 @@ class Session:
         self.starts.remove(attempt_id)
         if result.get("code") != "not_started" and self.is_last_result():
             self.stop()  # It precedes the result, so that the free slot fetches no further job.
-        self.send({"type": "result", "id": attempt_id, **result})
+        self.send_encoded(encode_result(attempt_id, result))
         self.watch_idleness()
 
     def recall(self, attempt_id: int) -> None:
@@ -267,19 +271,34 @@ class Session:
         return await self.states[update["id"]]
 
     def send(self, frame: Frame) -> None:
+        self.send_encoded(encode(frame))
+
+    def send_encoded(self, frame: str) -> None:
         """Frames that are sent in one turn of the loop share a write."""
-        self.output.append(encode(frame))
-        if len(self.output) == 1:
+        self.output.append(frame)
+        if not self.flush_is_due:
+            self.flush_is_due = True
             self.loop.call_soon(self.flush)
 
     def flush(self) -> None:
+        self.flush_is_due = False
         if self.pipes and self.output and not self.closed:
             self.pipes.write("".join(self.output).encode(errors="replace"))
             self.output.clear()
 
 
+DECODER = json.JSONDecoder()
 ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False)
 
 
 def encode(frame: Frame) -> str:
     return f"\x1e{ENCODER.encode(frame)}\n"
+
+
+def encode_result(attempt_id: int, result: Frame) -> str:
+    """Nearly all results are one of two, which neither side needs its JSON library for."""
+    if result is DONE:
+        return f'\x1e{{"type":"result","id":{attempt_id},"outcome":"done"}}\n'
+    if result is RECEIPT_WRITTEN:
+        return f'\x1e{{"type":"result","id":{attempt_id},"outcome":"done","code":"receipt_written"}}\n'
+    return encode({"type": "result", "id": attempt_id, **result})

@@ -143,6 +143,8 @@ def slots_of_method(connect: object) -> Slots | None:
 
 def slots_of(pool: Any) -> Slots | None:
     """Leaves one connection free. Returns None if the pool has no limit, or does not show it."""
+    if pool is None:
+        return None
     if hasattr(pool, "get_max_size"):  # asyncpg, whose pool cannot be referred to weakly, unlike its queue.
         size, pool = pool.get_max_size(), getattr(pool, "_queue", None)
     elif hasattr(pool, "_max_overflow"):  # SQLAlchemy

@@ -80,17 +80,18 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
 
         with OutageWatch(attempt) as watch, ExitStack() as stack:
             own_tables, own_connect = enter_store(attempt, stack)
-            stack.enter_context(slot(slots_of_method(own_connect), attempt))
+            if slots := slots_of_method(own_connect):
+                stack.enter_context(slot(slots, attempt))
             if manager is None:
                 manager = connection_for(attempt, own_connect, SYNC)
             tx = stack.enter_context(unsuppressed(manager))
             driver = adapt(SYNC, tx, own_tables)
             if is_async and not isinstance(driver, Django):
                 raise TypeError(NEEDS_ASYNC_CONNECTION)
-            stack.enter_context(slot(turn_of(driver.dialect, attempt) or slots_of(driver.pool()), attempt))
+            if slots := turn_of(driver.dialect, attempt) or slots_of(driver.pool()):
+                stack.enter_context(slot(slots, attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
-            stack.enter_context(holding_progress(attempt, held))
-            with transaction(driver, attempt), watch.begun(driver.watch()):
+            with holding_progress(attempt, held), transaction(driver, attempt), watch.begun(driver.watch()):
                 run(attempt, tx, watched)
         attempt._has_receipt |= is_inbox
         if held.fields:
