@@ -55,10 +55,13 @@ export const IN_JOURNAL: LongIntegers = {
   isBigint: () => true,
 };
 
+/** Written out like this, the pattern lets the search skip most characters. */
+const SIXTEEN_DIGITS = new RegExp("\\d".repeat(16));
+
 export const parseStored = (text: string) => parse(text, IN_JOURNAL);
 
 export function parse(text: string, integers = AS_DIGITS): unknown {
-  if (!/(?<![\d."])\d{16}/.test(text)) return JSON.parse(text);
+  if (!SIXTEEN_DIGITS.test(text) || !/(?<![\d."])\d{16}/.test(text)) return JSON.parse(text);
   const isLong = (token: string) => /^-?\d+ ?$/.test(token) && !Number.isSafeInteger(Number(token));
   const marked = text.replace(STRING_OR_NUMBER, (token) =>
     (isLong(token) && integers.isBigint(token) ? `"${MARK}${token}"` : token));

@@ -21,10 +21,13 @@ export interface Outcome {
   isUnreadable?: true;
 }
 
+/** @internal The most common result, whose frame the session writes directly. */
+export const DONE: Outcome = Object.freeze({ outcome: "done" });
+
 /** A job whose handler has returned is complete, even if the value cannot be stored. */
 export function doneWith(value: unknown, attempt: Attempt, logger: Logger): Outcome {
-  if (attempt.job === undefined) return { outcome: "done", ...(attempt.hasReceipt && { code: "receipt_written" }) };
-  if (value === undefined) return { outcome: "done", ...(attempt.wasDuplicate && { code: "result_not_json" }) };
+  if (attempt.job === undefined) return attempt.hasReceipt ? { outcome: "done", code: "receipt_written" } : DONE;
+  if (value === undefined) return attempt.wasDuplicate ? { outcome: "done", code: "result_not_json" } : DONE;
   const dropped = (code: string, reason: string): Outcome => {
     logger.warn(`${attempt.describe()} has completed, but its result is not stored: ${reason}`);
     return { outcome: "done", code };
@@ -40,6 +43,7 @@ export function doneWith(value: unknown, attempt: Attempt, logger: Logger): Outc
 
 /** Returns a handler's result, unless it must not count as done: code that has yet to run, or another outcome. */
 export function finished<T>(result: T): T {
+  if (result === undefined) return result;
   if (isError(result) && (OUTCOME in result || result instanceof Refused)) throw result;
   if (types.isGeneratorObject(result)) {
     throw new TypeError("The handler is a generator, so its code has not run. Use `async` and `await` instead.");

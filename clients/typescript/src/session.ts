@@ -4,7 +4,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import type { Attempt, Handler, RunFrame, State } from "./attempt.js";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
-import { doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
+import { DONE, doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 import { Starts } from "./starts.js";
 import { currentScope } from "./stores.js";
 import { runningJobs } from "./successors.js";
@@ -106,10 +106,14 @@ export class Session {
     this.flush();
   }
 
-  /** Frames that are sent in one turn of the event loop share a write. */
   send(frame: object): void {
+    this.sendEncoded(JSON.stringify(frame));
+  }
+
+  /** Frames that are sent in one turn of the event loop share a write. */
+  private sendEncoded(frame: string): void {
     if (this.unsent === "") setImmediate(() => this.flush());
-    this.unsent += `\x1e${JSON.stringify(frame)}\n`;
+    this.unsent += `\x1e${frame}\n`;
   }
 
   flush(): void {
@@ -180,7 +184,7 @@ export class Session {
     this.watchIdleness();
     const { logger } = this.options;
     runningJobs.set(attempt.jobId, logger);
-    const began = performance.now();
+    const began = logger.debug ? performance.now() : 0;
     let end: Outcome;
     try {
       // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
@@ -193,7 +197,8 @@ export class Session {
     }
     if (attempt.scope) attempt.scope.hasEnded = true;
     this.starts.end(id);
-    this.send({ type: "result", id, ...end });
+    if (end === DONE) this.sendEncoded(`{"type":"result","id":${id},"outcome":"done"}`);
+    else this.send({ type: "result", id, ...end });
     if (logger.debug && end.code !== NOT_STARTED.code) {
       const ms = Math.round(performance.now() - began);
       logger.debug(`${attempt.describe()} ended with "${end.outcome}" after ${ms} ms.`);
