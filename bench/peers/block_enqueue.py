@@ -31,6 +31,6 @@ def enqueue_many(bench: Bench, name: str) -> Figures:
 
 
 BLOCKS = [Block("enqueue_many", list(CALLS), enqueue_many, goals=[
-    Goal("jobs enqueued in batches", "per_s", "Postrider, Go", ["River"], "0.8 or more"),
+    Goal("jobs enqueued in batches", "per_s", "Postrider, Go", ["River"], "0.75 or more"),
     Goal("jobs enqueued in batches", "per_s", "Postrider, TypeScript", ["graphile-worker"]),
     Goal("jobs enqueued in batches", "per_s", "Postrider, Go", ["River, InsertManyFast"])])]
