@@ -118,6 +118,7 @@ class MariadbConnection final : public Connection, private Executor, private Tex
   Answer execute_later(const TextStatement& statement, Then then) override {
     return run_later(statement, then);
   }
+  Answer select_later(const TextStatement& statement) override { return read_later(statement); }
   Result<ResultRows> rows_of(const Answer& answer) override {
     return note_changes(await_answer(answer));
   }

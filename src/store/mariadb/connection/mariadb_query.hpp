@@ -88,6 +88,8 @@ class Executor {
     return nullptr;
   }
   virtual Result<ResultRows> rows_of(const TextQueue::Answer& /*answer*/) { return ResultRows(); }
+  /// The same as `execute_later`, for `MariadbQuery::queue_read`.
+  virtual TextQueue::Answer select_later(const TextStatement& /*statement*/) { return nullptr; }
 
  protected:
   ~Executor() = default;
@@ -133,6 +135,9 @@ class MariadbQuery : public Query {
   }
 
   bool queue(Then then) override;
+  /// Lets a SELECT share a round trip without a transaction. All that are queued run in their
+  /// order, each with its own snapshot, as soon as the rows of one are needed.
+  void queue_read() { queued_ = executor_->select_later({render(), std::string(name_)}); }
   bool next() override;
   [[nodiscard]] Result<void> result() const override;
 

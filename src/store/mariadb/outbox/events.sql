@@ -125,6 +125,17 @@ UNION ALL
   LIMIT :limit
 );
 
+-- name: events_any_unread
+-- The time, and whether events_claim could find a row. It costs a fraction of that statement. Index:
+-- as above.
+-- Only here: PostgreSQL compares snapshots, and SQLite's claim is cheap.
+SELECT utc_timestamp(6),
+  coalesce((SELECT max(seq) FROM {prefix}outbox_events), 0) > :position OR EXISTS (
+    SELECT 1
+    FROM {prefix}outbox_events AS e FORCE INDEX (:index)
+    WHERE :missing
+      AND (NOT :interleaved OR e.routed_at IS NULL));
+
 -- name: events_probe
 -- Whether anybody writes a row with one of these numbers at this moment: then it is locked, and the
 -- answer is the error of a lock that is held. Rows that are there are returned. Index: as above.

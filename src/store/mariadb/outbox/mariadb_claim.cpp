@@ -7,6 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "base/try.hpp"
+#include "store/common/lost_leases.hpp"
 #include "store_mariadb_sql.hpp"
 
 namespace postrider::store::mariadb {
@@ -44,9 +46,11 @@ std::string missing_condition(const ReadPosition& position) {
   return condition += ')';
 }
 
-ClaimReader::ClaimReader(MariadbConnection& connection, const ClaimRequest& request)
+ClaimReader::ClaimReader(MariadbConnection& connection, const ClaimRequest& request,
+                         MariadbSweptTable* tail)
     : connection_(connection),
       request_(request),
+      tail_(tail),
       limit_(std::clamp<std::size_t>(request.limit, 1, most_events)),
       partitions_(numbers_of(request.partitions)),
       interleaved_(connection.mysql() && connection.peers().may_write()) {}
@@ -60,7 +64,12 @@ Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
     if (!settled) return settled.error();
     join_across_settled(position_, *settled);
   }
-  for (auto last = Look::again; last == Look::again && looks_ < max_looks;) {
+  auto last = Look::again;
+  if (request_.expects_nothing) {
+    const bool has_unread = POSTRIDER_TRY(has_unread_rows());
+    if (!has_unread) last = Look::exhausted;
+  }
+  while (last == Look::again && looks_ < max_looks) {
     const auto look = this->look();
     if (!look) return look.error();
     last = *look;
@@ -72,13 +81,41 @@ Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
   if (auto done = give_up_missing(); !done) return done.error();
   forget_beyond_bound(position_);
   batch_.mark = encode_mark(position_);
+  POSTRIDER_TRY(take_checks());
+  return std::move(batch_);
+}
+
+Result<bool> ClaimReader::has_unread_rows() {
+  auto row = connection_.query(statements::events_any_unread);
+  row.bind(":position", position_.seq).bind_sql(":missing", missing_condition(position_));
+  bind_late_index(row);
+  if (!row.next()) return row.result().error();
+  now_ = request_.now.value_or(row.time(0).value_or(Timestamp()));
+  return row.integer(1) != 0;
+}
+
+Result<void> ClaimReader::queue_checks() {
+  if (!request_.leases.empty())
+    tokens_.emplace(connection_.query(statements::partitions_tokens)).queue_read();
+  blocked_route_.emplace(MariadbOpenRows(connection_).blocked_route_after("")).queue_read();
+  return tail_ != nullptr ? tail_->queue_tail() : Result<void>();
+}
+
+Result<void> ClaimReader::take_checks() {
+  if (tokens_) {
+    PartitionTokens tokens;
+    while (tokens_->next())
+      tokens.emplace(tokens_->integer(0), tokens_->integer(1));
+    POSTRIDER_TRY(tokens_->result());
+    batch_.lost = lost_leases(request_.leases, tokens);
+  }
+  if (!blocked_route_) return {};
   HeadKeys keys;
   for (const auto& claimed : batch_.events)
     keys.add(*claimed.event);
-  auto heads = MariadbOpenRows(connection_).open_heads(keys);
-  if (!heads) return heads.error();
-  batch_.open_heads = std::move(heads).value();
-  return std::move(batch_);
+  batch_.open_heads =
+      POSTRIDER_TRY(MariadbOpenRows(connection_).open_heads(keys, *std::move(blocked_route_)));
+  return {};
 }
 
 /// One more than fits tells whether there is more. Once rows of others have filled a look, the next
@@ -115,6 +152,8 @@ void ClaimReader::bind_late_index(MariadbQuery& rows) const {
 Result<ClaimReader::Look> ClaimReader::look() {
   const auto most = row_limit();
   auto rows = claim_query();
+  rows.queue_read();
+  POSTRIDER_TRY(queue_checks());
   ++looks_;
   std::int64_t late = 0;
   std::int64_t fresh = 0;

@@ -3,6 +3,7 @@
 /// Reading of events that are new or were late: `Store::claim`. Writes nothing and needs no
 /// transaction: each look is one statement, and so one snapshot.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "store/mariadb/connection/mariadb_rows.hpp"
 #include "store/mariadb/outbox/mariadb_open_rows.hpp"
 #include "store/mariadb/outbox/mariadb_read_mark.hpp"
+#include "store/mariadb/outbox/mariadb_sweep.hpp"
 #include "store/sql/outbox/settling.hpp"
 
 namespace postrider::store::mariadb {
@@ -23,7 +25,8 @@ namespace postrider::store::mariadb {
 /// One call of `claim`. Requires: the connection is ready.
 class ClaimReader {
  public:
-  ClaimReader(MariadbConnection& connection, const ClaimRequest& request);
+  /// If `tail` is not null, each look also reads the sweep's tail for it.
+  ClaimReader(MariadbConnection& connection, const ClaimRequest& request, MariadbSweptTable* tail);
 
   Result<ClaimedBatch> read(Deadline deadline);
 
@@ -31,7 +34,11 @@ class ClaimReader {
   /// What became of one look.
   enum class Look { filled, exhausted, again };
 
+  Result<bool> has_unread_rows();
   Result<Look> look();
+  /// Queues what must be read in the snapshot of a look or later, so that it shares the round trip.
+  Result<void> queue_checks();
+  Result<void> take_checks();
   [[nodiscard]] MariadbQuery claim_query();
   void bind_late_index(MariadbQuery& rows) const;
   /// One row of either kind; false when the batch is full without it.
@@ -44,6 +51,7 @@ class ClaimReader {
 
   MariadbConnection& connection_;
   const ClaimRequest& request_;
+  MariadbSweptTable* tail_;
   std::size_t limit_;
   std::vector<std::int64_t> partitions_;
   bool interleaved_;  ///< Several nodes draw numbers, so ranges are joined; see `pass_over`.
@@ -52,6 +60,8 @@ class ClaimReader {
   std::size_t bytes_ = 0;
   std::vector<std::int64_t> large_;  ///< came without their payloads
   Timestamp now_;
+  std::optional<MariadbQuery> tokens_;
+  std::optional<MariadbQuery> blocked_route_;
   ClaimedBatch batch_;
 };
 

@@ -138,11 +138,21 @@ Result<OpenRows> MariadbOpenRows::without_key(const std::string& route, std::int
   return all_of(rows.bind(":limit", static_cast<std::int64_t>(limit)));
 }
 
+MariadbQuery MariadbOpenRows::blocked_route_after(const std::string& route) {
+  auto row = connection_.query(statements::lines_next_route);
+  row.bind(":after", route);
+  return row;
+}
+
 Result<std::vector<OpenHead>> MariadbOpenRows::open_heads(const HeadKeys& keys) {
+  return open_heads(keys, blocked_route_after(""));
+}
+
+Result<std::vector<OpenHead>> MariadbOpenRows::open_heads(const HeadKeys& keys,
+                                                          MariadbQuery next_route) {
   std::vector<OpenHead> heads;
-  for (std::string route;;) {
-    const auto next =
-        texts_of(connection_.query(statements::lines_next_route).bind(":after", route));
+  for (std::string route;; next_route = blocked_route_after(route)) {
+    const auto next = texts_of(next_route);
     if (!next) return next.error();
     if (next->empty()) break;
     route = next->front();

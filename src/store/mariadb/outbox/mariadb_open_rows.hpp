@@ -24,6 +24,11 @@ class MariadbOpenRows final : public OpenRowReader {
 
   /// Of `keys`, the pairs with a blocking delivery. It takes one statement if nothing blocks.
   Result<std::vector<OpenHead>> open_heads(const HeadKeys& keys);
+  /// The same for a caller that has queued `blocked_route_after("")`. It needs no further round
+  /// trip if nothing is blocked.
+  Result<std::vector<OpenHead>> open_heads(const HeadKeys& keys, MariadbQuery next_route);
+  /// Returns the query for the next route that has a blocking delivery.
+  [[nodiscard]] MariadbQuery blocked_route_after(const std::string& route);
 
  private:
   [[nodiscard]] OpenRow open_row(const Query& row) const;

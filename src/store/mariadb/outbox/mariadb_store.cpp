@@ -79,8 +79,9 @@ class MariadbStore final : public Store {
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();
     MariadbSweptTable table(connection_, {request.settled, request.partitions});
+    auto* tail = sweep_.expects_tail(request) ? &table : nullptr;
     return sweep_.claim(request, table, [&](const ClaimRequest& asked) {
-      return ClaimReader(connection_, asked).read(deadline);
+      return ClaimReader(connection_, asked, std::exchange(tail, nullptr)).read(deadline);
     });
   }
 

@@ -10,6 +10,12 @@ SELECT p.`partition`, p.owner, p.token, p.leased_until, p.mark
 FROM {prefix}outbox_partitions AS p
 ORDER BY p.`partition`;
 
+-- name: partitions_tokens
+-- The fencing tokens, which a claim compares with its caller's leases. Reads all partitions.
+-- Only here: it follows events_claim in the same round trip.
+SELECT p.`partition`, p.token
+FROM {prefix}outbox_partitions AS p;
+
 -- name: partitions_with_leases
 -- All rows, and whether the session of an owner is gone: the lock that it held is free. Each row also
 -- has the time, and whether any route is paused or throttled. Primary keys.
