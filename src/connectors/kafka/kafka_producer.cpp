@@ -18,7 +18,7 @@ constexpr std::size_t most_record_bytes = 100'000'000;
 /// Below a topic's default limit: a larger record travels alone, so a broker that refuses it for
 /// its size refuses no other. With 64 KiB a window needs several round trips and the rate halves.
 constexpr std::size_t batch_bytes = 512U << 10U;
-/// Fewer records are queued within `linger.ms` in any order.
+/// Fewer records are queued so quickly that their order hardly matters.
 constexpr std::size_t least_grouped = 256;
 /// librdkafka's timer has a resolution of a second. Ours decides; its own frees the record.
 constexpr milliseconds timeout_margin{1000};
@@ -50,8 +50,8 @@ Properties producer_properties(milliseconds timeout) {
       {"message.timeout.ms", std::to_string((timeout + timeout_margin).count())},
       // The Java client's hash, so that other producers put equal keys into the same partition.
       {"partitioner", "murmur2_random"},
-      // Each event waits this long, and an aggregate's next one may wait for its report.
-      {"linger.ms", "1"},
+      // Each event would wait this long, and an aggregate's next one may wait for its report.
+      {"linger.ms", "0"},
       {"batch.size", std::to_string(batch_bytes)},
       {"message.max.bytes", std::to_string(most_record_bytes)},
       // Long enough for a topic that is created on first use, well below the default timeout.

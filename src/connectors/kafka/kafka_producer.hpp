@@ -28,8 +28,8 @@ using Outcomes = std::vector<MessageOutcome>;
 
 /// Returns `messages` with those of each partition together, and those of one key in their order.
 ///
-/// librdkafka sends a request for each partition that has had a record for `linger.ms`. Queuing
-/// thousands of records takes several times as long, so in their own order they would leave in many
+/// librdkafka sends a request for each partition that has a record. Queuing
+/// thousands of records takes milliseconds, so in their own order they would leave in many
 /// small requests. A wrong number of `partitions` only makes the requests smaller.
 [[nodiscard]] std::vector<const Message*> grouped_by_partition(std::span<const Message> messages,
                                                                MessageFormat format,
