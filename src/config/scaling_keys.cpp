@@ -12,14 +12,15 @@ std::vector<Key> scaling_keys() {
           K::boolean, 0, 1, MEMBER(settings->relay.share)),
       choice({"relay", "source",
               "How the relay finds new events. notify needs PostgreSQL or SQLite, and wal needs "
-              "PostgreSQL. If you set sleep, the default is poll."},
+              "PostgreSQL, MySQL or MariaDB. If you set sleep, the default is poll."},
              std::vector{automatic, poll, adaptive, notify, wal}, parse_event_source,
              MEMBER(settings->read.source)),
       choice({"relay", "mark",
               "How the relay records that an event is routed. delete and cursor need PostgreSQL."},
              std::vector{Mark::row, Mark::delete_row, Mark::cursor}, parse_mark,
              MEMBER(settings->read.mark)),
-      key({"relay", "wal_sweep", "In WAL mode, how often the table is polled as well."},
+      key({"relay", "wal_sweep",
+           "In WAL mode on PostgreSQL, how often the table is polled as well."},
           K::duration, 10 * ms, hour, MEMBER(settings->read.wal_sweep)),
       key({"relay", "wal_timeout",
            "In WAL mode, how long the replication connection may be silent before it counts as "

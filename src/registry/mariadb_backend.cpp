@@ -2,6 +2,7 @@
 
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
+#include <postrider/store/mariadb_scaling.hpp>
 #include <postrider/store/sagas.hpp>
 #include <postrider/store/table_readers.hpp>
 
@@ -38,6 +39,9 @@ Result<Backend> mariadb_backend(const std::string& url, const StoreOptions& give
   backend.roster = [options] { return make_mariadb_roster(options); };
   backend.migration_scripts = std::bind_front(mariadb_migration_scripts, options);
   backend.pool = given.pool;
+  backend.log_waker = std::bind_front(make_mariadb_waker, options);
+  backend.examine_log = std::bind_front(examine_mariadb_log, options);
+  backend.cheap_polls = true;
   return backend;
 }
 

@@ -46,6 +46,8 @@ std::vector<std::string> validate(const RelayOptions& options) {
   check_duration(faults, "probe_most", options.probe_most, options.probe_least, hours(1));
   check_duration(faults, "drain_timeout", options.drain_timeout, milliseconds(0), hours(1));
   check_duration(faults, "store_timeout", options.store_timeout, milliseconds(100), minutes(10));
+  check_duration(faults, "max_poll_pause", options.max_poll_pause, milliseconds(5),
+                 milliseconds(100));
   for (const auto kept : all_kept) {
     check_retention(faults, kept, options.retention.of(kept));
   }

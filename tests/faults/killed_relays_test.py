@@ -18,14 +18,15 @@ KILLS = 40 if os.environ.get("POSTRIDER_TEST_FULL") else 4
 
 class KilledRelays(ProgramTest):
     DATABASE: type[Mariadb]
+    RELAY, BINARY_LOG = 'sleep = "20ms"', False
 
     def setUp(self) -> None:
         super().setUp()
-        port = self.enterContext(database_server(self.DATABASE.__name__.lower()))
+        port = self.enterContext(database_server(self.DATABASE.__name__.lower(), self.BINARY_LOG))
         self.database = self.enterContext(self.DATABASE(port))
         self.configure(f"""store = "{self.database.url()}"
                            admin.listen = "off"
-                           relay = {{ share = true, sleep = "20ms" }}
+                           relay = {{ share = true, {self.RELAY} }}
                            routes = [{{ name = "all", to = "stdout:" }}]""")
         self.cli("migrate")
         self.sql = self.enterContext(self.database.session())
@@ -106,3 +107,23 @@ class OnMysql(KilledRelays):
 
 class OnMariadb(KilledRelays):
     DATABASE = Mariadb
+
+
+class MariadbInWalMode(KilledRelays):
+    """The log is also rotated and purged before each kill."""
+
+    DATABASE, RELAY, BINARY_LOG = Mariadb, 'source = "wal"', True
+
+    def await_more_deliveries(self, writers: list[concurrent.futures.Future[None]]) -> None:
+        eventually(lambda: self.sql.count("information_schema.processlist WHERE command = 'Binlog Dump'") == 2)
+        self.sql.run("FLUSH BINARY LOGS")
+        self.sql.run(f"PURGE BINARY LOGS TO '{self.sql.run('SHOW BINARY LOGS')[-1][0]}'")
+        super().await_more_deliveries(writers)
+
+
+class MysqlInWalMode(MariadbInWalMode):
+    DATABASE = Mysql
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.sql.run("GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO app")

@@ -123,6 +123,12 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_repeat_in_part(stores mysql/mariadb_process_test
                            mariadb_process_test "--gtest_filter=-MariadbTriggers.*:${on_mysql}")
   postrider_test_on_mysql(mariadb_jobs_test "*")
+  postrider_test(mariadb_binlog_test
+    PART mariadb
+    SOURCES mariadb_binlog_test.cpp
+    DEPENDS test_mariadb_database
+    ONE_PROCESS ON)
+  postrider_test_on_mysql(mariadb_binlog_test "*")
   postrider_test(mariadb_parts_test
     SOURCES mariadb_parts_test.cpp
     DEPENDS store_mariadb)

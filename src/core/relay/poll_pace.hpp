@@ -5,6 +5,9 @@
 /// Light traffic is read at once. Heavy traffic is gathered for up to `longest_gathering`, because
 /// a batch costs the database and the broker hardly more than a single event does.
 /// An idle relay polls slowly for as long as wake-ups work.
+///
+/// With `RelayOptions::cheap_polls`, a wake-up can come before its commit is visible. Polls with
+/// doubling pauses therefore follow each one.
 
 #include <cstddef>
 #include <optional>
@@ -27,6 +30,10 @@ class PollPace {
   static constexpr milliseconds resting_pause{1000};
   /// After an event without a wake-up, the relay does not rest for this long.
   static constexpr milliseconds distrust_time{10'000};
+  static constexpr milliseconds first_recheck{2};
+  /// With cheap polls: after so many wake-ups without an event, such as those of jobs, further ones
+  /// cost no more than polling would.
+  static constexpr int max_false_wakeups = 4;
 
   explicit PollPace(const RelayOptions& options);
 
@@ -40,6 +47,8 @@ class PollPace {
   [[nodiscard]] bool is_idle(Instant now) const noexcept {
     return !woken_ && active_at_ && now - *active_at_ >= idle_after;
   }
+  /// Returns the value of `ClaimRequest::expects_nothing`.
+  [[nodiscard]] bool expects_nothing(Instant now) const noexcept;
   /// Tells whether the relay is idle and can rely on a wake-up for the next event.
   [[nodiscard]] bool may_rest(Instant now) const noexcept {
     return is_listening_ && is_idle(now) && (trusts_wakeups_ || now - *active_at_ >= distrust_time);
@@ -50,10 +59,17 @@ class PollPace {
 
  private:
   void measure_rate(std::size_t found, Instant now);
+  [[nodiscard]] milliseconds polling_pause(Instant now) const;
+  [[nodiscard]] milliseconds pause_before_woken_claim() const;
+  [[nodiscard]] bool doubts_wakeups() const noexcept { return false_wakeups_ == max_false_wakeups; }
 
   milliseconds least_;
   milliseconds most_;
+  milliseconds most_unwoken_;
   milliseconds resting_;
+  bool cheap_polls_;
+  int false_wakeups_ = 0;
+  std::optional<Instant> rechecks_since_;
   milliseconds gathering_{0};
   Instant claimed_at_{};
   std::optional<Instant> found_at_;
@@ -64,6 +80,7 @@ class PollPace {
   bool was_ever_woken_ = false;
   bool woken_ = false;  // since the last claim ended
   bool claim_again_ = false;
+  bool repeats_claim_ = false;   // the next claim is the one that `claim_again_` has asked for
   bool trusts_wakeups_ = false;  // the last events were announced, so there is no need to poll fast
 };
 

@@ -200,7 +200,7 @@ bool RelayCore::ask_claim() {
   request.partitions = partitions_to_read();
   request.limit = claim_limit();
   request.bytes = bytes_.claim_bytes(continuous_);
-  request.expects_nothing = continuous_ && !more_events_ && pace_.is_idle(now_);
+  request.expects_nothing = continuous_ && !more_events_ && pace_.expects_nothing(now_);
   actions_.emplace_back(action::Claim{std::move(request)});
   return true;
 }

@@ -29,7 +29,8 @@ ExitCode change_source(const Call<SourceCommandOptions>& options, Console& conso
   if (!session.backend().source_setup) {
     console.complain(options.command,
                      "only PostgreSQL needs database objects for an event source. On SQLite, set "
-                     "source = \"notify\". On MariaDB, set source = \"adaptive\".");
+                     "source = \"notify\". On MySQL and MariaDB, source = \"wal\" needs only the "
+                     "privileges that `postrider doctor` names.");
     return ExitCode::config;
   }
   const auto source = parse_event_source(chosen.name).value();

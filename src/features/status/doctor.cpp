@@ -94,9 +94,12 @@ void examine_housekeeping(const Session& session, std::vector<Finding>& findings
 
 /// The slot or trigger of the configured source, and those that no relay uses.
 void examine_source(const Session& session, Diagnosis& diagnosis) {
-  if (!session.backend().source_setup) return;
-  const auto found =
-      session.backend().source_setup()->examine(session.settings().read.source, session.deadline());
+  const auto& backend = session.backend();
+  const auto source = session.settings().read.source;
+  const bool is_woken_by_log = source == EventSource::wal && backend.examine_log;
+  if (!is_woken_by_log && !backend.source_setup) return;
+  const auto found = is_woken_by_log ? backend.examine_log(session.deadline())
+                                     : backend.source_setup()->examine(source, session.deadline());
   if (!found) return diagnosis.findings.push_back(not_examined("source", found.error()));
   diagnosis.facts.insert(diagnosis.facts.end(), found->facts.begin(), found->facts.end());
   append(diagnosis.findings, found->findings);

@@ -1,5 +1,7 @@
 #include "runtime/assembly/assembled_relay.hpp"
 
+#include <algorithm>
+
 #include <postrider/saga/retention.hpp>
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/retention/purger.hpp"
@@ -13,11 +15,19 @@ namespace postrider::runtime {
 
 namespace {
 
+constexpr milliseconds cheap_poll_pause{20};
+
 RelayOptions relay_options(const Session& session) {
   auto options = session.settings().relay;
   options.worker_dead_after = session.settings().worker.dead_after;
   const auto source = session.settings().read.source;
-  options.adaptive_polling = source != EventSource::poll && source != EventSource::wal;
+  const auto& backend = session.backend();
+  const bool streams_events = source == EventSource::wal && !backend.log_waker;
+  options.adaptive_polling = source != EventSource::poll && !streams_events;
+  options.cheap_polls = backend.cheap_polls;
+  // The polls of many idle stores add up, however cheap each one is.
+  if (backend.cheap_polls && !session.settings().pool.serves_many_stores)
+    options.max_poll_pause = std::min(options.max_poll_pause, cheap_poll_pause);
   return options;
 }
 
@@ -95,6 +105,8 @@ RelayStore open_relay_store(const Session& session) {
   const auto& backend = session.backend();
   if (backend.relay_store) return backend.relay_store(session.settings().read);
   const auto source = session.settings().read.source;
+  if (source == EventSource::wal && backend.log_waker)
+    return {backend.store(), backend.log_waker(session.settings().read)};
   const bool woken = source == EventSource::notify || source == EventSource::automatic;
   return {backend.store(), woken && backend.waker ? backend.waker() : nullptr};
 }

@@ -20,15 +20,19 @@ std::optional<std::string> config_path(const std::string& given) {
   return std::nullopt;
 }
 
-// The first setting that `backend` does not support; empty when there is none.
-std::string_view unsupported_key(const config::Settings& settings,
-                                 const registry::Backend& backend) {
+// The first setting that `backend` does not support, and what it requires; empty if there is none.
+std::string_view unmet_requirement(const config::Settings& settings,
+                                   const registry::Backend& backend) {
   if (backend.relay_store) return "";
   const auto source = settings.read.source;
   const bool lacks_waker = source == EventSource::notify && !backend.waker;
-  if (source == EventSource::wal || lacks_waker) return "relay.source";
-  if (settings.read.mark != Mark::row) return "relay.mark";
-  return settings.relay.share && !backend.roster ? "relay.share" : "";
+  if (lacks_waker) return "relay.source requires PostgreSQL or SQLite";
+  if (source == EventSource::wal && !backend.log_waker)
+    return "relay.source requires PostgreSQL, MySQL or MariaDB";
+  if (settings.read.mark != Mark::row) return "relay.mark requires PostgreSQL";
+  return settings.relay.share && !backend.roster
+             ? "relay.share requires PostgreSQL, MySQL or MariaDB"
+             : "";
 }
 
 std::vector<std::string> variable_names() {
@@ -74,9 +78,9 @@ Result<void> Session::open_backend(std::shared_ptr<ConnectionPool> pool) {
 }
 
 Result<void> Session::check_backend() const {
-  const auto key = unsupported_key(settings(), backend());
-  if (key.empty()) return {};
-  return config_error(fmt::format("this value of {} requires PostgreSQL. Remove the key.", key));
+  const auto unmet = unmet_requirement(settings(), backend());
+  if (unmet.empty()) return {};
+  return config_error(fmt::format("this value of {}. Remove the key.", unmet));
 }
 
 Tables tables_of(const Session& session) {

@@ -78,6 +78,7 @@ Setup draw_setup(Choices& choices) {
   setup.has_busy_aggregate =
       choices.chance(25) && setup.continuous && std::ranges::all_of(setup.routes, has_lanes);
   setup.options.adaptive_polling = choices.chance(15);
+  setup.options.cheap_polls = setup.options.adaptive_polling;
   if (choices.chance(50)) {
     for (auto& route : setup.routes)
       route.pipeline = !route.job;

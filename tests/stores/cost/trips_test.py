@@ -293,14 +293,35 @@ class OnPostgres(RoundTrips, servers.Postgres):
 
 class OnMariadb(RoundTrips, servers.Mariadb):
     UNROUTED = "outbox_events WHERE routed_at IS NULL"
-    LIMITS = SHARED_LIMITS | {"claim": 1, "settle": 3, "settle of retries": 3, "batch": 5, "fetch": 3, "record": 2,
-                              "batch beside a dead letter": 7, "renewal": 2}
+    LIMITS = SHARED_LIMITS | {"claim": 1, "settle": 3, "settle of retries": 3, "batch": 4, "fetch": 3, "record": 2,
+                              "batch beside a dead letter": 6, "renewal": 2}
     STATEMENTS = {"claim": rb"0 AS part", "settle": rb"SET routed_at",
                   "settle of retries": rb"SET status = 'completed'",
                   "fetch": rb"SET status = 'dispatched'", "record": rb"SET status = 'completed'",
                   "renewal": rb"SET leased_until", "deferred jobs": rb"unique_key_locked",
                   "rerouting": rb"SET transport", "lost jobs": rb"d.worker > ''", "schedules": rb"SET declared_until",
                   "adopted rows": rb"INTO outbox_adoption_skips", "inbox lines": rb"m.ordering_key > "}
+
+    def test_idle_polls_are_cheap_and_an_event_after_them_waits_for_no_check(self):
+        def count(statement, without=b"\0\0"):
+            return sum(statement in trip and without not in trip for trip in list(wire.in_order))
+
+        claim, poll, tail, heads = b"0 AS part", b"coalesce((SELECT max(seq)", b"next_not_cached", b"d.open_route > ''"
+        wire = self.enterContext(Wire.before(self.environment["POSTRIDER_STORE"]))
+        self.environment |= {"POSTRIDER_STORE": wire.url, "POSTRIDER_RELAY_SOURCE": "auto"}
+        relay = self.start("relay", "--loop")
+        eventually(lambda: count(poll))
+        begun = time.monotonic()
+        wire.in_order.clear()
+        for number in range(1, 7):
+            self.emit()
+            eventually(lambda sent=number: len(self.receiver.accepted) == sent)
+            polls = count(poll)
+            eventually(lambda before=polls: count(poll) > before + 25)
+        relay.stop()
+        self.assertEqual((count(claim), count(heads), count(heads, without=claim)), (6, 6, 0))
+        self.assertGreater(count(tail), 3)
+        self.assertLessEqual(count(tail, without=claim), 2 + (time.monotonic() - begun) // 2)
 
 
 class OnMysql(OnMariadb, servers.Mysql):

@@ -31,9 +31,9 @@ def running(*words, **options):
 
 
 @contextlib.contextmanager
-def database_server(kind):
-    """Yields the port of a new "postgres", "mariadb" or "mysql"."""
-    environment = dict(os.environ)
+def database_server(kind, binary_log=False):
+    """Yields the port of a new "postgres", "mariadb" or "mysql". MySQL always has a binary log."""
+    environment = os.environ | ({"POSTRIDER_TEST_BINARY_LOG": "1"} if binary_log else {})
     if kind == "mysql":
         found = subprocess.run([SOURCE / "scripts/fetch-mysql", "--where"], stdout=subprocess.PIPE, text=True,
                                check=False)

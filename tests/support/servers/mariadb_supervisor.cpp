@@ -1,4 +1,6 @@
 // Holds a MariaDB for all test processes of a CTest run.
+#include <cstdlib>
+
 #include "support/servers/database_supervisor.hpp"
 #include "support/servers/mariadb_server.hpp"
 
@@ -7,7 +9,10 @@ int main(int count, char** arguments) {
   const SupervisedDatabase database{
       why_no_mariadb(),
       [](const auto& serve) {
-        const MariadbServer server;
+        std::vector<std::string> settings;
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread has started yet
+        if (std::getenv("POSTRIDER_TEST_BINARY_LOG") != nullptr) settings = {"log-bin=binlog"};
+        const MariadbServer server(settings);
         serve(server.folder(), server.port());
       },
       [](const auto& folder) { return supervised_mariadb(folder)->leftovers(); }};
