@@ -52,11 +52,13 @@ file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-receive"
 exec \"$('${PROJECT_SOURCE_DIR}/scripts/fetch-venv' producers --where)\" -B '${CMAKE_CURRENT_SOURCE_DIR}/receive.py' \"$@\"
 "
      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
-file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-bystander"
-     CONTENT "#!/bin/sh
-exec /usr/bin/python3 -B '${CMAKE_CURRENT_SOURCE_DIR}/bystander.py' \"$@\"
+foreach(script bystander quiet)
+  file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-${script}"
+       CONTENT "#!/bin/sh
+exec /usr/bin/python3 -B '${CMAKE_CURRENT_SOURCE_DIR}/${script}.py' \"$@\"
 "
-     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+       FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+endforeach()
 target_compile_definitions(bench PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 target_compile_options(bench PRIVATE -O0)  # It only starts the others.
 

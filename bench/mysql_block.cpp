@@ -1,4 +1,5 @@
 // A drain from MySQL and from MariaDB, each beside a bare poller; see mysql_main.cpp.
+// MySQL's latency after a quiet time; see quiet.py.
 #include <algorithm>
 #include <filesystem>
 
@@ -19,6 +20,13 @@ void Run::measure_mysql() {
       report_pairs("events/s", pairs);
     });
   }
+}
+
+void Run::measure_quiet() {
+  const auto samples = std::max(sizes_.pairs * sizes_.sample_ms / 250, 1);
+  report_pairs("ms", run_program({"bench-quiet", "--program", programs_ + "/../bin/postrider",
+                                  "--samples", std::to_string(samples)},
+                                 2));
 }
 
 }  // namespace postrider::bench

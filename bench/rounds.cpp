@@ -102,17 +102,12 @@ void Run::attempt(const std::string& name, const std::function<void()>& measurem
 
 std::vector<Run::Block> Run::blocks() {
   // The large table is last, because the disk is still busy for a while after it.
-  return {{"writer", &Run::measure_writer},
-          {"postgres", &Run::measure_postgres},
-          {"replay", &Run::measure_replay},
-          {"takeover", &Run::measure_takeovers},
-          {"sagas", &Run::measure_sagas},
-          {"receive", &Run::measure_receive},
-          {"sqlite", &Run::measure_sqlite},
-          {"mysql", &Run::measure_mysql},
-          {"destinations", &Run::measure_publishers},
-          {"bystander", &Run::measure_bystander},
-          {"large_table", &Run::measure_large_table}};
+  return {{"writer", &Run::measure_writer},       {"postgres", &Run::measure_postgres},
+          {"replay", &Run::measure_replay},       {"takeover", &Run::measure_takeovers},
+          {"sagas", &Run::measure_sagas},         {"receive", &Run::measure_receive},
+          {"sqlite", &Run::measure_sqlite},       {"mysql", &Run::measure_mysql},
+          {"quiet", &Run::measure_quiet},         {"destinations", &Run::measure_publishers},
+          {"bystander", &Run::measure_bystander}, {"large_table", &Run::measure_large_table}};
 }
 
 std::vector<std::string> Run::block_names() {

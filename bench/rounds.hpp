@@ -93,9 +93,11 @@ class Run {
   void measure_takeovers();
   void measure_start(const std::string& database);
   void measure_replay();
+  // mysql_block.cpp
+  void measure_mysql();
+  void measure_quiet();
   // Each of these has a file of its own.
   void measure_bystander();
-  void measure_mysql();
   void measure_publishers();
   void measure_receive();
   void measure_sagas();

@@ -54,6 +54,8 @@ BLOCKS = [
           functools.partial(Bench.latency, rate=60, count=900),
           Goal("median latency", "p50_ms", "Postrider", ["Debezium, 1 ms"]),
           Goal("p99 latency", "p99_ms", "Postrider", ["Debezium, 1 ms"], "1 or less")),
+    block("quiet_latency", ["Postrider", "Debezium, 1 ms"], functools.partial(Bench.latency, rate=4, count=100),
+          Goal("median latency at a quiet rate", "p50_ms", "Postrider", ["Debezium, 1 ms"])),
     block("drain", ["Postrider", "poller, tuned", "Debezium, tuned"], Bench.drain,
           Goal("backlog to Kafka", "per_s", "Postrider", ["poller, tuned"], "1.5 or more"),
           Goal("backlog to Kafka", "per_s", "Postrider", ["Debezium, tuned"])),

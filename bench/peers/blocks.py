@@ -198,7 +198,7 @@ class Bench:
                 probe("trickle", db=self.nearby(db), sql=insert(scattered(early), early), rate=1500,
                       count=self.size(30000), seconds=5, **where)
             commits, arrivals = probe("trickle", db=db, sql=insert(scattered("$1::bigint"), "$1::bigint"), rate=rate,
-                                      count=count, seconds=5, **where)
+                                      count=count, seconds=5 + 60 // rate, **where)
         return quantiles(commits, arrivals)
 
 
