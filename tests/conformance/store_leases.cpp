@@ -136,6 +136,21 @@ TEST_P(StoreConformance, A_lease_that_ran_out_is_taken_over_with_a_higher_token)
   }
 }
 
+TEST_P(StoreConformance, A_claim_names_the_leases_that_have_a_new_owner) {
+  Claimant first(*store_, clock_, "relay-1");
+  first.lease();
+  add(*store_, {order_event("1")});
+  auto request = first.claim_request({ReadMark()});
+  request.leases = first.leases();
+  EXPECT_THAT(first.claim(request).lost, IsEmpty());
+
+  clock_.advance(Claimant::lease_time + milliseconds(1));
+  Claimant second(*store_, clock_, "relay-2");
+  ASSERT_THAT(second.lease(1).leases, SizeIs(1));
+
+  EXPECT_EQ(first.claim(request).lost, second.partitions());
+}
+
 TEST_P(StoreConformance, F41_a_lease_that_a_clock_set_back_has_prolonged_is_taken_over) {
   for (const auto& [back, free] :
        {std::pair(std::chrono::minutes(9), false), std::pair(std::chrono::minutes(11), true)}) {

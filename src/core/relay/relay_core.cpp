@@ -198,9 +198,11 @@ void RelayCore::on(input::Claimed& claimed) {
   POSTRIDER_ASSERT(call_ == StoreCall::claim);
   call_ = StoreCall::none;
   claim_before_settle_ = false;
-  const bool settle_first = settle_is_due();
+  const auto lost = std::move(claimed.batch.lost);
+  const bool settle_first = lost.empty() && settle_is_due();
   arrived_ = std::move(claimed.batch);
   if (!settle_first) take_arrived();
+  if (!lost.empty()) lose_partitions(lost);
 }
 
 void RelayCore::take_arrived() {
@@ -277,17 +279,20 @@ void RelayCore::on(input::Settled& settled) {
     draft.mark.reset();  // it may not hold for the partitions of the events that join this draft
     draft.append(std::exchange(draft_, {}));
     draft_ = std::move(draft);
-    for (const auto partition : settled.result.lost)
-      drop_partition(partition);
-    notify_of_leases(NoticeKind::lease_lost, settled.result.lost);
-    tell_of_suspicion();
-    // The other partitions may be lost as well, and under global order what is left of a lane would
-    // pass what was dropped: nothing is sent until the store has said who owns what.
-    lease_until_ = now_;
-    wants_.lease = true;
-    return;
+    return lose_partitions(settled.result.lost);
   }
   on_committed(draft, settled.result);
+}
+
+void RelayCore::lose_partitions(const std::vector<Partition>& lost) {
+  for (const auto partition : lost)
+    drop_partition(partition);
+  notify_of_leases(NoticeKind::lease_lost, lost);
+  tell_of_suspicion();
+  // The other partitions may be lost as well, and under global order what is left of a lane would
+  // pass what was dropped: nothing is sent until the store has said who owns what.
+  lease_until_ = now_;
+  wants_.lease = true;
 }
 
 void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& result) {

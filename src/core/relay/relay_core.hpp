@@ -200,6 +200,7 @@ class RelayCore {
   void take_arrived();
   void take_leases(const LeaseGrant& grant);
   void follow_throttle(RouteState& state, const std::vector<Throttle>& stored);
+  void lose_partitions(const std::vector<Partition>& lost);
   void gain_partition(const GrantedLease& granted);
   void on_committed(const SettleDraft& draft, const SettleResult& result);
   [[nodiscard]] bool is_being_stopped(const std::string& route) const;

@@ -201,6 +201,12 @@ bool RelayCore::ask_claim() {
   request.limit = claim_limit();
   request.bytes = bytes_.claim_bytes(continuous_);
   request.expects_nothing = continuous_ && !more_events_ && pace_.expects_nothing(now_);
+  // A claim sees the deliveries that another owner has stored, but not what it has left owed.
+  if (owes_) {
+    request.leases.reserve(request.partitions.size());
+    for (const auto partition : request.partitions)
+      request.leases.push_back(lease_of(partition));
+  }
   actions_.emplace_back(action::Claim{std::move(request)});
   return true;
 }

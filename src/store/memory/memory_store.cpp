@@ -514,6 +514,9 @@ Result<ClaimedBatch> MemoryStore::claim(const ClaimRequest& request, Deadline /*
   // The rows behind the furthest mark may all be gone; a mark never goes back without a row to
   // read.
   batch.mark = mark_at(batch.more ? read_up_to : std::max(read_up_to, most));
+  for (const auto& lease : request.leases) {
+    if (!batch.events.empty() && !holds(tables, lease)) batch.lost.push_back(lease.partition);
+  }
   batch.open_heads = open_heads(tables, std::move(keys));
   return batch;
 }

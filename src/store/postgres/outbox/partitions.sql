@@ -213,6 +213,20 @@ WHERE p.partition = held.partition;
 -- Only here: a set of partitions; SQLite has one.
 SELECT {schema}{prefix}outbox_fence($1::integer[], $2::bigint[], $3::boolean);
 
+-- name: partitions_lost
+-- Those of a claim's leases that have another token. As in the fence, the index is read backwards,
+-- where the newest version of a row usually comes first. Primary key.
+-- Only here: a set of partitions; SQLite has one.
+SELECT l.partition
+FROM unnest($1::integer[], $2::bigint[]) AS l (partition, token)
+WHERE l.token IS DISTINCT FROM (
+  SELECT p.token
+  FROM {schema}{prefix}outbox_partitions AS p
+  WHERE p.partition BETWEEN l.partition AND l.partition
+  ORDER BY p.partition DESC
+  LIMIT 1)
+ORDER BY l.partition;
+
 -- name: partitions_store_mark
 -- How far everything is settled. The fence holds these rows already. Primary key.
 UPDATE {schema}{prefix}outbox_partitions

@@ -74,6 +74,25 @@ Result<std::vector<OpenHead>> HeadProbe::list(PostgresConnection& connection, He
   return list_heads(connection, keys, deadline);
 }
 
+Call lost_leases_call(const std::vector<Lease>& leases) {
+  std::vector<std::int32_t> partitions;
+  std::vector<std::int64_t> tokens;
+  for (const auto& lease : leases) {
+    partitions.push_back(lease.partition.value());
+    tokens.push_back(lease.token.value());
+  }
+  Call call{"partitions_lost"};
+  call.parameters.small_integers(partitions).integers(tokens);
+  return call;
+}
+
+std::vector<Partition> lost_leases_in(const Rows& rows) {
+  std::vector<Partition> lost;
+  for (int row = 0; row < rows.size(); ++row)
+    lost.emplace_back(rows.small_integer(row, 0));
+  return lost;
+}
+
 ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed,
                          HeadProbe& heads, PostgresSweptTable* tail)
     : connection_(connection),
@@ -188,6 +207,8 @@ Result<ClaimReader::Look> ClaimReader::look(Deadline deadline) {
   std::vector<Call> calls{{"events_look"}, fresh_call(ceiling)};
   calls[0].parameters.integer(position_.seq).integer(ceiling).time_if(request_.now);
   if (may_be_late) calls.push_back(late_call());
+  const auto lost_at = calls.size();
+  if (!request_.leases.empty()) calls.push_back(lost_leases_call(request_.leases));
   std::vector<Call> afterwards{{"session_next_xid"}, heads_.call()};
   if (tail_ != nullptr) {
     for (auto tail_calls = POSTRIDER_TRY(tail_->tail_calls()); auto& call : tail_calls)
@@ -214,6 +235,8 @@ Result<ClaimReader::Look> ClaimReader::look(Deadline deadline) {
   const auto look = step.late_up_to ? Look::filled
                                     : take_fresh(results->at(1), seen.integer(0, 2), ceiling, step);
   position_ = advance(position_, step, connection_.identity());
+  if (!request_.leases.empty() && !batch_.events.empty())
+    batch_.lost = lost_leases_in(results->at(lost_at));
   return look;
 }
 

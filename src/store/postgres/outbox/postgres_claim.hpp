@@ -54,6 +54,10 @@ class HeadProbe {
   std::set<std::string> blocked_keys_;  // empty unless all are known
 };
 
+/// Asks for `ClaimedBatch::lost`, and reads the answer. The call must not precede the events' read.
+[[nodiscard]] Call lost_leases_call(const std::vector<Lease>& leases);
+[[nodiscard]] std::vector<Partition> lost_leases_in(const Rows& rows);
+
 /// One call of `claim`. Requires: the connection is open.
 class ClaimReader {
  public:

@@ -53,6 +53,8 @@ class StreamReader {
     std::vector<Call> calls = {{"wal_snapshot"}, {"wal_pending"}, heads_.call()};
     calls[0].parameters.time_if(request_.now);
     calls[1].parameters.integers(seqs);
+    const bool is_fenced = role_ == StreamRole::leads && !request_.leases.empty();
+    if (is_fenced) calls.push_back(lost_leases_call(request_.leases));
     const auto results = connection_.read(calls, deadline);
     if (!results) return results.error();
     auto snapshot = parse_snapshot(results->at(0).text(0, 0));
@@ -62,6 +64,7 @@ class StreamReader {
     const auto ids = uuids_in(results->at(1), 0);
     pending_.insert(ids.begin(), ids.end());
     heads_exist_ = heads_.heads_exist(results->at(2));
+    if (is_fenced) claim_.batch.lost = lost_leases_in(results->back());
     checked_ = seqs.size();
     return {};
   }

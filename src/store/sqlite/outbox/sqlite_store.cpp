@@ -4,6 +4,7 @@
 #include <postrider/store/sqlite.hpp>
 
 #include "base/try.hpp"
+#include "store/common/lost_leases.hpp"
 #include "store/common/step_record.hpp"
 #include "store/sql/outbox/owed_events.hpp"
 #include "store/sql/outbox/route_leases.hpp"
@@ -134,6 +135,7 @@ class SqliteStore final : public Store {
                              bool& gained);
   Result<LeaseGrant> read_grant(const LeaseRequest& request, Timestamp now, bool gained);
   Result<ClaimedBatch> read_claim(const ClaimRequest& request);
+  Result<PartitionTokens> read_tokens();
   Result<void> read_events(const ClaimRequest& request, std::int64_t after, Timestamp now,
                            ClaimedBatch& batch);
   Result<HeldBatch> read_owed(const HeldRequest& request, Deadline deadline);
@@ -236,6 +238,8 @@ Result<ClaimedBatch> SqliteStore::read_claim(const ClaimRequest& request) {
     if (auto read = last.result(); !read) return read.error();
   }
   batch.mark = ReadMark(std::to_string(read_up_to));
+  if (!batch.events.empty() && !request.leases.empty())
+    batch.lost = lost_leases(request.leases, POSTRIDER_TRY(read_tokens()));
 
   HeadKeys keys;
   for (const auto& claimed : batch.events)
@@ -244,6 +248,15 @@ Result<ClaimedBatch> SqliteStore::read_claim(const ClaimRequest& request) {
   if (!heads) return heads.error();
   batch.open_heads = std::move(heads).value();
   return batch;
+}
+
+Result<PartitionTokens> SqliteStore::read_tokens() {
+  PartitionTokens tokens;
+  auto rows = connection_.query(statements::partitions_list);
+  while (rows.next())
+    tokens.emplace(rows.integer(0), rows.integer(2));
+  POSTRIDER_TRY(rows.result());
+  return tokens;
 }
 
 Result<void> SqliteStore::read_events(const ClaimRequest& request, std::int64_t after,
