@@ -1,24 +1,23 @@
 #pragma once
 /// \file
-/// One thread that makes blocking calls of one connection, one after the other, so that the
-/// coordinator decides, and renews leases, while the database works.
+/// Makes the blocking calls of one connection, one after the other, so that the coordinator
+/// decides, and renews leases, while the database works. It has a thread only during a call.
 
-#include <atomic>
 #include <chrono>
 #include <functional>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <vector>
 
 #include "base/assert.hpp"
 #include "base/bounded_queue.hpp"
+#include "service/executor.hpp"
 
 namespace postrider::engine {
 
 /// `Answer` is what the core is told: the input of a relay's or of a worker's.
 ///
-/// Thread safety: one thread at a time; calls and `answered` are made by the lane's own.
+/// Thread safety: one thread at a time; calls and `answered` are made by another one.
 template <class Answer>
 class CallLane {
  public:
@@ -28,8 +27,7 @@ class CallLane {
 
   /// `answered` wakes the coordinator.
   explicit CallLane(std::function<void()> answered)
-      : answered_(std::move(answered)), thread_([this] { run(); }) {}
-  ~CallLane() { stop(); }
+      : answered_(std::move(answered)) {}
   CallLane(const CallLane&) = delete;
   CallLane& operator=(const CallLane&) = delete;
 
@@ -38,6 +36,7 @@ class CallLane {
     POSTRIDER_ASSERT(!open_);
     open_ = true;
     asked_.push(list_of(std::move(call)));
+    strand_.wake();
   }
   /// A call was asked for, and its answer has not been taken.
   [[nodiscard]] bool open() const noexcept { return open_; }
@@ -48,17 +47,10 @@ class CallLane {
     open_ = false;
     return std::move(answers.front());
   }
-  /// Waits for a call that is being made, and ends the thread. Idempotent.
-  void stop() {
-    stopping_ = true;
-    asked_.interrupt();
-    if (thread_.joinable()) thread_.join();
-  }
+  /// Waits for a call that is being made, and makes no other. Idempotent.
+  void stop() { strand_.stop(); }
 
  private:
-  // Nothing has to happen before this; an `ask` and a `stop` end the wait.
-  static constexpr std::chrono::milliseconds longest_idle{60'000};
-
   template <class T>
   static std::vector<T> list_of(T item) {
     std::vector<T> list;
@@ -66,21 +58,19 @@ class CallLane {
     return list;
   }
 
-  void run() {
-    while (!stopping_) {
-      for (const auto& call : asked_.pop_all(longest_idle)) {
-        answers_.push(list_of(call()));
-        answered_();
-      }
+  milliseconds run() {
+    for (const auto& call : asked_.pop_all(milliseconds(0))) {
+      answers_.push(list_of(call()));
+      answered_();
     }
+    return service::Strand::until_woken;
   }
 
   const std::function<void()> answered_;
   BoundedQueue<Call> asked_{1};
   BoundedQueue<Answer> answers_{1};
   bool open_ = false;
-  std::atomic<bool> stopping_ = false;
-  std::thread thread_;
+  service::Strand strand_{[this] { return run(); }};
 };
 
 }  // namespace postrider::engine

@@ -46,50 +46,67 @@ KeeperEngine::KeeperEngine(std::unique_ptr<JobStore> store, std::vector<RouteBin
       observer_(observer),
       core_(keeper_options(options, std::move(job_routes)), broker_routes(brokers), random),
       reports_(most_broker_reports(brokers)),
-      store_lane_([this] { reports_.interrupt(); }) {
+      store_lane_([this] { interrupt(); }) {
   for (auto& broker : brokers) {
     lanes_.push_back(std::make_unique<PublisherLane>(
-        lanes_.size(), std::move(broker.publisher), broker.route.window, store_timeout_, reports_));
+        lanes_.size(), std::move(broker.publisher), broker.route.window, store_timeout_, reports_, [this] { interrupt(); }));
   }
 }
 
 KeeperEngine::~KeeperEngine() {
+  strand_.stop();
   for (auto& lane : lanes_)
     lane->stop();
   store_lane_.stop();
 }
 
 Result<void> KeeperEngine::run_once() {
-  return drive(false);
+  begin(false);
+  for (take_inputs(); !done_; take_inputs())
+    await_reports(patience());
+  if (done_->error) return *std::move(done_->error);
+  return {};
 }
 
-Result<LoopReport> KeeperEngine::run() {
-  given_up_ = 0;
-  while (!stop_requested_) {
-    auto driven = drive(true);
-    if (driven) continue;
-    if (is_fatal(driven.error())) return std::move(driven).error();
-    note_store_failed(driven.error());
-  }
-  const auto left = given_up_ + core_.in_flight();
+void KeeperEngine::start(std::function<void()> failed) {
+  if (stop_requested_) return;
+  failed_ = std::move(failed);
+  begin(true);
+  started_ = true;
+  strand_.wake();
+}
+
+Result<LoopReport> KeeperEngine::finish() {
+  request_stop();
+  if (started_) strand_.join();
+  if (fatal_) return *std::exchange(fatal_, std::nullopt);
+  const auto left = std::exchange(given_up_, 0) + core_.in_flight();
   return LoopReport{left == 0, left};
 }
 
 void KeeperEngine::request_stop() noexcept {
   stop_requested_ = true;
-  reports_.interrupt();
+  interrupt();
 }
 
 void KeeperEngine::wake() noexcept {
   woken_ = true;
-  reports_.interrupt();
+  interrupt();
 }
 
-Result<void> KeeperEngine::drive(bool continuous) {
+void KeeperEngine::interrupt() noexcept {
+  reports_.interrupt();
+  if (started_) strand_.wake();
+}
+
+void KeeperEngine::begin(bool continuous) {
   continuous_ = continuous;
   done_.reset();
   stop_told_ = false;
   take_step(core::keeper_input::Begin{continuous});
+}
+
+void KeeperEngine::take_inputs() {
   while (!done_) {
     tell_stop();
     if (auto answer = store_lane_.take_answer()) {
@@ -98,12 +115,25 @@ Result<void> KeeperEngine::drive(bool continuous) {
       auto input = std::move(inputs_.front());
       inputs_.pop();
       take_step(std::move(input));
-    } else if (!done_) {
-      await_reports();
+    } else {
+      return;
     }
   }
-  if (done_->error) return *std::move(done_->error);
-  return {};
+}
+
+std::optional<milliseconds> KeeperEngine::take_turn() {
+  if (!done_) await_reports(milliseconds(0));
+  take_inputs();
+  if (!done_) return patience();
+  if (done_->error && failed_ && is_fatal(*done_->error)) {
+    fatal_ = done_->error;
+    failed_();
+    return std::nullopt;
+  }
+  if (done_->error) note_store_failed(*done_->error);
+  if (stop_requested_) return std::nullopt;
+  begin(true);
+  return milliseconds(0);
 }
 
 // As for the relay: what has worked is expected to work again, after a failover or a mended right.
@@ -156,9 +186,9 @@ void KeeperEngine::take_step(core::KeeperInput input) {
     std::visit([this](auto& asked) { execute(asked); }, action);
 }
 
-void KeeperEngine::await_reports() {
+void KeeperEngine::await_reports(milliseconds patience) {
   core::keeper_input::Outcomes outcomes;
-  for (auto& report : reports_.pop_all(patience())) {
+  for (auto& report : reports_.pop_all(patience)) {
     if (report.failure) {
       inputs_.emplace(
           core::keeper_input::PublisherFailed{report.route, *std::move(report.failure)});

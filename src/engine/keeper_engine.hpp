@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <queue>
@@ -37,15 +38,21 @@ class KeeperEngine {
 
   /// Ends what is lost and hands out what is due, once. Errors: of the store only.
   Result<void> run_once();
-  /// Until `request_stop`, and then for `drain_timeout` while tasks are unanswered; these are taken
-  /// back. Outages are survived; errors: only what a person has to mend.
-  Result<LoopReport> run();
+  /// Works in the background until `request_stop`, and then for `drain_timeout` while tasks are
+  /// unanswered; these are taken back. Outages are survived. What a person has to mend ends the
+  /// work, and calls `failed`. Without that function, it counts as an outage too.
+  void start(std::function<void()> failed);
+  /// Stops what `start` has begun, and waits for it.
+  Result<LoopReport> finish();
   void request_stop() noexcept;
   /// Jobs may have become due.
   void wake() noexcept;
 
  private:
-  Result<void> drive(bool continuous);
+  void begin(bool continuous);
+  void take_inputs();
+  [[nodiscard]] std::optional<milliseconds> take_turn();
+  void interrupt() noexcept;
   void take_answer(core::KeeperInput answer);
   void take_step(core::KeeperInput input);
   void execute(core::keeper_action::FindLost& find);
@@ -57,7 +64,7 @@ class KeeperEngine {
   void execute(core::keeper_action::Done& done);
   template <class Answer, class Request, class Call>
   void ask_store(Request request, Call call);
-  void await_reports();
+  void await_reports(milliseconds patience);
   Result<core::keeper_input::HandedOut> dispatch(const HandOutRequest& request, Deadline deadline);
   void tell_stop();
   void give_up();
@@ -86,6 +93,10 @@ class KeeperEngine {
   std::size_t given_up_ = 0;
   bool worked_once_ = false;   // the store answered since the start
   bool store_failed_ = false;  // and it was told
+  std::function<void()> failed_;
+  std::optional<Error> fatal_;
+  std::atomic<bool> started_ = false;
+  service::Strand strand_{[this] { return take_turn(); }};
 };
 
 }  // namespace postrider::engine

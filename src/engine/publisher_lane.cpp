@@ -4,6 +4,7 @@
 #include <chrono>
 #include <exception>
 #include <iterator>
+#include <thread>
 #include <utility>
 
 #include "base/shortage.hpp"
@@ -47,14 +48,16 @@ std::optional<Error> caught(Function&& function) {
 }  // namespace
 
 PublisherLane::PublisherLane(std::size_t route, std::unique_ptr<Publisher> publisher,
-                             std::size_t window, milliseconds patience, LaneReports& reports)
+                             std::size_t window, milliseconds patience, LaneReports& reports, std::function<void()> reported)
     : route_(route),
       publisher_(std::move(publisher)),
       publisher_window_(publisher_->traits().window),
       patience_(patience),
       reports_(reports),
-      inbox_(window),
-      thread_([this] { run(); }) {}
+      reported_(std::move(reported)),
+      inbox_(window) {
+  strand_.wake_after(idle_turn);
+}
 
 PublisherLane::~PublisherLane() {
   stop();
@@ -63,31 +66,33 @@ PublisherLane::~PublisherLane() {
 void PublisherLane::send(std::vector<Message> messages) {
   inbox_.push(std::move(messages));
   publisher_->wake();
+  strand_.wake();
 }
 
 void PublisherLane::stop() {
   stopping_ = true;
-  inbox_.interrupt();
   publisher_->wake();
-  if (thread_.joinable()) thread_.join();
+  strand_.wake();
+  strand_.join();
 }
 
 // After a failure the lane sends nothing any more and says so to whoever goes on using it.
-void PublisherLane::run() {
-  std::optional<Error> failure;
+std::optional<milliseconds> PublisherLane::run() {
   while (!stopping_) {
-    if (failure) {
-      if (!inbox_.pop_all(idle_turn).empty()) fail(*failure);
-      continue;
+    if (failure_) {
+      if (!inbox_.pop_all(milliseconds(0)).empty()) fail(*failure_);
+      return service::Strand::until_woken;
     }
-    failure = caught([this] { turn(); });
-    if (failure) fail(*failure);
+    failure_ = caught([this] { turn(); });
+    if (failure_) fail(*failure_);
+    if (in_flight_ == 0) return idle_turn;
   }
   (void)caught([this] { (void)publisher_->close(Deadline::after(close_patience)); });
+  return std::nullopt;
 }
 
 void PublisherLane::turn() {
-  const auto messages = inbox_.pop_all(in_flight_ == 0 ? idle_turn : milliseconds(0));
+  const auto messages = inbox_.pop_all(milliseconds(0));
   if (!messages.empty()) {
     submit(messages);
   } else if (std::min(in_flight_, publisher_window_) > wide_window) {
@@ -125,12 +130,14 @@ void PublisherLane::report(std::vector<MessageOutcome> outcomes) {
   std::vector<LaneReport> reports;
   reports.push_back({route_, std::move(outcomes), std::nullopt});
   reports_.push(std::move(reports));
+  if (reported_) reported_();
 }
 
 void PublisherLane::fail(Error error) {
   std::vector<LaneReport> reports;
   reports.push_back({route_, {}, std::move(error)});
   reports_.push(std::move(reports));
+  if (reported_) reported_();
 }
 
 }  // namespace postrider::engine

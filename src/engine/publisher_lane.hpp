@@ -1,12 +1,13 @@
 #pragma once
 /// \file
-/// One thread that drives one publisher, so that a slow destination delays nobody else.
+/// Drives one publisher, so that a slow destination delays nobody else. It keeps a thread while
+/// messages are in flight.
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
-#include <thread>
 #include <vector>
 
 #include <postrider/message.hpp>
@@ -14,6 +15,7 @@
 #include <postrider/result.hpp>
 
 #include "base/bounded_queue.hpp"
+#include "service/executor.hpp"
 
 namespace postrider::engine {
 
@@ -30,19 +32,19 @@ using LaneReports = BoundedQueue<LaneReport>;
 class PublisherLane {
  public:
   /// `reports` is borrowed and must outlive the lane. `window` is the most that the coordinator has
-  /// in flight; `patience` bounds a submit that has to connect.
+  /// in flight; `patience` bounds a submit that has to connect. `reported` follows each report.
   PublisherLane(std::size_t route, std::unique_ptr<Publisher> publisher, std::size_t window,
-                milliseconds patience, LaneReports& reports);
+                milliseconds patience, LaneReports& reports, std::function<void()> reported = {});
   ~PublisherLane();
   PublisherLane(const PublisherLane&) = delete;
   PublisherLane& operator=(const PublisherLane&) = delete;
 
   void send(std::vector<Message> messages);
-  /// Closes the publisher and ends the thread. Idempotent.
+  /// Closes the publisher. Idempotent.
   void stop();
 
  private:
-  void run();
+  [[nodiscard]] std::optional<milliseconds> run();
   void turn();
   void submit(const std::vector<Message>& messages);
   [[nodiscard]] std::vector<MessageOutcome> poll(Deadline deadline);
@@ -54,10 +56,12 @@ class PublisherLane {
   const std::size_t publisher_window_;
   const milliseconds patience_;
   LaneReports& reports_;
+  const std::function<void()> reported_;
   BoundedQueue<Message> inbox_;
-  std::size_t in_flight_ = 0;  // the lane's thread only
+  std::size_t in_flight_ = 0;  // Only the strand uses these two.
+  std::optional<Error> failure_;
   std::atomic<bool> stopping_ = false;
-  std::thread thread_;
+  service::Strand strand_{[this] { return run(); }};
 };
 
 }  // namespace postrider::engine

@@ -95,14 +95,9 @@ class Relay::Impl {
   // Either ends the other: a relay that cannot keep its jobs is not well.
   Result<LoopReport> run_with_keeper() {
     if (!keeper_) return engine_->run();
-    Result<LoopReport> kept = LoopReport{};
-    std::thread keeping([&] {
-      kept = keeper_->run();
-      if (!kept) engine_->request_stop();
-    });
+    keeper_->start([this] { engine_->request_stop(); });
     auto report = engine_->run();
-    keeper_->request_stop();
-    keeping.join();
+    auto kept = keeper_->finish();
     if (!report) return report;
     if (!kept) return std::move(kept).error();
     return LoopReport{report->clean && kept->clean, report->left_in_flight + kept->left_in_flight};

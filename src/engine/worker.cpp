@@ -3,7 +3,6 @@
 #include <utility>
 
 #include <functional>
-#include <stop_token>
 #include <string>
 #include <vector>
 #include "base/try.hpp"
@@ -30,31 +29,24 @@ class Worker::Impl {
                 source) {}
 
   Result<WorkerReport> run() {
+    if (!recovery_store_) return engine_.run();
+    RelayOptions options;
+    options.worker_dead_after = options_.dead_after;
+    options.store_timeout = options_.store_timeout;
+    engine::KeeperEngine reaper(std::move(recovery_store_), {}, options, clock_, *recovery_random_,
+                                observer_, {});
     service::Runner housekeeping(system_clock(), {std::bind_front(&Impl::report_failure, this)});
-    if (recovery_store_)
-      POSTRIDER_TRY(housekeeping.start(service::Services{recovery(), schedules()}));
-    return engine_.run();
+    POSTRIDER_TRY(housekeeping.start(schedules()));
+    reaper.start({});
+    auto report = engine_.run();
+    static_cast<void>(reaper.finish());
+    return report;
   }
 
   void request_stop() noexcept { engine_.request_stop(); }
   void close() { engine_.close(); }
 
  private:
-  std::shared_ptr<service::Service> recovery() {
-    RelayOptions options;
-    options.worker_dead_after = options_.dead_after;
-    options.store_timeout = options_.store_timeout;
-    const auto reaper = std::make_shared<engine::KeeperEngine>(
-        std::move(recovery_store_), std::vector<RouteBinding>(), options, clock_, *recovery_random_,
-        observer_, std::vector<Route>());
-    const auto step = [reaper](const service::Context& context) -> Result<service::Next> {
-      const std::stop_callback forward(context.stop, [&reaper] { reaper->request_stop(); });
-      POSTRIDER_TRY(reaper->run());
-      return service::Next::done();
-    };
-    return service::make_service("job_recovery", step);
-  }
-
   std::shared_ptr<service::Service> schedules() {
     auto connect = schedule_store_->transactions();
     if (!connect) return nullptr;

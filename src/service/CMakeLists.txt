@@ -1,6 +1,7 @@
-# Background work as step functions, and the runner that gives each a thread.
+# Background work as step functions, and the threads that run it.
 postrider_library(service
   SOURCES
+    executor.hpp executor.cpp
     runner.hpp runner.cpp
     service.hpp service.cpp
   DEPENDS base

@@ -6,15 +6,12 @@
 #include <exception>
 #include <optional>
 #include <system_error>
-#include <thread>
 #include <utility>
 
-#include <pthread.h>
+#include "base/stop_source.hpp"
 
 namespace postrider::service {
 namespace {
-
-constexpr std::size_t max_thread_name = 15;  // Linux's limit
 
 Error resource_error(const std::string& what, const std::system_error& cause) {
   return {ErrorCode::limit_exceeded, Disposition::retry,
@@ -40,10 +37,94 @@ auto without_exceptions(const Service& service, Call call) -> decltype(call()) {
 
 }  // namespace
 
-struct Runner::Slot {
-  std::string name;
-  std::atomic<bool> has_finished = false;
-  std::jthread thread;  ///< Last, so that it is joined first.
+class Runner::Slot {
+ public:
+  Slot(const Runner& runner, std::shared_ptr<Service> service)
+      : reporter_(runner.reporter_),
+        name_(service->name()),
+        service_(std::move(service)),
+        context_{runner.clock_, stop_.get_token()},
+        strand_([this] { return take_turn(); }, service_->threading_) {
+    service_->run_on(&strand_);
+    strand_.wake();
+  }
+  ~Slot() {
+    request_stop();
+    strand_.join();
+  }
+  Slot(const Slot&) = delete;
+  Slot& operator=(const Slot&) = delete;
+
+  void request_stop() {
+    stop_.request_stop();
+    strand_.wake();
+  }
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] bool has_finished() const { return has_finished_; }
+
+ private:
+  std::optional<milliseconds> take_turn() {
+    if (reporter_.failed && strand_.take_shortage()) report_shortage();
+    const bool is_woken = service_->take_wake_up() && failures_ == 0;
+    if (!std::exchange(has_stepped_, true) ||
+        (!stop_.stop_requested() && (is_woken || next_.due <= context_.now())))
+      step();
+    if (next_.is_done || stop_.stop_requested()) {
+      finish();
+      return std::nullopt;
+    }
+    if (next_ == Next::when_woken()) return Strand::until_woken;
+    const auto now = context_.now();
+    return std::chrono::ceil<milliseconds>(std::max(next_.due, now) - now);
+  }
+
+  void step() {
+    const auto stepped = without_exceptions(*service_, [&] { return service_->step(context_); });
+    if (stepped) {
+      if (failures_ > 0 && reporter_.recovered) reporter_.recovered(name_);
+      failures_ = 0;
+      reported_.reset();
+      next_ = *stepped;
+    } else {
+      const auto& error = stepped.error();
+      if (std::exchange(reported_, error.code) != error.code) report(error);
+      next_ = Next::at(context_.now() + service_->backoff(error).after(++failures_));
+    }
+  }
+
+  void finish() {
+    const auto finished = without_exceptions(*service_, [&]() -> Result<void> {
+      service_->finish(context_);
+      return {};
+    });
+    if (!finished) report(finished.error());
+    if (reporter_.ended) reporter_.ended(name_);
+    service_->run_on(nullptr);
+    service_.reset();
+    has_finished_ = true;
+  }
+
+  void report(const Error& error) const {
+    if (reporter_.failed) reporter_.failed(name_, error);
+  }
+
+  void report_shortage() const {
+    const std::system_error cause(std::make_error_code(std::errc::resource_unavailable_try_again));
+    reporter_.failed("threads", resource_error("work is waiting for a thread", cause));
+    if (reporter_.ended) reporter_.ended("threads");
+  }
+
+  const Reporter& reporter_;
+  const std::string name_;
+  std::shared_ptr<Service> service_;
+  std::stop_source stop_ = make_stop_source();
+  const Context context_;
+  Next next_ = Next::at_once();
+  bool has_stepped_ = false;
+  std::uint32_t failures_ = 0;
+  std::optional<ErrorCode> reported_;
+  std::atomic<bool> has_finished_ = false;
+  Strand strand_;
 };
 
 Runner::Runner(const Clock& clock, Reporter reporter)
@@ -56,21 +137,13 @@ Runner::~Runner() {
 Result<void> Runner::start(std::shared_ptr<Service> service) {
   if (!service) return {};
   const MutexLock lock(mutex_);
-  slots_.remove_if([](const auto& each) { return each->has_finished.load(); });
-  auto slot = std::make_unique<Slot>();
-  slot->name = service->name();
+  slots_.remove_if([](const auto& each) { return each->has_finished(); });
+  const auto name = service->name();
   try {
-    slot->thread = std::jthread([this, &finished = slot->has_finished,
-                                 own = std::move(service)](const std::stop_token& stop) mutable {
-      ::pthread_setname_np(::pthread_self(), own->name().substr(0, max_thread_name).c_str());
-      run(*own, {clock_, stop});
-      own.reset();
-      finished = true;
-    });
+    slots_.push_back(std::make_unique<Slot>(*this, std::move(service)));
   } catch (const std::system_error& cause) {
-    return resource_error("cannot start a thread for the service " + slot->name, cause);
+    return resource_error("cannot start a thread for the service " + name, cause);
   }
-  slots_.push_back(std::move(slot));
   return {};
 }
 
@@ -84,7 +157,7 @@ Result<void> Runner::start(Services services) {
 void Runner::request_stop() {
   const MutexLock lock(mutex_);
   for (const auto& slot : slots_)
-    slot->thread.request_stop();
+    slot->request_stop();
 }
 
 void Runner::stop() {
@@ -95,51 +168,20 @@ void Runner::stop() {
     taken.swap(slots_);
   }
   for (const auto& slot : taken)
-    slot->thread.request_stop();
+    slot->request_stop();
   taken.clear();
 }
 
 std::size_t Runner::size() const {
   const MutexLock lock(mutex_);
   return static_cast<std::size_t>(
-      std::ranges::count_if(slots_, [](const auto& slot) { return !slot->has_finished; }));
+      std::ranges::count_if(slots_, [](const auto& slot) { return !slot->has_finished(); }));
 }
 
 bool Runner::is_running(std::string_view name) const {
   const MutexLock lock(mutex_);
   return std::ranges::any_of(
-      slots_, [&](const auto& slot) { return slot->name == name && !slot->has_finished; });
-}
-
-void Runner::run(Service& service, const Context& context) const {
-  const std::stop_callback wake_at_stop(context.stop, [&service] { service.wake(); });
-  const auto report = [&](const Error& error) {
-    if (reporter_.failed) reporter_.failed(service.name(), error);
-  };
-  auto next = Next::at_once();
-  std::uint32_t failures = 0;
-  std::optional<ErrorCode> reported;
-  for (bool is_first = true; !next.is_done; is_first = false) {
-    service.await_turn(context, next.due, failures == 0);
-    if (!is_first && context.stop.stop_requested()) break;
-    const auto stepped = without_exceptions(service, [&] { return service.step(context); });
-    if (stepped) {
-      if (failures > 0 && reporter_.recovered) reporter_.recovered(service.name());
-      failures = 0;
-      reported.reset();
-      next = *stepped;
-    } else {
-      const auto& error = stepped.error();
-      if (std::exchange(reported, error.code) != error.code) report(error);
-      next = Next::at(context.now() + service.backoff(error).after(++failures));
-    }
-  }
-  const auto finished = without_exceptions(service, [&]() -> Result<void> {
-    service.finish(context);
-    return {};
-  });
-  if (!finished) report(finished.error());
-  if (reporter_.ended) reporter_.ended(service.name());
+      slots_, [&](const auto& slot) { return slot->name() == name && !slot->has_finished(); });
 }
 
 }  // namespace postrider::service

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Runs services. It owns their threads, their waiting, the backoff after a failure, and the stop.
+/// Runs services. It owns their waiting, the backoff after a failure, and the stop.
 
 #include <cstddef>
 #include <functional>
@@ -27,7 +27,7 @@ struct Reporter {
   std::function<void(const std::string& service)> ended = {};
 };
 
-/// Each service gets a thread, so one that blocks or fails delays no other. An exception that
+/// Each step gets a thread, so one that blocks or fails delays no other. An exception that
 /// leaves a step counts as a failed step.
 ///
 /// A reload is `stop`, followed by `start` with the services of the new configuration. The old
@@ -61,9 +61,7 @@ class Runner {
   [[nodiscard]] bool is_running(std::string_view name) const;
 
  private:
-  struct Slot;
-
-  void run(Service& service, const Context& context) const;
+  class Slot;
 
   const Clock& clock_;
   const Reporter reporter_;

@@ -1,13 +1,9 @@
 #include "service/service.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 namespace postrider::service {
 namespace {
-
-/// It keeps a wait for `Instant::max()` from overflowing in the standard library.
-constexpr std::chrono::hours longest_single_wait{1};
 
 class FunctionService final : public Service {
  public:
@@ -32,18 +28,17 @@ milliseconds Backoff::after(std::uint32_t failures) const {
 void Service::wake() {
   const MutexLock lock(wake_mutex_);
   is_woken_ = true;
-  wake_condition_.notify_one();
+  if (strand_ != nullptr) strand_->wake();
 }
 
-void Service::await_turn(const Context& context, Instant due, bool wakeable) {
+void Service::run_on(Strand* strand) {
   const MutexLock lock(wake_mutex_);
-  while (!context.stop.stop_requested() && !(wakeable && is_woken_)) {
-    const auto now = context.now();
-    if (due <= now) break;
-    const auto until = std::min<Instant>(due, now + longest_single_wait);
-    wake_condition_.wait_for(wake_mutex_, std::chrono::ceil<milliseconds>(until - now));
-  }
-  is_woken_ = false;
+  strand_ = strand;
+}
+
+bool Service::take_wake_up() {
+  const MutexLock lock(wake_mutex_);
+  return std::exchange(is_woken_, false);
 }
 
 std::shared_ptr<Service> make_service(std::string name, StepFunction step) {

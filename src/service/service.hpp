@@ -17,6 +17,7 @@
 #include <postrider/result.hpp>
 
 #include "base/mutex.hpp"
+#include "service/executor.hpp"
 
 namespace postrider::service {
 
@@ -53,11 +54,12 @@ struct Backoff {
 };
 
 /// Thread safety: `name` and `wake` may be called from any thread. The virtual functions are called
-/// from one thread, one at a time.
+/// one at a time, but not always on the same thread.
 class Service {
  public:
-  /// `name` is in `snake_case`. It appears in the log and as the name of the thread.
-  explicit Service(std::string name) : name_(std::move(name)) {}
+  /// `name` is in `snake_case`, and appears in the log.
+  explicit Service(std::string name, Threading threading = Threading::shared)
+      : name_(std::move(name)), threading_(threading) {}
   virtual ~Service() = default;
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
@@ -82,12 +84,13 @@ class Service {
  private:
   friend class Runner;
 
-  /// Returns at `due`, at a stop, or at a wake-up if `wakeable`. It consumes the wake-up.
-  void await_turn(const Context& context, Instant due, bool wakeable);
+  void run_on(Strand* strand);
+  [[nodiscard]] bool take_wake_up();
 
   const std::string name_;
+  const Threading threading_;
   Mutex wake_mutex_;
-  Condition wake_condition_;
+  Strand* strand_ POSTRIDER_GUARDED_BY(wake_mutex_) = nullptr;
   bool is_woken_ POSTRIDER_GUARDED_BY(wake_mutex_) = false;
 };
 

@@ -16,7 +16,7 @@ namespace postrider::cli {
 class RelayService final : public service::Service {
  public:
   RelayService(const DatabaseOptions& database, const HandlerOptions& flags, Console& console)
-      : Service("relay"), console_(console) {
+      : Service("relay", service::Threading::dedicated), console_(console) {
     options_.command = "relay";
     options_.database = database;
     options_.flags.loop = true;
