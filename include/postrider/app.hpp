@@ -70,11 +70,14 @@ struct AppHealth {
   std::string problem;  ///< why it is not ready
 };
 
-/// It installs no signal handler, opens no port and shares nothing with other apps in the process.
+/// It installs no signal handler and opens no port, and a process may have several apps.
 ///
 /// Errors: every function may throw an `Exception`, with `config_invalid` if it is used wrongly.
 /// Thread safety: register everything on one thread before `run`. Any thread may call `transact`,
 /// `metrics` and `health`.
+///
+/// If the configuration has [stores] and chooses none, the app serves all of them. Each handler's
+/// transaction is then in the store of its job or event. See docs/operate/stores.md.
 ///
 /// It may be a global. In the child of a `fork` it opens connections of its own, and can `run` if
 /// the parent has not. SQLite forbids using a database in the child of a process that runs it.
@@ -175,7 +178,8 @@ class App {
   [[nodiscard]] std::vector<Route> routes() const;
 
   /// Creates or upgrades Postrider's tables, as `postrider migrate` does. Replicas may all call it.
-  /// It waits out an outage.
+  /// It waits out an outage. With many stores, it throws only for a mistake that concerns all of
+  /// them, and leaves those that fail or appear later to `run`.
   void migrate();
   /// The same, but it throws the outage's error if `stop` is requested meanwhile.
   void migrate_until(const std::stop_token& stop);
@@ -189,15 +193,17 @@ class App {
   /// An exception or a failed `Result` rolls back, and is thrown.
   template <handler_parts::HasSignature Work>
   auto transact(Work work) {
-    if constexpr (app_parts::check_transaction<Work>()) {
-      using Driver = app_parts::DriverOf<Work>;
-      std::optional<typename AsResult<app_parts::Returned<Work>>::type> result;
-      transact_with(Driver::connector, [&](void* open, const Transaction& tx) {
-        return result.emplace(call_work(work, Driver::handle(open, tx))).ok();
-      });
-      return std::move(*result).value();
-    }
+    return transact_in(std::nullopt, work);
   }
+  /// The same in one of many stores. A handler's own thread need not name its store.
+  template <handler_parts::HasSignature Work>
+  auto transact(std::string_view store_name, Work work) {
+    return transact_in(store_name, work);
+  }
+
+  /// Returns the name of the store whose handler runs on this thread, or of the only store. It is
+  /// empty without [stores].
+  [[nodiscard]] std::string store() const;
 
   /// Works until `stop` is requested, and waits out outages. Running jobs then get `worker.grace`,
   /// before their own stop tokens are set, and a second later their transactions are ended. It
@@ -222,11 +228,25 @@ class App {
     return std::string(event_name<app_parts::PayloadOf<Function>>());
   }
 
+  template <class Work>
+  auto transact_in(std::optional<std::string_view> store_name, Work& work) {
+    if constexpr (app_parts::check_transaction<Work>()) {
+      using Driver = app_parts::DriverOf<Work>;
+      std::optional<typename AsResult<app_parts::Returned<Work>>::type> result;
+      const auto call = [&](void* open, const Transaction& tx) {
+        return result.emplace(call_work(work, Driver::handle(open, tx))).ok();
+      };
+      transact_with(Driver::connector, call, store_name);
+      return std::move(*result).value();
+    }
+  }
+
   Handlers& handlers_for(const JobDefinition& type, const std::optional<AppConnector>& transaction);
   App& add_saga(app_parts::SagaBinding saga);
   App& add_message(const std::string& type, app_parts::Effect effect);
   App& add_command(const std::string& type, app_parts::Effect effect);
-  void transact_with(const AppConnector& connector, const AppConnection::Work& work);
+  void transact_with(const AppConnector& connector, const AppConnection::Work& work,
+                     std::optional<std::string_view> store_name);
 
   std::unique_ptr<app_parts::State> state_;
 };

@@ -3,11 +3,13 @@ postrider_library(application
   OPTIMIZE -Og
   SOURCES
     app.cpp
+    app_stores.hpp app_stores.cpp
     handler_connections.hpp handler_connections.cpp
     handler_pool.hpp handler_pool.cpp
     lifetime.cpp
     native_connections.hpp native_connections.cpp
-    run.cpp
+    run.hpp run.cpp
+    run_stores.cpp
     state.hpp state.cpp
     subscribing.cpp
     subscriptions.hpp subscriptions.cpp

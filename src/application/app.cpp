@@ -1,7 +1,7 @@
 #include <postrider/app.hpp>
 
 #include <utility>
-#include "application/state.hpp"
+#include "application/app_stores.hpp"
 
 namespace postrider {
 
@@ -9,7 +9,7 @@ using app_parts::State;
 
 JobOutcome app_parts::apply_once(State& state, Attempt& attempt, const Event& event,
                                  const Effect& effect) {
-  return state.connections.apply_job(effect, event, attempt);
+  return state.store(attempt.store())->connections.apply_job(effect, event, attempt);
 }
 
 AppOptions load_config(std::string file) {
@@ -33,18 +33,18 @@ App& App::operator=(App&& other) noexcept {
 }
 
 App& App::schedule(ScheduledJob definition) {
-  State::before_run(*this).schedules.push_back(std::move(definition));
+  State::to_register(*this).schedules.push_back(std::move(definition));
   return *this;
 }
 
 App& App::saga(SagaDefinition definition) {
-  State::before_run(*this).subscriptions.add_saga(std::move(definition));
+  State::to_register(*this).subscriptions.add_saga(std::move(definition));
   state_->must_subscribe = true;
   return *this;
 }
 
 App& App::route(Route definition, std::unique_ptr<Publisher> publisher) {
-  auto& state = State::before_run(*this);
+  auto& state = State::to_register(*this);
   if (publisher) {
     definition.destination = "app:" + definition.name;  // A replay must not go to any URL instead.
     state.publishers[definition.name] = std::move(publisher);
@@ -61,24 +61,35 @@ std::vector<Route> App::routes() const {
 }
 
 void App::subscribe() {
-  if (state_->must_subscribe) static_cast<void>(State::of(*this).subscribe().value());
+  if (!state_->must_subscribe) return;
+  for (const auto& each : State::of(*this).all_stores()) {
+    if (each->must_subscribe) static_cast<void>(each->subscribe().value());
+  }
+}
+
+std::string App::store() const {
+  const bool is_handler = state_->stores && HandlerScope::current != nullptr;
+  return is_handler ? std::string(HandlerScope::current->store)
+                    : state_->session.settings().store_name;
 }
 
 std::string App::metrics() const {
-  auto text = State::of(*this).metrics.text();
+  if (const auto& stores = State::of(*this).stores) return stores->metrics();
+  auto text = state_->metrics.text();
   if (state_->is_sampling) text += observe::metrics_text(state_->sampler->snapshot().sample);
   return text;
 }
 
 AppHealth App::health() const {
   if (state_->is_stuck) return {false, false, "handlers are stuck"};
+  if (state_->stores) return state_->stores->health();
   const auto problem = state_->health.not_ready();
   return {state_->health.live(), !problem, std::string(problem.value_or(""))};
 }
 
 Handlers& App::handlers_for(const JobDefinition& type,
                             const std::optional<AppConnector>& transaction) {
-  auto& state = State::before_run(*this);
+  auto& state = State::to_register(*this);
   if (transaction) {
     state.connections.check(*transaction);
     state.transactional_jobs.insert(type.name());
@@ -88,17 +99,20 @@ Handlers& App::handlers_for(const JobDefinition& type,
 }
 
 App& App::add_saga(app_parts::SagaBinding saga) {
-  auto& state = State::before_run(*this);
+  auto& state = State::to_register(*this);
   const auto connector = saga.store_reply.connector;
   app_parts::SagaHost host;
   host.transact = [&state, connector](const auto& work, const std::stop_token& stop,
                                       bool& is_lost) {
     std::optional<HandlerScope> scope;
     if (HandlerScope::current == nullptr) scope.emplace(stop);
-    state.connections.transact_unguarded(connector, work, is_lost);
+    state.store()->connections.transact_unguarded(connector, work, is_lost);
   };
   host.log = [&state](Severity severity, std::string_view kind, const auto& fields) {
-    if (state.log) state.log->write(severity, kind, observe::Fields(fields.begin(), fields.end()));
+    observe::Fields line(fields.begin(), fields.end());
+    if (state.stores && HandlerScope::current != nullptr)
+      line.emplace_back("store", std::string(HandlerScope::current->store));
+    if (state.log) state.log->write(severity, kind, line);
   };
   host.keeps_errors = state.session.settings().worker.keep_errors;
   const auto resume = [host, run = std::move(saga.run)](Attempt& attempt, const Event& event) {
@@ -111,25 +125,29 @@ App& App::add_saga(app_parts::SagaBinding saga) {
 }
 
 App& App::add_message(const std::string& type, app_parts::Effect effect) {
-  State::before_run(*this).subscriptions.add_message(type, std::move(effect));
+  State::to_register(*this).subscriptions.add_message(type, std::move(effect));
   state_->must_subscribe = true;
   return *this;
 }
 
 App& App::add_command(const std::string& type, app_parts::Effect effect) {
-  State::before_run(*this).subscriptions.add_command(type, std::move(effect));
+  State::to_register(*this).subscriptions.add_command(type, std::move(effect));
   state_->must_subscribe = true;
   return *this;
 }
 
-void App::transact_with(const AppConnector& connector, const AppConnection::Work& work) {
-  if (State::of(*this).must_subscribe) {
+void App::transact_with(const AppConnector& connector, const AppConnection::Work& work,
+                        std::optional<std::string_view> store_name) {
+  if (store_name == "")
+    throw Exception(runtime::config_error("transact got an empty name. Pass the name of a store."));
+  const auto state = State::of(*this).store(store_name.value_or(""));
+  if (state->must_subscribe) {
     // The work may create the application's own tables before `migrate`.
-    const auto stored = state_->subscribe();
+    const auto stored = state->subscribe();
     if (!stored && stored.error().code != ErrorCode::schema_mismatch)
       throw Exception(stored.error());
   }
-  state_->connections.transact(connector, work);
+  state->connections.transact(connector, work);
 }
 
 }  // namespace postrider

@@ -49,6 +49,12 @@ class OpenTransaction {
   const HandlerConnections* const outer_;
 };
 
+registry::StoreLogin login_of(const runtime::Session& session) {
+  if (session.has_many_stores()) return {};
+  const auto& settings = session.settings();
+  return registry::store_login(settings.store, config::store_url_source(settings)).value();
+}
+
 bool was_handler_interrupted() {
   return HandlerScope::current != nullptr && HandlerScope::current->was_interrupted;
 }
@@ -96,16 +102,27 @@ JobOutcome outcome_of_thrown(const std::exception_ptr& thrown) {
 }
 
 HandlerConnections::HandlerConnections(const runtime::Session& session)
-    : dialect_(tables_of(session).dialect()),
+    : store_(session.settings().store_name),
       names_(session.settings().names),
       timeout_(session.settings().relay.store_timeout),
-      login_(registry::store_login(session.settings().store,
-                                   config::store_url_source(session.settings()))
-                 .value()),
-      idle_timeout_(session.settings().pool.idle_timeout) {}
+      login_(login_of(session)),
+      idle_timeout_(session.settings().pool.idle_timeout),
+      max_kept_(session.settings().worker.concurrency) {
+  if (!session.has_many_stores()) dialect_ = tables_of(session).dialect();
+}
 
-void HandlerConnections::check(const AppConnector& connector) const {
-  if (connector.dialect.value_or(dialect_) == dialect_) return;
+HandlerConnections::HandlerConnections(const runtime::Session& session,
+                                       const HandlerConnections& all)
+    : HandlerConnections(session) {
+  pool_ = all.pool_;
+  AppConnector of_handlers;
+  of_handlers.dialect = all.dialect_;
+  check(of_handlers);
+}
+
+void HandlerConnections::check(const AppConnector& connector) {
+  if (!dialect_) dialect_ = connector.dialect;
+  if (!connector.dialect || connector.dialect == dialect_) return;
   throw Exception(
       runtime::config_error("the function's first parameter is a transaction of another database "
                             "than the store's. Change its type, or correct the store's URL."));
@@ -193,7 +210,7 @@ bool HandlerConnections::is_stored(const InboxMessage& receipt) {
 }
 
 std::shared_ptr<HandlerPool> HandlerConnections::replace_pool() {
-  return std::exchange(pool_, std::make_shared<HandlerPool>(idle_timeout_));
+  return std::exchange(pool_, std::make_shared<HandlerPool>(idle_timeout_, max_kept_));
 }
 
 void HandlerConnections::run(Driver driver, const std::function<bool(const Transaction&)>& prepare,
@@ -214,7 +231,7 @@ void HandlerConnections::run(Driver driver, const std::function<bool(const Trans
   };
   // An idle connection may be closed, lead to a former primary, or have the settings of an earlier
   // handler, so a new one gets a second try.
-  for (auto open = pool_->take_idle(driver);; open = {}) {
+  for (auto open = pool_->take_idle(driver, store_);; open = {}) {
     const bool was_idle = open.connection != nullptr;
     has_begun = false;
     try {
@@ -235,12 +252,15 @@ void HandlerConnections::run(Driver driver, const std::function<bool(const Trans
 }
 
 HandlerPool::Open HandlerConnections::connect(Driver driver) const {
-  const auto native = native_driver(dialect_);
+  const auto native = native_driver(dialect_.value());
   auto address =
       login_.url_source ? login_.url_source(Deadline::after(timeout_)).value() : login_.url;
   if (native.address_of != nullptr) address = native.address_of(address);
-  return {(driver != nullptr ? driver : native.connect)(address, names_), driver,
-          system_clock().steady() + connection_lifetime};
+  return {(driver != nullptr ? driver : native.connect)(address, names_),
+          driver,
+          system_clock().steady() + connection_lifetime,
+          {},
+          store_};
 }
 
 }  // namespace postrider::app_parts

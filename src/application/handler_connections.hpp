@@ -16,10 +16,13 @@ namespace postrider::app_parts {
 /// Thread safety: any thread.
 class HandlerConnections {
  public:
+  /// If the session has many stores, it only holds the pool, and the dialect of the handlers.
   explicit HandlerConnections(const runtime::Session& session);
+  /// For one of those stores. Throws if the handlers belong to another database.
+  HandlerConnections(const runtime::Session& session, const HandlerConnections& all);
 
   /// Throws if the connector belongs to another database.
-  void check(const AppConnector& connector) const;
+  void check(const AppConnector& connector);
   void transact(const AppConnector& connector, const AppConnection::Work& work);
   /// Leaves it to `work` to notice that its transaction has ended. `is_lost` is as for `run`.
   void transact_unguarded(const AppConnector& connector, const AppConnection::Work& work,
@@ -30,7 +33,7 @@ class HandlerConnections {
                                  const std::optional<InboxMessage>& receipt = {});
   [[nodiscard]] JobOutcome apply_job(const Effect& effect, const Event& event, Attempt& attempt);
 
-  [[nodiscard]] SqlDialect dialect() const { return dialect_; }
+  [[nodiscard]] std::optional<SqlDialect> dialect() const { return dialect_; }
   [[nodiscard]] HandlerPool& pool() { return *pool_; }
   /// Returns the previous pool. Requires: no other thread uses this object.
   std::shared_ptr<HandlerPool> replace_pool();
@@ -45,12 +48,14 @@ class HandlerConnections {
            const AppConnection::Work& work, bool& is_lost);
   [[nodiscard]] HandlerPool::Open connect(Driver driver) const;
 
-  const SqlDialect dialect_;
+  std::optional<SqlDialect> dialect_;
+  const std::string store_;
   const SchemaNames names_;
   const milliseconds timeout_;
   const registry::StoreLogin login_;
   const milliseconds idle_timeout_;
-  std::shared_ptr<HandlerPool> pool_ = std::make_shared<HandlerPool>(idle_timeout_);
+  const std::size_t max_kept_;
+  std::shared_ptr<HandlerPool> pool_ = std::make_shared<HandlerPool>(idle_timeout_, max_kept_);
 };
 
 /// Returns what a handler's exception means: a retry, unless it is an `Exception` that is final,

@@ -89,11 +89,19 @@ void HandlerPool::set_limit(std::size_t transactions) {
   limit_ = transactions;
 }
 
-HandlerPool::Open HandlerPool::take_idle(Driver driver) {
+HandlerPool::Open HandlerPool::take_idle(Driver driver, const std::string& store) {
   close_idle(system_clock().steady());
+  Open closing;  // It outlives the lock, because closing does I/O.
   const MutexLock lock(mutex_);
-  const auto found = std::ranges::find(idle_, driver, &Open::driver);
-  if (found == idle_.end()) return {};
+  const auto found = std::ranges::find_if(
+      idle_, [&](const Open& each) { return each.driver == driver && each.store == store; });
+  if (found == idle_.end()) {
+    if (!idle_.empty() && idle_.back().store != store && idle_.size() + permits_ > max_kept_) {
+      closing = std::move(idle_.back());
+      idle_.pop_back();
+    }
+    return {};
+  }
   auto open = std::move(*found);
   idle_.erase(found);
   return open;

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <postrider/app/driver.hpp>
+#include <string>
 #include <vector>
 #include "base/descriptor.hpp"
 #include "base/detached_call.hpp"
@@ -39,6 +40,7 @@ class HandlerPool {
     Driver driver = nullptr;
     Instant expires = {};
     Instant idle_since = {};
+    std::string store = {};  ///< No other store gets it, with whatever a handler has set on it.
   };
 
   /// The right to one transaction. Only a handler's outermost transaction waits for it, so that
@@ -63,11 +65,14 @@ class HandlerPool {
     std::list<Holder>::iterator holder_;
   };
 
-  explicit HandlerPool(milliseconds idle_timeout) : idle_timeout_(idle_timeout) {}
+  /// With `max_kept` connections, an idle one of another store is closed to make room for a new
+  /// one.
+  HandlerPool(milliseconds idle_timeout, std::size_t max_kept)
+      : idle_timeout_(idle_timeout), max_kept_(max_kept) {}
 
   void set_limit(std::size_t transactions);
   /// Returns no connection if none is idle that has not expired.
-  [[nodiscard]] Open take_idle(Driver driver);
+  [[nodiscard]] Open take_idle(Driver driver, const std::string& store);
   void keep(Open open);
   /// Closes the idle connections that have expired at `now`.
   void close_idle(Instant now = Instant::max());
@@ -80,6 +85,7 @@ class HandlerPool {
   void interrupt(Holder& holder, Instant now) POSTRIDER_REQUIRES(mutex_);
 
   const milliseconds idle_timeout_;
+  const std::size_t max_kept_;
   Mutex mutex_;
   Condition changed_;
   std::size_t limit_ POSTRIDER_GUARDED_BY(mutex_) = std::numeric_limits<std::size_t>::max();

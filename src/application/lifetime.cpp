@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <mutex>
 #include <utility>
-#include "application/state.hpp"
+#include "application/app_stores.hpp"
 #include "schedule/time_zone.hpp"
 
 namespace postrider::app_parts {
@@ -37,7 +37,8 @@ AppsOfProcess& apps_of_process() {
 void prepare_fork() {
   apps_of_process().mutex.lock();
   for (auto* const state : apps_of_process().alive) {
-    if (state->process == ::getpid() && state->connections.dialect() == SqlDialect::sqlite)
+    if (state->process == ::getpid() &&
+        state->connections.dialect().value_or(SqlDialect::sqlite) == SqlDialect::sqlite)
       state->connections.pool().close_idle();
   }
 }
@@ -87,7 +88,11 @@ State& State::of(const App& app) {
   auto& abandoned = apps_of_process().abandoned;
   abandoned.insert(abandoned.end(), {std::make_shared<runtime::Session>(state.session),
                                      state.sampler, state.connections.replace_pool()});
-  state.session.open_backend().value();
+  if (state.stores) {
+    abandoned.push_back(std::exchange(state.stores, std::make_shared<AppStores>(state)));
+  } else {
+    state.session.open_backend().value();
+  }
   state.sampler = state.make_sampler();
   state.is_sampling = false;
   state.runs_in_parent = state.has_started;

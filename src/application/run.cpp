@@ -1,5 +1,7 @@
 // `App::migrate`, and `App::run`, which gives what has been registered to a runtime.
 
+#include "application/run.hpp"
+
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -10,8 +12,6 @@
 #include <postrider/app.hpp>
 #include <string>
 #include <utility>
-#include "application/state.hpp"
-#include "application/watchdog.hpp"
 #include "engine/worker_identity.hpp"
 #include "runner/thread/thread_runner.hpp"
 #include "runtime/assembly/runtime.hpp"
@@ -29,15 +29,6 @@ std::string replica_name() {
   const auto host = engine::this_host().text;
   return fmt::format("{:.56}-{:06x}", host.substr(0, host.find('/')),
                      system_random()->next() >> 40U);
-}
-
-runtime::Session session_with_routes(const app_parts::State& state) {
-  auto loaded = state.session.loaded();
-  loaded.settings.routes = state.all_routes(state.has_broker());
-  if (auto& name = loaded.settings.relay.name; name == RelayOptions().name) name = replica_name();
-  auto session = state.session;
-  session.use(std::move(loaded), state.session.path());
-  return session;
 }
 
 observe::LogOptions app_log_options(const app_parts::State& state) {
@@ -74,30 +65,12 @@ Result<std::size_t> max_transactions_of(const app_parts::State& state) {
   return static_cast<std::size_t>(std::max<std::int64_t>(**allowed, 1));
 }
 
-void warn_of_subscriptions(const app_parts::State& state,
-                           const std::vector<std::string>& unhandled) {
-  auto& log = *state.log;
-  if (state.name().empty() && !state.subscriptions.empty()) {
-    log.write(Severity::warning, "app_unnamed",
-              {{"detail",
-                "this app handles events without a name, so another service could be taken for its "
-                "replica. Pass a name to App."}});
-  }
-  for (const auto& type : unhandled) {
-    log.write(Severity::warning, "handler_missing",
-              {{"event_type", type},
-               {"detail",
-                "another version of this app handles this type, so its jobs wait for that version. "
-                "If the handler is retired, run `postrider route forget` with --type."}});
-  }
-}
-
 /// Returns the limit of the handlers' transactions, or nothing if the app is stopped in an outage.
 std::optional<std::size_t> prepare_run(app_parts::State& state) {
   std::size_t max_transactions = 0;
   const auto prepare = [&]() -> Result<void> {
     max_transactions = POSTRIDER_TRY(max_transactions_of(state));
-    warn_of_subscriptions(state, POSTRIDER_TRY(state.subscribe()));
+    warn_of_subscriptions(state, POSTRIDER_TRY(state.subscribe()), *state.log);
     return {};
   };
   // An exception on the thread of `run` ends the service, so even an unknown host is waited for.
@@ -111,15 +84,6 @@ std::optional<std::size_t> prepare_run(app_parts::State& state) {
   return max_transactions;
 }
 
-void add_app_relay(app_parts::State& state, const runtime::Session& session,
-                   runtime::Runtime& work) {
-  if (!state.options.relay) return;
-  auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
-  app_parts::throw_faults(destinations.problems);
-  destinations.owner = state.relay_owner();
-  work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);
-}
-
 void add_app_worker(app_parts::State& state, runtime::Runtime& work, app_parts::Watchdog& watchdog,
                     std::size_t max_transactions) {
   const auto options = state.worker_options();
@@ -128,37 +92,8 @@ void add_app_worker(app_parts::State& state, runtime::Runtime& work, app_parts::
                           ? nullptr
                           : runtime::open_task_source(state.session.settings()).value().source;
   app_parts::throw_faults(validate(options, source != nullptr));
-  auto declared = nlohmann::json::array();
-  for (const auto& each : state.schedules) {
-    declared.push_back({{"name", each.name},
-                        {"cron", each.cron},
-                        {"time_zone", each.time_zone},
-                        {"job", each.job},
-                        {"queue", each.queue},
-                        {"options", nlohmann::json::parse(each.options)},
-                        {"payload", each.payload}});
-  }
-  work.scheduler().declare(declared.dump());
-  auto& pool = state.connections.pool();
-  const auto reserve = [&pool](const auto& before_waiting) -> std::shared_ptr<void> {
-    try {
-      return std::make_shared<app_parts::HandlerPool::Permit>(pool, before_waiting);
-    } catch (const Exception&) {
-      return nullptr;
-    }
-  };
-  PooledJobs pooled{state.transactional_jobs, max_transactions, reserve};
-  if (!state.subscriptions.empty())
-    pooled.names.insert({state.subscriptions.message_job(), state.subscriptions.saga_job()});
-  const auto handlers = state.all_handlers();
-  const auto runner = [&](AttemptDesk& desk) -> Result<std::unique_ptr<JobRunner>> {
-    auto threads = std::make_unique<ThreadRunner>(handlers, options.concurrency, desk, pooled);
-    watchdog.watch_worker(
-        [&pool, grace = options.kill_grace, probe = threads->stuck_probe(options)] {
-          return probe() || pool.is_stuck(system_clock().steady() - grace);
-        });
-    return std::unique_ptr<JobRunner>(std::move(threads));
-  };
+  work.scheduler().declare(declared_schedules(state));
+  const auto runner = app_runner(state, watchdog, options, max_transactions);
   static_cast<void>(work.add_worker(runner, options, source).value());
 }
 
@@ -195,12 +130,81 @@ void note_stopped(app_parts::State* state) {
 
 }  // namespace
 
-void App::migrate() {
-  migrate_until({});
+namespace app_parts {
+
+runtime::Session session_with_routes(const State& state) {
+  auto loaded = state.session.loaded();
+  loaded.settings.routes = state.all_routes(state.has_broker());
+  if (auto& name = loaded.settings.relay.name; name == RelayOptions().name) name = replica_name();
+  auto session = state.session;
+  session.use(std::move(loaded), state.session.path());
+  return session;
 }
 
-void App::migrate_until(const std::stop_token& stop) {
-  const auto& state = app_parts::State::of(*this);
+void warn_of_subscriptions(const State& state, const std::vector<std::string>& unhandled,
+                           observe::Log& log) {
+  if (state.name().empty() && !state.subscriptions.empty()) {
+    log.write(Severity::warning, "app_unnamed",
+              {{"detail",
+                "this app handles events without a name, so another service could be taken for its "
+                "replica. Pass a name to App."}});
+  }
+  for (const auto& type : unhandled) {
+    log.write(Severity::warning, "handler_missing",
+              {{"event_type", type},
+               {"detail",
+                "another version of this app handles this type, so its jobs wait for that version. "
+                "If the handler is retired, run `postrider route forget` with --type."}});
+  }
+}
+
+void add_app_relay(State& state, const runtime::Session& session, runtime::Runtime& work) {
+  if (!state.options.relay) return;
+  auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
+  throw_faults(destinations.problems);
+  destinations.owner = state.relay_owner();
+  work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);
+}
+
+std::string declared_schedules(const State& state) {
+  auto declared = nlohmann::json::array();
+  for (const auto& each : state.schedules) {
+    declared.push_back({{"name", each.name},
+                        {"cron", each.cron},
+                        {"time_zone", each.time_zone},
+                        {"job", each.job},
+                        {"queue", each.queue},
+                        {"options", nlohmann::json::parse(each.options)},
+                        {"payload", each.payload}});
+  }
+  return declared.dump();
+}
+
+JobRunnerFactory app_runner(State& state, Watchdog& watchdog, const WorkerOptions& options,
+                            std::size_t max_transactions) {
+  auto& pool = state.connections.pool();
+  const auto reserve = [&pool](const auto& before_waiting) -> std::shared_ptr<void> {
+    try {
+      return std::make_shared<HandlerPool::Permit>(pool, before_waiting);
+    } catch (const Exception&) {
+      return nullptr;
+    }
+  };
+  PooledJobs pooled{state.transactional_jobs, max_transactions, reserve};
+  if (!state.subscriptions.empty())
+    pooled.names.insert({state.subscriptions.message_job(), state.subscriptions.saga_job()});
+  return [&pool, &watchdog, options, pooled, handlers = state.all_handlers()](
+             AttemptDesk& desk) -> Result<std::unique_ptr<JobRunner>> {
+    auto threads = std::make_unique<ThreadRunner>(handlers, options.concurrency, desk, pooled);
+    watchdog.watch_worker(
+        [&pool, grace = options.kill_grace, probe = threads->stuck_probe(options)] {
+          return probe() || pool.is_stuck(system_clock().steady() - grace);
+        });
+    return std::unique_ptr<JobRunner>(std::move(threads));
+  };
+}
+
+Result<void> migrate_store(const State& state) {
   const auto migrator = state.session.backend().migrator();
   const auto apply = [&]() -> Result<void> {
     const auto steps =
@@ -209,18 +213,30 @@ void App::migrate_until(const std::stop_token& stop) {
     if (!is_new || state.session.settings().store_name.empty()) return {};
     return runtime::join_many_stores(state.session);
   };
+  // A migration has no useful deadline, so a short query finds a server that does not answer.
+  const auto reached = tables_of(state.session).now();
+  if (!reached && runtime::may_come_back(reached.error())) return reached.error();
+  return store::retry_schema_change(apply, {});
+}
+
+}  // namespace app_parts
+
+void App::migrate() {
+  migrate_until({});
+}
+
+void App::migrate_until(const std::stop_token& stop) {
+  auto& state = app_parts::State::of(*this);
+  observe::Log log(app_log_options(state), system_clock());
+  if (state.stores) return migrate_stores(state, log, stop);
   Result<void> last;
   const auto attempt = [&] {
-    // A migration has no useful deadline, so a short query finds a server that does not answer.
-    const auto reached = tables_of(state.session).now();
-    if (!reached && runtime::may_come_back(reached.error())) return last = reached.error();
-    last = store::retry_schema_change(apply, {});
+    last = migrate_store(state);
     const bool is_locked =
         !last && (last.error().code == ErrorCode::busy || last.error().code == ErrorCode::conflict);
     if (is_locked) last.value();  // It has been retried for long enough, and is no outage.
     return last;
   };
-  observe::Log log(app_log_options(state), system_clock());
   if (!outlast_outage(attempt, log, stop)) last.value();
 }
 
@@ -236,6 +252,7 @@ void App::run(const std::stop_token& stop) {
   state.log = std::make_unique<observe::Log>(app_log_options(state), system_clock());
   auto& log = *state.log;
   runtime::log_configuration_warnings(state.session, log);
+  if (state.stores) return run_stores(state);
   check_tables(state.session);
   const auto max_transactions = prepare_run(state);
   if (!max_transactions) return;

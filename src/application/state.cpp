@@ -6,6 +6,8 @@
 #include <optional>
 #include <string_view>
 #include <utility>
+#include "application/app_stores.hpp"
+#include "config/stores.hpp"
 #include "config/suggestion.hpp"
 #include "runtime/monitoring/telemetry.hpp"
 #include "values/name_check.hpp"
@@ -60,6 +62,7 @@ runtime::Session open_session(const AppOptions& options, const std::optional<std
   }
   throw_faults(session.loaded().problems);
   if (name) set_app_name(session, *name);
+  if (session.has_many_stores()) return session;
   if (session.settings().store.empty()) {
     throw Exception(
         runtime::config_error("no database is specified. Set AppOptions::store, or use "
@@ -103,6 +106,47 @@ State::State(AppOptions given, const std::optional<std::string>& name)
       is_named_in_code(name.has_value()),
       session(open_session(options, name)) {
   handlers.classify(outcome_of_thrown);
+  if (session.has_many_stores()) stores = std::make_shared<AppStores>(*this);
+}
+
+State::State(const State& all, runtime::Session store)
+    : options(all.options),
+      is_named_in_code(all.is_named_in_code),
+      session(std::move(store)),
+      connections(session, all.connections),
+      handlers(all.handlers),
+      queues(all.queues),
+      schedules(all.schedules),
+      routes(all.routes),
+      must_subscribe(all.must_subscribe.load()),
+      sampler(make_sampler(&all.stores->sampling())) {
+  subscriptions.copy_handlers(all.subscriptions);
+  for (auto& route : routes)
+    config::put_store_name(route.destination, session.settings().store_name);
+}
+
+std::shared_ptr<State> State::store(std::string_view store_name) {
+  if (!stores) {
+    if (store_name.empty() || store_name == session.settings().store_name)
+      return {std::shared_ptr<State>(), this};
+    throw Exception(runtime::config_error(
+        "this app serves one store, and another was named. Configure [stores] without store_name, "
+        "or leave out the name."));
+  }
+  if (store_name.empty() && HandlerScope::current != nullptr)
+    store_name = HandlerScope::current->store;
+  if (!store_name.empty()) return stores->open(std::string(store_name));
+  throw Exception(runtime::config_error(
+      "this app has many stores, and no handler runs on this thread. Pass the store's name to "
+      "transact."));
+}
+
+std::vector<std::shared_ptr<State>> State::all_stores() {
+  if (!stores) return {store()};
+  std::vector<std::shared_ptr<State>> all;
+  for (const auto& each : stores->names())
+    all.push_back(stores->open(each));
+  return all;
 }
 
 State& State::before_run(App& app) {
@@ -112,12 +156,23 @@ State& State::before_run(App& app) {
                             "a new app to run again."));
 }
 
-std::shared_ptr<observe::Sampler> State::make_sampler() const {
+State& State::to_register(App& app) {
+  auto& state = before_run(app);
+  if (state.stores) state.stores->close_all();
+  return state;
+}
+
+std::shared_ptr<observe::Sampler> State::make_sampler(observe::SampledStores* others) const {
+  if (session.has_many_stores()) return nullptr;
   const auto& settings = session.settings();
   const auto& backend = session.backend();
   const observe::SamplerOptions sampling{settings.metrics.sample_interval,
-                                         settings.relay.store_timeout, nullptr,
-                                         backend.table_reader(), &metrics};
+                                         settings.relay.store_timeout,
+                                         nullptr,
+                                         backend.table_reader(),
+                                         &metrics,
+                                         {},
+                                         others};
   return std::make_shared<observe::Sampler>(backend.operations(), backend.job_operations(),
                                             sampling, system_clock());
 }
@@ -133,9 +188,17 @@ std::vector<config::RouteSettings> State::all_routes(bool with_broker) const {
   return all;
 }
 
-Handlers State::all_handlers() const {
+Handlers State::all_handlers() {
   auto all = handlers;
-  subscriptions.bind(all);
+  // Whether a named app replaces the unnamed one can differ from store to store.
+  std::set<std::string> app_names{subscriptions.name()};
+  if (stores) app_names.insert(unnamed_app);
+  for (const auto& app : app_names) {
+    all.bind(app + ".message",
+             [this](const Event& event) { return store()->subscriptions.run_message(event); });
+    all.bind(app + ".saga",
+             [this](const Event& event) { return store()->subscriptions.run_saga(event); });
+  }
   throw_faults(all.validate());
   return all;
 }

@@ -18,9 +18,14 @@
 
 namespace postrider::app_parts {
 
+class AppStores;
+
+/// With [stores], the app's own state has no database, and each store has another state.
 class State {
  public:
   State(AppOptions given, const std::optional<std::string>& name);
+  /// Makes the state of one store. Ownership: borrows `all`.
+  State(const State& all, runtime::Session store);
 
   [[nodiscard]] static std::unique_ptr<State> create(AppOptions given,
                                                      const std::optional<std::string>& name);
@@ -30,17 +35,26 @@ class State {
   [[nodiscard]] static State& of(const App& app);
   /// The same, but it throws if the app has been started.
   [[nodiscard]] static State& before_run(App& app);
+  /// The same for a change of what is registered.
+  [[nodiscard]] static State& to_register(App& app);
+
+  /// Returns the state that has the database of a store. An empty name stands for the only store,
+  /// or for that of the handler which runs on this thread. Throws if there is no such store.
+  [[nodiscard]] std::shared_ptr<State> store(std::string_view store_name = {});
+  /// Returns the states of all stores. Throws if they cannot be listed.
+  [[nodiscard]] std::vector<std::shared_ptr<State>> all_stores();
 
   /// It is empty for an unnamed app.
   [[nodiscard]] const std::string& name() const { return session.settings().receive.consumer; }
   /// Whether an unnamed app of this process handles events of the same database.
   [[nodiscard]] bool has_unnamed_neighbour() const;
-  [[nodiscard]] std::shared_ptr<observe::Sampler> make_sampler() const;
+  [[nodiscard]] std::shared_ptr<observe::Sampler> make_sampler(
+      observe::SampledStores* others = nullptr) const;
   [[nodiscard]] bool has_broker() const { return !session.settings().receive.from.empty(); }
   /// The configured routes come first. Throws if the routes are invalid or conflict.
   [[nodiscard]] std::vector<config::RouteSettings> all_routes(bool with_broker) const;
   /// Throws if a handler cannot be used.
-  [[nodiscard]] Handlers all_handlers() const;
+  [[nodiscard]] Handlers all_handlers();
   /// It has no queue if there is nothing for a worker to do.
   [[nodiscard]] WorkerOptions worker_options() const;
 
@@ -78,6 +92,9 @@ class State {
   observe::Metrics metrics;
   observe::Health health{session.settings().metrics.stall_after, system_clock()};
   std::shared_ptr<observe::Sampler> sampler = make_sampler();
+  std::atomic<bool> migrates_stores = false;  ///< `run` migrates those that `migrate` has missed.
+  std::atomic<bool> is_migrated = false;
+  std::shared_ptr<AppStores> stores;  ///< It is set if there are many.
 };
 
 /// These throw all faults as one `config_invalid`, if there are any.

@@ -51,6 +51,13 @@ Subscriptions::Subscriptions(HandlerConnections& connections, const runtime::Ses
   };
 }
 
+void Subscriptions::copy_handlers(const Subscriptions& all) {
+  messages_ = all.messages_;
+  commands_ = all.commands_;
+  orchestrator_ = all.orchestrator_;
+  saga_events_ = all.saga_events_;
+}
+
 void Subscriptions::add_message(const std::string& type, Effect effect) {
   add(messages_, type, std::move(effect));
 }
@@ -85,19 +92,17 @@ std::vector<Route> Subscriptions::routes(bool has_broker) const {
   return all;
 }
 
-void Subscriptions::bind(Handlers& handlers) const {
-  handlers.bind(message_job(), [this](const Event& event) {
-    const auto* const effect = message_handler(event.type);
-    if (effect == nullptr) return without_handler(message_job(), event.type);
-    const auto consumer = name() == unnamed_app ? message_job() : settings_.consumer;
-    return connections_.apply(*effect, event,
-                              client::receipt_of(consumer, event, settings_.source));
-  });
-  handlers.bind(saga_job(), [this](const Event& event) {
-    const auto* const effect = saga_handler(event.type);
-    return effect == nullptr ? without_handler(saga_job(), event.type)
-                             : connections_.apply(*effect, event);
-  });
+JobOutcome Subscriptions::run_message(const Event& event) const {
+  const auto* const effect = message_handler(event.type);
+  if (effect == nullptr) return without_handler(message_job(), event.type);
+  const auto consumer = name() == unnamed_app ? message_job() : settings_.consumer;
+  return connections_.apply(*effect, event, client::receipt_of(consumer, event, settings_.source));
+}
+
+JobOutcome Subscriptions::run_saga(const Event& event) const {
+  const auto* const effect = saga_handler(event.type);
+  return effect == nullptr ? without_handler(saga_job(), event.type)
+                           : connections_.apply(*effect, event);
 }
 
 // The receipt ends all attempts, so the sagas come first. They recognise a repetition themselves.

@@ -23,6 +23,8 @@ class Subscriptions {
  public:
   /// Ownership: borrows both.
   Subscriptions(HandlerConnections& connections, const runtime::Session& session);
+  /// Takes the handlers of an app for one of its stores.
+  void copy_handlers(const Subscriptions& all);
 
   void add_message(const std::string& type, Effect effect);
   void add_command(const std::string& type, Effect effect);
@@ -42,8 +44,9 @@ class Subscriptions {
   }
   /// With a broker, only what the app's own sagas need is taken from the outbox.
   [[nodiscard]] std::vector<Route> routes(bool has_broker) const;
-  /// Binds the jobs of these routes. Ownership: `handlers` borrows this object.
-  void bind(Handlers& handlers) const;
+  /// These two run the jobs of those routes.
+  [[nodiscard]] JobOutcome run_message(const Event& event) const;
+  [[nodiscard]] JobOutcome run_saga(const Event& event) const;
   [[nodiscard]] Result<JobOutcome> receive(const receive::Delivery& delivery) const;
 
  private:

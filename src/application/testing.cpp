@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <memory>
 #include <postrider/relay.hpp>
 #include <postrider/saga/local_publisher.hpp>
@@ -11,6 +12,7 @@
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_verdict.hpp"
 #include "engine/attempt_desk.hpp"
+#include "runtime/assembly/runtime.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -36,7 +38,7 @@ std::vector<RouteBinding> harmless_routes(const app_parts::State& state) {
 /// A relay and a worker that take turns, with the stores and the verdicts of the real ones.
 class InlineWorker final : private Observer {
  public:
-  InlineWorker(const app_parts::State& state, const RunJobsOptions& options)
+  InlineWorker(app_parts::State& state, const RunJobsOptions& options)
       : session_(state.session), options_(options), handlers_(state.all_handlers()) {
     store_->check_schema(session_.deadline()).value();
     self_.worker.id = fetch_.worker =
@@ -78,9 +80,12 @@ class InlineWorker final : private Observer {
 
   bool run_next() {
     if (fetch_.queues.empty()) return false;
-    const auto batch = store_->take(fetch_, session_.deadline()).value();
+    auto batch = store_->take(fetch_, session_.deadline()).value();
     if (batch.tasks.empty()) return false;
-    const auto& task = batch.tasks.front();
+    auto& task = batch.tasks.front();
+    task.store = runtime::task_store_of(session_);
+    std::optional<HandlerScope> scope;
+    if (task.store) scope.emplace(std::stop_token(), task.store->name);
     Attempt attempt(task, desk_, {});
     const auto outcome = task.expired ? core::expired_outcome() : handlers_.run(task, attempt);
     RecordRequest result;
@@ -141,7 +146,10 @@ class InlineWorker final : private Observer {
 
 std::vector<JobRun> run_jobs(App& app, const RunJobsOptions& options) {
   app.subscribe();
-  return InlineWorker(app_parts::State::before_run(app), options).run();
+  std::vector<JobRun> runs;
+  for (const auto& store : app_parts::State::before_run(app).all_stores())
+    std::ranges::move(InlineWorker(*store, options).run(), std::back_inserter(runs));
+  return runs;
 }
 
 std::vector<std::string> payloads_of(const Transaction& tx, std::string_view type) {

@@ -24,7 +24,7 @@ postrider_library(cli
     openapi.cpp
     options.hpp
     session.hpp session.cpp
-    store_list.hpp store_list.cpp
+    store_list.hpp
     table.hpp table.cpp
     version.cpp
   DEPENDS admin config observe registry runtime

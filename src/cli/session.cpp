@@ -100,10 +100,7 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
 
 std::optional<ExitCode> Session::open_store(const Session& all, const std::string& name,
                                             Needs needs, Console& console) {
-  auto request = with_needs(*all.loaded().for_each_store, needs);
-  request.overrides.push_back({"store_name", name, "[stores]"});
-  request.among_many = true;
-  use(config::load(request), all.path());
+  use(config::load_store(with_needs(*all.loaded().for_each_store, needs), name), all.path());
   if (const auto failed = print_problems(console)) return failed;
   return open_loaded(needs, console);
 }

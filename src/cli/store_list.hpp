@@ -1,25 +1,16 @@
 #pragma once
 /// \file
-/// Finds the stores of a configuration with [stores].
-
-#include <optional>
-#include <set>
-#include <string>
-#include <vector>
+/// Finds the stores of a configuration with [stores], through the pools of this process.
 
 #include "cli/session.hpp"
+#include "runtime/stores/store_list.hpp"
 
 namespace postrider::cli {
 
-struct StoreList {
-  std::set<std::string> names;
-  std::vector<std::string> skipped;  ///< one message for each row that is not a valid name
-  std::optional<Error> failure;      ///< of the query; `names` then has only the listed stores
-  /// It is not empty if the query has found no store, and the configuration does not allow that.
-  std::string emptiness = {};
-};
+using runtime::StoreList;
 
-/// Requires: `all.has_many_stores()`. Blocking: a query takes up to `relay.store_timeout`.
-[[nodiscard]] StoreList list_stores(const Session& all);
+[[nodiscard]] inline StoreList list_stores(const Session& all) {
+  return runtime::list_stores(all, pool_of_process);
+}
 
 }  // namespace postrider::cli

@@ -93,7 +93,8 @@ class Loader {
       return problem(path, text.error().message + (missing ? " `postrider init` writes one." : ""));
     }
     request_->text = *text;
-    const auto document = read_document(*text);
+    if (!request_->document) request_->document = std::make_shared<Document>(read_document(*text));
+    const auto& document = *request_->document;
     if (!document.fault.empty()) {
       return problem(at(document.fault_line),
                      document.fault + ". Correct the line; the file is written in TOML.");
@@ -335,6 +336,9 @@ class Loader {
 
   void set(const Key& key, Value value, int element, const std::string& origin,
            bool by_alias = false) {
+    if (request_->among_many && store_name_ && key.section == "stores" &&
+        !keep_only_store(value, *store_name_))
+      return key.set(target_of(key, element), std::vector<std::string>());
     const auto written = value;
     varying_.erase({&key, element});
     // For all stores together, a short name stands in, so that the value can be checked.
@@ -644,6 +648,12 @@ Loaded load(const LoadRequest& request) {
     name = override.value;
   }
   return Loader(own, name).run();
+}
+
+Loaded load_store(LoadRequest request, const std::string& name) {
+  request.overrides.push_back({"store_name", name, "[stores]"});
+  request.among_many = true;
+  return store_name_fault(name) ? load(request) : Loader(request, name).run();
 }
 
 }  // namespace postrider::config

@@ -22,6 +22,8 @@ struct Override {
   std::string origin;  ///< "--sleep"
 };
 
+struct Document;
+
 struct LoadRequest {
   std::optional<std::string> path;  ///< of the file; none: there is none
   Environment environment;
@@ -35,6 +37,7 @@ struct LoadRequest {
   bool receiver = false;                 ///< whether the secrets of [receive] are going to be used
   std::optional<std::string> text = {};  ///< of the file, if it has been read already
   bool among_many = false;               ///< The process serves other stores too.
+  std::shared_ptr<const Document> document = {};  ///< `text`, if it has been parsed already
 };
 
 /// Something that cannot be used.
@@ -71,5 +74,7 @@ struct Loaded {
 /// Reports all problems at once. A store need not be set; without one, DATABASE_URL is used.
 /// POSTRIDER_TO makes a route for all events if the file has no route.
 [[nodiscard]] Loaded load(const LoadRequest& request);
+/// Loads one store of a process that serves many. `request` comes from `Loaded::for_each_store`.
+[[nodiscard]] Loaded load_store(LoadRequest request, const std::string& name);
 
 }  // namespace postrider::config

@@ -75,6 +75,18 @@ bool put_store_name(Value& value, std::string_view name) {
   return found;
 }
 
+bool keep_only_store(Value& list, std::string_view name) {
+  auto* const entries = std::get_if<std::vector<Value>>(&list.content);
+  if (entries == nullptr) return true;
+  std::erase_if(*entries, [&](const Value& entry) {
+    const auto* const text = std::get_if<std::string>(&entry.content);
+    if (text == nullptr) return false;
+    const auto listed = name_before_url(*text);
+    return listed != name && !store_name_fault(listed);  // A reference may stand for any name.
+  });
+  return !entries->empty();
+}
+
 std::vector<std::string> listed_stores(const StoresSettings& stores) {
   auto names = stores.names;
   for (const auto& entry : stores.urls)

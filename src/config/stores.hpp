@@ -23,6 +23,10 @@ inline constexpr std::size_t max_stores = 1000;
 bool put_store_name(Value& value, std::string_view name);
 bool put_store_name(std::string& text, std::string_view name);
 
+/// Leaves only the entry of `name` in the value of `stores.names` or `stores.urls`, so that loading
+/// one of many stores neither checks nor keeps the others. Returns false if no entry is left.
+[[nodiscard]] bool keep_only_store(Value& list, std::string_view name);
+
 /// Returns the names in `stores.names` and `stores.urls`.
 [[nodiscard]] std::vector<std::string> listed_stores(const StoresSettings& stores);
 [[nodiscard]] std::optional<std::string> listed_url(const StoresSettings& stores,

@@ -6,14 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "runtime/stores/store_metrics.hpp"
+
 namespace postrider::cli {
 namespace {
-
-constexpr observe::Metric store_ready{"postrider_store_ready",
-                                      "1 if this process serves the store, and otherwise 0."};
-constexpr observe::Metric stores_listed{
-    "postrider_store_discovery_success",
-    "1 if the last attempt to list the stores succeeded, and otherwise 0."};
 
 admin::Response probe_response(std::optional<std::string_view> trouble) {
   return {trouble ? 503U : 200U, "text/plain", std::string(trouble.value_or("ok")) + "\n"};
@@ -32,6 +28,11 @@ void Monitor::follow(const Session& session) {
 
 void Monitor::expect_stores(bool decides_readiness) {
   sampling_.decides_readiness = decides_readiness;
+  samples_stores_ = true;
+  expect_unsampled_stores();
+}
+
+void Monitor::expect_unsampled_stores() {
   remove_store(std::exchange(only_, nullptr)->name());
 }
 
@@ -176,12 +177,12 @@ std::optional<admin::Response> Monitor::probe(const admin::Request& request) con
 std::string Monitor::metrics_text() const {
   std::deque<observe::Metrics> gauges(1);
   std::vector<std::pair<std::string, const observe::Metrics*>> sets{{"", &gauges.front()}};
-  if (!only_) gauges.front().set(stores_listed, discovery_error() == "");
+  if (!only_) gauges.front().set(runtime::stores_listed, discovery_error() == "");
   const auto samples = latest_samples();
   for (const auto& [store, latest] : samples) {
     auto& own = gauges.emplace_back();
-    if (!only_) own.set(store_ready, !store->not_ready());
-    if (!only_ || sampler_) observe::add_gauges(latest.sample, own);
+    if (!only_) own.set(runtime::store_ready, !store->not_ready());
+    if (samples_stores_ || sampler_) observe::add_gauges(latest.sample, own);
     sets.emplace_back(store->name(), &store->metrics());
     sets.emplace_back(store->name(), &own);
   }

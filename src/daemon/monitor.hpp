@@ -30,6 +30,9 @@ class Monitor final : public observe::Probes {
 
   /// Replaces the only store with those that `add_store` will add. Requires: before `start`.
   void expect_stores(bool decides_readiness);
+  /// The same for a worker, which leaves the gauges of the databases to the relays.
+  void expect_unsampled_stores();
+  [[nodiscard]] bool samples_stores() const { return samples_stores_; }
   /// Returns the store of this name, which it adds if it is new.
   Store add_store(const std::string& name);
   void remove_store(const std::string& name);
@@ -87,6 +90,7 @@ class Monitor final : public observe::Probes {
   std::map<std::string, Store> stores_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<std::string> discovery_error_ POSTRIDER_GUARDED_BY(mutex_);
   Store only_;
+  bool samples_stores_ = false;
   std::atomic<bool> reload_refused_ = false;
   std::atomic<bool> is_stopping_ = false;
   std::shared_ptr<service::Service> sampler_;  ///< It is the only store's.

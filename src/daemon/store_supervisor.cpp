@@ -2,201 +2,83 @@
 
 #include <sys/resource.h>
 
-#include <algorithm>
-#include <condition_variable>
-#include <future>
-#include <map>
-#include <mutex>
-#include <set>
 #include <utility>
 
-#include "base/stop_source.hpp"
-#include "cli/store_list.hpp"
 #include "config/stores.hpp"
+#include "runtime/assembly/runtime.hpp"
 #include "runtime/monitoring/logging.hpp"
 #include "runtime/monitoring/pool_service.hpp"
+#include "runtime/stores/supervisor.hpp"
 
 namespace postrider::cli {
 namespace {
 
-constexpr service::Backoff store_restart{milliseconds(1000), milliseconds(10'000)};
-/// Stores that started together would overload a database that they share, and then poll in step.
-constexpr milliseconds store_start_gap{100};
-
-/// What a reload replaces.
-struct Generation {
-  explicit Generation(std::shared_ptr<AdminSite> current)
-      : site(std::move(current)),
-        log(runtime::log_options(site->settings(), site->settings().log_level,
-                                 Console().errors_are_terminal()),
-            system_clock()) {}
-
-  void await_start(const std::stop_token& stop) {
-    std::unique_lock lock(mutex);
-    const auto start = last_start =
-        std::max(last_start + store_start_gap, std::chrono::steady_clock::now());
-    std::condition_variable_any().wait_until(lock, stop, start, [] { return false; });
-  }
-
-  const std::shared_ptr<AdminSite> site;
-  observe::Log log;
-  std::mutex mutex;
-  std::chrono::steady_clock::time_point last_start;
-};
-
-/// Each step is one run of the store.
-class SupervisedStore final : public service::Service {
+class MonitoredStores final : public runtime::StoreHost {
  public:
-  SupervisedStore(const std::string& store, Monitor& monitor, const StoreLoop& work)
-      : Service(store), monitor_(monitor), work_(work) {}
+  using Current = std::function<std::shared_ptr<const Session>()>;
 
-  /// Ends a run of another generation. Without a generation, the store ends for good.
-  void follow(const std::shared_ptr<Generation>& generation) {
-    const MutexLock lock(mutex_);
-    if (std::exchange(generation_, generation) == generation) return;
-    stop_.request_stop();
-    wake();
+  MonitoredStores(Current current, Monitor& monitor, StoreLoop work)
+      : current_(std::move(current)), monitor_(monitor), work_(std::move(work)) {
+    // The usual soft limit of 1024 open files is too low for a few hundred stores.
+    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+      files.rlim_cur = files.rlim_max;
+      ::setrlimit(RLIMIT_NOFILE, &files);
+    }
   }
 
-  Result<service::Next> step(const service::Context& context) override {
-    auto stop = make_stop_source();
-    const auto generation = begin(stop);
-    if (!generation) return service::Next::done();
-    const std::stop_callback forward(context.stop, [&stop] { stop.request_stop(); });
-    generation->await_start(stop.get_token());
-    if (stop.stop_requested()) return service::Next::at_once();
-    observe::Log log(generation->log, name());
-    const auto begun_at = context.now();
-    const auto why = run(generation->site->session(), log, stop.get_token());
-    if (stop.stop_requested()) return service::Next::at_once();
-    const auto store = monitor_.add_store(name());
-    if (store->failure() != why) log.write(Severity::error, "store_not_served", {{"detail", why}});
-    store->set_failure(why);
-    if (context.now() > begun_at + store_restart.longest) failures_ = 0;
-    return service::Next::at(context.now() + store_restart.after(++failures_));
+  Configuration configuration() override {
+    if (const auto all = current_(); all != latest_.all) {
+      const auto& settings = all->settings();
+      const auto options =
+          runtime::log_options(settings, settings.log_level, Console().errors_are_terminal());
+      latest_ = {all, std::make_shared<observe::Log>(options, system_clock())};
+    }
+    return latest_;
   }
 
-  void finish(const service::Context& /*context*/) override { monitor_.remove_store(name()); }
+  runtime::PoolSource pools() override { return pool_of_process; }
 
- private:
-  std::shared_ptr<Generation> begin(const std::stop_source& stop) {
-    const MutexLock lock(mutex_);
-    stop_ = stop;
-    return generation_;
-  }
-
-  /// Returns why the run has ended.
-  std::string run(const Session& all, observe::Log& log, const std::stop_token& stop) {
+  std::string serve(const runtime::SupervisedRun& run) override {
+    const auto& all = static_cast<const Session&>(run.all);
     Transcript said;
     Console console(said);
-    Session session(all.options());
-    if (session.open_store(all, name(), Needs::store_in_daemon, console)) return said.complaints;
-    // A monitor samples one set of tables for as long as it lives.
-    const auto earlier = monitor_.add_store(name())->session();
-    if (earlier && !config::has_same_tables(earlier->settings(), session.settings()))
-      monitor_.remove_store(name());
-    const auto store = monitor_.add_store(name());
-    if (const auto sampled = store->sample(session); !sampled) return sampled.error().message;
-    work_({all, *store, log, stop}, console);
+    if (monitor_.samples_stores()) {
+      Session session(all.options());
+      if (session.open_store(all, run.name, Needs::store_in_daemon, console))
+        return said.complaints;
+      if (const auto sampled = sample(run.name, session); !sampled) return sampled.error().message;
+    }
+    work_({all, *monitor_.add_store(run.name), run.log, run.identities, run.stop}, console);
     return said.complaints;
   }
 
-  Monitor& monitor_;
-  const StoreLoop& work_;
-  std::uint32_t failures_ = 0;
-  Mutex mutex_;
-  std::shared_ptr<Generation> generation_ POSTRIDER_GUARDED_BY(mutex_);
-  std::stop_source stop_ POSTRIDER_GUARDED_BY(mutex_);
-};
+  void add_store(const std::string& name) override { monitor_.add_store(name); }
+  void remove_store(const std::string& name) override { monitor_.remove_store(name); }
 
-/// Each step finds the stores, and starts and ends the difference.
-class StoreSupervisor final : public service::Service {
- public:
-  StoreSupervisor(Daemon& daemon, StoreLoop work)
-      : Service("stores"), daemon_(daemon), work_(std::move(work)) {}
-
-  Result<service::Next> step(const service::Context& context) override {
-    const std::stop_callback forward(context.stop, [this] { runner_.request_stop(); });
-    const auto site = daemon_.site();
-    if (!generation_ || generation_->site != site) generation_ = std::make_shared<Generation>(site);
-    const auto& settings = site->settings().stores;
-    const auto listed = config::listed_stores(settings);
-    if (settings.query.empty()) found_.clear();
-    serve(listed);  // These do not wait for the query.
-    auto list = list_stores(site->session());
-    for (const auto& store : listed)
-      list.names.erase(store);
-    if (!list.failure) found_ = std::move(list.names);
-    if (!context.stop.stop_requested()) serve(listed);
-    report(list);
-    const auto pause = list.failure ? store_restart.longest : settings.query_interval;
-    return service::Next::at(context.now() + std::min(pause, settings.query_interval));
+  std::string set_failure(const std::string& name, const std::string& why) override {
+    const auto store = monitor_.add_store(name);
+    auto previous = store->failure();
+    store->set_failure(why);
+    return previous;
   }
 
-  void finish(const service::Context& /*context*/) override { runner_.stop(); }
+  void set_discovery_error(const std::string& error) override {
+    monitor_.set_discovery_error(error);
+  }
 
  private:
-  void serve(const std::vector<std::string>& listed) {
-    auto wanted = found_;
-    wanted.insert(listed.begin(), listed.end());
-    std::erase_if(stores_, [&](const auto& entry) {
-      const bool stays = wanted.contains(entry.first);
-      entry.second->follow(stays ? generation_ : nullptr);
-      if (!stays) generation_->log.write(Severity::info, "store_removed", {{"store", entry.first}});
-      return !stays;
-    });
-    // One that comes back while it is still ending waits for the next step.
-    std::erase_if(wanted, [&](const auto& store) {
-      return stores_.contains(store) || runner_.is_running(store);
-    });
-    // The first to start already sees the others, with which it may have to compare its identity.
-    for (const auto& store : wanted)
-      daemon_.monitor().add_store(store);
-    for (const auto& store : wanted)
-      add(store);
+  // A monitor samples one set of tables for as long as it lives.
+  Result<void> sample(const std::string& name, const Session& session) {
+    const auto earlier = monitor_.add_store(name)->session();
+    if (earlier && !config::has_same_tables(earlier->settings(), session.settings()))
+      monitor_.remove_store(name);
+    return monitor_.add_store(name)->sample(session);
   }
 
-  void add(const std::string& store) {
-    auto supervised = std::make_shared<SupervisedStore>(store, daemon_.monitor(), work_);
-    supervised->follow(generation_);
-    if (const auto started = runner_.start(supervised); !started)
-      return report_shortage(store, started.error());
-    stores_.emplace(store, std::move(supervised));
-  }
-
-  void report(const StoreList& list) {
-    auto& log = generation_->log;
-    const auto error = list.failure ? list.failure->message : "";
-    if (list.failure && daemon_.monitor().discovery_error() != error)
-      log.write(Severity::error, "stores_query_failed", {{"detail", error}});
-    daemon_.monitor().set_discovery_error(error);
-    if (list.failure) return;
-    for (const auto& message : list.skipped) {
-      if (std::ranges::count(skipped_, message) == 0)
-        log.write(Severity::error, "store_not_served", {{"detail", message}});
-    }
-    skipped_ = list.skipped;
-    if (std::exchange(emptiness_, list.emptiness).empty() && !emptiness_.empty())
-      log.write(Severity::warning, "stores_query_empty", {{"detail", emptiness_}});
-  }
-
-  /// The system has refused a thread, a file or memory. Thread safety: any thread.
-  void report_shortage(const std::string& store, const Error& error) {
-    daemon_.monitor().add_store(store)->set_failure(error.message);
-    first_.log.write(Severity::error, "store_not_served",
-                     {{"store", store}, {"detail", error.message}});
-  }
-
-  Daemon& daemon_;
+  const Current current_;
+  Monitor& monitor_;
   const StoreLoop work_;
-  Generation first_{daemon_.site()};
-  std::shared_ptr<Generation> generation_;
-  std::set<std::string> found_;  ///< by the last query that has succeeded
-  std::vector<std::string> skipped_;
-  std::string emptiness_;
-  std::map<std::string, std::shared_ptr<SupervisedStore>> stores_;
-  service::Runner runner_{system_clock(),
-                          {std::bind_front(&StoreSupervisor::report_shortage, this)}};
+  Configuration latest_;
 };
 
 void maintain_pool_of_store(const StoreRun& run, Console& console) {
@@ -204,21 +86,25 @@ void maintain_pool_of_store(const StoreRun& run, Console& console) {
   const auto started = runner.start(runtime::pool_service(*run.monitor.session(), run.log));
   if (!started) return console.complain("serve", started.error().message);
   run.monitor.set_failure({});
-  std::promise<void> stopped;
-  const auto future = stopped.get_future();
-  const std::stop_callback notify(run.stop, [&stopped] { stopped.set_value(); });
-  future.wait();
+  runtime::wait_for_stop(run.stop);
 }
 
 }  // namespace
 
 std::shared_ptr<service::Service> store_supervisor(Daemon& daemon, StoreLoop work) {
-  // The usual soft limit of 1024 open files is too low for a few hundred stores.
-  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
-    files.rlim_cur = files.rlim_max;
-    ::setrlimit(RLIMIT_NOFILE, &files);
-  }
-  return std::make_shared<StoreSupervisor>(daemon, std::move(work));
+  const auto current = [&daemon] {
+    const auto site = daemon.site();
+    return std::shared_ptr<const Session>(site, &site->session());
+  };
+  return runtime::supervise_stores(
+      std::make_shared<MonitoredStores>(current, daemon.monitor(), std::move(work)));
+}
+
+std::shared_ptr<service::Service> store_supervisor(const Session& all, Monitor& monitor,
+                                                   StoreLoop work) {
+  const auto current = [fixed = std::make_shared<const Session>(all)] { return fixed; };
+  return runtime::supervise_stores(
+      std::make_shared<MonitoredStores>(current, monitor, std::move(work)));
 }
 
 std::shared_ptr<service::Service> store_watcher(Daemon& daemon, observe::Log& log) {

@@ -1,13 +1,13 @@
 #pragma once
 /// \file
-/// Keeps a daemon's work running for each of its [stores]. Each store has a thread that starts it,
-/// and starts it again after a failure or a reload, so no store ever waits for another.
+/// Connects the runtime's supervisor of [stores] with a daemon's monitor and console.
 
 #include <functional>
 #include <memory>
 #include <stop_token>
 
 #include "daemon/daemon.hpp"
+#include "runtime/stores/identity_gate.hpp"
 #include "service/service.hpp"
 
 namespace postrider::cli {
@@ -17,6 +17,7 @@ struct StoreRun {
   const Session& all;  ///< the configuration of all stores
   StoreMonitor& monitor;
   observe::Log& log;
+  runtime::IdentityGate& identities;
   std::stop_token stop;
 };
 
@@ -27,6 +28,9 @@ using StoreLoop = std::function<void(const StoreRun& run, Console& console)>;
 /// Wake the result after a reload of `daemon`, which it borrows.
 /// Requires: the daemon has started, with many stores.
 [[nodiscard]] std::shared_ptr<service::Service> store_supervisor(Daemon& daemon, StoreLoop work);
+/// The same for a process that does not reload. It borrows `monitor`, which expects stores.
+[[nodiscard]] std::shared_ptr<service::Service> store_supervisor(const Session& all,
+                                                                 Monitor& monitor, StoreLoop work);
 
 /// The background work of a daemon that only shows its stores, whether one or many. It may be null.
 [[nodiscard]] std::shared_ptr<service::Service> store_watcher(Daemon& daemon, observe::Log& log);

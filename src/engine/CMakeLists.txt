@@ -15,6 +15,7 @@ postrider_library(engine
     relay_engine.hpp relay_engine.cpp
     runner_lane.hpp runner_lane.cpp
     serial_observer.hpp
+    shared_runner.hpp shared_runner.cpp
     source_lane.hpp source_lane.cpp
     ticket_lanes.hpp ticket_lanes.cpp
     schedule_engine.hpp schedule_engine.cpp

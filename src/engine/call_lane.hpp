@@ -26,8 +26,7 @@ class CallLane {
   using Call = std::function<Answer()>;
 
   /// `answered` wakes the coordinator.
-  explicit CallLane(std::function<void()> answered)
-      : answered_(std::move(answered)) {}
+  explicit CallLane(std::function<void()> answered) : answered_(std::move(answered)) {}
   CallLane(const CallLane&) = delete;
   CallLane& operator=(const CallLane&) = delete;
 

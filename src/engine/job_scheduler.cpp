@@ -65,6 +65,11 @@ void JobScheduler::declare(std::string_view json) {
   wake();
 }
 
+Result<void> JobScheduler::check(std::string_view json) {
+  if (!json.empty()) POSTRIDER_TRY(tables::parse_declared_schedules(json));
+  return {};
+}
+
 Result<void> JobScheduler::start() {
   if (auto taken = take_declarations(); !taken || declared_.empty()) return taken;
   const auto stored = renew(*connect_());

@@ -34,6 +34,8 @@ class JobScheduler final : public service::Service {
 
   /// Takes the `schedules` of a handler's `hello`. Thread safety: any thread. Blocking: never.
   void declare(std::string_view json);
+  /// Tells whether `start` would accept these schedules, without a database.
+  [[nodiscard]] static Result<void> check(std::string_view json);
 
   /// Stores what has been declared so far. Call it before the first step.
   ///

@@ -48,8 +48,9 @@ KeeperEngine::KeeperEngine(std::unique_ptr<JobStore> store, std::vector<RouteBin
       reports_(most_broker_reports(brokers)),
       store_lane_([this] { interrupt(); }) {
   for (auto& broker : brokers) {
-    lanes_.push_back(std::make_unique<PublisherLane>(
-        lanes_.size(), std::move(broker.publisher), broker.route.window, store_timeout_, reports_, [this] { interrupt(); }));
+    lanes_.push_back(std::make_unique<PublisherLane>(lanes_.size(), std::move(broker.publisher),
+                                                     broker.route.window, store_timeout_, reports_,
+                                                     [this] { interrupt(); }));
   }
 }
 

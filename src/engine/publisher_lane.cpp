@@ -48,7 +48,8 @@ std::optional<Error> caught(Function&& function) {
 }  // namespace
 
 PublisherLane::PublisherLane(std::size_t route, std::unique_ptr<Publisher> publisher,
-                             std::size_t window, milliseconds patience, LaneReports& reports, std::function<void()> reported)
+                             std::size_t window, milliseconds patience, LaneReports& reports,
+                             std::function<void()> reported)
     : route_(route),
       publisher_(std::move(publisher)),
       publisher_window_(publisher_->traits().window),

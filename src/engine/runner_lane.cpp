@@ -8,8 +8,13 @@ constexpr milliseconds longest_poll{60'000};
 
 }  // namespace
 
-RunnerLane::RunnerLane(JobRunner& runner, RunnerReports& reports)
-    : runner_(runner), reports_(reports), thread_([this] { run(); }) {}
+RunnerLane::RunnerLane(JobRunner& runner, RunnerReports& reports, service::Threading threading)
+    : runner_(runner),
+      reports_(reports),
+      always_polls_(threading == service::Threading::dedicated),
+      strand_([this] { return run(); }, threading) {
+  strand_.wake();
+}
 
 RunnerLane::~RunnerLane() {
   stop();
@@ -18,12 +23,20 @@ RunnerLane::~RunnerLane() {
 void RunnerLane::stop() {
   stopping_ = true;
   runner_.wake();
-  if (thread_.joinable()) thread_.join();
+  strand_.stop();
 }
 
-void RunnerLane::run() {
-  while (!stopping_)
-    reports_.push(runner_.poll(Deadline::after(longest_poll)));
+void RunnerLane::expect_report() {
+  if (expected_++ == 0) strand_.wake();
+}
+
+milliseconds RunnerLane::run() {
+  while (!stopping_ && (always_polls_ || expected_ > 0)) {
+    auto reports = runner_.poll(Deadline::after(longest_poll));
+    expected_ -= reports.size();
+    reports_.push(std::move(reports));
+  }
+  return service::Strand::until_woken;
 }
 
 }  // namespace postrider::engine

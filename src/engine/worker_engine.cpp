@@ -29,35 +29,30 @@ std::vector<std::string> queues_of(const WorkerOptions& options) {
   return queues;
 }
 
-WorkerOptions with_queue_limits(WorkerOptions options, const JobRunnerTraits& runner) {
-  for (auto& share : options.queues) {
-    const auto wish = runner.queue_concurrency.find(share.queue);
-    if (share.concurrency == 0 && wish != runner.queue_concurrency.end())
-      share.concurrency = wish->second;
-  }
-  return options;
-}
-
 }  // namespace
 
-WorkerEngine::Lanes::Lanes(JobRunner& jobs, RunnerReports& reports)
+WorkerEngine::Lanes::Lanes(JobRunner& jobs, RunnerReports& reports, service::Threading threading)
     : takes([&reports] { reports.interrupt(); }),
       beats([&reports] { reports.interrupt(); }),
-      runner(jobs, reports) {}
+      runner(jobs, reports, threading) {}
 
 WorkerEngine::WorkerEngine(const JobStoreFactory& stores, const JobRunnerFactory& runner,
                            WorkerOptions options, const Clock& clock, Random& random,
-                           Observer& observer, const TaskSourceFactory& source)
+                           Observer& observer, const TaskSourceFactory& source,
+                           std::shared_ptr<const TaskStore> store,
+                           std::shared_ptr<SharedRunner::Share> share)
     : options_(std::move(options)),
       clock_(clock),
       random_(random),
       observer_(observer),
+      task_store_(std::move(store)),
+      share_(std::move(share)),
       host_(this_host()),
       ids_(clock, random),
       store_(stores()),
       record_store_(store_->traits().concurrent_writers ? stores() : nullptr),
       beat_store_(stores()),
-      wait_store_(stores()),
+      wait_store_(share_ ? nullptr : stores()),
       source_(source ? source() : nullptr),
       start_store_(source_ ? stores() : nullptr),
       reports_(most_attempts),
@@ -153,7 +148,8 @@ Result<WorkerReport> WorkerEngine::work() {
                                               traits.shares_process,
                                               traits.restarts_when_stuck,
                                               traits.reports_starts};
-  core_.emplace(info_of_start(), with_queue_limits(options_, traits), abilities, ids_, random_);
+  core_.emplace(info_of_start(), with_queue_limits(options_, traits), abilities, ids_, random_,
+                share_ ? &share_->member() : nullptr);
   open_lanes();
   take_step({core::worker_input::Begin{source_ != nullptr}});
   while (!done_)
@@ -165,9 +161,11 @@ Result<WorkerReport> WorkerEngine::work() {
 
 void WorkerEngine::open_lanes() {
   const auto wake = [&reports = reports_] { reports.interrupt(); };
-  lanes_.emplace(runner(), reports_);
+  lanes_.emplace(runner(), reports_,
+                 share_ ? service::Threading::shared : service::Threading::dedicated);
+  if (share_) share_->on_turn(wake);
   if (record_store_) lanes_->records.emplace(wake);
-  if (!options_.queues.empty()) {
+  if (wait_store_ && !options_.queues.empty()) {
     lanes_->wait.emplace(*wait_store_, queues_of(options_), options_.poll, wake);
   }
   if (source_) {
@@ -214,7 +212,13 @@ void WorkerEngine::add_stops(std::vector<core::WorkerInput>& inputs) {
 }
 
 void WorkerEngine::take_step(std::vector<core::WorkerInput> inputs) {
-  for (auto& action : core_->step(std::move(inputs), clock_.steady())) {
+  std::vector<core::WorkerAction> actions;
+  const auto decide = [&] {
+    actions = core_->step(std::move(inputs), clock_.steady());
+    wake_at_ = core_->wake_at();
+  };
+  share_ ? share_->step(decide) : decide();
+  for (auto& action : actions) {
     std::visit([this](auto& asked) { execute(asked); }, action);
   }
 }
@@ -265,6 +269,8 @@ void WorkerEngine::execute(core::worker_action::Beat& beat) {
 }
 
 void WorkerEngine::execute(core::worker_action::Start& start) {
+  start.task.store = task_store_;
+  lanes_->runner.expect_report();
   runner().start(std::move(start.task));
 }
 
@@ -289,7 +295,7 @@ void WorkerEngine::execute(core::worker_action::Done& done) {
 }
 
 milliseconds WorkerEngine::patience() const {
-  const auto wake = core_->wake_at();
+  const auto wake = wake_at_;
   const auto longest = responsive_ ? longest_worker_patience : unresponsive_poll;
   if (!wake) return longest;
   const auto wait = std::chrono::ceil<milliseconds>(*wake - clock_.steady());

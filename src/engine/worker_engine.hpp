@@ -15,6 +15,7 @@
 #include "engine/attempt_desk.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/runner_lane.hpp"
+#include "engine/shared_runner.hpp"
 #include "engine/ticket_lanes.hpp"
 #include "engine/wait_lane.hpp"
 #include "engine/worker_identity.hpp"
@@ -23,9 +24,12 @@ namespace postrider::engine {
 
 class WorkerEngine {
  public:
+  /// Tasks name `store` as theirs. With `share`, the runner is that share's, there is no source,
+  /// and the engine polls, because a listener would cost a connection for each store.
   WorkerEngine(const JobStoreFactory& stores, const JobRunnerFactory& runner, WorkerOptions options,
                const Clock& clock, Random& random, Observer& observer,
-               const TaskSourceFactory& source);
+               const TaskSourceFactory& source, std::shared_ptr<const TaskStore> store = {},
+               std::shared_ptr<SharedRunner::Share> share = {});
   ~WorkerEngine();
   WorkerEngine(const WorkerEngine&) = delete;
   WorkerEngine& operator=(const WorkerEngine&) = delete;
@@ -35,9 +39,9 @@ class WorkerEngine {
   void close();
 
  private:
-  // What blocks, each on a thread of its own; there while the worker runs.
+  // What blocks, each on another thread; there while the worker runs.
   struct Lanes {
-    Lanes(JobRunner& runner, RunnerReports& reports);
+    Lanes(JobRunner& runner, RunnerReports& reports, service::Threading threading);
     CallLane<core::WorkerInput> takes;
     std::optional<CallLane<core::WorkerInput>> records;  // else they take turns with the takes
     CallLane<core::WorkerInput> beats;
@@ -81,6 +85,8 @@ class WorkerEngine {
   const Clock& clock_;
   Random& random_;
   Observer& observer_;
+  const std::shared_ptr<const TaskStore> task_store_;
+  const std::shared_ptr<SharedRunner::Share> share_;
   const HostIdentity host_;
   IdGenerator ids_;
   const std::unique_ptr<JobStore> store_;
@@ -97,6 +103,7 @@ class WorkerEngine {
   std::optional<core::WorkerCore> core_;  // from here on: while it works
   std::optional<Lanes> lanes_;
   std::optional<core::worker_action::Done> done_;
+  std::optional<Instant> wake_at_;  // as the core has said after its last step
   std::atomic<int> stops_asked_ = 0;
   int stops_told_ = 0;
   bool responsive_ = true;  // what the core was last told

@@ -17,8 +17,8 @@ namespace postrider::service {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::ElementsAre;
-using testing::HasSubstr;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 
 /// Counts its readings, so that a test can tell when the runner has looked at the time.
 class SteppedClock final : public Clock {
@@ -158,7 +158,7 @@ TEST(ServiceRunner, ReportsEachKindOfFailureOnceAndThenTheRecovery) {
   Runner runner(system_clock(),
                 {[&](const std::string&, const Error& error) {
                    reports.emplace_back(to_string(error.code));
-                   EXPECT_THAT(error.message, testing::Not(HasSubstr("c4n4ry")));
+                   EXPECT_THAT(error.message, ::testing::Not(HasSubstr("c4n4ry")));
                  },
                  [&](const std::string& name) { reports.push_back(name + " recovered"); }});
   ASSERT_TRUE(runner.start(service));

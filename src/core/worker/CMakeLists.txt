@@ -2,6 +2,7 @@ postrider_subject(worker
   USES failure jobs
   SOURCES
     adaptive_concurrency.hpp
+    fair_share.hpp fair_share.cpp
     handler_circuit.hpp handler_circuit.cpp
     handler_watch.hpp handler_watch.cpp
     release_brake.hpp release_brake.cpp
@@ -15,4 +16,5 @@ postrider_subject(worker
     worker_core_plan.cpp
     worker_core_starts.cpp
     worker_core_tickets.cpp
+    worker_group.hpp worker_group.cpp
     worker_steps.hpp)

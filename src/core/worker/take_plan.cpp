@@ -167,4 +167,17 @@ Instant TakePlan::next_at() const {
   return next;
 }
 
+bool TakePlan::is_due(const std::string& queue, Instant now) const {
+  const auto found = by_name_.find(queue);
+  return found != by_name_.end() && queues_[found->second].look_at <= now;
+}
+
+Instant TakePlan::next_due_after(Instant now) const {
+  auto next = Instant::max();
+  for (const auto& queue : queues_) {
+    if (queue.look_at > now) next = std::min(next, queue.look_at);
+  }
+  return next;
+}
+
 }  // namespace postrider::core

@@ -54,6 +54,9 @@ class TakePlan {
 
   /// When the next look is due.
   [[nodiscard]] Instant next_at() const;
+  /// These two include the queues that have no room.
+  [[nodiscard]] bool is_due(const std::string& queue, Instant now) const;
+  [[nodiscard]] Instant next_due_after(Instant now) const;
 
  private:
   struct Queue {

@@ -20,7 +20,7 @@ bool ends_the_worker(const Error& error) {
 }  // namespace
 
 WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abilities,
-                       IdGenerator& ids, Random& random)
+                       IdGenerator& ids, Random& random, GroupMember* member)
     : info_(std::move(info)),
       options_(std::move(options)),
       slots_(std::min(abilities.slots, options_.concurrency)),
@@ -29,6 +29,7 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       shares_process_(abilities.shares_process),
       reports_starts_(abilities.reports_starts),
       ids_(&ids),
+      member_(member),
       handler_(random),
       watch_(options_, slots_, abilities.restarts_when_stuck),
       concurrency_(options_.base_concurrency, slots_),
@@ -51,6 +52,7 @@ std::vector<WorkerAction> WorkerCore::step(WorkerInput input, Instant now) {
 
 std::vector<WorkerAction> WorkerCore::step(std::vector<WorkerInput> inputs, Instant now) {
   now_ = now;
+  if (member_ != nullptr && member_->take_shared_crash()) mark_suspected();
   for (auto& input : inputs)
     if (!done()) std::visit([&](auto& given) { on(given); }, input);
   if (phase_ != Phase::idle && !done()) plan();
@@ -90,6 +92,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   taking_ = 0;
   call_succeeded(takes_);
   take_plan_.on_taken(taken.batch, now_);
+  if (member_ != nullptr) member_->on_fetched(taken.batch, now_);
   more_is_due_ = taken.batch.more;
   if (!more_is_due_) concurrency_.reset();
   suspects_.on_fetched();
@@ -116,6 +119,7 @@ void WorkerCore::on(worker_input::TakeFailed& failed) {
   POSTRIDER_ASSERT(takes_.open);
   taking_ = 0;
   take_plan_.on_failed();
+  if (member_ != nullptr) member_->on_fetched({}, now_);
   call_failed(takes_, failed.error);
 }
 

@@ -59,6 +59,7 @@
 #include "core/worker/stray_attempts.hpp"
 #include "core/worker/take_plan.hpp"
 #include "core/worker/ticket_desk.hpp"
+#include "core/worker/worker_group.hpp"
 #include "core/worker/worker_steps.hpp"
 
 namespace postrider::core {
@@ -76,9 +77,11 @@ class WorkerCore {
   };
 
   /// Requires: options pass `validate`.
-  /// Ownership: `ids` and `random` are borrowed and must outlive the core.
+  /// With `member`, it shares its runner with the cores of other stores, and has no source of
+  /// tasks.
+  /// Ownership: `ids`, `random` and `member` are borrowed and must outlive the core.
   WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abilities, IdGenerator& ids,
-             Random& random);
+             Random& random, GroupMember* member = nullptr);
 
   /// Takes one input and returns what to do, in order.
   [[nodiscard]] std::vector<WorkerAction> step(WorkerInput input, Instant now);
@@ -265,6 +268,7 @@ class WorkerCore {
   // --- worker_core_faults.cpp: attempts that crash or freeze their process, or do not stop
   void on(worker_input::Responsive& responsive);
   void suspect_all();
+  bool mark_suspected();
   void decide_unfinished(const Attempt& attempt, const AttemptEnd& end);
   void decide_suspect(const Job& job, const Notice& about, const AttemptEnd& end);
   void time_out(Attempts::iterator attempt);
@@ -330,12 +334,15 @@ class WorkerCore {
   void sign_off();
   void beat();
   void finish();
+  void inform_group();
   [[nodiscard]] bool is_stopping() const noexcept { return phase_ > Phase::running; }
   [[nodiscard]] bool nothing_runs() const;
   [[nodiscard]] bool all_is_recorded() const;
   [[nodiscard]] bool kill_patience_is_over() const;
   [[nodiscard]] bool may_take() const;
   [[nodiscard]] std::size_t free_slots() const;
+  [[nodiscard]] std::size_t own_free_slots() const;
+  [[nodiscard]] std::size_t free_bytes() const;
   [[nodiscard]] std::size_t empty_slots() const;
   [[nodiscard]] bool records_first() const;
   [[nodiscard]] bool may_call(const Calls& calls) const;
@@ -354,6 +361,7 @@ class WorkerCore {
   const bool shares_process_;
   const bool reports_starts_;
   IdGenerator* ids_;
+  GroupMember* member_;  // null if the runner is its own
 
   Attempts attempts_;                                // with the runner
   std::set<std::pair<Instant, DispatchId>> timers_;  // one of each attempt that has one

@@ -32,6 +32,8 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket
     decide(task.job, notice_about(task), *end);
     return;
   }
+  if (member_ != nullptr && !member_->admits(task.job.queue))
+    return decide_not_started(task.job, notice_about(task));
   Attempt attempt;
   attempt.job = with_jitter(task);
   attempt.about = notice_about(task);
@@ -43,6 +45,7 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket
   attempt.bytes = task_bytes(task);
   running_bytes_ += attempt.bytes;
   take_plan_.on_opened(task.job.queue);
+  if (member_ != nullptr) member_->on_opened(task.job.queue, attempt.bytes, now_);
   attempt.waits = shares_process_ && suspicion_of(task.job) != JobSuspicion::none;
   if (task.job.serial) plan_hold(attempt);
   if (attempt.waits) {
@@ -85,6 +88,7 @@ void WorkerCore::on(worker_input::Ended& ended) {
   attempts_.erase(found);
   running_bytes_ -= attempt.bytes;
   take_plan_.on_closed(attempt.job.queue);
+  if (member_ != nullptr) member_->on_closed(attempt.job.queue, attempt.bytes, attempt.stuck);
   line_.leave(ended.dispatch_id, now_);
   const auto end = end_of(attempt, std::move(ended.end));
   adapt_concurrency(attempt, end);

@@ -19,12 +19,21 @@ void WorkerCore::on(worker_input::Responsive& responsive) {
 // them to end, and would never be alone.
 void WorkerCore::suspect_all() {
   if (!shares_process_) return;
+  const auto own = attempts_.size() - watch_.stuck() - (suspects_.waiting() != nullptr ? 1 : 0);
+  if (own + (member_ != nullptr ? member_->others_running() : 0) < 2) return;
+  if (mark_suspected() && member_ != nullptr) member_->report_shared_crash();
+}
+
+// Returns false if all of them were suspected already.
+bool WorkerCore::mark_suspected() {
   const auto* const waiting = suspects_.waiting();
-  if (attempts_.size() - watch_.stuck() - (waiting != nullptr ? 1 : 0) < 2) return;
+  bool is_news = false;
   for (auto& [dispatch, attempt] : attempts_) {
     if (attempt.stuck || attempt.overdue) continue;
-    if (waiting == nullptr || waiting->dispatch_id != dispatch) attempt.suspected = true;
+    if (waiting == nullptr || waiting->dispatch_id != dispatch)
+      is_news |= !std::exchange(attempt.suspected, true);
   }
+  return is_news;
 }
 
 // The report of a start can be lost in the crash, so a job that must never run twice is not spared.
@@ -93,6 +102,8 @@ void WorkerCore::mark_stuck(Attempts::iterator attempt) {
   if (waiting != nullptr && waiting->dispatch_id == attempt->first) return;
   stuck.stuck = true;
   watch_.on_stuck();
+  if (member_ != nullptr) member_->on_stuck(stuck.job.queue);
+  if (member_ != nullptr && member_->group().is_stuck()) watch_.on_queue_stuck();
   if (take_plan_.is_filled_by(stuck.job.queue, stuck_in(stuck.job.queue))) watch_.on_queue_stuck();
   suspects_.on_ended(attempt->first);
   beat_at_ = std::min(beat_at_, now_);
@@ -144,7 +155,10 @@ void WorkerCore::advance_suspect() {
   if (waiting == nullptr) return;
   const auto dispatch = waiting->dispatch_id;
   const auto attempt = attempts_.find(dispatch);
-  if (!attempt->second.stop_asked && !is_stopping() && now_ < suspects_.waits_until()) {
+  // It would wait for its own database, and meanwhile keep the other stores from working.
+  const bool blocks_group = member_ != nullptr && store_fails();
+  if (!attempt->second.stop_asked && !is_stopping() && !blocks_group &&
+      now_ < suspects_.waits_until()) {
     if (const auto at = suspect_start_at(); at && *at <= now_) start_suspect(attempt);
     return;
   }
@@ -157,6 +171,10 @@ std::optional<Instant> WorkerCore::suspect_start_at() const {
   const auto& suspect = *suspects_.waiting();
   if (taking_ + tickets_.asked() + unrecorded() > 0 || !watch_.responsive()) return std::nullopt;
   auto at = now_;
+  if (member_ != nullptr && member_->others_running() > 0) {
+    if (suspicion_of(suspect.job) == JobSuspicion::strong) return std::nullopt;
+    at = std::max<Instant>(at, member_->last_start_of_others() + JobIsolation::probation);
+  }
   for (const auto& [dispatch, other] : attempts_) {
     if (other.stuck || dispatch == suspect.dispatch_id) continue;
     if (suspicion_of(suspect.job) == JobSuspicion::strong) return std::nullopt;

@@ -20,6 +20,7 @@ void WorkerCore::plan() {
   progress_stop();
   recall_waiting();
   brake_.advance(now_);
+  if (member_ != nullptr) member_->advance(now_);
   take_plan_.set_rooms([this](std::string_view queue) { return room_in_line(queue); });
   open_source();
   if (starts_first_) ask_starts();
@@ -29,6 +30,18 @@ void WorkerCore::plan() {
   acknowledge();
   close_source();
   if (signed_off_ && nothing_runs() && all_is_recorded()) finish();
+  if (member_ != nullptr) inform_group();
+}
+
+void WorkerCore::inform_group() {
+  GroupMember::Wishes wishes;
+  wishes.can_fetch =
+      may_take() && own_free_slots() > 0 && now_ >= takes_.at && (calls_overlap_ || !records_.open);
+  wishes.is_any_due = take_plan_.next_at() <= now_;
+  wishes.is_due = [this](const std::string& queue) { return take_plan_.is_due(queue, now_); };
+  wishes.has_waiting_suspect = suspects_.waiting() != nullptr;
+  wishes.isolates = !done() && suspects_.allowance(1, 0, now_) == 0;
+  member_->publish(wishes);
 }
 
 // Without this, the slow jobs of a mixed queue would fill the slots that its quick jobs have added.
@@ -139,7 +152,7 @@ void WorkerCore::call_store() {
 // take would pass over it.
 bool WorkerCore::records_first() const {
   const auto returns = [](const End& end) { return end.update.keeps_place; };
-  if (reports_starts_ &&
+  if ((reports_starts_ || member_ != nullptr) &&
       (std::ranges::any_of(ends_, returns) || std::ranges::any_of(recording_, returns))) {
     return true;
   }
@@ -190,7 +203,8 @@ void WorkerCore::ask_take() {
   request.worker = info_.id;
   request.ageing = options_.ageing;
   request.max_delay = options_.poll;
-  request.max_bytes = options_.batch_bytes - running_bytes_;
+  request.max_bytes = free_bytes();
+  if (member_ != nullptr) member_->on_fetch(request, now_);
   actions_.emplace_back(worker_action::Take{std::move(request)});
 }
 
@@ -204,7 +218,18 @@ Instant WorkerCore::takes_until() const {
 }
 
 std::size_t WorkerCore::free_slots() const {
-  if (running_bytes_ >= options_.batch_bytes || !watch_.responsive()) return 0;
+  return member_ != nullptr ? std::min(own_free_slots(), member_->allowance()) : own_free_slots();
+}
+
+// The large jobs of other stores leave room for one job of this store.
+std::size_t WorkerCore::free_bytes() const {
+  const auto used = member_ != nullptr ? member_->group().bytes() : running_bytes_;
+  if (used < options_.batch_bytes) return options_.batch_bytes - used;
+  return attempts_.empty() ? 1 : 0;
+}
+
+std::size_t WorkerCore::own_free_slots() const {
+  if (free_bytes() == 0 || !watch_.responsive()) return 0;
   const auto fetching = taking_ + tickets_.asked();
   return handler_.allowance(suspects_.allowance(empty_slots(), fetching, now_), fetching, now_);
 }
@@ -269,6 +294,9 @@ bool WorkerCore::all_is_recorded() const {
 
 void WorkerCore::finish() {
   phase_ = Phase::done;
+  for (const auto& [dispatch, left] : attempts_) {
+    if (member_ != nullptr && !left.stuck) member_->on_stuck(left.job.queue);
+  }
   actions_.emplace_back(
       worker_action::Done{std::exchange(report_, {}), std::exchange(error_, std::nullopt)});
 }
@@ -287,6 +315,11 @@ std::optional<Instant> WorkerCore::wake_at() const {
   if (const auto rise = brake_.next_rise()) consider(*rise);
   if (const auto faults = faults_wake_at()) consider(*faults);
   if (const auto tickets = tickets_wake_at()) consider(*tickets);
+  if (member_ != nullptr) {
+    if (const auto lapse = member_->reserved_until()) consider(*lapse);
+    const auto due = member_->is_blocked() ? take_plan_.next_due_after(now_) : Instant::max();
+    if (due != Instant::max()) consider(due);
+  }
   if (!beat_open_ && !signed_off_) consider(beat_at_);
   if (last_beat_ && !isolated_ && !attempts_.empty()) consider(isolated_at());
   if (is_stopping() && !nothing_runs()) consider(phase_until_);

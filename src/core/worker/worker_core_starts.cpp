@@ -51,7 +51,8 @@ void WorkerCore::decide_not_started(const Job& job, const Notice& about) {
 }
 
 std::size_t WorkerCore::room_in_line(std::string_view line) const {
-  return reports_starts_ ? line_.room(line) : slots_;
+  const auto room = reports_starts_ ? line_.room(line) : slots_;
+  return member_ != nullptr ? std::min(room, member_->allowance(line)) : room;
 }
 
 // ---- jobs that keep losing the database

@@ -4,7 +4,6 @@ postrider_feature(relay
   SOURCES
     commands.hpp commands.cpp
     hosted_relay.hpp hosted_relay.cpp
-    identity_claims.hpp identity_claims.cpp
     many_stores.cpp
     relay.cpp relay_loop.hpp
     relay_backlog.hpp relay_backlog.cpp

@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <thread>
 #include <utility>
 
 #include "config/stores.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/store_supervisor.hpp"
-#include "features/relay/identity_claims.hpp"
 #include "features/relay/relay_loop.hpp"
 #include "runtime/assembly/runtime.hpp"
 #include "runtime/monitoring/logging.hpp"
@@ -101,36 +99,11 @@ class RelayOfStores {
     auto store = runtime::open_relay_store(session);
     auto done = harden_process(session);
     if (done) done = store.store->check_schema(session.deadline());
-    if (done) done = claim_identity(session, run);
+    if (done) done = run.identities.pass(session, run.log, run.stop);
     runtime::Destinations destinations;
     if (done && open_destinations(session, false, false, console, destinations)) return;
     if (done) done = deliver(run, session, std::move(store), std::move(destinations));
     if (!done) console.fail("relay", done.error());
-  }
-
-  Result<void> await_identities(const std::stop_token& stop) const {
-    const auto& monitor = daemon_.monitor();
-    const auto has_answered = [this](const Monitor::Store& store) {
-      return identities_.has_seen(store->name()) || !store->failure().empty();
-    };
-    while (!monitor.discovery_error() || !std::ranges::all_of(monitor.stores(), has_answered)) {
-      if (stop.stop_requested()) return runtime::config_error("stopped");  // Nobody logs it.
-      std::this_thread::sleep_for(milliseconds(100));
-    }
-    return {};
-  }
-
-  Result<void> claim_identity(const Session& session, const StoreRun& run) {
-    const auto await_others = [&] { return await_identities(run.stop); };
-    const bool is_in_keys = POSTRIDER_TRY(identities_.claim(session, await_others));
-    if (!is_in_keys) {
-      run.log.write(
-          Severity::warning, "identity_not_in_keys",
-          {{"detail",
-            "the keys of this store's sagas and adopted rows can collide with those of other "
-            "stores. Run `postrider migrate`, and then `postrider identity enable`."}});
-    }
-    return {};
   }
 
   Result<void> deliver(const StoreRun& run, const Session& session, RelayStore store,
@@ -150,10 +123,6 @@ class RelayOfStores {
 
   Daemon& daemon_;
   std::atomic<bool> is_clean_ = true;
-  IdentityClaims identities_{[this](const std::string& name) {
-    const auto store = daemon_.monitor().find_store(name);
-    return store ? store->session() : nullptr;
-  }};
 };
 
 }  // namespace

@@ -18,7 +18,6 @@
 #include "daemon/start_check.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/relay/commands.hpp"
-#include "features/relay/identity_claims.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/relay/relay_loop.hpp"
 #include "features/relay/relay_summary.hpp"
@@ -31,6 +30,7 @@
 #include "runtime/monitoring/telemetry.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/routes/trial_pass.hpp"
+#include "runtime/stores/identity_claims.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -291,7 +291,7 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
 }
 
 /// The pass itself reports the stores that fail.
-void look_at_all_stores(const DatabaseOptions& database, IdentityClaims& identities) {
+void look_at_all_stores(const DatabaseOptions& database, runtime::IdentityClaims& identities) {
   Transcript unheard;
   Console quiet(unheard);
   static_cast<void>(for_every_store(database, {}, quiet, [&](const Session& session, Console&) {
@@ -308,7 +308,7 @@ ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
                        .json = options.flags.json,
                        .overrides = overrides_of(options.flags),
                        .output_is_taken = &output_is_taken};
-  IdentityClaims identities;
+  runtime::IdentityClaims identities;
   std::once_flag surveyed;
   const auto survey = [&]() -> Result<void> {
     std::call_once(surveyed, [&] { look_at_all_stores(options.database, identities); });

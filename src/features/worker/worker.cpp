@@ -15,16 +15,16 @@
 #include "daemon/start_check.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/relay/hosted_relay.hpp"
-#include "features/sagas/saga_deadlines.hpp"
 #include "features/worker/commands.hpp"
+#include "features/worker/many_stores.hpp"
 #include "observe/log.hpp"
 #include "registry/registry.hpp"
 #include "registry/runners.hpp"
 #include "runtime/assembly/runtime.hpp"
 #include "runtime/assembly/sources.hpp"
-#include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/monitoring/logging.hpp"
 #include "runtime/monitoring/telemetry.hpp"
+#include "runtime/session/identity_holder.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -84,8 +84,13 @@ class WorkerRun {
         log_(runtime::log_options(session.settings(), session.settings().log_level,
                                   console.errors_are_terminal()),
              system_clock()),
-        monitor_(session.settings().metrics, session.settings().store_name),
-        runtime_(session, {log_, monitor_.metrics(), monitor_.health()}) {}
+        monitor_(session.settings().metrics, session.settings().store_name) {
+    if (session.has_many_stores()) {
+      stores_.emplace(session, monitor_, relay.is_wanted());
+    } else {
+      runtime_.emplace(session, runtime::Monitoring{log_, monitor_.metrics(), monitor_.health()});
+    }
+  }
 
   ExitCode run() {
     auto options = session_.settings().worker;
@@ -96,46 +101,48 @@ class WorkerRun {
         console_.complain("worker", fault);
       return ExitCode::config;
     }
+    if (stores_ && has_source) {
+      console_.complain("usage",
+                        "a worker that takes its jobs from a broker works on one store. Choose it "
+                        "with --store NAME or POSTRIDER_STORE_NAME.");
+      return ExitCode::usage;
+    }
     auto source = runtime::open_task_source(session_.settings());
     if (!source) return console_.fail("worker", source.error());
     source_ = std::move(source).value();
     const auto check = [](const Session& session) {
       return session.backend().job_store()->check_schema(session.deadline());
     };
-    if (const auto usable = start_.begin(session_, check); !usable)
+    if (const auto usable = stores_ ? Result<void>() : start_.begin(session_, check); !usable)
       return console_.fail("worker", usable.error());
     auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
     if (!choice) return console_.fail("worker", choice.error());
     choice->slots = options.concurrency;
+    choice->stdio_options.needs_stores = stores_.has_value();
     choice->stdio_options.on_idle = [this] {
-      idled_in_outage_ = monitor_.health().not_ready() == "database unavailable";
+      idled_in_outage_ =
+          stores_ ? !serves_all_stores() : monitor_.health().not_ready() == "database unavailable";
     };
     choice->stdio_options.declare_schedules = [this](std::string_view json) {
-      runtime_.scheduler().declare(json);
+      stores_ ? stores_->declare(json) : runtime_->scheduler().declare(json);
     };
     if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
         nullptr) {
       choice->stdio_options.slots = options.concurrency;
     } else if (choice->stdio) {
       options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
-    } else if (!choice->http.empty() && !has_source) {
+    } else if (!choice->http.empty() && !has_source && !stores_) {
       options.base_concurrency = options.concurrency;
       options.concurrency = max_default_http_concurrency;
       choice->slots = options.concurrency;
     }
-    const bool keeps_excerpts = session_.settings().worker_keep_excerpts;
-    choice->exec_excerpts = keeps_excerpts;
+    choice->exec_excerpts = session_.settings().worker_keep_excerpts;
     auto runner = registry::find_runner(*choice);
     if (!runner) return console_.fail("worker", runner.error());
-    if (keeps_excerpts) {
-      if (const auto usable = runtime::check_excerpt_table(session_); !usable) {
-        return console_.fail("worker.keep_excerpts", usable.error());
-      }
-      const auto excerpts = std::make_shared<runtime::ExcerptRecorder>(session_, log_);
-      *runner = runtime::keeping_excerpts(*runner, excerpts);
-      runtime_.add_service(excerpts);
+    if (runtime_) {
+      const auto added = add_store_duties(*runner, *runtime_, session_, log_, choice->stdio);
+      if (!added) return console_.fail("worker.keep_excerpts", added.error());
     }
-    if (choice->stdio) runtime_.add_service(divert_saga_deadlines(*runner, session_));
     runner_ = registry::runner_name(*choice);
     return work(*runner, options);
   }
@@ -147,7 +154,8 @@ class WorkerRun {
       desk = &given;
       return runner(given);
     };
-    const auto slots = runtime_.add_worker(noting_desk, options, source_.source);
+    const auto slots = stores_ ? stores_->open(noting_desk, options)
+                               : runtime_->add_worker(noting_desk, options, source_.source);
     if (!slots) return console_.fail("worker", slots.error());
     const auto& settings = session_.settings();
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
@@ -155,12 +163,9 @@ class WorkerRun {
     }
     say_started(options, *slots);
     log_exposure(session_, log_);
-    if (const auto started = relay_.start_with(runtime_); !started)
+    if (const auto started = stores_ ? relay_.start() : relay_.start_with(*runtime_); !started)
       return console_.fail("worker", started.error());
-    const auto stop = [&] {
-      monitor_.stopping();
-      runtime_.request_stop();
-    };
+    const auto stop = [this] { request_stop(); };
     signals_.on_stop(stop, stop);
     signals_.on_reload([&] {
       if (relay_.is_wanted()) return relay_.reload();
@@ -168,15 +173,12 @@ class WorkerRun {
                  {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
     });
     if (!command_.exec.empty()) attempts_.start(*desk);
-    const auto reached = start_.finish(session_, log_, monitor_.health(), signals_);
-    if (!reached || !*reached) stop();
-    auto ran = runtime_.run();
-    if (!reached) ran = reached.error();
+    const auto ran = stores_ ? stores_->run() : run_only_store();
     attempts_.stop();
     signals_.forget();
     // Closing may end the parent, and its container with it, so the log comes first.
     if (!ran) return console_.fail("worker", ran.error());
-    const auto& report = runtime_.report().worker;
+    const auto& report = *ran;
     say_stopped(report);
     if (idled_in_outage_) {
       console_.complain("worker",
@@ -187,12 +189,31 @@ class WorkerRun {
     return report.clean() ? ExitCode::ok : ExitCode::temporary;
   }
 
+  Result<WorkerReport> run_only_store() {
+    const auto reached = start_.finish(session_, log_, monitor_.health(), signals_);
+    if (!reached || !*reached) request_stop();
+    const auto ran = runtime_->run();
+    if (!reached) return reached.error();
+    if (!ran) return ran.error();
+    return runtime_->report().worker;
+  }
+
+  void request_stop() {
+    monitor_.stopping();
+    stores_ ? stores_->request_stop() : runtime_->request_stop();
+  }
+
+  [[nodiscard]] bool serves_all_stores() const {
+    const auto is_ready = [](const Monitor::Store& store) { return !store->not_ready(); };
+    return monitor_.discovery_error() == "" && std::ranges::all_of(monitor_.stores(), is_ready);
+  }
+
   void say_started(const WorkerOptions& options, std::size_t slots) {
     observe::Fields fields = {{"name", options.name},
-                              {"store", session_.backend().shown_url},
                               {"queues", fmt::format("{}", fmt::join(queue_names(options), ","))},
                               {"concurrency", static_cast<std::int64_t>(slots)},
                               {"runner", runner_}};
+    if (runtime_) fields.emplace(fields.begin() + 1, "store", session_.backend().shown_url);
     if (!source_.shown_url.empty()) fields.emplace_back("from", source_.shown_url);
     fields.emplace_back("metrics", monitor_.url());
     log_.write(Severity::info, "worker_started", fields);
@@ -244,7 +265,9 @@ class WorkerRun {
   std::string runner_;
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
-  runtime::Runtime runtime_;
+  // Exactly one of these two is set.
+  std::optional<runtime::Runtime> runtime_;
+  std::optional<WorkerOfStores> stores_;
 };
 
 }  // namespace
@@ -256,8 +279,13 @@ ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console)
   StopSignals signals(true);
   Session session(options.database);
   if (const auto failed =
-          session.open(Needs::store_and_worker, console, worker_overrides(options.flags))) {
+          session.load(Needs::store_and_worker, console, worker_overrides(options.flags))) {
     return *failed;
+  }
+  if (!session.has_many_stores()) {
+    if (const auto failed = session.open_loaded(Needs::store_and_worker, console)) return *failed;
+    if (const auto own = check_chosen_store(session); !own)
+      return console.fail("store", own.error());
   }
   for (const auto& usable :
        {harden_process(session), runtime::check_telemetry(session.settings())}) {

@@ -234,7 +234,7 @@ void ThreadRunner::run() {
     rousing_ = false;
   }
   while (const auto running = next()) {
-    HandlerScope scope(running->stop.get_token());
+    HandlerScope scope(running->stop.get_token(), running->attempt.store());
     if (pooled_.reserve && pooled_.names.contains(running->task.job.job)) {
       end(running->task.dispatch_id, run_pooled(*running));
       continue;

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 #include <vector>
+#include "engine/worker_engine.hpp"
 #include "runtime/adoption/adopted_rows.hpp"
 #include "runtime/housekeeping/housekeeping.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
@@ -19,6 +20,20 @@
 
 namespace postrider::runtime {
 
+void wait_for_stop(const std::stop_token& stop) {
+  std::promise<void> stopped;
+  const auto future = stopped.get_future();
+  const std::stop_callback notify(stop, [&stopped] { stopped.set_value(); });
+  future.wait();
+}
+
+std::shared_ptr<const TaskStore> task_store_of(const Session& session) {
+  const auto& settings = session.settings();
+  if (settings.store_name.empty()) return nullptr;
+  return std::make_shared<const TaskStore>(
+      TaskStore{settings.store_name, settings.names.schema, settings.names.prefix});
+}
+
 Runtime::Runtime(const Session& session, const Monitoring& monitoring)
     : session_(session),
       monitoring_(monitoring),
@@ -27,6 +42,8 @@ Runtime::Runtime(const Session& session, const Monitoring& monitoring)
       scheduler_(std::make_shared<engine::JobScheduler>(
           session.backend().saga_store, session.settings().worker.heartbeat, observer_,
           session.backend().table_reader())) {}
+
+Runtime::~Runtime() = default;
 
 void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler) {
   add_service(backlog_watch_service(session_.settings(), sampler, telemetry_));
@@ -46,18 +63,19 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
 }
 
 Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOptions options,
-                                        const TaskSourceFactory& source) {
+                                        const TaskSourceFactory& source,
+                                        std::shared_ptr<engine::SharedRunner::Share> share) {
   options.batch_bytes = session_.settings().relay.batch_bytes;
-  options.housekeeping = false;  // The services do it, and share it with other processes.
   Result<std::size_t> slots = options.concurrency;
   const JobRunnerFactory noting_slots = [&](AttemptDesk& desk) {
     auto made = runner(desk);
     slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
     return made;
   };
-  worker_.emplace(
+  worker_ = std::make_unique<engine::WorkerEngine>(
       observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health),
-      observe::metered(noting_slots, monitoring_.metrics), options, observer_, source);
+      observe::metered(noting_slots, monitoring_.metrics), options, system_clock(), *worker_random_,
+      observer_, source, task_store_of(session_), std::move(share));
   if (!slots) return slots;
   POSTRIDER_TRY(scheduler_->start());
   add_service(scheduler_);
@@ -95,9 +113,7 @@ Result<void> Runtime::run() {
   if (parts.empty()) return await_stop();
 
   // However a part ends, even by an exception, the others must stop before they can be joined.
-  const auto stop_once = [](Runtime* self) {
-    if (self->stop_.request_stop()) self->stop_engines();
-  };
+  const auto stop_once = [](Runtime* self) { self->begin_stop(); };
   using StopAtExit = std::unique_ptr<Runtime, decltype(stop_once)>;
   const auto run_part = [&](Part part) {
     const StopAtExit stopping(this, stop_once);
@@ -119,6 +135,10 @@ Result<void> Runtime::run() {
 void Runtime::request_stop() noexcept {
   stop_.request_stop();
   stop_engines();
+}
+
+void Runtime::begin_stop() noexcept {
+  if (stop_.request_stop()) stop_engines();
 }
 
 Result<void> Runtime::close() {
@@ -176,10 +196,7 @@ Result<void> Runtime::run_receiver() {
 }
 
 Result<void> Runtime::await_stop() {
-  std::promise<void> stopped;
-  const auto future = stopped.get_future();
-  const std::stop_callback notify(stop_.get_token(), [&stopped] { stopped.set_value(); });
-  future.wait();
+  wait_for_stop(stop_.get_token());
   runner_->stop();
   return {};
 }

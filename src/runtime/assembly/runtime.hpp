@@ -12,12 +12,22 @@
 #include <string>
 #include "core/housekeeping/housekeeping_plan.hpp"
 #include "engine/job_scheduler.hpp"
+#include "engine/shared_runner.hpp"
 #include "observe/metered.hpp"
 #include "observe/sampler.hpp"
 #include "runtime/assembly/assembled_relay.hpp"
 #include "runtime/receiver/detached_inbox.hpp"
 
+namespace postrider::engine {
+class WorkerEngine;
+}
+
 namespace postrider::runtime {
+
+/// Blocks until `stop` is requested.
+void wait_for_stop(const std::stop_token& stop);
+/// Returns the value of `Task::store`.
+[[nodiscard]] std::shared_ptr<const TaskStore> task_store_of(const Session& session);
 
 /// What outlives a runtime, and what several runtimes of a process may share.
 struct Monitoring {
@@ -48,15 +58,19 @@ class Runtime {
  public:
   /// Requires: the settings have passed `check_telemetry`.
   Runtime(const Session& session, const Monitoring& monitoring);
+  ~Runtime();
+  Runtime(const Runtime&) = delete;
+  Runtime& operator=(const Runtime&) = delete;
 
   /// A relay without routes takes no lease, so events wait for a relay that has routes.
   /// Ownership: borrows `sampler`.
   void add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler);
   /// Returns how many jobs the runner runs at once. The runner may fork, because no thread of this
   /// object has started yet. Errors: those of the runner and of the declared schedules.
-  [[nodiscard]] Result<std::size_t> add_worker(const JobRunnerFactory& runner,
-                                               WorkerOptions options,
-                                               const TaskSourceFactory& source);
+  /// With `share`, the runner is that share's.
+  [[nodiscard]] Result<std::size_t> add_worker(
+      const JobRunnerFactory& runner, WorkerOptions options, const TaskSourceFactory& source,
+      std::shared_ptr<engine::SharedRunner::Share> share = {});
   void add_receiver(ReceiverParts parts);
   void add_service(std::shared_ptr<service::Service> service);
   /// Leaves the housekeeping to another runtime of this process, which has the relay.
@@ -68,6 +82,8 @@ class Runtime {
   [[nodiscard]] Result<void> run();
   /// A second call ends the grace period of running jobs.
   void request_stop() noexcept;
+  /// The same, but it does nothing once a stop has begun.
+  void begin_stop() noexcept;
   /// Releases the relay's leases.
   Result<void> close();
 
@@ -98,7 +114,8 @@ class Runtime {
   service::Services services_;  ///< those that have not been started
   std::optional<service::Runner> runner_;
   std::optional<AssembledRelay> relay_;
-  std::optional<Worker> worker_;
+  const std::unique_ptr<Random> worker_random_ = system_random();
+  std::unique_ptr<engine::WorkerEngine> worker_;
   std::optional<ReceiverParts> receiver_;
 };
 

@@ -84,6 +84,11 @@ const std::vector<World>& all_worlds() {
         "range_as_watermark"}},
       {"bystander", play_bystander_world, 0, {"slow_route_fills_memory"}},
       {"turns", play_turns_world, 40, {"oldest_job_first", "turns_forgotten"}},
+      {"stores",
+       play_stores_world,
+       20,
+       {"slots_not_shared", "turn_not_announced", "reservation_never_ends",
+        "crash_blames_last_store"}},
   };
   return worlds;
 }

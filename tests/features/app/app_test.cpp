@@ -227,6 +227,64 @@ TEST_P(AppTest, One_call_runs_jobs_messages_sagas_and_routes) {
   expect_thrown([&] { app.run(); }, "has been started");
 }
 
+std::vector<int> notes_of(App& app, const std::string& store) {
+  std::vector<int> numbers;
+  for (const auto& each :
+       app.transact(store, [](const Transaction& tx) { return emitted<Noted>(tx); }))
+    numbers.push_back(each.n);
+  return numbers;
+}
+
+const std::map<std::string, std::string> two_stores{{"prefix", "{store}_"},
+                                                    {"stores.names", "a,b"}};
+
+TEST_P(AppTest, Jobs_messages_and_sagas_of_many_stores_each_stay_in_their_own) {
+  const JobType<Placed> plain{"plain"};
+  const auto buy =
+      saga<Placed>("buy", 1)
+          .pivot(step<Placed>("pay").send([](const Placed& placed) { return Pay{placed.n}; }))
+          .build();
+  auto app = open(two_stores);
+  app.job(note_job, note).message(note).saga(buy);
+  app.command([](const Transaction& tx, const Pay& pay) { note(tx, {pay.n}); });
+  app.job(plain, [&](const Placed& placed, Attempt& attempt) {
+    EXPECT_EQ(attempt.store(), placed.n < 20 ? "a" : "b");
+    EXPECT_EQ(app.store(), attempt.store());
+    app.transact([&](const Transaction& tx) { note(tx, placed); });
+  });
+  for (const int base : {10, 20}) {
+    app.transact(base == 10 ? "a" : "b", [&](const Transaction& tx) {
+      add(tx, Placed{base + 1});
+      enqueue(tx, note_job, {base + 2});
+      enqueue(tx, plain, {base + 3});
+      start_saga(tx, buy, {base + 4});
+    });
+  }
+  const auto running = in_background(app);
+  ASSERT_TRUE(
+      comes_true([&] { return notes_of(app, "a").size() + notes_of(app, "b").size() >= 8; }));
+  EXPECT_THAT(notes_of(app, "a"), UnorderedElementsAre(11, 12, 13, 14));
+  EXPECT_THAT(notes_of(app, "b"), UnorderedElementsAre(21, 22, 23, 24));
+  EXPECT_TRUE(comes_true([&] { return app.health().ready; }));
+  EXPECT_THAT(app.metrics(), HasSubstr("postrider_store_ready{store=\"b\"}"));
+}
+
+TEST_F(AppOnSqlite, With_many_stores_a_transaction_names_one_and_the_test_kit_runs_all) {
+  auto app = open(two_stores);
+  app.job(note_job, note);
+  const auto write = [](const Transaction& tx) { enqueue(tx, note_job, {1}); };
+  expect_thrown([&] { app.transact(write); }, "Pass the store's name");
+  expect_thrown([&] { app.transact("c", write); }, "no store 'c'");
+  expect_thrown([&] { app.transact("../a", write); }, "cannot be the name");
+  expect_thrown([&] { open().transact("a", write); }, "serves one store");
+  app.transact("b", write);
+  EXPECT_EQ(run_jobs(app).size(), 1U);
+  EXPECT_THAT(notes_of(app, "a"), IsEmpty());
+  EXPECT_THAT(notes_of(app, "b"), ElementsAre(1));
+  std::atomic<int> sent = 0;
+  expect_thrown([&] { sending(app, sent).run(); }, "has a publisher object");
+}
+
 TEST_P(AppTest, A_command_that_commits_halfway_does_not_repeat_that_half) {
   auto app = open();
   app.command([](const Transaction& tx, const Pay& pay) {

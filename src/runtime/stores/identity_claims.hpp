@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Keeps a relay from serving the copy of a store.
+/// Keeps a process from serving the copy of a store.
 
 #include <functional>
 #include <memory>
@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "base/mutex.hpp"
-#include "cli/identity_holder.hpp"
+#include "runtime/session/identity_holder.hpp"
 
-namespace postrider::cli {
+namespace postrider::runtime {
 
 /// Thread safety: any thread.
 class IdentityClaims {
@@ -39,4 +39,4 @@ class IdentityClaims {
   IdentitiesByStore seen_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
-}  // namespace postrider::cli
+}  // namespace postrider::runtime

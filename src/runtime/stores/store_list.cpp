@@ -1,4 +1,4 @@
-#include "cli/store_list.hpp"
+#include "runtime/stores/store_list.hpp"
 
 #include <utility>
 
@@ -8,23 +8,23 @@
 #include "config/store_url.hpp"
 #include "config/stores.hpp"
 
-namespace postrider::cli {
+namespace postrider::runtime {
 namespace {
 
 /// A store's advice, which is its last sentence, assumes that the statement is one of ours.
 Error with_advice_on_query(Error error) {
   if (error.disposition == Disposition::retry) return error;
-  return runtime::config_error(error.message.substr(0, error.message.rfind(". ")) +
-                               ". Check that stores.query selects one column, and that the user of "
-                               "stores.query_url may run it.");
+  return config_error(error.message.substr(0, error.message.rfind(". ")) +
+                      ". Check that stores.query selects one column, and that the user of "
+                      "stores.query_url may run it.");
 }
 
-Result<SqlAnswer> run_stores_query(const Session& all) {
+Result<SqlAnswer> run_stores_query(const Session& all, const PoolSource& pools) {
   const auto settings = POSTRIDER_TRY(config::reread(all.settings(), "stores"));
   const auto address = POSTRIDER_TRY(
       config::translate_store_url(settings.stores.query_url, config::WrittenFor::application));
-  const auto backend = POSTRIDER_TRY(
-      registry::open_backend(address.url, {}, {}, pool_of_process(address.url, settings.pool)));
+  const auto backend =
+      POSTRIDER_TRY(registry::open_backend(address.url, {}, {}, pools(address.url, settings.pool)));
   const auto reader = backend.table_reader();
   const auto& query = settings.stores.query;
   const auto text = fmt::format(
@@ -35,18 +35,18 @@ Result<SqlAnswer> run_stores_query(const Session& all) {
   auto answer = reader->select({"stores.query", text, {}, {SqlType::text}}, all.deadline());
   if (!answer) return with_advice_on_query(answer.error());
   if (answer->rows.size() <= config::max_stores) return answer;
-  return runtime::config_error(
+  return config_error(
       fmt::format("stores.query finds more than {} stores. Divide them among several relays.",
                   config::max_stores));
 }
 
 }  // namespace
 
-StoreList list_stores(const Session& all) {
+StoreList list_stores(const Session& all, const PoolSource& pools) {
   const auto listed = config::listed_stores(all.settings().stores);
   StoreList list{{listed.begin(), listed.end()}, {}, {}};
   if (all.settings().stores.query.empty()) return list;
-  const auto answer = run_stores_query(all);
+  const auto answer = run_stores_query(all, pools);
   if (!answer) {
     list.failure = answer.error();
     return list;
@@ -70,4 +70,4 @@ StoreList list_stores(const Session& all) {
   return list;
 }
 
-}  // namespace postrider::cli
+}  // namespace postrider::runtime

@@ -1,6 +1,6 @@
-#include "features/relay/identity_claims.hpp"
+#include "runtime/stores/identity_claims.hpp"
 
-namespace postrider::cli {
+namespace postrider::runtime {
 
 Result<HeldIdentity> IdentityClaims::look_at(const Session& session) {
   auto held = POSTRIDER_TRY(read_held_identity(session));
@@ -18,7 +18,7 @@ Result<bool> IdentityClaims::claim(const Session& session,
   if (own.holder.empty()) POSTRIDER_TRY(await_others());
   auto all = rivals_of(store, own);
   all[store] = own;
-  if (const auto conflict = identity_conflict(store, all)) return runtime::config_error(*conflict);
+  if (const auto conflict = identity_conflict(store, all)) return config_error(*conflict);
   if (own.holder.empty()) {
     const auto held = hold_identity(session);
     if (!held && !is_table_unavailable(held.error())) return held.error();
@@ -48,4 +48,4 @@ bool IdentityClaims::has_seen(const std::string& store) const {
   return seen_.contains(store);
 }
 
-}  // namespace postrider::cli
+}  // namespace postrider::runtime

@@ -1,0 +1,9 @@
+# Finds the [stores] of a process, and keeps its work running for each of them.
+postrider_subject(stores
+  USES monitoring session
+  SOURCES
+    identity_claims.hpp identity_claims.cpp
+    identity_gate.hpp identity_gate.cpp
+    store_list.hpp store_list.cpp
+    store_metrics.hpp
+    supervisor.hpp supervisor.cpp)
