@@ -241,6 +241,8 @@ func run(ctx context.Context, mode string) error {
 		return serveConformance(ctx)
 	} else if mode == "faults" {
 		return serveFaults(ctx)
+	} else if mode == "stores" {
+		return serveStores(ctx)
 	} else if mode == "migrate" {
 		return postrider.NewClient(postrider.SQL(nil, postrider.SQLite)).Migrate(ctx, os.Args[2])
 	}

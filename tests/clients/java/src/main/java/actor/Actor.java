@@ -63,7 +63,11 @@ public final class Actor {
   }
 
   static Connection connect(String driver) throws SQLException {
-    URI store = URI.create(System.getenv("ACTOR_STORE"));
+    return connect(driver, System.getenv("ACTOR_STORE"));
+  }
+
+  static Connection connect(String driver, String address) throws SQLException {
+    URI store = URI.create(address);
     String url = switch (driver) {
       case "pgjdbc" -> "jdbc:postgresql:%s?";
       case "pgjdbc_simple" -> "jdbc:postgresql:%s?preferQueryMode=simple&stringtype=unspecified&";

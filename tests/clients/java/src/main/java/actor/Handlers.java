@@ -32,14 +32,15 @@ final class Handlers {
   void serve(String mode) throws Exception {
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.setExecutor(Executors.newCachedThreadPool());
-    server.createContext("/", this::respond);
+    server.createContext("/", mode.equals("stores") ? Stores::respond : this::respond);
     server.start();
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig=KILL", System.getenv("POSTRIDER")));
     command.addAll(mode.equals("work") ? List.of("worker", "--queue=default", "--concurrency=4")
+        : mode.equals("stores") ? List.of("worker", "--queue=default", "--concurrency=20")
         : List.of("receive", "--from", System.getenv("ACTOR_BROKER"), "--from-queue", System.getenv("ACTOR_QUEUE"),
             "--consumer=billing"));
-    command.addAll(List.of("--store", System.getenv("ACTOR_STORE"),
-        "--http", "http://127.0.0.1:" + server.getAddress().getPort()));
+    command.addAll(mode.equals("stores") ? List.of() : List.of("--store", System.getenv("ACTOR_STORE")));
+    command.addAll(List.of("--http", "http://127.0.0.1:" + server.getAddress().getPort()));
     Map.of("--schema=", System.getenv("ACTOR_SCHEMA"), "--prefix=", System.getenv("ACTOR_PREFIX"))
         .forEach((option, name) -> command.addAll(name.isEmpty() ? List.of() : List.of(option + name)));
     Process program = new ProcessBuilder(command).inheritIO().start();

@@ -20,8 +20,10 @@ import io.micrometer.tracing.Tracer;
 import io.postrider.Event;
 import io.postrider.NewEvent;
 import io.postrider.NewJob;
+import io.postrider.Postrider;
 import io.postrider.PostriderException;
 import io.postrider.Receipt;
+import io.postrider.Store;
 import io.postrider.Work;
 import io.postrider.spring.Inbox;
 import io.postrider.spring.InboxTemplate;
@@ -29,6 +31,7 @@ import io.postrider.spring.Outbox;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
+import java.sql.Connection;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -447,6 +450,22 @@ class TransactionsTest {
     inbox.deliver(written.get(0), () -> shop.bill(order));  // a duplicate, which is skipped
     // [record]
     assertThat(balance()).isEqualTo(2500);
+  }
+
+  @Test
+  void theJobOfAStoreWritesToItsTables() throws Exception {
+    try (Connection connection = jdbc.getDataSource().getConnection()) {
+      new Postrider().withPrefix("acme_").migrate(connection);
+    }
+    Map<String, String> headers = Map.of("Postrider-Job", "book", "Postrider-Queue", "default",
+        "Postrider-Store-Name", "acme", "Postrider-Store-Prefix", "acme_");
+    Receipt job = Receipt.ofRequest(headers::get,
+        "{\"id\":\"1\",\"type\":\"book\",\"content_type\":\"text/plain\",\"headers\":{}}".getBytes(UTF_8));
+    assertThat(inbox.once(job, () -> emit(Store.current().orElseThrow().name()))).isTrue();
+    in("jdbc", REQUIRED, () -> assertThat(inbox.once(job, () -> emit("repeated"))).isFalse());
+    assertThat(Store.current()).isEmpty();
+    assertThat(types()).isEmpty();
+    assertThat(database.column("SELECT type FROM acme_outbox_events")).containsExactly("acme");
   }
 
   @Test
