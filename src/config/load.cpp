@@ -255,6 +255,7 @@ class Loader {
     loaded_.settings.pool.serves_many_stores = request_->among_many || loaded_.for_each_store;
     loaded_.shares_database =
         request_->among_many && (varies("schema") || varies("prefix") || schema_is_in_url_);
+    if (loaded_.for_each_store) loaded_.shares_database = !varies("store") && !uses_listed_urls();
     check_stores(*request_, loaded_);
     check_own_archive();
   }

@@ -119,6 +119,7 @@ class WorkerRun {
     if (!choice) return console_.fail("worker", choice.error());
     choice->slots = options.concurrency;
     choice->stdio_options.needs_stores = stores_.has_value();
+    choice->stdio_options.stores_share_database = session_.loaded().shares_database;
     choice->stdio_options.on_idle = [this] {
       idled_in_outage_ =
           stores_ ? !serves_all_stores() : monitor_.health().not_ready() == "database unavailable";
