@@ -14,7 +14,6 @@ import uuid
 
 import psycopg2
 import pymysql
-import redis
 
 from harness import BUILD, PATIENCE, SOURCE, eventually, keep_log, need  # noqa: E402
 
@@ -149,7 +148,9 @@ class Redis(contextlib.AbstractContextManager):
     name = "redis"
 
     def __init__(self, folder, port):
-        self.folder, self.port = folder, port
+        import redis  # The Python of the clients' tests lacks it.
+
+        self.folder, self.port, self.refusal = folder, port, redis.ConnectionError
         self.client = redis.Redis("127.0.0.1", port, decode_responses=True)
         self.start()
 
@@ -162,7 +163,7 @@ class Redis(contextlib.AbstractContextManager):
         eventually(self.answers)
 
     def answers(self):
-        with contextlib.suppress(redis.ConnectionError):
+        with contextlib.suppress(self.refusal):
             return self.client.ping()
 
     def kill(self):
