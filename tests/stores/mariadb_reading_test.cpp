@@ -43,6 +43,7 @@ class MariadbReading : public ::testing::Test {
     std::vector<std::string> payloads;
     auto request = relay_->claim_request({mark_});
     if (settled) request.settled = {mark_};
+    request.expects_nothing = expects_nothing_;
     const auto batch = relay_->claim(request);
     mark_ = batch.mark;
     for (const auto& claimed : batch.events)
@@ -50,6 +51,7 @@ class MariadbReading : public ::testing::Test {
     return payloads;
   }
 
+  bool expects_nothing_ = false;
   ReadMark mark_;
   ManualClock clock_;
   std::unique_ptr<MariadbDatabase> database_;
@@ -73,6 +75,40 @@ TEST_F(MariadbReading, F48_a_lower_number_that_commits_later_is_read_when_it_com
   a_->run("COMMIT");
   EXPECT_THAT(read(), ElementsAre("late"));
   EXPECT_THAT(read(), IsEmpty());
+}
+
+TEST_F(MariadbReading, A_cheap_poll_finds_new_and_late_rows_and_gives_up_gaps) {
+  NEEDS_MARIADB_DATABASE();
+  expects_nothing_ = true;
+  EXPECT_THAT(read(), IsEmpty());
+  for (const auto& sql : {std::string("BEGIN"), insert_one("never"),
+                          std::string("ROLLBACK AND CHAIN"), insert_one("late")})
+    a_->run(sql);
+  b_->run(insert_one("early"));
+
+  EXPECT_THAT(read(), ElementsAre("early"));
+  EXPECT_THAT(read(), IsEmpty());
+  a_->run("COMMIT");
+  EXPECT_THAT(read(), ElementsAre("late"));
+  EXPECT_THAT(read(), IsEmpty());
+  EXPECT_NE(mark_.text().find(';'), std::string::npos);
+  clock_.advance(minutes(11));
+  EXPECT_THAT(read(), IsEmpty());
+  EXPECT_EQ(mark_.text().find(';'), std::string::npos);
+}
+
+TEST_F(MariadbReading, A_claim_after_a_cheap_poll_names_only_the_lease_that_is_lost) {
+  NEEDS_MARIADB_DATABASE();
+  auto request = relay_->claim_request({mark_});
+  request.leases = relay_->leases();
+  request.expects_nothing = true;
+  a_->run(insert_one("1"));
+  a_->run("UPDATE outbox_partitions SET token = token + 1 WHERE `partition` = 3");
+
+  const auto batch = relay_->claim(request);
+
+  EXPECT_EQ(batch.events.size(), 1U);
+  EXPECT_THAT(batch.lost, ElementsAre(Partition(3)));
 }
 
 TEST_F(MariadbReading, F48_numbers_of_rolled_back_rows_lose_nothing) {

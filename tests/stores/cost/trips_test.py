@@ -306,11 +306,11 @@ class OnMariadb(RoundTrips, servers.Mariadb):
         def count(statement, without=b"\0\0"):
             return sum(statement in trip and without not in trip for trip in list(wire.in_order))
 
-        claim, poll, tail, heads = b"0 AS part", b"coalesce((SELECT max(seq)", b"next_not_cached", b"d.open_route > ''"
+        claim, poll, tail, heads = b"0 AS part", b"SELECT coalesce(max(seq)", b"next_not_cached", b"d.open_route > ''"
         wire = self.enterContext(Wire.before(self.environment["POSTRIDER_STORE"]))
         self.environment |= {"POSTRIDER_STORE": wire.url, "POSTRIDER_RELAY_SOURCE": "auto"}
         relay = self.start("relay", "--loop")
-        eventually(lambda: count(poll))
+        eventually(lambda: count(poll) > 25)
         begun = time.monotonic()
         wire.in_order.clear()
         for number in range(1, 7):

@@ -187,6 +187,51 @@ TEST(PollPace, It_polls_slowly_only_while_events_are_announced) {
   EXPECT_EQ(pace.pause_after(1, Instant(2s)), 5ms);
 }
 
+RelayOptions cheap_poll_options() {
+  auto options = adaptive_options();
+  options.cheap_polls = true;
+  options.max_poll_pause = 20ms;
+  return options;
+}
+
+TEST(PollPace, Cheap_polls_stay_frequent_and_precede_each_claim_until_traffic_is_heavy) {
+  PollPace pace(cheap_poll_options());
+  EXPECT_EQ(pace.pause_after(0, Instant(1s)), 20ms);
+  EXPECT_EQ(pace.pause_after(1, Instant(2s)), 5ms);
+  EXPECT_TRUE(pace.expects_nothing(Instant(2005ms)));
+  EXPECT_EQ(pace.pause_after(0, Instant(60s)), 20ms);
+  EXPECT_EQ(pace.pause_after(300, Instant(60s + 100ms)), 30ms);
+  EXPECT_FALSE(pace.expects_nothing(Instant(60s + 130ms)));
+}
+
+TEST(PollPace, Cheap_polls_follow_a_wakeup_that_precedes_its_commit) {
+  PollPace pace(cheap_poll_options());
+  pace.set_listening(true);
+  EXPECT_EQ(pace.on_woken(Instant(1s), false), Instant(1s));
+  EXPECT_FALSE(pace.expects_nothing(Instant(1s)));
+  EXPECT_EQ(pace.pause_after(0, Instant(1001ms)), 2ms);
+  EXPECT_TRUE(pace.expects_nothing(Instant(1003ms)));
+  EXPECT_EQ(pace.pause_after(0, Instant(1004ms)), 4ms);
+  EXPECT_EQ(pace.pause_after(1, Instant(1009ms)), 9ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(1200ms)), 100ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(5s)), 1s);
+  pace.set_listening(false);
+  EXPECT_EQ(pace.pause_after(0, Instant(6s)), 20ms);
+}
+
+TEST(PollPace, Wakeups_without_events_cost_no_more_than_cheap_polls) {
+  PollPace pace(cheap_poll_options());
+  for (int i = 0; i < PollPace::max_false_wakeups; ++i) {
+    EXPECT_EQ(pace.on_woken(Instant(1s), false), Instant(1s));
+    (void)pace.pause_after(0, Instant(1s));
+  }
+  EXPECT_EQ(pace.on_woken(Instant(1001ms), true), Instant(1020ms));
+  EXPECT_TRUE(pace.expects_nothing(Instant(1020ms)));
+  EXPECT_EQ(pace.pause_after(0, Instant(1020ms)), 20ms);
+  (void)pace.pause_after(1, Instant(1040ms));
+  EXPECT_EQ(pace.on_woken(Instant(1041ms), false), Instant(1041ms));
+}
+
 TEST(PollPace, Heavy_traffic_is_gathered_in_spite_of_wakeups_until_it_ends) {
   PollPace pace(adaptive_options());
   EXPECT_EQ(pace.pause_after(1, Instant(1s)), 5ms);

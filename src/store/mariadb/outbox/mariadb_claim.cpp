@@ -86,6 +86,11 @@ Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
 }
 
 Result<bool> ClaimReader::has_unread_rows() {
+  if (position_.missing.empty()) {
+    auto last = connection_.query(statements::events_last_seq);
+    if (!last.next()) return last.result().error();
+    return last.integer(0) > position_.seq;
+  }
   auto row = connection_.query(statements::events_any_unread);
   row.bind(":position", position_.seq).bind_sql(":missing", missing_condition(position_));
   bind_late_index(row);
