@@ -5,6 +5,15 @@
 #include <utility>
 
 namespace postrider::core {
+namespace {
+
+// A distant store gets more time, or it would lose every slot to the others. Only fetches that
+// bring jobs raise that time, and each at most doubles it, so that an outage earns none.
+Instant::duration reservation_after(Instant::duration fetch_time) {
+  return std::max<Instant::duration>(GroupMember::reservation_time, 2 * fetch_time);
+}
+
+}  // namespace
 
 WorkerGroup::WorkerGroup(std::size_t slots, const std::vector<QueueShare>& queues) : slots_(slots) {
   for (const auto& share : queues) {
@@ -56,10 +65,9 @@ std::size_t GroupMember::allowance(std::string_view queue) const {
                                   : limited->second.part.allowance();
 }
 
-// A distant store gets more time, or it would lose every slot to the others.
 void GroupMember::on_fetch(const TakeRequest& request, Instant now) {
   fetching_since_ = now;
-  reserved_until_ = now + std::max<Instant::duration>(reservation_time, 2 * fetch_time_);
+  reserved_until_ = now + reservation_after(fetch_time_);
   slots_.reserve(request.limit);
   for (const auto& asked : request.queues) {
     const auto limited = queues_.find(asked.queue);
@@ -71,7 +79,8 @@ void GroupMember::on_fetch(const TakeRequest& request, Instant now) {
 
 void GroupMember::on_fetched(const TaskBatch& batch, Instant now) {
   const auto since = std::exchange(fetching_since_, std::nullopt).value_or(now);
-  fetch_time_ = batch.tasks.empty() ? Instant::duration() : now - since;
+  const auto limit = batch.tasks.empty() ? fetch_time_ : reservation_after(fetch_time_);
+  fetch_time_ = std::min(now - since, limit);
   const auto queue_of = [](const Task& task) { return std::string_view(task.job.queue); };
   auto expected = batch.tasks.size();
   for (auto& [name, queue] : queues_) {

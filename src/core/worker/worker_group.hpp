@@ -118,7 +118,7 @@ class GroupMember {
   std::map<std::string, LimitedQueue, std::less<>> queues_;
   std::optional<Instant> fetching_since_;
   std::optional<Instant> reserved_until_;
-  Instant::duration fetch_time_{};  // of the last fetch, if it has brought jobs
+  Instant::duration fetch_time_{};  // what a fetch that brings jobs is expected to take
   Instant last_start_{};
   std::size_t bytes_ = 0;
   std::uint64_t crashes_seen_;
