@@ -1,5 +1,6 @@
 """Signals that mean nothing to a daemon, in numbers, and a daemon that is started twice."""
 
+import contextlib
 import pathlib
 import signal
 
@@ -16,8 +17,11 @@ JOBS = """
 
 def children_of(process):
     """Zombies included."""
-    threads = pathlib.Path(f"/proc/{process.pid}/task").iterdir()
-    return [child for thread in threads for child in (thread / "children").read_text().split()]
+    children = []
+    for thread in pathlib.Path(f"/proc/{process.pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # An idle thread has ended.
+            children += (thread / "children").read_text().split()
+    return children
 
 
 class SignalFaults(Deployment):

@@ -15,21 +15,10 @@
 namespace postrider::cli {
 namespace {
 
-/// Whether the configuration of one store is usable, as far as that shows without its database.
-bool is_usable_store(const Session& all, const std::string& name, Console& console) {
-  Session session(all.options());
-  if (session.open_store(all, name, Needs::store_and_routes, console)) return false;
-  auto problems = runtime::open_destinations(session, false).problems;
-  for (const auto& usable : {runtime::check_telemetry(session.settings()), harden_process(session)})
-    if (!usable) problems.push_back({"configuration", usable.error().message});
-  for (const auto& problem : problems)
-    console.complain(problem.origin, problem.message);
-  return problems.empty();
-}
-
 class RelayOfStores {
  public:
-  explicit RelayOfStores(Daemon& daemon) : daemon_(daemon) {}
+  RelayOfStores(Daemon& daemon, bool stdout_is_taken)
+      : daemon_(daemon), stdout_is_taken_(stdout_is_taken) {}
 
   ExitCode run(Console& console, StopSignals& signals) {
     const auto site = daemon_.site();
@@ -62,8 +51,21 @@ class RelayOfStores {
   }
 
  private:
+  /// Whether the configuration of one store is usable, as far as that shows without its database.
+  bool is_usable_store(const Session& all, const std::string& name, Console& console) const {
+    Session session(all.options());
+    if (session.open_store(all, name, Needs::store_and_routes, console)) return false;
+    auto problems = runtime::open_destinations(session, stdout_is_taken_).problems;
+    for (const auto& usable :
+         {runtime::check_telemetry(session.settings()), harden_process(session)})
+      if (!usable) problems.push_back({"configuration", usable.error().message});
+    for (const auto& problem : problems)
+      console.complain(problem.origin, problem.message);
+    return problems.empty();
+  }
+
   /// A mistake that all stores share ends the process, as it does with one store.
-  static bool has_usable_store(const Session& all, Console& console) {
+  bool has_usable_store(const Session& all, Console& console) const {
     const auto listed = config::listed_stores(all.settings().stores);
     Transcript unheard;
     Console quiet(unheard);
@@ -101,7 +103,7 @@ class RelayOfStores {
     if (done) done = store.store->check_schema(session.deadline());
     if (done) done = run.identities.pass(session, run.log, run.stop);
     runtime::Destinations destinations;
-    if (done && open_destinations(session, false, false, console, destinations)) return;
+    if (done && open_destinations(session, false, stdout_is_taken_, console, destinations)) return;
     if (done) done = deliver(run, session, std::move(store), std::move(destinations));
     if (!done) console.fail("relay", done.error());
   }
@@ -122,13 +124,15 @@ class RelayOfStores {
   }
 
   Daemon& daemon_;
+  const bool stdout_is_taken_;
   std::atomic<bool> is_clean_ = true;
 };
 
 }  // namespace
 
-ExitCode relay_many_stores(Daemon& daemon, Console& console, StopSignals& signals) {
-  return RelayOfStores(daemon).run(console, signals);
+ExitCode relay_many_stores(Daemon& daemon, bool stdout_is_taken, Console& console,
+                           StopSignals& signals) {
+  return RelayOfStores(daemon, stdout_is_taken).run(console, signals);
 }
 
 }  // namespace postrider::cli

@@ -369,7 +369,7 @@ std::variant<RelayLoop, ExitCode> prepare_relay_loop(const Call<RelayCommandOpti
   const auto setup = std::make_shared<Setup>(Setup{Session(options.database), {}});
   const auto store = std::make_shared<RelayStore>();
   auto failed = setup->session.load(Needs::store_and_routes, console, overrides_of(options.flags));
-  const bool many = setup->session.has_many_stores() && !options.flags.is_hosted;
+  const bool many = setup->session.has_many_stores();
   if (!failed && !many) failed = setup->session.open_loaded(Needs::store_and_routes, console);
   if (!failed && !many) failed = open_relay(options.flags, console, *setup, *store);
   const auto daemon = std::make_shared<Daemon>(options.database, overrides_of(options.flags));
@@ -377,7 +377,7 @@ std::variant<RelayLoop, ExitCode> prepare_relay_loop(const Call<RelayCommandOpti
   if (!failed) failed = daemon->start(kind, console);
   if (failed) return *failed;
   return [&options, setup, store, daemon, many](Console& output, StopSignals& signals) {
-    if (many) return relay_many_stores(*daemon, output, signals);
+    if (many) return relay_many_stores(*daemon, options.flags.stdout_is_taken, output, signals);
     return run_daemon(options, std::move(*setup), std::move(*store), *daemon, output, signals);
   };
 }

@@ -21,7 +21,8 @@ using RelayLoop = std::function<ExitCode(Console& console, StopSignals& signals)
     const Call<RelayCommandOptions>& options, Console& console);
 
 /// Requires: `daemon` has started, with many stores.
-[[nodiscard]] ExitCode relay_many_stores(Daemon& daemon, Console& console, StopSignals& signals);
+[[nodiscard]] ExitCode relay_many_stores(Daemon& daemon, bool stdout_is_taken, Console& console,
+                                         StopSignals& signals);
 
 /// Both loops use these three.
 [[nodiscard]] std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
