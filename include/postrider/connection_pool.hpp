@@ -4,12 +4,11 @@
 ///
 /// Put one pool into `PostgresOptions::pool` or `MariadbOptions::pool` of all objects. Each of them
 /// then borrows a connection for a statement or a transaction. Objects with the same URL share
-/// connections, whatever their schema and prefix, and by default each URL has its own maximum.
+/// connections, whatever their schema and prefix, and each URL has a maximum of its own.
 ///
 /// Thread safety: any thread. The pool has no thread of its own.
 
 #include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,16 +18,6 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
-
-/// What `PoolOptions::max_connections` applies to.
-enum class PoolScope : std::uint8_t {
-  url,
-  /// All URLs with the same hosts and ports, in all pools of the process that have this scope and
-  /// maximum. If there are more of them than connections, they take turns.
-  server,
-  /// The same, but each further URL adds two connections while the server has enough to spare.
-  growing_server,
-};
 
 struct PoolOptions {
   /// It includes the connections that keep a session, for LISTEN or a relay's leases. Two others
@@ -41,10 +30,6 @@ struct PoolOptions {
   /// For the relays of many sets of tables. They keep no session for their leases, so a standby
   /// waits until these expire, and no set of tables can take all connections.
   bool serves_many_stores = false;
-  PoolScope scope = PoolScope::url;
-  /// How long a call waits before another URL must close its only connection for it. A shorter
-  /// time lowers the latency, and costs more reconnects.
-  milliseconds turn_wait{2000};
 };
 
 /// The URL leads to another server than before, and all connections have been moved.

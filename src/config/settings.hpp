@@ -60,7 +60,6 @@ struct RouteSettings {
   std::string masked_destination = {};
   bool keep_excerpts = false;
   std::vector<FileValue> file_values = {};  ///< see secret_files.hpp
-  bool serves_many_stores = false;
 };
 
 struct ScheduleSettings {

@@ -102,8 +102,6 @@ struct DestinationOptions {
   /// `reread` returns.
   std::vector<std::string> secret_files = {};
   std::function<Result<std::pair<std::string, config::KeyValues>>()> reread = {};
-  /// The route's name if the process runs it for many stores, which then share its rate.
-  std::string rate_group = {};
 };
 
 struct Destination {

@@ -59,9 +59,6 @@ struct HttpOptions {
   /// How long an endpoint has to answer 410 and nothing else before it counts as gone; 0: at once.
   /// A restart begins anew. Up to `longest_pause`.
   milliseconds gone_after{0};
-  /// Unless it is empty, the publishers of a process with this group and URL share `rate` evenly.
-  std::string rate_group = {};
-  bool rate_per_host = false;  ///< For that, their URLs need only have the same host and port.
 };
 
 /// Every fault of `options` at once, one sentence each. No secret is in any of them.
