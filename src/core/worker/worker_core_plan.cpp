@@ -20,7 +20,7 @@ void WorkerCore::plan() {
   progress_stop();
   recall_waiting();
   brake_.advance(now_);
-  if (member_ != nullptr) member_->advance(now_);
+  if (member_ != nullptr) member_->advance(now_, is_busy(takes_));
   take_plan_.set_rooms([this](std::string_view queue) { return room_in_line(queue); });
   open_source();
   if (starts_first_) ask_starts();
@@ -35,8 +35,8 @@ void WorkerCore::plan() {
 
 void WorkerCore::inform_group() {
   GroupMember::Wishes wishes;
-  wishes.can_fetch =
-      may_take() && own_free_slots() > 0 && now_ >= takes_.at && (calls_overlap_ || !records_.open);
+  wishes.can_fetch = may_take() && own_free_slots() > 0 && now_ >= takes_.at;
+  wishes.is_busy = is_busy(takes_);
   wishes.is_any_due = take_plan_.next_at() <= now_;
   wishes.is_due = [this](const std::string& queue) { return take_plan_.is_due(queue, now_); };
   wishes.has_waiting_suspect = suspects_.waiting() != nullptr;
@@ -176,6 +176,7 @@ void WorkerCore::ask_record() {
   if (ends_.empty() || !may_call(records_)) return;
   records_.open = true;
   take_next_ = true;
+  if (member_ != nullptr && !calls_overlap_) member_->on_other_call(now_);
   const auto limit = one_by_one_ > 0 ? 1 : most_ends_per_record;
   const auto count = static_cast<std::ptrdiff_t>(std::min(ends_.size(), limit));
   recording_.assign(std::make_move_iterator(ends_.begin()),

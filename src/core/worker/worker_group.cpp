@@ -94,8 +94,12 @@ void GroupMember::on_fetched(const TaskBatch& batch, Instant now) {
   slots_.on_fetched(expected, batch.more);
 }
 
-void GroupMember::advance(Instant now) {
-  if (!reserved_until_ || (fetching_since_ && now < *reserved_until_)) return;
+void GroupMember::on_other_call(Instant now) {
+  reserved_until_ = now + reservation_after(fetch_time_);
+}
+
+void GroupMember::advance(Instant now, bool is_busy) {
+  if (!reserved_until_ || (is_busy && now < *reserved_until_)) return;
   reserved_until_.reset();
   slots_.end_reservation();
   for (auto& [name, queue] : queues_)
@@ -139,10 +143,10 @@ void GroupMember::publish(const Wishes& wishes) {
   if (!is_shut_out()) group_.isolating_ = wishes.isolates ? this : nullptr;
   has_waiting_suspect_ = wishes.has_waiting_suspect;
   awaits_others_ = has_waiting_suspect_ && others_running() > 0;
-  slots_.set_wanting(wishes.can_fetch && wishes.is_any_due && !fetching_since_);
+  slots_.set_wanting(wishes.can_fetch && wishes.is_any_due && !wishes.is_busy);
   lacks_slots_ = allowance() == 0;
   bool is_blocked = lacks_slots_ || awaits_others_;
-  const bool is_late = fetching_since_ && !reserved_until_;
+  const bool is_late = wishes.is_busy && !reserved_until_;
   for (auto& [name, queue] : queues_) {
     queue.part.set_wanting(wishes.can_fetch && !is_late && wishes.is_due(name));
     queue.is_blocked = queue.part.allowance() == 0;

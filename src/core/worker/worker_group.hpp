@@ -70,8 +70,12 @@ class GroupMember {
   void on_fetch(const TakeRequest& request, Instant now);
   /// A fetch that has failed counts as an empty batch. Its reservation lasts until `advance`.
   void on_fetched(const TaskBatch& batch, Instant now);
-  /// Ends the reservation of a fetch that is answered or late.
-  void advance(Instant now);
+  /// A call has begun that keeps the store from fetching. It keeps its turn for as long as it would
+  /// keep a reservation.
+  void on_other_call(Instant now);
+  /// Ends the reservation of a fetch that is answered or late. `is_busy` says that a fetch or such
+  /// a call is open.
+  void advance(Instant now, bool is_busy);
   [[nodiscard]] std::optional<Instant> reserved_until() const { return reserved_until_; }
 
   /// A fetched job that is not admitted has to return to its queue.
@@ -82,7 +86,8 @@ class GroupMember {
 
   /// What a core says at the end of each step.
   struct Wishes {
-    bool can_fetch = false;  ///< if it had the allowance, once its open fetch is answered
+    bool can_fetch = false;  ///< if it had the allowance, once it is no longer busy
+    bool is_busy = false;
     bool is_any_due = false;
     std::function<bool(const std::string& queue)> is_due;
     bool isolates = false;  ///< Its suspect waits to be alone, or runs alone.
