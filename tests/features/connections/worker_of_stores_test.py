@@ -110,7 +110,8 @@ class Files(stores.Stores):
 
 class OnPostgres(stores.OneDatabase):
     def enqueue(self, store, count=1):
-        self.session.run(f"SELECT t{store}.postrider_enqueue('default', 'quick', '{{}}') FROM generate_series(1, {count})")
+        self.session.run(f"SELECT t{store}.postrider_enqueue('default', 'quick', '{{}}') "
+                         f"FROM generate_series(1, {count})")
 
     def test_a_backlog_and_a_store_that_hangs_delay_no_other(self):
         database = servers.Postgres(self.shared_port("POSTRIDER_TEST_POSTGRES"))
