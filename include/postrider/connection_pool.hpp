@@ -4,11 +4,12 @@
 ///
 /// Put one pool into `PostgresOptions::pool` or `MariadbOptions::pool` of all objects. Each of them
 /// then borrows a connection for a statement or a transaction. Objects with the same URL share
-/// connections, whatever their schema and prefix, and each URL has a maximum of its own.
+/// connections, whatever their schema and prefix, and by default each URL has its own maximum.
 ///
 /// Thread safety: any thread. The pool has no thread of its own.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,16 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
+
+/// What `PoolOptions::max_connections` applies to.
+enum class PoolScope : std::uint8_t {
+  url,
+  /// All URLs with the same hosts and ports, in all pools of the process that have this scope and
+  /// maximum. If there are too few connections, or the server has few left, the URLs take turns.
+  server,
+  /// Each URL, but those of one server take turns if it has few connections left.
+  url_within_server,
+};
 
 struct PoolOptions {
   /// It includes the connections that keep a session, for LISTEN or a relay's leases. Two others
@@ -30,6 +41,7 @@ struct PoolOptions {
   /// For the relays of many sets of tables. They keep no session for their leases, so a standby
   /// waits until these expire, and no set of tables can take all connections.
   bool serves_many_stores = false;
+  PoolScope scope = PoolScope::url;
 };
 
 /// The URL leads to another server than before, and all connections have been moved.

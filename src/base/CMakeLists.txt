@@ -24,6 +24,7 @@ postrider_library(base
     result.cpp
     repeated_headers.hpp
     shortage.hpp shortage.cpp
+    shared_in_process.hpp
     sigpipe_guard.hpp
     stop_source.hpp
     text.hpp text.cpp

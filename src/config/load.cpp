@@ -253,6 +253,10 @@ class Loader {
               "or name this store with POSTRIDER_STORE_NAME.");
     }
     loaded_.settings.pool.serves_many_stores = request_->among_many || loaded_.for_each_store;
+    if (auto& pool = loaded_.settings.pool; pool.serves_many_stores) {
+      const auto* const given = find_value(loaded_, *find_key("pool", "max_connections"), -1);
+      pool.scope = given != nullptr ? PoolScope::server : PoolScope::url_within_server;
+    }
     loaded_.shares_database =
         request_->among_many && (varies("schema") || varies("prefix") || schema_is_in_url_);
     if (loaded_.for_each_store) loaded_.shares_database = !varies("store") && !uses_listed_urls();

@@ -27,7 +27,8 @@ std::vector<Key> scaling_keys() {
            "lost."},
           K::duration, second, hour, MEMBER(settings->read.wal_timeout)),
       key({"pool", "max_connections",
-           "The maximum number of connections of this process to a database server."},
+           "The maximum number of connections of this process to a database server. Unless it is "
+           "set, each database of [stores] may have this many."},
           K::integer, 3, 1000, MEMBER(settings->pool.max_connections)),
       key({"pool", "idle_timeout",
            "After this time, a connection that is hardly used is closed, unless it is the last "

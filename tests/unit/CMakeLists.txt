@@ -34,7 +34,7 @@ endif()
 if(TARGET postrider_store_common)
   postrider_test(store_common_unit_test
     SOURCES due_finder_test.cpp event_pool_test.cpp shrinking_batch_test.cpp store_common_test.cpp
-            sweep_test.cpp
+            server_budget_test.cpp sweep_test.cpp
     DEPENDS base store_common)
 endif()
 

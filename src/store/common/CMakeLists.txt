@@ -25,7 +25,8 @@ postrider_library(store_common
     pool/host_choice.hpp
     pool/known_server.hpp
     pool/link.hpp
-    pool/link_pool.hpp pool/link_pool.cpp
+    pool/link_pool.hpp pool/link_pool.cpp pool/link_pool_budget.cpp
+    pool/server_budget.hpp pool/server_budget.cpp
     finders/route_lines.hpp finders/route_lines.cpp
     lost_leases.hpp
     route_lease_plan.hpp

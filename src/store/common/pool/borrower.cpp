@@ -18,7 +18,7 @@ class ConnectionPool {
   std::shared_ptr<store::LinkPool> of(const std::string& url, store::OpenLink probe) {
     const MutexLock lock(mutex_);
     auto& pool = pools_[url];
-    if (!pool) pool = std::make_shared<store::LinkPool>(options_, std::move(probe));
+    if (!pool) pool = std::make_shared<store::LinkPool>(options_, std::move(probe), url);
     return pool;
   }
   ByUrl all() {

@@ -15,6 +15,9 @@
 
 namespace postrider::store {
 
+/// What a limit on connections applies to. `session_connections` returns these numbers.
+enum class LimitOf : std::uint8_t { server, database, user };
+
 struct ServerFacts {
   std::string name;         ///< for the log
   std::string node;         ///< It differs between any two servers that run at the same time.
@@ -23,11 +26,13 @@ struct ServerFacts {
   std::optional<Timestamp> replayed_until;
   std::int64_t connections = 0;
   std::int64_t max_connections = 0;
+  LimitOf limit_of = LimitOf::server;
 
   /// The last connections of a server are left to the application, and to processes that have none.
-  [[nodiscard]] bool is_crowded() const {
-    return max_connections - connections < std::min<std::int64_t>(max_connections / 5, 20);
+  [[nodiscard]] std::int64_t reserve() const {
+    return std::min<std::int64_t>(max_connections / 5, 20);
   }
+  [[nodiscard]] bool is_crowded() const { return max_connections - connections < reserve(); }
 };
 
 /// Destroying it closes the connection.

@@ -17,6 +17,8 @@ constexpr milliseconds wait_before_growth{50};
 constexpr milliseconds wait_window{1000};
 constexpr milliseconds waiter_tick{25};
 constexpr milliseconds overdue_after{1000};
+/// How long a caller waits before another pool of its server must close its last connection.
+constexpr milliseconds wait_for_turn{2000};
 /// A connection counts as idle if it was used for a smaller share of the time. The share is below
 /// that at which the pool grows, so that a steady load does not open and close connections.
 constexpr int idle_percent = 2;
@@ -80,6 +82,8 @@ Result<Link*> LinkPool::borrow(const LinkRequest& request, const OpenLink& open,
                                Deadline deadline) {
   const auto now = pool_time();
   Waiter waiter{request, now, now + std::min(overdue_after, deadline.remaining() / 4)};
+  waiter.for_budget = {this, now + std::min(wait_for_turn, deadline.remaining() / 4),
+                       &waiter.answered};
   while (const auto until = await_turn(waiter, deadline)) {
     const auto begun_at = pool_time();
     end_opening(waiter, connect(open, true, *until), begun_at);
@@ -99,11 +103,14 @@ std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) 
   waiter.home = home_of(waiter.request);
   // A call that began too late would time out, and close a connection that many stores rely on.
   const auto patience = has_homes_ ? Deadline::after(deadline.remaining() * 2 / 3) : deadline;
-  for (serve_waiters(); !waiter.answer && !may_open(waiter, pool_time()); serve_waiters()) {
-    if (patience.passed()) break;
+  for (serve_waiters(); !waiter.answer && !is_admitted(waiter, pool_time()); serve_waiters()) {
+    if (waiter.answer || patience.passed()) break;
     const auto before = pool_time();
     const auto crowd = serves_many_stores() ? std::ssize(waiters_) : 0;
-    const auto tick = std::clamp<milliseconds>(crowd * tick_per_waiter, waiter_tick, overdue_after);
+    const auto tick =
+        budget_->is_behind(waiter.for_budget)
+            ? overdue_after
+            : std::clamp<milliseconds>(crowd * tick_per_waiter, waiter_tick, overdue_after);
     waiter.answered.wait_for(mutex_, std::min(tick, patience.remaining()));
     const auto now = pool_time();
     if (now > waited_since_ + wait_window) {
@@ -114,6 +121,7 @@ std::optional<Deadline> LinkPool::await_turn(Waiter& waiter, Deadline deadline) 
     if (waiter.answer) break;
   }
   waiters_.erase(place);
+  budget_->withdraw(waiter.for_budget);
   if (!waiter.answer && patience.passed()) waiter.answer.emplace(refusal_.value_or(all_in_use()));
   if (waiter.answer) return std::nullopt;
   ++opening_;
@@ -344,9 +352,11 @@ Result<std::unique_ptr<Link>> LinkPool::connect(const OpenLink& open, bool prefe
   for (int tries = 1;; ++tries) {
     const auto begun_at = pool_time();
     auto opened = open(host, deadline);
+    const MutexLock lock(mutex_);
+    if (!opened) budget_->on_failed(opened.error(), pool_time());
     if (!opened) return opened;
     const auto& server = (*opened)->server;
-    const MutexLock lock(mutex_);
+    budget_->on_connected(server, pool_time());
     const bool fits = prefers_node ? server_.is(server) : server_.shares_commits_with(server);
     const bool may_retry = tries < misses_before_leaving && deadline.remaining() > at_first * 2 / 3;
     // A connection that was opened meanwhile may have seen a later state of the address.
@@ -427,7 +437,8 @@ void LinkPool::maintain(PoolReport& report) {
     const auto now = pool_time();
     close_unused(now);
     const auto interval = options_.server_check_interval;
-    is_check_due = !entries_.empty() && interval.count() > 0 && now >= checked_at_ + interval;
+    is_check_due = !entries_.empty() && interval.count() > 0 && now >= checked_at_ + interval &&
+                   budget_->begin_check();
     if (is_check_due) checked_at_ = now;
   }
   std::optional<Error> failure;
@@ -436,6 +447,7 @@ void LinkPool::maintain(PoolReport& report) {
     if (!reached) failure = reached.error();
   }
   const MutexLock lock(mutex_);
+  if (is_check_due) budget_->end_check();
   if (failure) warn(*failure);
   const auto own = std::exchange(report_, {});
   report.changes.insert(report.changes.end(), own.changes.begin(), own.changes.end());

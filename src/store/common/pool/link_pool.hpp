@@ -26,6 +26,7 @@
 #include "base/mutex.hpp"
 #include "store/common/pool/known_server.hpp"
 #include "store/common/pool/link.hpp"
+#include "store/common/pool/server_budget.hpp"
 
 namespace postrider::store {
 
@@ -44,11 +45,13 @@ struct LinkRequest {
   bool delivers = false;       ///< It is the relay itself, and not its background work.
 };
 
-class LinkPool {
+class LinkPool final : private ServerBudget::Pool {
  public:
   /// `probe` opens the connections that check the server.
-  LinkPool(const PoolOptions& options, OpenLink probe)
-      : options_(options), probe_(std::move(probe)) {}
+  LinkPool(const PoolOptions& options, OpenLink probe, const std::string& url = {});
+  ~LinkPool() override;
+  LinkPool(const LinkPool&) = delete;
+  LinkPool& operator=(const LinkPool&) = delete;
 
   /// Ownership: the pool owns the result. End the loan with `give_back` or `close`.
   /// Errors: those of `open`, or `timeout` if all connections stayed in use.
@@ -75,8 +78,10 @@ class LinkPool {
     Duration used{};  ///< since `measured_since`
     bool is_retired = false;
     std::set<std::size_t> stores = {};  ///< whose home it is
+    Instant opened_at = since;
 
     [[nodiscard]] bool is_shared() const { return loan != Loan::session && loan != Loan::listener; }
+    [[nodiscard]] ServerBudget::Offer offer(Instant now) const;
     void cut() noexcept;
   };
 
@@ -88,6 +93,7 @@ class LinkPool {
     std::optional<Result<Link*>> answer = {};
     Condition answered = {};
     const Link* home = nullptr;  ///< It may be closed, so it is only compared.
+    ServerBudget::Request for_budget = {};
   };
 
   /// Returns the deadline for opening a connection, or nothing once `waiter` has its answer.
@@ -114,9 +120,16 @@ class LinkPool {
   void warn(const Error& error) POSTRIDER_REQUIRES(mutex_);
   void close_unused(Instant now) POSTRIDER_REQUIRES(mutex_);
 
+  // --- link_pool_budget.cpp
+  [[nodiscard]] bool is_admitted(Waiter& waiter, Instant now) POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] const Entry* offered_entry(Instant now) const POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] ServerBudget::Usage usage(Instant now) const override POSTRIDER_REQUIRES(mutex_);
+  void give_way(Instant now) override POSTRIDER_REQUIRES(mutex_);
+
   const PoolOptions options_;
   const OpenLink probe_;
-  Mutex mutex_;
+  const std::shared_ptr<ServerBudget> budget_;
+  Mutex& mutex_ = budget_->mutex;
   std::list<Entry> entries_ POSTRIDER_GUARDED_BY(mutex_);
   std::list<Waiter*> waiters_ POSTRIDER_GUARDED_BY(mutex_);  ///< Ordinary ones are last.
   bool has_homes_ POSTRIDER_GUARDED_BY(mutex_) = false;  ///< Stores wait for their own connection.

@@ -69,6 +69,7 @@ ServerFacts server_facts_from(std::map<std::string, std::string> values) {
   if (max_of_user > 0 && max_of_user - of_user < facts.max_connections - facts.connections) {
     facts.connections = of_user;
     facts.max_connections = max_of_user;
+    facts.limit_of = LimitOf::user;
   }
   return facts;
 }

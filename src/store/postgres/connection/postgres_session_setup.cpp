@@ -106,6 +106,7 @@ Result<SessionSetup> set_up_session(const RunCalls& run, int announced_pid, Use 
   if (!connections.empty() && !setup.pooled) {
     facts.connections = connections.integer(0, 0);
     facts.max_connections = connections.integer(0, 1);
+    facts.limit_of = static_cast<LimitOf>(connections.integer(0, 2));
   }
   return setup;
 }

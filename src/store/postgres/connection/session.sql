@@ -35,15 +35,16 @@ SELECT
 -- How many connections are open and allowed: of the server, the database or the role, whichever has
 -- the fewest left. No table.
 -- Only here: SQLite has no sessions on a server.
-SELECT l.used, l.allowed
+SELECT l.used, l.allowed, l.limit_of
 FROM (
   SELECT sum(pg_stat_get_db_numbackends(oid))::bigint,
     current_setting('max_connections')::bigint
       - current_setting('superuser_reserved_connections')::bigint
-      - coalesce(current_setting('reserved_connections', true)::bigint, 0)
+      - coalesce(current_setting('reserved_connections', true)::bigint, 0),
+    0::bigint
   FROM pg_database
   UNION ALL
-  SELECT pg_stat_get_db_numbackends(oid), datconnlimit
+  SELECT pg_stat_get_db_numbackends(oid), datconnlimit, 1
   FROM pg_database
   WHERE datname = current_database()
     AND datconnlimit > 0
@@ -53,10 +54,10 @@ FROM (
       SELECT count(*)
       FROM pg_stat_get_backend_idset() AS b (id)
       WHERE pg_stat_get_backend_userid(b.id) = r.oid),
-    r.rolconnlimit
+    r.rolconnlimit, 2
   FROM pg_roles AS r
   WHERE r.rolname = session_user
-    AND r.rolconnlimit > 0) AS l (used, allowed)
+    AND r.rolconnlimit > 0) AS l (used, allowed, limit_of)
 ORDER BY l.allowed - l.used
 LIMIT 1;
 
