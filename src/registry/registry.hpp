@@ -102,6 +102,8 @@ struct DestinationOptions {
   /// `reread` returns.
   std::vector<std::string> secret_files = {};
   std::function<Result<std::pair<std::string, config::KeyValues>>()> reread = {};
+  /// The route's name. Its publishers for several stores, or for a replay, share one rate.
+  std::string rate_group = {};
 };
 
 struct Destination {

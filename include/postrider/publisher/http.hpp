@@ -59,6 +59,8 @@ struct HttpOptions {
   /// How long an endpoint has to answer 410 and nothing else before it counts as gone; 0: at once.
   /// A restart begins anew. Up to `longest_pause`.
   milliseconds gone_after{0};
+  /// Unless it is empty, the publishers of a process with this group, host and port share `rate`.
+  std::string rate_group = {};
 };
 
 /// Every fault of `options` at once, one sentence each. No secret is in any of them.

@@ -44,6 +44,9 @@ struct MailOptions {
   std::string oauth_refresh_token = {};  ///< Without it, the client credentials grant is used.
   std::string oauth_scope = {};
   std::string oauth_user = {};  ///< The mailbox that logs in. If it is empty, that of `from`.
+  /// Unless it is empty, the publishers of a process with this group, server and login share
+  /// `interval`.
+  std::string rate_group = {};
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.

@@ -71,6 +71,9 @@ struct TelegramOptions {
   /// the API has no code for the difference. Case does not matter.
   std::vector<std::string> dead_chat_errors = {"bad request: chat not found",
                                                "bad request: private chat not found"};
+  /// Unless it is empty, the publishers of a process with this group and bot share `pace.interval`,
+  /// even if their `TargetStore`s are in different databases.
+  std::string rate_group = {};
 };
 
 /// Every fault of `options` at once, one sentence each.

@@ -16,6 +16,7 @@ postrider_library(publisher_common
     envelope.hpp envelope.cpp
     message_limits.hpp message_limits.cpp
     pipeline.hpp pipeline.cpp
+    rate_limiter.hpp rate_limiter.cpp
     run_tally.hpp run_tally.cpp
     transport_headers.hpp
   DEPENDS base values

@@ -13,7 +13,6 @@ postrider_library(publisher_http
     http_message.hpp http_message.cpp
     http_oauth.hpp http_oauth.cpp
     http_options.hpp http_options.cpp
-    http_pace.hpp
     http_publisher.cpp
     http_statuses.hpp http_statuses.cpp
     http_transfer.hpp http_transfer.cpp

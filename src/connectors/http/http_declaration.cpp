@@ -54,6 +54,7 @@ Result<Destination> http_destination(const std::string& url, const DestinationOp
   auto http = read_keys(bind_http_keys, given.values);
   http.url = url;
   http.window = given.window;
+  http.rate_group = given.rate_group;
   const auto shown = shown_endpoint(given.masked_url.empty() ? url : given.masked_url);
   if (const auto faults = validate(http); !faults.empty()) return invalid_options(shown, faults);
   return Destination{shown, false, [http] { return make_http_publisher(http); }};

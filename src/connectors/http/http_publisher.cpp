@@ -13,10 +13,10 @@
 #include <utility>
 
 #include "connectors/common/message_limits.hpp"
+#include "connectors/common/rate_limiter.hpp"
 #include "connectors/http/account_refusals.hpp"
 #include "connectors/http/http_client.hpp"
 #include "connectors/http/http_options.hpp"
-#include "connectors/http/http_pace.hpp"
 
 namespace postrider {
 namespace http {
@@ -27,6 +27,11 @@ constexpr std::size_t most_sent_ahead = 256;
 
 Instant now() {
   return system_clock().steady();
+}
+
+std::chrono::nanoseconds gap_at_rate(std::size_t per_second) {
+  if (per_second == 0) return {};
+  return std::chrono::nanoseconds(std::chrono::seconds(1)) / static_cast<std::int64_t>(per_second);
 }
 
 /// A message that waits for its turn.
@@ -49,9 +54,11 @@ class HttpPublisher final : public Publisher {
       : faults_(validate(options)),
         window_(std::max<std::size_t>(1, std::min(options.window, options.connections))),
         clock_(clock),
-        pace_(options.rate),
         gone_after_(options.gone_after) {
-    if (faults_.empty()) client_.emplace(settings_of(std::move(options)).value());
+    if (!faults_.empty()) return;
+    const auto& settings = client_.emplace(settings_of(std::move(options)).value()).settings();
+    limiter_.emplace(gap_at_rate(settings.options.rate), settings.options.rate_group,
+                     settings.authority);
   }
 
   PublisherTraits traits() const override;
@@ -83,7 +90,8 @@ class HttpPublisher final : public Publisher {
   Instant next_expiry_ = Instant::max();  ///< nothing in the queue expires before this
   std::map<AttemptId, Running> running_;
   std::set<std::string> busy_keys_;
-  Pace pace_;
+  std::optional<publisher::RateLimiter> limiter_;  ///< together with `client_`
+  std::optional<Instant> turn_at_;  ///< while a message waits only for the rate limit
   const milliseconds gone_after_;
   std::optional<Instant> gone_since_;
   AccountRefusals account_refusals_;
@@ -129,13 +137,18 @@ void HttpPublisher::enqueue(const Message& message) {
 /// In the order given, except that a message whose aggregate is busy is passed by others.
 void HttpPublisher::begin_what_may() {
   std::set<std::string> passed;
+  turn_at_.reset();
   for (auto waiting = queue_.begin(); waiting != queue_.end();) {
-    if (running_.size() >= window_ || pace_.wait(now()) > milliseconds(0)) return;
+    if (running_.size() >= window_) return;
     const auto& key = waiting->key;
     if (key && (busy_keys_.contains(*key) || passed.contains(*key))) {
       passed.insert(*key);
       ++waiting;
       continue;
+    }
+    if (const auto wait = limiter_->try_acquire(now()); wait.count() > 0) {
+      turn_at_ = now() + wait;
+      return;
     }
     begin(*waiting);
     waiting = queue_.erase(waiting);
@@ -154,7 +167,6 @@ void HttpPublisher::begin(Waiting& waiting) {
                   std::move(waiting.lines),
                   {event, &event->payload},
                   waiting.message.timeout});
-  pace_.on_begin(now());
   if (waiting.key) busy_keys_.insert(*waiting.key);
   running_.emplace(attempt, Running{event->id, std::move(waiting.key)});
 }
@@ -235,6 +247,10 @@ void HttpPublisher::expire_queue() {
       next_expiry_ = std::min(next_expiry_, waiting.expires_at);
       return false;
     }
+    if (turn_at_ && limiter_->is_shared()) {
+      report(waiting.message.attempt, publisher::RateLimiter::turn_is_late());
+      return true;
+    }
     report(waiting.message.attempt,
            Outcome::unavailable("stalled",
                                 client_->settings().authority +
@@ -247,8 +263,8 @@ void HttpPublisher::expire_queue() {
 milliseconds HttpPublisher::time_to_wait(Deadline deadline) const {
   auto wait = deadline.remaining();
   const auto at = now();
-  const bool free = running_.size() < window_ && !queue_.empty();
-  if (free && pace_.wait(at) > milliseconds(0)) wait = std::min(wait, pace_.wait(at));
+  if (turn_at_)
+    wait = std::min(wait, std::chrono::ceil<milliseconds>(std::max(*turn_at_, at) - at));
   return std::min(wait, std::chrono::ceil<milliseconds>(next_expiry_ - at));
 }
 

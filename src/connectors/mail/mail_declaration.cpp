@@ -50,6 +50,7 @@ Result<Destination> mail_destination(const std::string& url, const DestinationOp
   auto mail = read_keys(bind_mail_keys, given.values);
   mail.url = url;
   mail.window = given.window;
+  mail.rate_group = given.rate_group;
   return validated_destination(url, mail, make_mail_publisher);
 }
 #endif

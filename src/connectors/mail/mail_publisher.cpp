@@ -16,6 +16,7 @@
 #include "base/mutex.hpp"
 #include "base/sigpipe_guard.hpp"
 #include "connectors/common/credential_cache.hpp"
+#include "connectors/common/rate_limiter.hpp"
 #include "connectors/mail/connection_limit.hpp"
 #include "connectors/mail/mail_mime.hpp"
 #include "connectors/mail/refusal_history.hpp"
@@ -74,6 +75,11 @@ std::size_t window_of(const MailOptions& options) {
       1, std::min({options.window, options.connections, static_cast<std::size_t>(per_second)}));
 }
 
+std::string account_of(const MailOptions& options) {
+  if (options.oauth_token_url.empty()) return options.url;
+  return options.url + ' ' + (options.oauth_user.empty() ? options.from : options.oauth_user);
+}
+
 class MailPublisher final : public Publisher {
  public:
   explicit MailPublisher(MailOptions options) : options_(std::move(options)) {}
@@ -96,6 +102,7 @@ class MailPublisher final : public Publisher {
   [[nodiscard]] Result<Job> job_of(const Message& message, const std::string& token) const;
   void run(Sender& sender);
   [[nodiscard]] bool take_job(Sender& sender);
+  void await_turn(milliseconds wait, Instant::duration patience) POSTRIDER_REQUIRES(mutex_);
   void finish_job(Sender& sender, const SendResult& result);
   [[nodiscard]] Outcome judge(const Job& job, SendResult result) POSTRIDER_REQUIRES(mutex_);
   [[nodiscard]] std::size_t open_connections() const POSTRIDER_REQUIRES(mutex_);
@@ -107,6 +114,7 @@ class MailPublisher final : public Publisher {
   const Result<SmtpSettings> settings_ = settings_of(options_);
   const std::size_t window_ = window_of(options_);
   std::optional<TokenCache> tokens_;
+  publisher::RateLimiter limiter_{options_.interval, options_.rate_group, account_of(options_)};
 
   Mutex mutex_;
   Condition has_work_;  ///< for the senders
@@ -114,7 +122,6 @@ class MailPublisher final : public Publisher {
   std::list<Sender> senders_ POSTRIDER_GUARDED_BY(mutex_);
   std::size_t live_threads_ POSTRIDER_GUARDED_BY(mutex_) = 0;
   std::deque<Job> queue_ POSTRIDER_GUARDED_BY(mutex_);
-  Instant next_start_ POSTRIDER_GUARDED_BY(mutex_);
   std::vector<MessageOutcome> outcomes_ POSTRIDER_GUARDED_BY(mutex_);
   RefusalHistory history_ POSTRIDER_GUARDED_BY(mutex_);
   ConnectionLimit limit_ POSTRIDER_GUARDED_BY(mutex_){window_};
@@ -214,17 +221,24 @@ bool MailPublisher::take_job(Sender& sender) {
     const auto now = system_clock().steady();
     if (next == queue_.end() || (!sender.has_connection && open_connections() >= limit_.value())) {
       has_work_.wait(mutex_);
-    } else if (now < next_start_) {
-      has_work_.wait_for(mutex_, std::chrono::ceil<milliseconds>(next_start_ - now));
+    } else if (const auto wait = limiter_.try_acquire(now); wait.count() > 0) {
+      await_turn(wait, next->queued_at + next->timeout / 2 - now);
     } else {
       sender.job = std::move(*next);
       sender.has_connection = true;
       queue_.erase(next);
-      next_start_ = now + options_.interval;
       return true;
     }
   }
   return false;
+}
+
+/// A turn among many stores may come after the relay has stopped waiting for the mail's outcome.
+void MailPublisher::await_turn(milliseconds wait, Instant::duration patience) {
+  if (limiter_.is_shared()) wait = std::min(wait, std::chrono::ceil<milliseconds>(patience));
+  if (wait.count() > 0) return has_work_.wait_for(mutex_, wait);
+  give_back_queue(publisher::RateLimiter::turn_is_late());
+  has_news_.notify_all();
 }
 
 std::size_t MailPublisher::open_connections() const {

@@ -45,6 +45,7 @@ void bind_telegram_keys(KeyBinder& keys, TelegramOptions& telegram) {
 Result<Destination> telegram_destination(const std::string& url, const DestinationOptions& given) {
   auto telegram = read_keys(bind_telegram_keys, given.values);
   telegram.token = url.substr(url.find(':') + 1);
+  telegram.rate_group = given.rate_group;
   if (const auto faults = validate(telegram); !faults.empty()) {
     return invalid_options(redacted(url), faults);
   }

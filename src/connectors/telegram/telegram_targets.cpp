@@ -31,7 +31,8 @@ Targets::Targets(const TelegramOptions& options, std::unique_ptr<TargetStore> st
       pause_scope_(options.pause_scope),
       interval_(options.pace.interval),
       store_(std::move(store)),
-      clock_(clock) {}
+      clock_(clock),
+      limiter_(interval_, options.rate_group, destination_) {}
 
 Result<std::vector<TargetRecord>> Targets::look_up(const std::set<std::string>& chats) {
   if (auto saved = save(); !saved) return nothing_sent(saved.error());
@@ -98,7 +99,9 @@ Result<milliseconds> Targets::wait_for_turn() {
     if (!wait) return nothing_sent(wait.error());
     turn_ = clock_.steady() + *wait;
   }
-  return std::max(std::chrono::ceil<milliseconds>(*turn_ - clock_.steady()), milliseconds(0));
+  const auto now = clock_.steady();
+  if (now < *turn_) return std::chrono::ceil<milliseconds>(*turn_ - now);
+  return limiter_.is_shared() ? limiter_.try_acquire(now) : milliseconds(0);
 }
 
 Result<void> Targets::save() {

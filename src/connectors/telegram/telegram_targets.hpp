@@ -13,6 +13,7 @@
 #include <postrider/publisher/telegram.hpp>
 #include <postrider/target_store.hpp>
 
+#include "connectors/common/rate_limiter.hpp"
 #include "connectors/telegram/telegram_answer.hpp"
 
 namespace postrider::telegram {
@@ -52,6 +53,7 @@ class Targets {
   const milliseconds interval_;
   const std::unique_ptr<TargetStore> store_;
   const Clock& clock_;
+  publisher::RateLimiter limiter_;    ///< for publishers that share the bot, but not the database
   std::deque<TargetRecord> unsaved_;  ///< of one window: nothing new is sent while there are any
   std::optional<Flood> last_flood_;
   std::optional<Instant> turn_;  ///< one at most, so that senders alternate

@@ -50,6 +50,7 @@ Result<registry::Destination> find_route_destination(const std::string& url,
 registry::DestinationOptions options_of(const config::RouteSettings& settings) {
   registry::DestinationOptions options;
   options.window = settings.route.window;
+  options.rate_group = settings.route.name;
   options.values = settings.destination_values;
   options.masked_url = settings.masked_destination;
   if (settings.route.job) options.job_queue = settings.route.job->queue;

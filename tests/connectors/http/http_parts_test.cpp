@@ -7,11 +7,11 @@
 
 #include <postrider/publisher/http.hpp>
 
+#include "connectors/common/rate_limiter.hpp"
 #include "connectors/http/http_addresses.hpp"
 #include "connectors/http/http_answer.hpp"
 #include "connectors/http/http_errors.hpp"
 #include "connectors/http/http_message.hpp"
-#include "connectors/http/http_pace.hpp"
 
 namespace postrider::http {
 namespace {
@@ -432,20 +432,36 @@ TEST(HttpOptions, A_faulty_publisher_says_so_at_submit_and_takes_nothing) {
   EXPECT_TRUE(publisher->close(Deadline::after(milliseconds(0))).empty());
 }
 
-TEST(HttpPace, Begins_are_spread_evenly) {
-  Pace pace(10);
+TEST(RateLimiter, Messages_are_spread_evenly) {
+  publisher::RateLimiter limiter(milliseconds(100), "", "host");
   const Instant start(seconds(100));
 
-  EXPECT_EQ(pace.wait(start), milliseconds(0));
-  pace.on_begin(start);
-  EXPECT_EQ(pace.wait(start), milliseconds(100));
-  EXPECT_EQ(pace.wait(start + milliseconds(60)), milliseconds(40));
-  EXPECT_EQ(pace.wait(start + seconds(5)), milliseconds(0));
-  pace.on_begin(start + seconds(5));
-  EXPECT_EQ(pace.wait(start + seconds(5)), milliseconds(100)) << "a pause is no reason for a burst";
-  Pace none(0);
-  none.on_begin(start);
-  EXPECT_EQ(none.wait(start), milliseconds(0));
+  EXPECT_EQ(limiter.try_acquire(start), milliseconds(0));
+  EXPECT_EQ(limiter.try_acquire(start), milliseconds(100));
+  EXPECT_EQ(limiter.try_acquire(start + milliseconds(60)), milliseconds(40));
+  EXPECT_EQ(limiter.try_acquire(start + seconds(5)), milliseconds(0));
+  EXPECT_EQ(limiter.try_acquire(start + seconds(5)), milliseconds(100))
+      << "a pause is no reason for a burst";
+  publisher::RateLimiter none({}, "", "host");
+  EXPECT_EQ(none.try_acquire(start) + none.try_acquire(start), milliseconds(0));
+}
+
+TEST(RateLimiter, A_group_takes_turns_and_does_not_wait_for_one_that_is_absent) {
+  const milliseconds gap(100);
+  publisher::RateLimiter busy(gap, "route", "host");
+  publisher::RateLimiter quiet(gap, "route", "host");
+  publisher::RateLimiter elsewhere(gap, "route", "other");
+  const Instant start(seconds(100));
+
+  EXPECT_EQ(busy.try_acquire(start), milliseconds(0));
+  EXPECT_EQ(elsewhere.try_acquire(start), milliseconds(0));
+  EXPECT_EQ(quiet.try_acquire(start), gap);
+  EXPECT_EQ(busy.try_acquire(start + gap), gap) << "it is the other's turn";
+  EXPECT_EQ(busy.try_acquire(start + 2 * gap), milliseconds(0));
+  EXPECT_EQ(busy.try_acquire(start + 2 * gap), gap);
+  EXPECT_EQ(quiet.try_acquire(start + 2 * gap), gap) << "it has kept its place";
+  EXPECT_EQ(busy.try_acquire(start + 3 * gap), gap);
+  EXPECT_EQ(quiet.try_acquire(start + 3 * gap), milliseconds(0));
 }
 
 }  // namespace

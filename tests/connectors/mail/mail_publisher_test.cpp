@@ -347,6 +347,21 @@ TEST_F(MailPublishing, An_interval_spreads_the_mails) {
   EXPECT_GE(std::chrono::steady_clock::now() - start, milliseconds(300));
 }
 
+TEST_F(MailPublishing, An_interval_holds_for_all_publishers_of_a_group) {
+  serve();
+  options_.interval = milliseconds(200);
+  options_.rate_group = "mail";
+  const auto other = make_mail_publisher(options_);
+  const auto start = std::chrono::steady_clock::now();
+
+  for (int i = 0; i < 4; ++i) {
+    open();
+    EXPECT_EQ(send(), "confirmed");
+  }
+
+  EXPECT_GE(std::chrono::steady_clock::now() - start, milliseconds(600));
+}
+
 TEST_F(MailPublishing, STARTTLS_and_smtps_carry_the_login_and_a_wrong_one_is_an_outage) {
   for (const auto* kind : {"starttls", "smtps"}) {
     serve_tls(kind);
