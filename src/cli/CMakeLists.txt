@@ -4,6 +4,7 @@ postrider_library(cli
   SOURCES
     api_call.hpp api_call.cpp
     api_endpoints.hpp api_endpoints.cpp
+    bulk_change.hpp bulk_change.cpp
     command.hpp command.cpp
     command_line.hpp command_line.cpp
     command_tree.hpp command_tree.cpp

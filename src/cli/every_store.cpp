@@ -48,15 +48,22 @@ class StoreRound {
     const MutexLock lock(mutex_);
     waiting_ = names;
     while (results_.size() < names.size()) {
-      if (!waiting_.empty() && threads.size() < max_store_threads)
+      if (!waiting_.empty() && threads.size() < max_threads())
         threads.emplace_back([this, total = names.size()] { serve(total); });
-      if (threads.size() >= usual_store_threads) await_standstill(names.size());
+      if (waiting_.empty() || threads.size() >= std::min(usual_store_threads, max_threads()))
+        await_standstill(names.size());
     }
     console_.end_progress();
     return results_;
   }
 
  private:
+  [[nodiscard]] std::size_t max_threads() const {
+    const auto& pool = all_.settings().pool;
+    if (!how_.keeps_session || pool.scope != PoolScope::server) return max_store_threads;
+    return std::min(max_store_threads, pool.max_connections / 2);
+  }
+
   /// Returns when all stores have ended, or when none has for a while.
   void await_standstill(std::size_t total) POSTRIDER_REQUIRES(mutex_) {
     for (auto ended = total; results_.size() < total && ended != results_.size();) {
@@ -174,6 +181,18 @@ ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
                          const StoreWork& work) {
   Session session(database);
   if (const auto failed = session.load(how.needs, console, how.overrides)) return *failed;
+  return for_every_store(session, how, console, work);
+}
+
+StoreWork if_usable(StoreWork work) {
+  return [work = std::move(work)](const Session& session, Console& console) {
+    const auto failed = session.check_usable(Needs::store, console);
+    return failed ? *failed : work(session, console);
+  };
+}
+
+ExitCode for_every_store(Session& session, const EveryStore& how, Console& console,
+                         const StoreWork& work) {
   if (!session.has_many_stores()) {
     if (const auto failed = session.open_loaded(how.needs, console)) return *failed;
     const auto code = work(session, console);
@@ -202,7 +221,7 @@ ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
                           : results_text(results, console) +
                                 (unlisted.empty() ? "" : "The list of stores is incomplete.\n"));
   // The API would answer an error without the results of the other stores.
-  return database.inherited != nullptr ? ExitCode::ok : worst;
+  return session.options().inherited != nullptr ? ExitCode::ok : worst;
 }
 
 }  // namespace postrider::cli

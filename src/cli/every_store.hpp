@@ -18,6 +18,7 @@ struct EveryStore {
   std::vector<config::Override> overrides = {};
   /// If the work sets this, the results go to standard error.
   const std::atomic<bool>* output_is_taken = nullptr;
+  bool keeps_session = false;  ///< The work holds a connection that cannot take turns.
 };
 
 using StoreWork = std::function<ExitCode(const Session& session, Console& console)>;
@@ -26,5 +27,11 @@ using StoreWork = std::function<ExitCode(const Session& session, Console& consol
 /// threads, reports progress, prints the results by name, and returns the highest exit code.
 [[nodiscard]] ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
                                        Console& console, const StoreWork& work);
+/// The same for a session that is loaded, but not open.
+[[nodiscard]] ExitCode for_every_store(Session& session, const EveryStore& how, Console& console,
+                                       const StoreWork& work);
+
+/// Returns `work` behind `Session::check_usable`.
+[[nodiscard]] StoreWork if_usable(StoreWork work);
 
 }  // namespace postrider::cli

@@ -3,11 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <map>
 
 #include <fmt/format.h>
 
-#include "base/mutex.hpp"
+#include "base/shared_in_process.hpp"
 #include "cli/identity_holder.hpp"
 #include "cli/table.hpp"
 #include "tables/table_check.hpp"
@@ -23,18 +22,6 @@ bool only_flags(const std::vector<config::Problem>& problems) {
 void add_override(std::vector<config::Override>& overrides, const std::string& key,
                   const std::string& value) {
   if (!value.empty()) overrides.push_back({key, value, "--" + key});
-}
-
-/// A reload or a hosted relay has another session, which shares some objects with the first one.
-template <class Shared, class Make>
-std::shared_ptr<Shared> shared_in_process(const std::string& key, Make make) {
-  static Mutex mutex;
-  static std::map<std::string, std::weak_ptr<Shared>> all;
-  const MutexLock lock(mutex);
-  std::erase_if(all, [](const auto& entry) { return entry.second.expired(); });
-  auto shared = all[key].lock();
-  if (!shared) all[key] = shared = make();
-  return shared;
 }
 
 config::LoadRequest with_needs(config::LoadRequest request, Needs needs) {
@@ -90,6 +77,10 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
                                       std::vector<config::Override> overrides) {
   if (const auto failed = load(needs, console, std::move(overrides))) return failed;
   if (const auto failed = open_loaded(needs, console)) return failed;
+  return check_usable(needs, console);
+}
+
+std::optional<ExitCode> Session::check_usable(Needs needs, Console& console) const {
   if (const auto own = check_chosen_store(*this); !own) return console.fail("store", own.error());
   if (needs != Needs::store) return std::nullopt;
   auto tables = tables_of(*this);
@@ -124,6 +115,7 @@ std::optional<ExitCode> Session::open_loaded(Needs needs, Console& console) {
               "`postrider init`, set DATABASE_URL, or use --config or --store.");
     return ExitCode::config;
   }
+  // A reload or a hosted relay has another session, which shares these with the first one.
   share_failures(shared_in_process<observe::ServiceFailures>(settings().store_name, [] {
     return std::make_shared<observe::ServiceFailures>(system_clock());
   }));

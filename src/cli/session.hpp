@@ -32,6 +32,8 @@ class Session : public runtime::Session {
                                              std::vector<config::Override> overrides = {});
   /// The second half of `open`. It fails if the configuration has many stores.
   [[nodiscard]] std::optional<ExitCode> open_loaded(Needs needs, Console& console);
+  /// The end of `open`: refuses a copy of another store, and tables that cannot be used.
+  [[nodiscard]] std::optional<ExitCode> check_usable(Needs needs, Console& console) const;
   /// Opens one store of a daemon, from the text that `all` has read. It connects nothing.
   /// Requires: `all.has_many_stores()`.
   [[nodiscard]] std::optional<ExitCode> open_store(const Session& all, const std::string& name,

@@ -19,4 +19,5 @@ postrider_embed_sql(tables
     retention/archive.sql
     routes/route_places.sql
     routes/routes.sql
+    stores/open_work.sql
     upgrade/upgrade.sql)

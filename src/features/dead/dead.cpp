@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/fair_turns.hpp"
+#include "base/mutex.hpp"
+#include "cli/bulk_change.hpp"
+#include "cli/every_store.hpp"
 #include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
@@ -153,12 +155,26 @@ std::string described(const DeadOptions& options) {
   return text;
 }
 
-/// Finds what fits, shows it, asks, and changes exactly that, page by page: what comes to fit
-/// meanwhile, a letter that fails again for instance, is left alone.
-class ChangeRun {
+std::string counted_letters(std::size_t count) {
+  return counted(static_cast<std::int64_t>(count), "dead letter");
+}
+
+/// The dead letters of one store that a command has found.
+struct FoundLetters {
+  struct Page {
+    std::optional<DeadPlace> after;
+    std::vector<DeliveryId> ids;
+    std::string route;  // set with --current-policy, where a page holds one route
+  };
+
+  std::vector<Page> pages;
+  std::size_t count = 0;
+};
+
+class LettersChange final : public BulkChange {
  public:
-  ChangeRun(const DeadLetterChange& change, const DeadOptions& options, DeadFilter filter,
-            const Session& session, Console& console)
+  LettersChange(const DeadLetterChange& change, const DeadOptions& options, DeadFilter filter,
+                const Session& session, Console& console)
       : change_(change),
         options_(options),
         filter_(std::move(filter)),
@@ -167,49 +183,40 @@ class ChangeRun {
         operations_(session.backend().operations()) {}
 
   ExitCode run() {
-    if (const auto failed = find()) return *failed;
-    if (found_ == 0) {
-      report(0, "No dead letters match.\n");
-      if (!options_.ids.empty() && !options_.json)
-        console_.note("Use the ids that `postrider dead list` shows, not the ids of events.\n");
-      return ExitCode::ok;
-    }
-    if (const auto failed = check_routes()) return *failed;
-    if (!options_.json && (options_.dry_run || !options_.yes)) show();
-    if (options_.dry_run) {
-      report(0, "");
-      return ExitCode::ok;
-    }
-    if (const auto stopped = ask()) return *stopped;
-    return change_all();
+    return run_bulk_change(
+        *this, {change_.command, !options_.yes && !is_confirmed_, options_.dry_run, options_.json},
+        console_);
   }
 
- private:
-  struct Page {
-    std::optional<DeadPlace> after;
-    std::vector<DeliveryId> ids;
-    std::string route;  // set with --current-policy, where a page holds one route
-  };
+  /// Changes what an earlier dry run has found.
+  ExitCode run_confirmed(FoundLetters found) {
+    found_ = std::move(found);
+    is_confirmed_ = true;
+    return run();
+  }
 
-  std::optional<ExitCode> find() {
+  [[nodiscard]] const FoundLetters& found() const { return found_; }
+
+ private:
+  using Page = FoundLetters::Page;
+
+  Result<std::size_t> find() override {
+    if (is_confirmed_) return found_.count;
+    filter_ = POSTRIDER_TRY(with_latest_rows(filter_, session_));
     auto tables = tables_of(session_);
-    const auto window = time_window_of(options_.since, options_.until, tables);
-    if (!window) return console_.fail(change_.command, window.error());
+    const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
     const auto wanted = std::min(
         most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
-    for (bool more = true; more && found_ < wanted;) {
-      filter_.limit = std::min(change_rows, wanted - found_);
-      const auto letters = letters_in_window(*operations_, filter_, *window, session_);
-      if (!letters) {
-        console_.end_progress();
-        return console_.fail(change_.command, letters.error());
-      }
-      keep(*letters);
-      more = letters->size() == filter_.limit;
-      console_.progress(counted_letters(found_) + " found");
+    for (bool more = true; more && found_.count < wanted;) {
+      filter_.limit = std::min(change_rows, wanted - found_.count);
+      const auto letters =
+          POSTRIDER_TRY(letters_in_window(*operations_, filter_, window, session_));
+      keep(letters);
+      more = letters.size() == filter_.limit;
+      console_.progress(counted_letters(found_.count) + " found");
     }
-    console_.end_progress();
-    return std::nullopt;
+    POSTRIDER_TRY(check_routes());
+    return found_.count;
   }
 
   void keep(const std::vector<DeadLetter>& letters) {
@@ -220,10 +227,10 @@ class ChangeRun {
       if (shown_.size() < shown_rows) shown_.push_back(letter);
     }
     for (auto& [route, ids] : by_route)
-      pages_.push_back({filter_.after, std::move(ids), route});
+      found_.pages.push_back({filter_.after, std::move(ids), route});
     const auto& last = letters.back().delivery;
     filter_.after = DeadPlace{last.event_seq, last.route};
-    found_ += letters.size();
+    found_.count += letters.size();
   }
 
   [[nodiscard]] std::optional<RetryPolicy> current_policy(const std::string& name) const {
@@ -236,17 +243,16 @@ class ChangeRun {
     return std::nullopt;
   }
 
-  std::optional<ExitCode> check_routes() {
-    for (const auto& page : pages_) {
+  [[nodiscard]] Result<void> check_routes() const {
+    for (const auto& page : found_.pages) {
       if (!options_.current_policy || current_policy(page.route)) continue;
-      console_.complain(change_.command,
-                        fmt::format("route '{}' is not in the configuration, so it has no current "
-                                    "policy. Select other routes with --route, or leave out "
-                                    "--current-policy. Nothing was changed.",
-                                    harmless(page.route)));
-      return ExitCode::config;
+      return runtime::config_error(
+          fmt::format("route '{}' is not in the configuration, so it has no current "
+                      "policy. Select other routes with --route, or leave out "
+                      "--current-policy. Nothing was changed.",
+                      harmless(page.route)));
     }
-    return std::nullopt;
+    return {};
   }
 
   Result<std::vector<DeliveryId>> apply(const Page& page, const Operator& who) {
@@ -275,73 +281,55 @@ class ChangeRun {
           "ended, or discard the dead letter.",
           counted_letters(refused_));
     }
-    if (found_ > changed + refused_) {
-      why += fmt::format("{}Skipped {} that another command has already retried or discarded.",
-                         why.empty() ? "" : " ", counted_letters(found_ - changed - refused_));
+    if (found_.count > changed + refused_) {
+      why +=
+          fmt::format("{}Skipped {} that another command has already retried or discarded.",
+                      why.empty() ? "" : " ", counted_letters(found_.count - changed - refused_));
     }
     return why;
   }
 
-  void report(std::size_t changed, const std::string& text, const std::string& why = "") {
-    Json json{{"matched", found_}, {"changed", changed}};
+  void print(const std::string& text, const std::string& why = "") {
+    Json json{{"matched", found_.count}, {"changed", changed_}};
     if (!why.empty()) json["detail"] = why;
     console_.print(options_.json ? printed(json) : text + (why.empty() ? "" : why + "\n"));
   }
 
-  void show() {
-    console_.print(table_of(shown_, console_));
-    if (found_ > shown_.size()) {
-      console_.print(fmt::format("and {} more: {} in total.\n", found_ - shown_.size(),
-                                 counted_letters(found_)));
-    }
+  Result<std::string> preview() override {
+    const auto more = found_.count - shown_.size();
+    return table_of(shown_, console_) +
+           (more == 0
+                ? ""
+                : fmt::format("and {} more: {} in total.\n", more, counted_letters(found_.count)));
   }
 
-  // Nothing when the change may go on.
-  std::optional<ExitCode> ask() {
-    if (options_.yes) return std::nullopt;
-    const auto answer =
-        console_.confirm(fmt::format("{} {}?", change_.verb, counted_letters(found_)));
-    if (!answer) {
-      console_.complain(change_.command,
-                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-      return ExitCode::usage;
-    }
-    if (*answer) return std::nullopt;
-    console_.note("Nothing was changed.\n");
-    return ExitCode::ok;
+  [[nodiscard]] std::string question() const override {
+    return fmt::format("{} {}?", change_.verb, counted_letters(found_.count));
   }
 
-  ExitCode change_all() {
+  Result<std::size_t> change_from(std::size_t /*first*/) override {
     const Operator who{operator_name(options_.operator_name), options_.reason, described(options_)};
-    std::size_t changed = 0;
-    FairTurns turns(system_clock());
-    for (const auto& page : pages_) {
-      if (changed > 0) turns.next();
-      const auto ids = apply(page, who);
-      if (!ids) return failed_after(changed, ids.error());
-      changed += ids->size();
-      if (ids->size() < page.ids.size()) count_refused();
-      console_.progress(fmt::format("{} {} of {}", change_.done, changed, found_));
+    const auto& page = found_.pages.at(next_page_++);
+    const auto ids = POSTRIDER_TRY(apply(page, who));
+    changed_ += ids.size();
+    if (ids.size() < page.ids.size()) count_refused();
+    return page.ids.size();
+  }
+
+  ExitCode report(BulkEnd end) override {
+    const auto done = fmt::format("{} {}", change_.done, counted_letters(changed_));
+    if (end == BulkEnd::no_match) {
+      print("No dead letters match.\n");
+      if (!options_.ids.empty() && !options_.json && !session_.settings().pool.serves_many_stores)
+        console_.note("Use the ids that `postrider dead list` shows, not the ids of events.\n");
+    } else if (end == BulkEnd::dry_run) {
+      print("");
+    } else if (end == BulkEnd::complete) {
+      print(done + ".\n", why_unchanged(changed_));
+    } else if (changed_ > 0) {
+      print(done + " before the failure. Run the same command again to continue.\n");
     }
-    console_.end_progress();
-    report(changed, fmt::format("{} {}.\n", change_.done, counted_letters(changed)),
-           why_unchanged(changed));
     return ExitCode::ok;
-  }
-
-  // Each page is a transaction, so the same command goes on where this one ended.
-  ExitCode failed_after(std::size_t changed, const Error& error) {
-    console_.end_progress();
-    if (changed > 0) {
-      report(changed,
-             fmt::format("{} {} before the failure. Run the same command again to continue.\n",
-                         change_.done, counted_letters(changed)));
-    }
-    return console_.fail(change_.command, error);
-  }
-
-  static std::string counted_letters(std::size_t count) {
-    return counted(static_cast<std::int64_t>(count), "dead letter");
   }
 
   const DeadLetterChange& change_;
@@ -350,11 +338,48 @@ class ChangeRun {
   const Session& session_;
   Console& console_;
   std::unique_ptr<Operations> operations_;
-  std::vector<Page> pages_;
+  FoundLetters found_;
+  bool is_confirmed_ = false;
   std::vector<DeadLetter> shown_;
-  std::size_t found_ = 0;
+  std::size_t next_page_ = 0;
+  std::size_t changed_ = 0;
   std::size_t refused_ = 0;
 };
+
+/// Shows the matches of all stores, and asks once.
+ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOptions& options,
+                                const DeadFilter& filter, Session& all, Console& console) {
+  Mutex mutex;
+  std::map<std::string, FoundLetters> by_store;
+  const auto found_in = [&](const Session& session) -> FoundLetters& {
+    const MutexLock lock(mutex);
+    return by_store[session.settings().store_name];
+  };
+  auto dry_run = options;
+  dry_run.dry_run = true;
+  const auto find = [&](const Session& session, Console& own) {
+    LettersChange letters(change, dry_run, filter, session, own);
+    const auto code = letters.run();
+    if (code == ExitCode::ok) found_in(session) = letters.found();
+    return code;
+  };
+  std::string matches;
+  auto held = console.printing_to(matches);
+  const auto searched = for_every_store(all, {.json = options.json}, held, if_usable(find));
+  std::size_t count = 0;
+  for (const auto& [store, found] : by_store)
+    count += found.count;
+  if (count == 0 || !options.json) console.print(matches);
+  if (count == 0) return searched;
+  const auto question = fmt::format("{} {} in these stores?", change.verb, counted_letters(count));
+  if (const auto stopped = ask_to_go_on(change.command, question, console)) return *stopped;
+  const auto apply = [&](const Session& session, Console& own) {
+    return LettersChange(change, options, filter, session, own)
+        .run_confirmed(std::move(found_in(session)));
+  };
+  return std::max(searched,
+                  for_every_store(all, {.json = options.json}, console, if_usable(apply)));
+}
 
 ExitCode run_change(const DeadLetterChange& change, const Call<DeadOptions>& options,
                     Console& console) {
@@ -364,31 +389,32 @@ ExitCode run_change(const DeadLetterChange& change, const Call<DeadOptions>& opt
                      "no dead letters are selected. Specify ids, a filter or --all.");
     return ExitCode::usage;
   }
-  auto filter = filter_of(dead);
+  const auto filter = filter_of(dead);
   if (!filter) return console.fail(change.command, filter.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  filter = with_latest_rows(*filter, session);
-  if (!filter) return console.fail(change.command, filter.error());
-  return ChangeRun(change, dead, std::move(filter).value(), session, console).run();
+  Session all(options.database);
+  if (const auto failed = all.load(Needs::store, console)) return *failed;
+  // One slip must not discard the dead letters of all stores.
+  if (all.has_many_stores() && change.apply == &Operations::dead_discard)
+    return all.open_loaded(Needs::store, console).value();
+  if (all.has_many_stores() && !dead.yes && !dead.dry_run)
+    return confirm_for_all_stores(change, dead, *filter, all, console);
+  const auto run = [&](const Session& session, Console& own) {
+    return LettersChange(change, dead, *filter, session, own).run();
+  };
+  return for_every_store(all, {.json = dead.json}, console, if_usable(run));
 }
 
-}  // namespace
-
-ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
-  const auto filter = filter_of(options.flags);
-  if (!filter) return console.fail("dead list", filter.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode list_letters(const Call<DeadOptions>& options, const DeadFilter& filter,
+                      const Session& session, Console& console) {
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return console.fail("dead list", window.error());
-  auto one_more = *filter;
+  auto one_more = filter;
   ++one_more.limit;
   auto letters = letters_in_window(*session.backend().operations(), one_more, *window, session);
   if (!letters) return console.fail("dead list", letters.error());
   std::string next;
-  if (letters->size() > filter->limit) {
+  if (letters->size() > filter.limit) {
     letters->pop_back();
     const auto& last = letters->back().delivery;
     next = fmt::format("{}:{}", last.event_seq.value(), last.route);
@@ -404,10 +430,26 @@ ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
     console.print(table_of(*letters, console));
   }
   if (!next.empty() && !(options.flags.json && options.flags.page)) {
-    console.note(fmt::format("There are more dead letters. For the next page, use --after {}.\n",
-                             harmless(next)));
+    const auto& settings = session.settings();
+    console.note(
+        fmt::format("There are more dead letters. For the next page, use {}--after {}.\n",
+                    settings.pool.serves_many_stores ? "--store " + settings.store_name + " " : "",
+                    harmless(next)));
   }
   return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
+  const auto filter = filter_of(options.flags);
+  if (!filter) return console.fail("dead list", filter.error());
+  Session all(options.database);
+  if (const auto failed = all.load(Needs::store, console)) return *failed;
+  // A cursor belongs to one store.
+  if (all.has_many_stores() && filter->after) return all.open_loaded(Needs::store, console).value();
+  return for_every_store(all, {.json = options.flags.json}, console,
+                         if_usable(std::bind_front(list_letters, options, *filter)));
 }
 
 ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {

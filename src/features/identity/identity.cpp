@@ -10,8 +10,8 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/identity/commands.hpp"
-#include "features/identity/open_work.hpp"
 #include "runtime/adoption/reading_session.hpp"
+#include "runtime/stores/open_work.hpp"
 #include "store/adoption/plan.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
@@ -62,7 +62,7 @@ Result<StoreIdentity> change_identity(Tables& tables, const StoreIdentity& befor
     detail += ", step header " + wanted.step_header;
   }
   if (!wanted.open_work.empty()) detail += ", " + wanted.open_work + " open work";
-  if (wanted.open_work == "discard") POSTRIDER_TRY(discard_open_work(tables));
+  if (wanted.open_work == "discard") POSTRIDER_TRY(runtime::discard_open_work(tables));
   if (wanted.action == "renew" || wanted.action == "claim")
     POSTRIDER_TRY(set_awaits_answer(tables, wanted.open_work == "hold"));
   const Operator who{operator_name(wanted.operator_name), wanted.reason};
@@ -148,15 +148,15 @@ Result<void> prepare_identity_tables(const Session& session, const std::string& 
 
 /// Counts the open work, and asks what becomes of it unless `wanted` says so. From the question to
 /// its answer, no process starts on the store. Without an answer, `open_work` becomes "hold".
-Result<OpenWork> decide_open_work(const Session& session, IdentityOptions& wanted,
-                                  Console& console) {
+Result<runtime::OpenWork> decide_open_work(const Session& session, IdentityOptions& wanted,
+                                           Console& console) {
   auto reading = tables_of(session);
   // A restored store gets its own identity back with --id, so the work is its own.
   if (wanted.id && wanted.open_work.empty() && check_chosen_store(session) &&
       check_tables_may_run(reading))
     wanted.open_work = "keep";
   const auto count = [&](Tables& tables) {
-    auto found = count_open_work(tables);
+    auto found = runtime::count_open_work(tables);
     if (!found || found->empty() || !wanted.open_work.empty()) return found;
     if (auto set = set_awaits_answer(tables, true); !set) found = set.error();
     return found;
@@ -181,7 +181,7 @@ Result<OpenWork> decide_open_work(const Session& session, IdentityOptions& wante
   return work;
 }
 
-std::string identity_json(const IdentityReport& report, const OpenWork& work) {
+std::string identity_json(const IdentityReport& report, const runtime::OpenWork& work) {
   nlohmann::ordered_json json{{"id", report.identity.id},
                               {"enabled", report.identity.is_in_keys},
                               {"earlier_adoptions", report.earlier_adoptions},
@@ -208,7 +208,7 @@ ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
   if (const auto usable = prepare_identity_tables(session, wanted.action); !usable)
     return console.fail(options.command, usable.error());
   const auto work =
-      wanted.action == "renew" ? decide_open_work(session, wanted, console) : OpenWork();
+      wanted.action == "renew" ? decide_open_work(session, wanted, console) : runtime::OpenWork();
   if (!work) return console.fail(options.command, work.error());
   const bool discards = wanted.open_work == "discard";
   const auto report =

@@ -6,6 +6,7 @@
 
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
+#include "cli/bulk_change.hpp"
 #include "cli/session.hpp"
 #include "features/common/error_view.hpp"
 #include "features/common/fields.hpp"
@@ -170,66 +171,75 @@ struct MessageChange {
 };
 
 /// Stops at the first id that fails, and has then printed those that were changed.
-ExitCode change_messages(const MessageChange& change, const std::vector<std::int64_t>& ids,
-                         const InboxOptions& chosen, InboxOperations& inbox, const Session& session,
-                         Console& console) {
-  const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const bool named = !chosen.ids.empty();
-  auto changed = Json::array();
-  Result<void> last;
-  for (const auto id : ids) {
-    last = (inbox.*change.apply)(id, who, session.deadline());
-    if (last) {
-      changed.push_back(std::to_string(id));
-      if (named && !chosen.json) console.print(fmt::format("Message {} is {}.\n", id, change.done));
-    } else if (!named && last.error().code == ErrorCode::not_found) {
-      last = {};  // Another command has resolved it since the search.
-    } else {
-      break;
+class MessagesChange final : public BulkChange {
+ public:
+  MessagesChange(const MessageChange& change, const InboxOptions& chosen, const Session& session,
+                 Console& console)
+      : change_(change), chosen_(chosen), session_(session), console_(console) {}
+
+  Result<std::size_t> find() override {
+    if (!is_named()) selection_ = POSTRIDER_TRY(select_messages(chosen_, *inbox_, session_));
+    return selection_.ids.size();
+  }
+
+  Result<std::string> preview() override {
+    return messages_table(selection_.first, console_) +
+           fmt::format("{} in total.\n", selection_.ids.size());
+  }
+
+  [[nodiscard]] std::string question() const override {
+    return fmt::format("{} {}?", change_.verb, counted(std::ssize(selection_.ids), "dead letter"));
+  }
+
+  Result<std::size_t> change_from(std::size_t first) override {
+    const auto id = selection_.ids[first];
+    const Operator who{operator_name(chosen_.operator_name), chosen_.reason};
+    const auto done = (*inbox_.*change_.apply)(id, who, session_.deadline());
+    // Another command may have resolved it since the search.
+    if (!done && (is_named() || done.error().code != ErrorCode::not_found)) return done.error();
+    if (done) changed_.push_back(std::to_string(id));
+    return std::size_t{1};
+  }
+
+  ExitCode report(BulkEnd end) override {
+    if (chosen_.json) {
+      Json json{{change_.done, changed_}};
+      if (!is_named())
+        json.update({{"matched", selection_.ids.size()}, {"changed", changed_.size()}});
+      console_.print(printed(json));
+    } else if (is_named()) {
+      for (const auto& id : changed_)
+        console_.print(fmt::format("Message {} is {}.\n", id, change_.done));
+    } else if (end == BulkEnd::no_match) {
+      console_.print("No dead letters match.\n");
+    } else if (end != BulkEnd::dry_run) {
+      console_.print(
+          fmt::format("Dead letters that are {} now: {}.\n", change_.done, changed_.size()));
     }
+    return ExitCode::ok;
   }
-  if (chosen.json) {
-    Json json{{change.done, changed}};
-    if (!named) json.update({{"matched", ids.size()}, {"changed", changed.size()}});
-    console.print(printed(json));
-  } else if (!named) {
-    console.print(fmt::format("Dead letters that are {} now: {}.\n", change.done, changed.size()));
-  }
-  return last ? ExitCode::ok : console.fail(change.command, last.error());
-}
+
+ private:
+  [[nodiscard]] bool is_named() const { return !chosen_.ids.empty() && !chosen_.dry_run; }
+
+  const MessageChange& change_;
+  const InboxOptions& chosen_;
+  const Session& session_;
+  Console& console_;
+  std::unique_ptr<InboxOperations> inbox_ = session_.backend().inbox_operations();
+  Selection selection_{chosen_.ids, {}};
+  std::vector<std::string> changed_;
+};
 
 ExitCode select_and_change(const MessageChange& change, const Call<InboxOptions>& options,
                            Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.flags;
-  const auto inbox = session.backend().inbox_operations();
-  if (!chosen.ids.empty() && !chosen.dry_run)
-    return change_messages(change, chosen.ids, chosen, *inbox, session, console);
-  const auto selection = select_messages(chosen, *inbox, session);
-  if (!selection) return console.fail(change.command, selection.error());
-  const auto count = selection->ids.size();
-  if (!chosen.json && count > 0 && (chosen.dry_run || !chosen.yes))
-    console.print(messages_table(selection->first, console) + fmt::format("{} in total.\n", count));
-  if (chosen.dry_run || count == 0) {
-    if (chosen.json) {
-      console.print(printed({{change.done, Json::array()}, {"matched", count}, {"changed", 0}}));
-    } else if (count == 0) {
-      console.print("No dead letters match.\n");
-    }
-    return ExitCode::ok;
-  }
-  const auto agreed = chosen.yes ? std::optional(true)
-                                 : console.confirm(fmt::format("{} {} dead letter{}?", change.verb,
-                                                               count, count == 1 ? "" : "s"));
-  if (!agreed) {
-    console.complain(change.command,
-                     "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-    return ExitCode::usage;
-  }
-  if (*agreed) return change_messages(change, selection->ids, chosen, *inbox, session, console);
-  console.note("Nothing was changed.\n");
-  return ExitCode::ok;
+  MessagesChange messages(change, chosen, session, console);
+  return run_bulk_change(
+      messages, {change.command, !chosen.yes && chosen.ids.empty(), chosen.dry_run, chosen.json},
+      console);
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 // `job retry`, `job rerun`, and `job cancel` of many jobs: find, count, ask, and change in batches.
 
 #include <algorithm>
-#include <chrono>
 #include <set>
 #include <span>
 
@@ -10,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/api_call.hpp"
-#include "cli/fair_turns.hpp"
+#include "cli/bulk_change.hpp"
 #include "features/jobs/job_batches.hpp"
 #include "features/jobs/job_list.hpp"
 #include "features/jobs/job_view.hpp"
@@ -21,8 +20,6 @@ namespace {
 // This bounds the memory of one command to about 50 MB.
 constexpr std::int64_t max_changed_jobs = 1'000'000;
 constexpr std::size_t shown_jobs = 20;
-// A request occupies one of the admin server's few threads.
-constexpr milliseconds api_change_timeout = std::chrono::seconds(10);
 
 struct BulkAction {
   JobAction action;
@@ -68,81 +65,56 @@ std::string selection_fault(const JobSearchOptions& options) {
   return selects ? "" : "no jobs are selected. Specify ids, a filter or --all.";
 }
 
-/// Changes exactly the jobs that it has counted: one that comes to match later is left alone.
-class BulkRun {
+class JobsChange final : public BulkChange {
  public:
-  BulkRun(const BulkAction& action, const Call<JobSearchOptions>& call, const Session& session,
-          Console& console)
+  JobsChange(const BulkAction& action, const Call<JobSearchOptions>& call, const Session& session,
+             Console& console)
       : action_(action), call_(call), options_(call.flags), session_(session), console_(console) {
     const auto ids = options_.all_ids();
     named_ = std::set(ids.begin(), ids.end()).size();
   }
 
   ExitCode run() {
-    auto tables = tables_of(session_);
-    const auto limit = std::min(options_.limit.value_or(max_changed_jobs), max_changed_jobs);
-    auto found =
-        find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_);
-    if (!found) return console_.fail(action_.command, found.error());
-    matches_ = std::move(found).value();
-    if (matches_.jobs.empty()) return report("No jobs match.");
-    const bool asks = !options_.yes && named_ == 0;
-    if (!options_.json && (options_.dry_run || asks)) {
-      if (const auto shown = show(); !shown) return console_.fail(action_.command, shown.error());
-    }
-    if (options_.dry_run) return report("");
-    if (const auto stopped = asks ? ask() : std::nullopt) return *stopped;
-    const auto applied = apply();
-    console_.end_progress();
-    const auto code = report(fmt::format(fmt::runtime(action_.done), counted_jobs(total_.changed)));
-    return applied ? code : console_.fail(action_.command, applied.error());
+    return run_bulk_change(*this,
+                           {action_.command, !options_.yes && named_ == 0, options_.dry_run,
+                            options_.json, named_ == 0 && !call_.api_caller.empty()},
+                           console_);
   }
 
  private:
-  Result<void> show() {
+  Result<std::size_t> find() override {
+    auto tables = tables_of(session_);
+    const auto limit = std::min(options_.limit.value_or(max_changed_jobs), max_changed_jobs);
+    matches_ = POSTRIDER_TRY(
+        find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_));
+    return matches_.jobs.size();
+  }
+
+  Result<std::string> preview() override {
     const auto first = std::span(matches_.jobs).first(std::min(matches_.jobs.size(), shown_jobs));
     const auto details = POSTRIDER_TRY(details_of(first, session_));
-    console_.print(jobs_text(details, console_));
-    console_.print(fmt::format("{} in total.\n", counted_jobs(matches_.jobs.size())));
-    return {};
+    return jobs_text(details, console_) + counted_jobs(matches_.jobs.size()) + " in total.\n";
   }
 
-  /// Returns nothing if the change may go on.
-  std::optional<ExitCode> ask() {
-    const auto answer = console_.confirm(
-        fmt::format(fmt::runtime(action_.question), counted_jobs(matches_.jobs.size())));
-    if (!answer) {
-      console_.complain(action_.command,
-                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-      return ExitCode::usage;
-    }
-    if (*answer) return std::nullopt;
-    console_.note("Nothing was changed.\n");
-    return ExitCode::ok;
+  [[nodiscard]] std::string question() const override {
+    return fmt::format(fmt::runtime(action_.question), counted_jobs(matches_.jobs.size()));
   }
 
-  Result<void> apply() {
+  Result<std::size_t> change_from(std::size_t first) override {
     const Operator who{operator_name(options_.operator_name), options_.reason,
                        described_filter(options_)};
-    const auto api_deadline = Deadline::after(api_change_timeout);
-    FairTurns turns(system_clock());
-    for (auto rest = std::span<const FoundJob>(matches_.jobs); !rest.empty();) {
-      if (tried_ > 0) turns.next();
-      const auto batch = rest.first(std::min(rest.size(), action_.batch_rows));
-      const auto changes = change_jobs(action_.action, batch, who, session_);
-      if (!changes) {
-        stop("error");
-        return changes.error();
-      }
-      add(*changes, batch.size());
-      rest = rest.subspan(batch.size());
-      console_.progress(fmt::format("{} of {}", tried_, counted_jobs(matches_.jobs.size())));
-      if (!rest.empty() && named_ == 0 && !call_.api_caller.empty() && api_deadline.passed()) {
-        stop("timeout");
-        break;
-      }
-    }
-    return {};
+    const auto rest = std::span<const FoundJob>(matches_.jobs).subspan(first);
+    const auto batch = rest.first(std::min(rest.size(), action_.batch_rows));
+    const auto changes = POSTRIDER_TRY(change_jobs(action_.action, batch, who, session_));
+    add(changes, batch.size());
+    return batch.size();
+  }
+
+  ExitCode report(BulkEnd end) override {
+    if (end == BulkEnd::no_match) return print("No jobs match.");
+    if (end == BulkEnd::dry_run) return print("");
+    if (end != BulkEnd::complete) stop(end == BulkEnd::error ? "error" : "timeout");
+    return print(fmt::format(fmt::runtime(action_.done), counted_jobs(total_.changed)));
   }
 
   void add(const JobChanges& changes, std::size_t tried) {
@@ -176,7 +148,7 @@ class BulkRun {
     return fmt::format("{}", fmt::join(sentences, " "));
   }
 
-  ExitCode report(const std::string& summary) {
+  ExitCode print(const std::string& summary) {
     const auto skipped = why_skipped();
     if (named_ > 0 && matches_.jobs.empty() && call_.api_caller.empty()) {
       console_.complain(action_.command, skipped);
@@ -229,7 +201,7 @@ ExitCode run_bulk(const BulkAction& action, const Call<JobSearchOptions>& option
   }
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  return BulkRun(action, options, session, console).run();
+  return JobsChange(action, options, session, console).run();
 }
 
 }  // namespace

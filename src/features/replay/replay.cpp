@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/bulk_change.hpp"
 #include "cli/given.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -148,15 +149,8 @@ class ReplayCommand {
 
   /// Returns the exit code if the replay is not to be started.
   std::optional<ExitCode> confirm(const std::string& question) {
-    const auto answer = options_.yes ? std::optional(true) : console_.confirm(question);
-    if (!answer) {
-      console_.complain(name_,
-                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-      return ExitCode::usage;
-    }
-    if (*answer) return std::nullopt;
-    console_.note("No replay was started.\n");
-    return ExitCode::ok;
+    if (options_.yes) return std::nullopt;
+    return ask_to_go_on(name_, question, console_, "No replay was started.\n");
   }
 
   /// Prints the replay. With --wait, it first shows the progress until the replay has ended.

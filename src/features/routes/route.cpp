@@ -5,8 +5,8 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
-#include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
@@ -119,11 +119,8 @@ struct RouteChange {
                                     Deadline);
 };
 
-ExitCode run_change(const RouteChange& change, const Call<RouteOptions>& options,
-                    Console& console) {
-  const auto& route = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+ExitCode change_route(const RouteChange& change, const RouteOptions& route, const Session& session,
+                      Console& console) {
   if (change.must_be_known && (!is_known(session, route.name, console) ||
                                makes_jobs(session.settings(), route.name, console))) {
     return ExitCode::data;
@@ -136,6 +133,12 @@ ExitCode run_change(const RouteChange& change, const Call<RouteOptions>& options
   const auto& sentence = *changed ? change.done : change.already;
   console.print(fmt::format(fmt::runtime(sentence), harmless(route.name)) + "\n");
   return ExitCode::ok;
+}
+
+ExitCode run_change(const RouteChange& change, const Call<RouteOptions>& options,
+                    Console& console) {
+  return for_every_store(options.database, {}, console,
+                         if_usable(std::bind_front(change_route, change, options.flags)));
 }
 
 }  // namespace

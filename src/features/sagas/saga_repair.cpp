@@ -1,7 +1,6 @@
 // `saga repair`: one repair for all sagas that match a filter. It finds, counts, asks and changes.
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <utility>
 #include <vector>
@@ -9,7 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/fair_turns.hpp"
+#include "cli/bulk_change.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -25,8 +24,6 @@ namespace {
 constexpr std::size_t max_repaired_sagas = 100'000;
 // A row has the saga's input, of up to 1 MiB.
 constexpr std::int64_t repair_page_rows = 100;
-// A request occupies one of the admin server's few threads.
-constexpr milliseconds api_repair_timeout = std::chrono::seconds(10);
 
 /// Returns what is wrong with the flags, or an empty string.
 std::string repair_fault(const Call<SagaOptions>& call) {
@@ -55,14 +52,17 @@ bool waits_for_signal(const core::CodeSaga& saga, const std::string& name) {
 }
 
 /// Changes only the sagas that it has counted, and each only if it is still as it was then.
-class RepairRun {
+class SagasRepair final : public BulkChange {
  public:
-  RepairRun(const Call<SagaOptions>& call, const Session& session)
-      : options_(call.flags), session_(session), store_(session.backend().saga_store()) {
-    if (!call.api_caller.empty()) deadline_ = Deadline::after(api_repair_timeout);
+  SagasRepair(const Call<SagaOptions>& call, const Session& session, Console& console)
+      : options_(call.flags),
+        session_(session),
+        console_(console),
+        store_(session.backend().saga_store()) {
+    if (!call.api_caller.empty()) deadline_ = Deadline::after(api_change_timeout);
   }
 
-  Result<void> find() {
+  Result<std::size_t> find() override {
     auto tables = tables_of(session_);
     const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
     SagaFilter filter{options_.saga,
@@ -83,41 +83,37 @@ class RepairRun {
       has_more = std::ssize(page) == repair_page_rows;
       is_cut_ = has_more && found_.size() >= max_repaired_sagas;
     }
-    is_selection_cut_ = std::exchange(is_cut_, false);
-    if (deadline_) deadline_ = Deadline::after(api_repair_timeout);
-    return {};
+    return found_.size();
+  }
+
+  [[nodiscard]] std::string question() const override {
+    return fmt::format("{} {}?", options_.action, matched());
   }
 
   /// Each saga has a transaction of its own, so one that refuses holds up no other.
-  Result<void> apply(Console& console) {
-    FairTurns turns(system_clock());
-    for (std::size_t at = 0; at < found_.size() && !stops(); ++at) {
-      if (at > 0) turns.next();
-      auto done = transact(*store_, session_.deadline(),
-                           [&](Tables& open) { return repair(open, found_[at]); });
-      if (done) {
-        ++changed_;
-      } else if (const auto code = done.error().code;
-                 code == ErrorCode::invalid_argument || code == ErrorCode::not_found) {
-        ++refusals_[done.error().message];
-      } else {
-        is_cut_ = true;
-        return done;
-      }
-      console.progress(fmt::format("{} of {}", at + 1, matched()));
-    }
-    return {};
+  Result<std::size_t> change_from(std::size_t first) override {
+    const auto done = transact(*store_, session_.deadline(),
+                               [&](Tables& open) { return repair(open, found_[first]); });
+    if (!done && done.error().code != ErrorCode::invalid_argument &&
+        done.error().code != ErrorCode::not_found)
+      return done.error();
+    ++(done ? changed_ : refusals_[done.error().message]);
+    return std::size_t{1};
   }
 
-  [[nodiscard]] bool is_empty() const { return found_.empty(); }
+  ExitCode report(BulkEnd end) override {
+    console_.print(summary(is_cut_ || end == BulkEnd::timeout || end == BulkEnd::error));
+    return ExitCode::ok;
+  }
+
+ private:
   [[nodiscard]] std::string matched() const { return counted(std::ssize(found_), "saga"); }
 
-  [[nodiscard]] std::string report() const {
+  [[nodiscard]] std::string summary(bool is_cut) const {
     auto text = fmt::format("{} {} of {}.", options_.dry_run ? "Would change" : "Changed", changed_,
                             matched());
     for (const auto& [message, count] : refusals_)
       text += fmt::format("\nLeft {} alone: {}", count, harmless(message));
-    const bool is_cut = is_cut_ || is_selection_cut_;
     if (is_cut) text += "\nMore sagas may match. Run the command again, or narrow its filter.";
     if (options_.format != "json") return text + "\n";
     return printed({{"matched", found_.size()},
@@ -127,7 +123,6 @@ class RepairRun {
                     {"message", text}});
   }
 
- private:
   struct Found {
     std::string id;
     SagaState state;
@@ -234,13 +229,13 @@ class RepairRun {
 
   const SagaOptions& options_;
   const Session& session_;
+  Console& console_;
   std::unique_ptr<SagaStore> store_;
   std::optional<Deadline> deadline_;
   std::vector<Found> found_;
   std::int64_t changed_ = 0;
   std::map<std::string, std::int64_t> refusals_;
   bool is_cut_ = false;
-  bool is_selection_cut_ = false;
 };
 
 }  // namespace
@@ -255,24 +250,13 @@ ExitCode run_saga_repair(const Call<SagaOptions>& options, Console& console) {
     return console.fail(options.command, checked.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  RepairRun run(options, session);
-  if (const auto found = run.find(); !found) return console.fail(options.command, found.error());
-  if (!flags.yes && !flags.dry_run && !run.is_empty()) {
-    const auto answer = console.confirm(fmt::format("{} {}?", flags.action, run.matched()));
-    if (!answer) {
-      console.complain(options.command,
-                       "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-      return ExitCode::usage;
-    }
-    if (!*answer) {
-      console.note("Nothing was changed.\n");
-      return ExitCode::ok;
-    }
-  }
-  const auto applied = run.apply(console);
-  console.end_progress();
-  console.print(run.report());
-  return applied ? ExitCode::ok : console.fail(options.command, applied.error());
+  SagasRepair repair(options, session, console);
+  // A dry run also goes through every saga, to say which of them would refuse.
+  return run_bulk_change(repair,
+                         {.command = options.command,
+                          .asks = !flags.yes && !flags.dry_run,
+                          .stops_early = !options.api_caller.empty()},
+                         console);
 }
 
 }  // namespace postrider::cli

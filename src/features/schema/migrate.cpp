@@ -355,7 +355,8 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
   const auto work = std::bind_front(chosen.json ? migrate_store_as_json : migrate_store, options);
   // The SQL differs between stores, and one slip must not delete the data of them all.
   if (!chosen.print && !chosen.write && !chosen.even_with_rows)
-    return for_every_store(options.database, {.json = chosen.json}, console, work);
+    return for_every_store(options.database, {.json = chosen.json, .keeps_session = true}, console,
+                           work);
   Session session(options.database);
   if (const auto failed = session.load(Needs::store, console)) return *failed;
   if (const auto failed = session.open_loaded(Needs::store, console)) return *failed;

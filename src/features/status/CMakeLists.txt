@@ -17,4 +17,4 @@ postrider_feature(status
     store_health.hpp store_health.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/lock_waits.sql sql/queue_history.sql)
+  SQL sql/lock_waits.sql sql/read_only.sql sql/queue_history.sql)

@@ -121,6 +121,17 @@ Result<std::string> add_lock_wait(Tables& tables, milliseconds max_wait,
       waiter, holder ? fmt::format("a transaction of session {}", *holder) : "another transaction");
 }
 
+/// Adds a row and returns advice if nothing can be written. Such a store has no backlog to show it.
+Result<std::string> add_read_only(Tables& tables, std::vector<Threshold>& findings) {
+  if (tables.dialect() == SqlDialect::sqlite) return std::string();
+  const auto found = POSTRIDER_TRY(tables.first<std::int64_t>("store_read_only"));
+  if (!found) return std::string();
+  findings.push_back(count_finding("read_only", 1, 0));
+  return std::string(
+      "The database is read-only, so none of its work can be done.\n"
+      "Make it writable, or add --allow-read-only if you check a replica.\n");
+}
+
 std::string missing_relay_text(const Status& status, const config::Settings& settings,
                                const Console& console) {
   if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
@@ -206,11 +217,15 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   }
   const auto lock_advice = add_lock_wait(tables, ages.lock_wait, findings);
   if (!lock_advice) return console.fail("check", lock_advice.error());
+  // A single store has always passed on its replica.
+  const bool must_write = !options.flags.allow_read_only && !session.settings().store_name.empty();
+  const auto write_advice = must_write ? add_read_only(tables, findings) : std::string();
+  if (!write_advice) return console.fail("check", write_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
   console.print(options.flags.json ? json_of(findings, exceeded)
-                                   : text_of(findings, console) + *lock_advice +
+                                   : text_of(findings, console) + *lock_advice + *write_advice +
                                          missing_relay_text(*status, session.settings(), console) +
                                          health_report_text(*health, console) +
                                          backlog_problems_text(backlogs, ages.due, console));

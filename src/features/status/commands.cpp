@@ -35,7 +35,7 @@ void add_check(Command app) {
   check.runs(run_check)
       .get("/api/v1/check", Role::view,
            {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
-            "max_down_age", "max_stuck_sagas", "max_lock_wait"})
+            "max_down_age", "max_stuck_sagas", "max_lock_wait", "allow_read_only"})
       .without_store();
   auto& chosen = app.flags<CheckOptions>();
   check.option("--max-unrouted-age", "DURATION", chosen.max_unrouted_age,
@@ -54,6 +54,8 @@ void add_check(Command app) {
                "Maximum wait of a writer for an aggregate's lock [default: 30s]");
   check.flag("--allow-paused", chosen.allow_paused,
              "Do not fail because a route or schedule is paused");
+  check.flag("--allow-read-only", chosen.allow_read_only,
+             "Do not fail because one of [stores] is read-only");
   check.add_format(chosen.json);
   check.add_database();
 }

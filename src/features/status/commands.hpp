@@ -27,6 +27,7 @@ struct CheckOptions {
   std::int64_t max_stuck_sagas = 0;
   std::string max_lock_wait = "30s";
   bool allow_paused = false;
+  bool allow_read_only = false;
   bool json = false;
 };
 

@@ -9,6 +9,8 @@
 
 #include "base/stop_source.hpp"
 #include "config/stores.hpp"
+#include "runtime/adoption/reading_session.hpp"
+#include "runtime/stores/open_work.hpp"
 #include "service/runner.hpp"
 
 namespace postrider::runtime {
@@ -33,6 +35,20 @@ struct Generation : StoreHost::Configuration {
   std::chrono::steady_clock::time_point last_start;
 };
 
+Result<OpenWork> open_work_of(const Session& all, const std::string& name,
+                              const PoolSource& pools) {
+  auto request = *all.loaded().for_each_store;
+  request.destinations = false;  // Their secrets may be gone already.
+  Session session;
+  session.use(config::load_store(request, name), all.path());
+  if (!session.loaded().problems.empty()) return OpenWork();
+  POSTRIDER_TRY(session.open_backend(pools(session.settings().store, session.settings().pool)));
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, session.deadline());
+  Tables tables(reading);
+  return count_open_work(tables);
+}
+
 /// Each step is one run of the store.
 class SupervisedStore final : public service::Service {
  public:
@@ -42,7 +58,9 @@ class SupervisedStore final : public service::Service {
   /// Ends a run of another generation. Without a generation, the store ends for good.
   void follow(const std::shared_ptr<Generation>& generation) {
     const MutexLock lock(mutex_);
-    if (std::exchange(generation_, generation) == generation) return;
+    if (generation_ == generation) return;
+    if (!generation) removed_from_ = generation_;
+    generation_ = generation;
     stop_.request_stop();
     wake();
   }
@@ -68,6 +86,7 @@ class SupervisedStore final : public service::Service {
   void finish(const service::Context& /*context*/) override {
     identities_.forget(name());
     host_.remove_store(name());
+    if (const auto last = removed_from()) report_work_left(*last);
   }
 
  private:
@@ -77,11 +96,28 @@ class SupervisedStore final : public service::Service {
     return generation_;
   }
 
+  std::shared_ptr<Generation> removed_from() {
+    const MutexLock lock(mutex_);
+    return removed_from_;
+  }
+
+  /// No check or metric covers the store from now on. One that was dropped has nothing to report.
+  void report_work_left(const Generation& last) {
+    const auto work = open_work_of(*last.all, name(), host_.pools());
+    if (work ? work->empty() : work.error().disposition != Disposition::retry) return;
+    const auto left = work ? "still has " + work->text() : "cannot be asked for its open work";
+    observe::Log(*last.log, name())
+        .write(Severity::warning, "store_removed_with_work",
+               {{"detail", "this store is no longer served or monitored, but it " + left +
+                               ". List it again until its work is done."}});
+  }
+
   StoreHost& host_;
   IdentityGate& identities_;
   std::uint32_t failures_ = 0;
   Mutex mutex_;
   std::shared_ptr<Generation> generation_ POSTRIDER_GUARDED_BY(mutex_);
+  std::shared_ptr<Generation> removed_from_ POSTRIDER_GUARDED_BY(mutex_);
   std::stop_source stop_ POSTRIDER_GUARDED_BY(mutex_);
 };
 

@@ -1,4 +1,4 @@
-#include "features/identity/open_work.hpp"
+#include "runtime/stores/open_work.hpp"
 
 #include <vector>
 
@@ -9,7 +9,7 @@
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
 
-namespace postrider::cli {
+namespace postrider::runtime {
 namespace {
 
 /// The rows that the relay would take from one adopted table.
@@ -82,4 +82,4 @@ Result<void> discard_open_work(Tables& tables) {
   return {};
 }
 
-}  // namespace postrider::cli
+}  // namespace postrider::runtime

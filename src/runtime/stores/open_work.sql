@@ -1,4 +1,4 @@
--- The work that a copy has inherited. These statements may read whole tables.
+-- A store's unfinished work. These statements may read whole tables.
 
 -- name: open_work_count
 -- In the order of `OpenWork`. A dead letter does not run by itself, and is not counted.

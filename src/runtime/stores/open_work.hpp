@@ -1,13 +1,13 @@
 #pragma once
 /// \file
-/// The work that a copy of a store has inherited, and that its original does too.
+/// A store's unfinished work, which a copy inherits, and which a removed store leaves behind.
 
 #include <cstdint>
 #include <string>
 
 #include "tables/tables.hpp"
 
-namespace postrider::cli {
+namespace postrider::runtime {
 
 struct OpenWork {
   std::int64_t events = 0;  ///< It includes the unsent rows of adopted tables.
@@ -21,9 +21,9 @@ struct OpenWork {
   [[nodiscard]] std::string text() const;
 };
 
-/// Requires for both: `tables` is a transaction.
+/// Requires for both: `tables` has a session.
 [[nodiscard]] Result<OpenWork> count_open_work(Tables& tables);
 /// Ends all of it, and runs no hook and no undo.
 [[nodiscard]] Result<void> discard_open_work(Tables& tables);
 
-}  // namespace postrider::cli
+}  // namespace postrider::runtime

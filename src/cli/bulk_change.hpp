@@ -1,0 +1,52 @@
+#pragma once
+/// \file
+/// Drives a command that changes many things: find, show, ask, and change them in batches.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cli/console.hpp"
+
+namespace postrider::cli {
+
+/// A request occupies one of the admin server's few threads.
+inline constexpr std::chrono::seconds api_change_timeout{10};
+
+struct BulkOptions {
+  std::string command;
+  bool asks = true;
+  bool dry_run = false;
+  bool json = false;
+  bool stops_early = false;  ///< after `api_change_timeout`
+};
+
+enum class BulkEnd : std::uint8_t { no_match, dry_run, complete, timeout, error };
+
+/// It changes only what it has found, so whatever comes to match later is left alone.
+class BulkChange {
+ public:
+  virtual ~BulkChange() = default;
+
+  /// Returns the number of matches.
+  [[nodiscard]] virtual Result<std::size_t> find() = 0;
+  /// Returns a table of the first matches, or nothing.
+  [[nodiscard]] virtual Result<std::string> preview() { return std::string(); }
+  [[nodiscard]] virtual std::string question() const = 0;
+  /// Changes matches in one transaction, beginning with `first`. Returns how many it has tried.
+  [[nodiscard]] virtual Result<std::size_t> change_from(std::size_t first) = 0;
+  virtual ExitCode report(BulkEnd end) = 0;
+};
+
+[[nodiscard]] ExitCode run_bulk_change(BulkChange& change, const BulkOptions& options,
+                                       Console& console);
+
+/// Returns the exit code unless the answer is yes.
+[[nodiscard]] std::optional<ExitCode> ask_to_go_on(
+    std::string_view command, std::string_view question, Console& console,
+    std::string_view declined = "Nothing was changed.\n");
+
+}  // namespace postrider::cli
