@@ -41,6 +41,9 @@ struct WorkerOptions {
   bool keep_errors = true;
   /// Whether the worker also recovers the jobs of crashed workers and fires the schedules of jobs.
   bool housekeeping = true;
+  /// A lightly loaded worker records plain successes at most this often, which saves transactions.
+  /// A crash repeats the jobs that it has not recorded. 0 to 1 s.
+  milliseconds record_interval{0};
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used. A worker with

@@ -152,6 +152,10 @@ std::vector<Key> worker_keys() {
                  "A waiting job gains one level of priority each time this interval passes. 0s "
                  "turns this off."),
           K::duration, 0, 7 * day, MEMBER(settings->worker.ageing)),
+      key(worker("record_interval",
+                 "How long a lightly loaded worker collects successful jobs, to record them in one "
+                 "transaction."),
+          K::duration, 0, second, MEMBER(settings->worker.record_interval)),
   };
 }
 

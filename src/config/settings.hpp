@@ -166,9 +166,10 @@ struct Settings {
   RelayOptions relay;
   ReadOptions read = {EventSource::automatic};
   std::optional<std::size_t> max_passes;
-  milliseconds redelivery_horizon{0};      ///< no younger receipt may be purged; zero: not stated
-  WorkerOptions worker;                    ///< `queues` are those of `worker_queues`
-  std::vector<std::string> worker_queues;  ///< "mail", or "mail:3" with a weight
+  milliseconds redelivery_horizon{0};  ///< no younger receipt may be purged; zero: not stated
+  /// `queues` are those of `worker_queues`.
+  WorkerOptions worker{.queues = {}, .record_interval = milliseconds(20)};
+  std::vector<std::string> worker_queues;             ///< "mail", or "mail:3" with a weight
   std::vector<std::string> worker_queue_concurrency;  ///< such as "reports=2"
   AmqpSourceOptions worker_source;  ///< its `url` may hold a secret; empty: there is none
   WorkerHttpSettings worker_http;

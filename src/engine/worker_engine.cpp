@@ -182,6 +182,7 @@ void WorkerEngine::await_inputs(milliseconds patience) {
     inputs.emplace_back(core::worker_input::Responsive{responsive});
   }
   add_answers(inputs);
+  inputs.reserve(inputs.size() + reports.size());
   for (auto& report : reports)
     inputs.emplace_back(
         core::worker_input::Ended{report.dispatch_id, std::move(report.end), report.cause});

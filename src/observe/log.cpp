@@ -84,8 +84,12 @@ class Log::Engine {
 
   ~Engine() { end_storms(clock_->steady() + LogLimiter::window); }
 
+  [[nodiscard]] bool is_enabled(Severity severity) const {
+    return logger_.should_log(level_of(severity));
+  }
+
   void write(Severity severity, std::string_view kind, const Fields& fields) {
-    if (!logger_.should_log(level_of(severity))) return;
+    if (!is_enabled(severity)) return;
     end_storms(clock_->steady());
     if (severity < Severity::warning) return put(severity, kind, fields);
     const LogLimiter::Source source(kind, route_field(fields));
@@ -147,6 +151,10 @@ Log::Log(const Log& process, std::string store)
     : engine_(std::make_unique<Engine>(*process.engine_, std::move(store))) {}
 Log::~Log() = default;
 
+bool Log::is_enabled(Severity severity) const {
+  return engine_->is_enabled(severity);
+}
+
 void Log::write(Severity severity, std::string_view kind, const Fields& fields) {
   engine_->write(severity, kind, fields);
 }
@@ -181,7 +189,8 @@ Fields fields_of(const Notice& notice) {
 }
 
 void LogObserver::notice(const Notice& notice) {
-  log_->write(severity_of(notice.kind), to_string(notice.kind), fields_of(notice));
+  const auto severity = severity_of(notice.kind);
+  if (log_->is_enabled(severity)) log_->write(severity, to_string(notice.kind), fields_of(notice));
 }
 
 }  // namespace postrider::observe

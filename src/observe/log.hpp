@@ -61,6 +61,7 @@ class Log {
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
 
+  [[nodiscard]] bool is_enabled(Severity severity) const;
   void write(Severity severity, std::string_view kind, const Fields& fields);
   /// Puts the store's name first, if it has one. The store's URL then moves to the field `url`.
   [[nodiscard]] Fields with_store(Fields fields) const;

@@ -73,6 +73,8 @@ std::vector<std::string> validate(const WorkerOptions& options, bool has_source)
   check_duration(faults, "hard_grace", options.hard_grace, milliseconds(0), hours(1));
   check_duration(faults, "kill_grace", options.kill_grace, milliseconds(0), hours(1));
   check_duration(faults, "ageing", options.ageing, milliseconds(0), hours(24 * 7));
+  check_duration(faults, "record_interval", options.record_interval, milliseconds(0),
+                 milliseconds(1000));
   check_duration(faults, "store_timeout", options.store_timeout, milliseconds(100), minutes(10));
   return faults;
 }

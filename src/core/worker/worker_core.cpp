@@ -99,6 +99,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
   const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
   const bool start = ours && phase_ <= Phase::quiet;
+  actions_.reserve(actions_.size() + taken.batch.tasks.size() + calls_per_step);
   for (auto& task : taken.batch.tasks)
     take_up(std::move(task), taken.asked_at, start);
 }
@@ -108,9 +109,10 @@ void WorkerCore::on(worker_input::Recorded& recorded) {
   POSTRIDER_ASSERT(records_.open && recorded.answers.size() == recording_.size());
   call_succeeded(records_);
   one_by_one_ -= std::min(one_by_one_, recording_.size());
-  const auto ends = std::exchange(recording_, {});
+  auto ends = std::exchange(recording_, {});
+  actions_.reserve(actions_.size() + ends.size() + calls_per_step);
   for (std::size_t i = 0; i < ends.size(); ++i)
-    take_answer(ends[i], recorded.answers[i]);
+    take_answer(std::move(ends[i]), recorded.answers[i]);
   const auto is_locked = [](RecordAnswer answer) { return answer == RecordAnswer::locked; };
   if (!std::ranges::all_of(recorded.answers, is_locked)) take_plan_.wake(now_);
 }

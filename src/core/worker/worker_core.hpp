@@ -146,6 +146,8 @@ class WorkerCore {
   // Where calls overlap: so long after a call the next one of its kind waits for company, as the
   // database pays for each. Where they take turns each gathers during the other.
   static constexpr milliseconds gather_time{1};
+  // A fetch, a record and a heartbeat. Actions are large, so their list should not have to grow.
+  static constexpr std::size_t calls_per_step = 3;
   static constexpr milliseconds least_backoff{100};
   static constexpr milliseconds most_store_backoff{10'000};
   static constexpr milliseconds most_source_backoff{10'000};
@@ -201,6 +203,7 @@ class WorkerCore {
     Notice about;
     bool told = false;  // that it changed nothing
     bool told_of_lock = false;
+    bool may_wait = false;  // for the `record_interval`, because nothing depends on it
   };
 
   // An attempt that a stop signal from outside has ended, during its `stop_signal_window`.
@@ -234,12 +237,12 @@ class WorkerCore {
   void give_up(const Error& error);
 
   // --- worker_core_attempts.cpp: attempts and their ends
-  void take_up(Task task, Instant asked_at, bool start, bool by_ticket = false);
-  void hand_over(Attempts::iterator attempt, Task task);
+  void take_up(Task&& task, Instant asked_at, bool start, bool by_ticket = false);
+  void hand_over(Attempts::iterator attempt, Task&& task);
   [[nodiscard]] std::optional<AttemptEnd> end_before_start(const Task& task, Instant deadline,
                                                            bool start) const;
-  void decide(const Job& job, const Notice& about, const AttemptEnd& end);
-  void decide_by_cause(const Attempt& attempt, const AttemptEnd& end, EndCause cause);
+  void decide(const Job& job, Notice about, const AttemptEnd& end);
+  void decide_by_cause(Attempt&& attempt, const AttemptEnd& end, EndCause cause);
   void give_back_for_handler(const Attempt& attempt, const AttemptEnd& end, milliseconds delay);
   void decide_signalled();
   void decide_running(Attempts::iterator attempt, const AttemptEnd& end);
@@ -256,9 +259,9 @@ class WorkerCore {
   void enforce_times();
   void enforce(Attempts::iterator attempt);
   void set_timer(Attempts::iterator attempt);
-  void take_answer(const End& end, RecordAnswer answer);
+  void take_answer(End&& end, RecordAnswer answer);
   void on_result_locked(End end);
-  void on_accepted(const End& end);
+  void on_accepted(End&& end);
   [[nodiscard]] NoticeKind count_pending(EndKind kind);
   void tell_stale(const Notice& about);
   [[nodiscard]] std::vector<DispatchId> current_attempts() const;
@@ -347,6 +350,7 @@ class WorkerCore {
   [[nodiscard]] bool records_first() const;
   [[nodiscard]] bool may_call(const Calls& calls) const;
   [[nodiscard]] Instant call_at(const Calls& calls) const;
+  [[nodiscard]] Instant record_at() const;
   [[nodiscard]] bool is_busy(const Calls& calls) const;
   [[nodiscard]] bool store_fails() const noexcept;
   [[nodiscard]] Instant isolated_at() const;
@@ -381,6 +385,7 @@ class WorkerCore {
   TakePlan take_plan_;
   Calls takes_;
   Calls records_;
+  Instant collects_until_{};    // the end of the `record_interval`
   bool holds_slots_ = false;    // of the last take that brought jobs
   bool more_is_due_ = false;    // as the last take has said
   bool take_next_ = false;      // without overlap: taking's turn, when there is a record as well

@@ -21,7 +21,7 @@ constexpr int snoozes_per_warning = 20;
 
 }  // namespace
 
-void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket) {
+void WorkerCore::take_up(Task&& task, Instant asked_at, bool start, bool by_ticket) {
   const auto dispatch = task.dispatch_id;
   strays_.on_received(dispatch);
   if (attempts_.contains(dispatch)) return;
@@ -34,7 +34,8 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket
   }
   if (member_ != nullptr && !member_->admits(task.job.queue))
     return decide_not_started(task.job, notice_about(task));
-  Attempt attempt;
+  const auto added = attempts_.try_emplace(attempts_.end(), dispatch);
+  auto& attempt = added->second;
   attempt.job = with_jitter(task);
   attempt.about = notice_about(task);
   attempt.started_at = now_;
@@ -52,13 +53,12 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket
     attempt.hold_at = now_ + std::min(options_.heartbeat, task.until_timeout / 2);
     attempt.deadline = Instant::max();
   }
-  const auto added = attempts_.emplace(dispatch, std::move(attempt)).first;
-  if (!added->second.waits) return hand_over(added, std::move(task));
+  if (!attempt.waits) return hand_over(added, std::move(task));
   set_timer(added);
   suspects_.admit(std::move(task), asked_at);
 }
 
-void WorkerCore::hand_over(Attempts::iterator attempt, Task task) {
+void WorkerCore::hand_over(Attempts::iterator attempt, Task&& task) {
   reports_starts_ ? enter_line(attempt) : set_timer(attempt);
   handler_.on_started(now_);
   actions_.emplace_back(worker_action::Start{std::move(task)});
@@ -81,11 +81,11 @@ void WorkerCore::on(worker_input::Ended& ended) {
   const auto found = attempts_.find(ended.dispatch_id);
   if (found == attempts_.end()) return;
   if (std::holds_alternative<WorkerDeath>(ended.end)) suspect_all();
-  auto attempt = std::move(found->second);
+  const auto removed = attempts_.extract(found);
+  auto& attempt = removed.mapped();
   if (attempt.stuck) watch_.on_stuck_ended();
   suspects_.on_ended(ended.dispatch_id);
   if (attempt.timer) timers_.erase({*attempt.timer, ended.dispatch_id});
-  attempts_.erase(found);
   running_bytes_ -= attempt.bytes;
   take_plan_.on_closed(attempt.job.queue);
   if (member_ != nullptr) member_->on_closed(attempt.job.queue, attempt.bytes, attempt.stuck);
@@ -106,7 +106,7 @@ void WorkerCore::on(worker_input::Ended& ended) {
     decide_unfinished(attempt, TimedOut{});
     if (reported) on_late_end(attempt);
   } else if (reported || !attempt.lost) {
-    decide_by_cause(attempt, end, ended.cause);
+    decide_by_cause(std::move(attempt), end, ended.cause);
   } else {
     tickets_.release(ended.dispatch_id);
   }
@@ -125,7 +125,7 @@ bool WorkerCore::is_slow(const Attempt& attempt) const {
   return now_ - attempt.started_at > AdaptiveConcurrency::quick_job;
 }
 
-void WorkerCore::decide_by_cause(const Attempt& attempt, const AttemptEnd& end, EndCause cause) {
+void WorkerCore::decide_by_cause(Attempt&& attempt, const AttemptEnd& end, EndCause cause) {
   const auto& id = attempt.job.delivery_id;
   switch (cause) {
     case EndCause::handler_unavailable:
@@ -145,7 +145,11 @@ void WorkerCore::decide_by_cause(const Attempt& attempt, const AttemptEnd& end, 
       }
   }
   if (!std::holds_alternative<JobOutcome>(end)) return decide_unfinished(attempt, end);
-  decide(attempt.job, attempt.about, end);
+  decide(attempt.job, std::move(attempt.about), end);
+  const auto& update = ends_.back().update;
+  ends_.back().may_wait = update.status == DeliveryStatus::completed && update.events.empty() &&
+                          update.result_json.empty() && !attempt.job.serial && !attempt.by_ticket &&
+                          suspicion_of(attempt.job) == JobSuspicion::none;
 }
 
 // No attempt is used, but the job shows what went wrong.
@@ -200,11 +204,10 @@ bool WorkerCore::died_by_us(const Attempt& attempt, const WorkerDeath& death) {
                                 death.exit_code == shell_signal_base + terminate_signal);
 }
 
-void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& end) {
-  End decided;
+void WorkerCore::decide(const Job& job, Notice about, const AttemptEnd& end) {
+  auto& decided = ends_.emplace_back();
   decided.update = judge_job(job, *about.dispatch_id, end, info_.id);
   if (!options_.keep_errors) decided.update.error = {};
-  decided.about = about;
   const auto* outcome = std::get_if<JobOutcome>(&end);
   if (outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze) {
     decided.kind = EndKind::snoozed;
@@ -221,7 +224,7 @@ void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& e
   } else if (std::holds_alternative<Interrupted>(end)) {
     decided.kind = is_stopping() ? EndKind::released_by_stop : EndKind::released;
   }
-  ends_.push_back(std::move(decided));
+  decided.about = std::move(about);
 }
 
 void WorkerCore::decide_running(Attempts::iterator attempt, const AttemptEnd& end) {
@@ -305,21 +308,21 @@ void WorkerCore::set_timer(Attempts::iterator attempt) {
   }
   if (timer == timed.timer) return;
   if (timed.timer) timers_.erase({*timed.timer, attempt->first});
-  if (timer) timers_.emplace(*timer, attempt->first);
+  if (timer) timers_.emplace_hint(timers_.end(), *timer, attempt->first);
   timed.timer = timer;
 }
 
 // ---- what the store says to an end
 
-void WorkerCore::take_answer(const End& end, RecordAnswer answer) {
+void WorkerCore::take_answer(End&& end, RecordAnswer answer) {
   if (answer != RecordAnswer::cancel_requested) tickets_.release(end.update.dispatch_id);
   if (answer != RecordAnswer::locked) locked_ends_.forget(end.update.dispatch_id);
   switch (answer) {
     case RecordAnswer::locked:
-      return on_result_locked(end);
+      return on_result_locked(std::move(end));
     case RecordAnswer::recorded:
     case RecordAnswer::repeated:
-      return on_accepted(end);
+      return on_accepted(std::move(end));
     case RecordAnswer::conflict: {
       ++report_.stale;
       auto notice = end.about;
@@ -361,9 +364,9 @@ void WorkerCore::on_result_locked(End end) {
   locked_ends_.on_locked(dispatch, std::move(end), bytes, now_);
 }
 
-void WorkerCore::on_accepted(const End& end) {
+void WorkerCore::on_accepted(End&& end) {
   if (end.kind == EndKind::not_started && end.update.status == DeliveryStatus::pending) return;
-  auto notice = notice_of_end(end.about, end.update);
+  auto notice = notice_of_end(std::move(end.about), end.update);
   switch (end.update.status) {
     case DeliveryStatus::completed:
       ++report_.completed;

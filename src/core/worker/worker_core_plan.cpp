@@ -172,8 +172,18 @@ bool WorkerCore::is_busy(const Calls& calls) const {
   return calls_overlap_ ? calls.open : takes_.open || records_.open;
 }
 
+// The first result after a quiet time does not wait, and waiting results never hold up a fetch.
+Instant WorkerCore::record_at() const {
+  const bool collects = now_ < collects_until_ && !is_stopping() && !more_is_due_ &&
+                        !holds_slots_ &&
+                        ends_.size() < std::min(concurrency_.limit(), brake_.limit()) &&
+                        std::ranges::all_of(ends_, &End::may_wait);
+  return collects ? std::max(call_at(records_), collects_until_) : call_at(records_);
+}
+
 void WorkerCore::ask_record() {
-  if (ends_.empty() || !may_call(records_)) return;
+  if (ends_.empty() || is_busy(records_) || now_ < record_at()) return;
+  collects_until_ = now_ + options_.record_interval;
   records_.open = true;
   take_next_ = true;
   if (member_ != nullptr && !calls_overlap_) member_->on_other_call(now_);
@@ -329,7 +339,7 @@ std::optional<Instant> WorkerCore::wake_at() const {
 
 std::optional<Instant> WorkerCore::store_wake_at() const {
   std::optional<Instant> wake;
-  if (!ends_.empty() && !is_busy(records_)) wake = call_at(records_);
+  if (!ends_.empty() && !is_busy(records_)) wake = record_at();
   if (is_busy(takes_) || !may_take() || free_slots() == 0) return wake;
   const auto look_at = std::max(call_at(takes_), take_plan_.next_at());
   return look_at < takes_until() ? std::min(look_at, wake.value_or(look_at)) : wake;

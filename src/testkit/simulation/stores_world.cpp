@@ -90,6 +90,7 @@ class StoresWorld {
     options.concurrency = run_.choices.one_of({1U, 3U, 10U});
     options.queues = {{"default"}, {limited_queue, 1, run_.choices.one_of({1U, 2U})}};
     options.heartbeat = 60s;
+    options.record_interval = 20ms;
     options.dead_after = 600s;
     return options;
   }

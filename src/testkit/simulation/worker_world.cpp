@@ -51,6 +51,7 @@ void WorkerWorld::draw_options() {
   keepers_loop_ = !choices_.chance(30);
   options_.queues = {{"work"}};
   options_.heartbeat = options_.poll = options_.kill_grace = options_.hard_grace = 500ms;
+  options_.record_interval = 20ms;
   options_.dead_after = 3s;
   options_.grace = 1s;
   abilities_.slots = choices_.one_of({1U, 2U, 4U});

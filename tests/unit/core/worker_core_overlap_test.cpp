@@ -62,6 +62,40 @@ TEST(WorkerCoreOverlap, Each_call_waits_a_moment_for_company_while_something_run
   EXPECT_EQ(script.take<Take>().request.limit, 4U);
 }
 
+WorkerOptions collecting_for_20_ms() {
+  auto options = four_slots();
+  options.record_interval = milliseconds(20);
+  return options;
+}
+
+TEST(WorkerCoreOverlap, Successes_within_the_record_interval_share_a_transaction) {
+  WorkerScript script(collecting_for_20_ms(), true, true);
+  script.run({1, 2, 3});
+  script.end(1);
+  EXPECT_EQ(script.record().size(), 1U) << "the first one waits for nobody";
+  script.end(2);
+  script.advance(milliseconds(19));
+  script.end(3);
+  EXPECT_FALSE(script.wants<Record>());
+  EXPECT_EQ(script.core_.wake_at(), script.clock_.steady() + milliseconds(1));
+  script.advance(milliseconds(1));
+  EXPECT_EQ(script.record().size(), 2U);
+}
+
+TEST(WorkerCoreOverlap, A_value_a_failure_and_a_stop_do_not_wait_for_the_record_interval) {
+  for (const auto& last :
+       {JobOutcome::done_with("1"), JobOutcome::fail("no", ""), JobOutcome::done()}) {
+    WorkerScript script(collecting_for_20_ms(), true, true);
+    script.run({1, 2, 3});
+    script.end(1);
+    (void)script.record();
+    script.end(2);
+    script.end(3, last);
+    if (last == JobOutcome::done()) script.give(worker_input::Stop{});
+    EXPECT_EQ(script.record().size(), 2U);
+  }
+}
+
 TEST(WorkerCoreOverlap, A_recorded_end_hurries_no_take_that_failed) {
   WorkerScript script(four_slots(), true, true);
   script.run({1, 2});
