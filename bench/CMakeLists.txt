@@ -85,7 +85,10 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
       test_kafka test_nats test_postgres test_rabbitmq test_redis
       postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
       postrider_dep_libpq postrider_dep_rabbitmq)
-  add_dependencies(bench bench-publishers)
+  postrider_bench(bench-consumer
+    SOURCES consumer_main.cpp
+    DEPENDS app base postrider_dep_hiredis postrider_dep_libpq)
+  add_dependencies(bench bench-consumer bench-publishers)
 endif()
 
 if(POSTRIDER_HAS_MARIADB)

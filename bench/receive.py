@@ -15,6 +15,7 @@ import sys
 import tempfile
 import threading
 import time
+import uuid
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -80,6 +81,7 @@ CONSUMERS: dict[str, Callable[[str, str], None]] = {
 class Bench:
     def __init__(self, options: argparse.Namespace, broker: str) -> None:
         self.options, self.broker = options, broker
+        self.cpp = Path(options.program).resolve().parents[1] / "bench/bench-consumer"
         self.client: Any = redis.Redis.from_url(broker)
         self.connection: Any = psycopg.connect(options.store)
         self.connection.autocommit = True
@@ -96,7 +98,8 @@ class Bench:
         with self.client.pipeline(transaction=False) as pipeline:
             for number in range(self.options.messages):
                 pipeline.xadd("orders", {
-                    "postrider-id": number, "postrider-type": "order.paid", "postrider-aggregate-type": "order",
+                    "postrider-id": str(uuid.UUID(int=number + 1)), "postrider-type": "order.paid",
+                    "postrider-aggregate-type": "order",
                     "postrider-aggregate-id": number % AGGREGATES, "payload": json.dumps({"text": "x" * 288})})
             pipeline.execute()
 
@@ -118,6 +121,8 @@ class Bench:
         self.fill_stream()
         environment = os.environ | {"POSTRIDER": self.options.program, "POSTRIDER_LOG_LEVEL": "error"}
         command = [sys.executable, "-B", __file__, "--store", self.options.store, "--consume", consumer, self.broker]
+        if consumer.startswith("cpp_"):
+            command = [str(self.cpp), consumer.removeprefix("cpp_"), self.options.store, self.broker]
         with subprocess.Popen(command, env=environment) as process:
             try:
                 self.await_effects(process)
@@ -136,9 +141,11 @@ class Bench:
 
     def measure(self) -> dict[str, list[tuple[float, float]]]:
         rounds = [{consumer: self.rate(consumer) for consumer in CONSUMERS} for _ in range(self.options.pairs)]
+        in_cpp = [(self.rate("cpp_by_hand"), self.rate("cpp_app")) for _ in rounds if self.cpp.exists()]
         self.store_line()
         return {"receive": [(each["by_hand"], each["postrider"]) for each in rounds],
                 "receive_shared": [(each["by_hand"], each["shared"]) for each in rounds],
+                **({"receive_cpp": in_cpp} if in_cpp else {}),
                 "receive_beside_line": [(each["postrider"], self.rate("postrider")) for each in rounds]}
 
 
