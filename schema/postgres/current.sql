@@ -15,6 +15,28 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_check_change(d record) RETURNS boolean
+    LANGUAGE plpgsql IMMUTABLE
+    AS $$
+BEGIN
+  IF d.status = (CASE
+      WHEN d.finished_at IS NULL AND d.delivery_timeout_at IS NOT NULL THEN 'dispatched'
+      WHEN d.finished_at IS NOT NULL AND d.delivery_timeout_at IS NULL THEN 'completed'
+    END)
+    AND d.dispatch_id IS NOT NULL AND d.dispatched_at IS NOT NULL AND d.job IS NOT NULL
+    AND d.serial_limit IS NULL AND d.serial_slot IS NULL AND d.current AND d.route <> ''
+    AND least(d.attempts, d.deaths, d.snoozes, d.interruptions) >= 0 THEN
+    RETURN d.attempts > 1;
+  END IF;
+  RETURN NOT "public".outbox_check_delivery_state(
+      d.status, d.route, d.current, d.finished_at, d.delivery_timeout_at, d.dispatch_id,
+      d.dispatched_at, d.serial_limit, d.serial_slot,
+      least(d.attempts, d.deaths, d.snoozes, d.interruptions))
+    OR d.attempts > 1
+    OR (d.worker IS NOT NULL AND d.job IS NULL);
+END
+$$;
+
 CREATE FUNCTION public.outbox_check_delivery() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
@@ -69,6 +91,7 @@ BEGIN
     RAISE EXCEPTION 'this delivery breaks the rule %', broken_rule
     USING ERRCODE = 'check_violation', CONSTRAINT = broken_rule, TABLE = TG_TABLE_NAME;
   END IF;
+  NEW.referenced_seq := NEW.event_seq;
   RETURN NEW;
 END
 $$;
@@ -238,8 +261,10 @@ BEGIN
     FROM (SELECT id, row_number() OVER () / 10000 AS part FROM deleted) AS d
     GROUP BY d.part
   LOOP
-    DELETE FROM "public".outbox_job_failures WHERE delivery_id = ANY (ids);
-    DELETE FROM "public".outbox_job_results WHERE delivery_id = ANY (ids);
+    DELETE FROM "public".outbox_job_failures
+    WHERE delivery_id = ANY (ids) AND EXISTS (SELECT FROM "public".outbox_job_failures);
+    DELETE FROM "public".outbox_job_results
+    WHERE delivery_id = ANY (ids) AND EXISTS (SELECT FROM "public".outbox_job_results);
   END LOOP;
   RETURN NULL;
 END
@@ -555,6 +580,42 @@ BEGIN
       END IF;
     END;
   END LOOP;
+END
+$$;
+
+CREATE FUNCTION public.outbox_keep_events() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    SET jit TO 'off'
+    AS $$
+BEGIN
+  IF TG_OP = 'UPDATE' THEN
+    UPDATE "public".outbox_deliveries SET referenced_seq = event_seq WHERE id = NEW.id;
+  ELSIF EXISTS (
+    SELECT
+    FROM deleted AS e, LATERAL (
+      SELECT FROM "public".outbox_deliveries AS d WHERE d.event_seq = e.seq LIMIT 1) AS d)
+  THEN
+    RAISE EXCEPTION 'deleting this event violates the foreign key of its job or delivery: delete '
+      'events with postrider purge'
+    USING ERRCODE = 'foreign_key_violation', TABLE = 'outbox_deliveries',
+      CONSTRAINT = 'outbox_deliveries_event_seq_fkey';
+  END IF;
+  RETURN NULL;
+END
+$$;
+
+CREATE FUNCTION public.outbox_keep_final() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  IF NEW.status <> OLD.status AND OLD.status <> ALL ('{pending,dispatched,held}')
+    AND NOT (OLD.current AND OLD.status = 'failed' AND NEW.status = 'discarded') THEN
+    RAISE EXCEPTION 'a final delivery does not change: use postrider dead retry or discard'
+    USING ERRCODE = 'PR002', TABLE = TG_TABLE_NAME;
+  END IF;
+  RETURN NULL;
 END
 $$;
 
@@ -937,6 +998,7 @@ DECLARE
   delays text := '[1000,5000,30000,120000,600000]';
   new_seq bigint;
   new_event uuid := coalesce(given_id, "public".outbox_uuidv7());
+  new_slot smallint := ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer;
   job_id uuid;
   setting text;
 BEGIN
@@ -979,12 +1041,28 @@ BEGIN
     END IF;
   END IF;
 
+  -- Each value of the job is a constant or was checked above. The event skips its checks too if it
+  -- brings its xid, so it does that only if its payload and its headers are the usual ones.
+  setting := pg_catalog.set_config('postrider.copying_job', 'on', true);
   -- The event is stored as routed, because no relay has to route it.
-  INSERT INTO "public".outbox_events AS e (id, type, payload, headers, routed_at)
-  VALUES (new_event, given_type, $3, $9::text, pg_catalog.clock_timestamp())
-  ON CONFLICT (id) DO NOTHING
-  RETURNING e.seq INTO new_seq;
+  IF pg_catalog.ascii($3) = 123 AND ($9 IS NULL OR pg_catalog.jsonb_typeof($9) = 'object')
+    AND pg_catalog.current_setting('synchronous_commit') <> 'off' THEN
+    INSERT INTO "public".outbox_events AS e (
+      id, type, payload, headers, routed_at, slot, xid, seq)
+    VALUES (
+      new_event, given_type, $3, $9::text, pg_catalog.clock_timestamp(), new_slot,
+      pg_catalog.pg_current_xact_id(),
+      pg_catalog.nextval('"public".outbox_events_seq'::regclass))
+    ON CONFLICT (id) DO NOTHING
+    RETURNING e.seq INTO new_seq;
+  ELSE
+    INSERT INTO "public".outbox_events AS e (id, type, payload, headers, routed_at)
+    VALUES (new_event, given_type, $3, $9::text, pg_catalog.clock_timestamp())
+    ON CONFLICT (id) DO NOTHING
+    RETURNING e.seq INTO new_seq;
+  END IF;
   IF NOT FOUND THEN
+    setting := pg_catalog.set_config('postrider.copying_job', '', true);
     RETURN (
       SELECT d.id
       FROM "public".outbox_events AS e
@@ -994,15 +1072,12 @@ BEGIN
       LIMIT 1);
   END IF;
 
-  -- Each value is a constant or was checked above.
-  setting := pg_catalog.set_config('postrider.copying_job', 'on', true);
   INSERT INTO "public".outbox_deliveries AS d (
     id, event_seq, event_id, slot, route, status, retry_delays, timeout_ms, on_failed, available_at,
     kind, job, queue, transport, priority, serial_key, serial_limit, unique_key, on_worker_death,
     max_deaths, timeout_limit_ms)
   VALUES (
-    "public".outbox_uuidv7(), new_seq, new_event,
-    ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer, '@enqueue', 'pending', delays,
+    "public".outbox_uuidv7(), new_seq, new_event, new_slot, '@enqueue', 'pending', delays,
     600000, 'skip', coalesce($4, pg_catalog.clock_timestamp()), 'job', given_type, $1, 'database',
     coalesce($7, 0), nullif($6, ''), CASE WHEN $6 <> '' THEN 1 END, given_key, 'retry', 2, 86400000)
   RETURNING d.id INTO job_id;
@@ -1232,7 +1307,8 @@ CREATE TRIGGER outbox_events_clear_owed AFTER TRUNCATE ON public.outbox_events F
 CREATE TRIGGER outbox_events_clear_ranges AFTER TRUNCATE ON public.outbox_events FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_cut_ranges();
 CREATE TRIGGER outbox_events_cut_ranges AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_cut_ranges();
 CREATE TRIGGER outbox_events_keep_owed AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_keep_owed();
-CREATE CONSTRAINT TRIGGER outbox_events_wake_relay AFTER INSERT ON public.outbox_events DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (public.outbox_must_wake_relay(new.routed_at)) EXECUTE FUNCTION public.outbox_wake_relay();
+CREATE TRIGGER outbox_events_keep_used AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_keep_events();
+CREATE CONSTRAINT TRIGGER outbox_events_wake_relay AFTER INSERT ON public.outbox_events DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((new.routed_at IS NULL) AND public.outbox_must_wake_relay(new.routed_at))) EXECUTE FUNCTION public.outbox_wake_relay();
 
 ALTER TABLE public.outbox_events ENABLE ALWAYS TRIGGER outbox_events_wake_relay;
 
@@ -1305,7 +1381,8 @@ CREATE TABLE public.outbox_deliveries (
     result text,
     hooks text,
     fairness_key text,
-    expires_at timestamp with time zone
+    expires_at timestamp with time zone,
+    referenced_seq bigint
 )
 WITH (fillfactor='80', autovacuum_vacuum_scale_factor='0.02');
 ALTER TABLE ONLY public.outbox_deliveries
@@ -1317,10 +1394,10 @@ CREATE INDEX outbox_deliveries_due_idx ON public.outbox_deliveries USING btree (
 CREATE INDEX outbox_deliveries_failed_idx ON public.outbox_deliveries USING btree (event_seq) WHERE (current AND (status = 'failed'::text));
 CREATE INDEX outbox_deliveries_held_idx ON public.outbox_deliveries USING btree (event_seq) WHERE (status = 'held'::text);
 CREATE INDEX outbox_deliveries_line_idx ON public.outbox_deliveries USING btree (route, COALESCE(ordering_key, ''::text) COLLATE "C", ((event_seq + 0))) WHERE COALESCE(((kind = 'publish'::text) AND current AND ((status = ANY (ARRAY['pending'::text, 'dispatched'::text])) OR ((status = 'failed'::text) AND (on_failed = 'halt'::text)))), false);
-CREATE INDEX outbox_deliveries_open_idx ON public.outbox_deliveries USING btree (event_seq, slot, route) WHERE (current AND (status = ANY (ARRAY['pending'::text, 'dispatched'::text])) AND (kind = 'publish'::text));
+CREATE INDEX outbox_deliveries_reference_idx ON public.outbox_deliveries USING btree (referenced_seq) WHERE (referenced_seq IS NOT NULL);
+CREATE INDEX outbox_deliveries_running_idx ON public.outbox_deliveries USING btree (worker, delivery_timeout_at) WHERE ((delivery_timeout_at IS NOT NULL) OR (status = 'dispatched'::text));
 CREATE INDEX outbox_deliveries_taken_heads_idx ON public.outbox_deliveries USING btree (ordering_key, route, event_seq) WHERE (current AND (ordering_key IS NOT NULL) AND ((status = 'dispatched'::text) OR ((status = 'failed'::text) AND (on_failed = 'halt'::text))));
 CREATE INDEX outbox_deliveries_time_idx ON public.outbox_deliveries USING btree (route, COALESCE(delivery_timeout_at, available_at), event_seq) WHERE COALESCE(((kind = 'publish'::text) AND (status = ANY (ARRAY['pending'::text, 'dispatched'::text]))), false);
-CREATE INDEX outbox_deliveries_timeout_idx ON public.outbox_deliveries USING btree (delivery_timeout_at) WHERE (status = 'dispatched'::text);
 CREATE INDEX outbox_deliveries_waiting_heads_idx ON public.outbox_deliveries USING btree (ordering_key, route, available_at) WHERE (current AND (status = 'pending'::text) AND (ordering_key IS NOT NULL));
 CREATE UNIQUE INDEX outbox_jobs_event_key ON public.outbox_deliveries USING btree (event_seq, job, queue, generation) WHERE ((kind = 'job'::text) AND (route <> '@enqueue'::text));
 CREATE INDEX outbox_jobs_expiry_idx ON public.outbox_deliveries USING btree (expires_at) WHERE ((expires_at IS NOT NULL) AND (status = 'pending'::text));
@@ -1330,11 +1407,11 @@ CREATE INDEX outbox_jobs_serial_idx ON public.outbox_deliveries USING btree (que
 CREATE UNIQUE INDEX outbox_jobs_serial_slot_key ON public.outbox_deliveries USING btree (queue, serial_key, serial_slot) WHERE (serial_slot IS NOT NULL);
 CREATE INDEX outbox_jobs_take_idx ON public.outbox_deliveries USING btree (queue, priority, available_at, id) WHERE ((status = 'pending'::text) AND (transport = 'database'::text));
 CREATE UNIQUE INDEX outbox_jobs_unique_key ON public.outbox_deliveries USING btree (job, unique_key) WHERE ((unique_key IS NOT NULL) AND (status = ANY (ARRAY['pending'::text, 'dispatched'::text])));
-CREATE INDEX outbox_jobs_worker_idx ON public.outbox_deliveries USING btree (worker) WHERE ((worker IS NOT NULL) AND (delivery_timeout_at IS NOT NULL));
 CREATE TRIGGER outbox_deliveries_check_changed AFTER UPDATE OF slot, ordering_key, retry_delays, timeout_ms, on_failed, generation, kind, job, queue, transport, priority, serial_key, serial_limit, unique_key, on_worker_death, max_deaths, timeout_limit_ms, cancel_requested_at, percent, checkpoint, hooks ON public.outbox_deliveries FOR EACH ROW EXECUTE FUNCTION public.outbox_check_delivery();
 CREATE TRIGGER outbox_deliveries_check_new BEFORE INSERT ON public.outbox_deliveries FOR EACH ROW WHEN ((current_setting('postrider.copying_job'::text, true) IS DISTINCT FROM 'on'::text)) EXECUTE FUNCTION public.outbox_check_delivery();
-CREATE TRIGGER outbox_deliveries_final_stays_final AFTER UPDATE OF status ON public.outbox_deliveries FOR EACH ROW WHEN (((old.status = ANY (ARRAY['completed'::text, 'failed'::text, 'discarded'::text, 'cancelled'::text])) AND (new.status <> old.status) AND (NOT (old.current AND (old.status = 'failed'::text) AND (new.status = 'discarded'::text))))) EXECUTE FUNCTION public.outbox_refuse_change('a final delivery does not change: use postrider dead retry or discard');
-CREATE TRIGGER outbox_deliveries_stay_valid AFTER UPDATE ON public.outbox_deliveries FOR EACH ROW WHEN (((NOT public.outbox_check_delivery_state(new.status, new.route, new.current, new.finished_at, new.delivery_timeout_at, new.dispatch_id, new.dispatched_at, new.serial_limit, new.serial_slot, LEAST(new.attempts, new.deaths, new.snoozes, new.interruptions))) OR (new.attempts > 1) OR ((new.worker IS NOT NULL) AND (new.job IS NULL)))) EXECUTE FUNCTION public.outbox_check_delivery();
+CREATE TRIGGER outbox_deliveries_final_stays_final AFTER UPDATE OF status ON public.outbox_deliveries FOR EACH ROW WHEN ((old.finished_at IS NOT NULL)) EXECUTE FUNCTION public.outbox_keep_final();
+CREATE TRIGGER outbox_deliveries_follow_event AFTER UPDATE OF event_seq ON public.outbox_deliveries FOR EACH ROW EXECUTE FUNCTION public.outbox_keep_events();
+CREATE TRIGGER outbox_deliveries_stay_valid AFTER UPDATE ON public.outbox_deliveries FOR EACH ROW WHEN (public.outbox_check_change(new.*)) EXECUTE FUNCTION public.outbox_check_delivery();
 CREATE TRIGGER outbox_job_rows_follow_delete AFTER DELETE ON public.outbox_deliveries REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_delete_job_rows();
 CREATE TRIGGER outbox_job_rows_follow_truncate AFTER TRUNCATE ON public.outbox_deliveries FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_delete_job_rows();
 CREATE TRIGGER outbox_job_rows_keep_id AFTER UPDATE OF id ON public.outbox_deliveries FOR EACH ROW WHEN ((new.id <> old.id)) EXECUTE FUNCTION public.outbox_check_job_rows();
@@ -1842,7 +1919,7 @@ ALTER TABLE ONLY public.saga_locks
     ADD CONSTRAINT saga_locks_pkey PRIMARY KEY (resource);
 
 ALTER TABLE ONLY public.outbox_deliveries
-    ADD CONSTRAINT outbox_deliveries_event_seq_fkey FOREIGN KEY (event_seq) REFERENCES public.outbox_events(seq);
+    ADD CONSTRAINT outbox_deliveries_event_seq_fkey FOREIGN KEY (referenced_seq) REFERENCES public.outbox_events(seq) ON DELETE RESTRICT NOT VALID;
 
 ALTER TABLE ONLY public.outbox_job_errors
     ADD CONSTRAINT outbox_job_errors_failure_fkey FOREIGN KEY (delivery_id, dispatch_id) REFERENCES public.outbox_job_failures(delivery_id, dispatch_id) ON DELETE CASCADE;

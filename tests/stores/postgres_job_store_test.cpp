@@ -514,10 +514,10 @@ void expect_rows_are_found_by_id(PostgresSession& session) {
   for (const auto* name : {"jobs_record", "jobs_touch", "jobs_attempt", "jobs_start", "jobs_get"}) {
     const auto plan = plan_of(session, name);
     EXPECT_THAT(plan, HasSubstr("outbox_deliveries_pkey")) << name << "\n" << plan;
-    EXPECT_THAT(plan, Not(HasSubstr("outbox_deliveries_timeout_idx"))) << name << "\n" << plan;
+    EXPECT_THAT(plan, Not(HasSubstr("outbox_deliveries_running_idx"))) << name << "\n" << plan;
   }
-  EXPECT_THAT(plan_of(session, "jobs_running"), HasSubstr("outbox_jobs_worker_idx"));
-  EXPECT_THAT(plan_of(session, "jobs_lost"), HasSubstr("outbox_jobs_worker_idx"));
+  EXPECT_THAT(plan_of(session, "jobs_running"), HasSubstr("outbox_deliveries_running_idx"));
+  EXPECT_THAT(plan_of(session, "jobs_lost"), HasSubstr("outbox_deliveries_running_idx"));
 }
 
 /// Jobs by SQL: `count` rows with this status, due time and priority.

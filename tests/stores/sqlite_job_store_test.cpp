@@ -162,8 +162,8 @@ TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
   const SqliteDatabase database;
   RawConnection raw(database.path());
   const std::multimap<std::string_view, std::string> expected = {
-      {"fetch_survey", "outbox_jobs_take (queue=? AND priority>?)"},
-      {"fetch_survey", "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
+      {"fetch_peek", "outbox_jobs_take (queue=? AND priority>?)"},
+      {"fetch_peek", "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
       {"fetch_lock_range",
        "outbox_jobs_take (queue=? AND priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
       {"fetch_serial_line", "outbox_jobs_serial (queue=? AND serial_key=?)"},
@@ -191,7 +191,7 @@ TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
     EXPECT_THAT(plan, HasSubstr(part)) << statement;
     EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << statement;
   }
-  EXPECT_THAT(plan_of(raw, sql_of("fetch_survey", true)),
+  EXPECT_THAT(plan_of(raw, sql_of("fetch_peek", true)),
               HasSubstr("outbox_jobs_hand_out (route=? AND available_at>?)"));
   EXPECT_THAT(plan_of(raw, sql_of("fetch_lock_range", true)),
               HasSubstr("outbox_jobs_hand_out (route=? AND (available_at,id)>(?,?)"));

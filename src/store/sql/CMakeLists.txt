@@ -28,7 +28,7 @@ postrider_library(store_sql
     jobs/job_taking.hpp jobs/job_taking.cpp
     jobs/job_writer.hpp jobs/job_writer.cpp
     jobs/lane_queries.hpp jobs/lane_queries.cpp
-    jobs/lane_survey.hpp jobs/lane_survey.cpp
+    jobs/queue_peek.hpp jobs/queue_peek.cpp
     jobs/schedule_store.cpp
     jobs/serial_slots.hpp jobs/serial_slots.cpp
     migrator.hpp migrator.cpp

@@ -95,6 +95,43 @@ class OnPostgres(servers.Postgres):
         with self.assertRaises(errors.LockNotAvailable):
             self.sql("SELECT FROM outbox_deliveries FOR UPDATE NOWAIT")
 
+    def test_no_job_loses_its_event_whichever_schema_it_was_written_on(self):
+        for step in (("--down-to", "32"), ()):
+            self.cli("migrate", *step)
+            self.enqueue([{}, {}], job="a")
+            self.sql("SELECT postrider_enqueue('q', 'a', '{}')")
+        for seq, in self.sql("SELECT seq FROM outbox_events"):
+            for statement in ("DELETE FROM outbox_events WHERE seq = ?",
+                              "UPDATE outbox_deliveries SET event_seq = 99 WHERE event_seq = ?"):
+                with self.subTest(statement, seq=seq), self.assertRaisesRegex(errors.IntegrityError, "foreign key"):
+                    self.sql(statement, seq)
+        with self.assertRaises(errors.FeatureNotSupported):
+            self.sql("TRUNCATE outbox_events")
+        self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(6,)])
+
+    def test_an_old_snapshot_can_delete_only_events_that_have_no_delivery(self):
+        self.sql("INSERT INTO outbox_events (type) VALUES ('free'), ('used')")
+        cleaner = self.connect(self.OWNER)
+        cleaner.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; DELETE FROM outbox_events WHERE type = 'free'")
+        self.sql("""
+            INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, status, retry_delays, timeout_ms,
+              on_failed, available_at)
+            SELECT id, seq, id, slot, 'r', 'pending', '[]', 1, 'skip', now() FROM outbox_events WHERE type = 'used'""")
+        with self.assertRaises(errors.IntegrityError):
+            cleaner.execute("DELETE FROM outbox_events")
+
+    def test_a_job_writes_six_index_entries_when_it_is_enqueued_and_five_when_it_runs(self):
+        def records(statement, *values):
+            (plan,), = self.sql(f"EXPLAIN (ANALYZE, WAL, FORMAT JSON) {statement}", *values)
+            return plan[0]["Plan"]["WAL Records"] // 1000
+
+        # Two rows are inserted. An update writes two records for a row that leaves its page.
+        self.assertEqual(records("SELECT postrider_enqueue_jobs(?)", json.dumps([{"job": "a"}] * 1000)), 2 + 6)
+        self.assertLess(records("""UPDATE outbox_deliveries SET status = 'dispatched', dispatch_id = id, worker = id,
+                                     dispatched_at = now(), delivery_timeout_at = now()"""), 2 + 3)
+        self.assertLess(records("""UPDATE outbox_deliveries
+                                   SET status = 'completed', finished_at = now(), delivery_timeout_at = NULL"""), 2 + 2)
+
     def test_doctor_reports_a_trigger_that_is_switched_off(self):
         self.sql("ALTER TABLE outbox_deliveries DISABLE TRIGGER outbox_job_rows_follow_delete")
         self.assertIn("outbox_job_rows_follow_delete", self.cli("doctor", code=1))

@@ -125,6 +125,7 @@ FROM (
       ('outbox_events', 'outbox_events_cut_ranges'),
       ('outbox_events', 'outbox_events_clear_ranges'),
       ('outbox_events', 'outbox_events_wake_relay'),
+      ('outbox_events', 'outbox_events_keep_used'),
       ('outbox_deliveries', 'outbox_deliveries_stay_valid'),
       ('outbox_deliveries', 'outbox_deliveries_final_stays_final'),
       ('outbox_deliveries', 'outbox_deliveries_check_new'),
@@ -145,6 +146,9 @@ FROM (
   LEFT JOIN pg_trigger AS t ON t.tgrelid = to_regclass('{schema}{prefix}' || n.owner)
     AND t.tgname = '{prefix}' || n.trigger
 WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
+  -- Before step 034, the foreign key does its work.
+  AND (n.trigger <> 'outbox_events_keep_used'
+    OR to_regproc('{schema}{prefix}outbox_keep_events') IS NOT NULL)
   -- In the insert mode `direct`, seq has a default in place of the trigger.
   AND NOT EXISTS (
     SELECT

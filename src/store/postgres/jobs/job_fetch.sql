@@ -45,15 +45,10 @@ EXISTS (
   WHERE d.queue = a.queue AND d.status = 'pending' AND d.fairness_key IS NOT NULL
   ORDER BY d.fairness_key DESC LIMIT 1)) IS NOT NULL
 
--- piece: task_bytes
+-- piece: event_bytes
 -- octet_length does not read a toasted value.
-coalesce(octet_length(d.checkpoint), 0) + (
-  SELECT coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
-    + coalesce(octet_length(e.headers), 0)
-  FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq)
-
--- piece: fits
-:max_bytes = 0 OR coalesce(sum(p.bytes) OVER earlier, 0) < :max_bytes
+coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
+  + coalesce(octet_length(e.headers), 0)
 
 -- piece: begin_attempt
 -- The caller makes the dispatch ids, so that it knows them if the answer to COMMIT is lost.
@@ -77,7 +72,8 @@ ORDER BY h.serial_key, h.event_seq, h.id OFFSET k.serial_limit - 1 LIMIT 1
 
 -- name: jobs_take_simple_postgres
 -- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
--- If it takes no job, it returns one row without an id. The lanes' index.
+-- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
+-- once, and returns to them by their addresses. The caller sorts the wide rows by `place`.
 -- Only here: no other database updates and reads in one statement.
 WITH RECURSIVE {{lanes}},
 clock AS MATERIALIZED (SELECT {fetch_time} AS now),
@@ -92,7 +88,8 @@ asked AS MATERIALIZED (
   WHERE q.paused_at IS NULL AND n.lanes > 0
   ORDER BY a.place),
 picked AS MATERIALIZED (
-  SELECT p.id, p.now, row_number() OVER earlier AS place, {{fits}} AS fits
+  SELECT p.job_row, e.ctid AS event_row, p.now, row_number() OVER so_far AS place,
+    :max_bytes = 0 OR sum(e.bytes) OVER so_far - coalesce(e.bytes, 0) < :max_bytes IS NOT FALSE AS fits
   FROM (
     SELECT t.*, a.now
     FROM asked AS a, LATERAL (
@@ -107,31 +104,36 @@ picked AS MATERIALIZED (
         ORDER BY l.priority - coalesce(
           floor(date_part('epoch', a.now - h.due_at) * 1000 / :ageing_ms), 0), h.due_at, l.priority
       ) AS l, LATERAL (
-        SELECT d.id, {{task_bytes}} AS bytes
+        SELECT d.ctid AS job_row, d.event_seq, d.event_id,
+          coalesce(octet_length(d.checkpoint), 0) AS bytes
         {{pending_in_lane}} AND d.available_at <= a.now AND d.serial_key IS NULL
           {{from_start_of_lane}} LIMIT a.at_most
         FOR NO KEY UPDATE OF d SKIP LOCKED) AS j
       LIMIT a.at_most) AS t
     WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple) AND {{worker_lives}}
     LIMIT :max_jobs) AS p
-  WINDOW earlier AS (ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+    LEFT JOIN LATERAL (
+      SELECT e.ctid, p.bytes + {{event_bytes}} AS bytes
+      FROM {schema}{prefix}outbox_events AS e
+      WHERE e.seq = p.event_seq AND e.id IS NOT DISTINCT FROM p.event_id
+      OFFSET 0) AS e ON true
+  WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)
   LIMIT 1000),
 taken AS (
   {{begin_attempt}}
   FROM picked AS p
-  WHERE d.id = ANY (ARRAY[p.id]) AND p.fits
-  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place)
+  WHERE d.ctid = p.job_row AND p.fits
+  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place, p.event_row)
 SELECT {{task_columns}},
-  EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, a.*
+  EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, a.*, d.place
 FROM (
   SELECT coalesce(bool_and(a.simple), true) AS simple, min(a.now) AS now, min(a.next_at) AS next_at
   FROM asked AS a) AS a
   LEFT JOIN taken AS d ON true
-  {{join_event}}
-ORDER BY d.place;
+  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.ctid = d.event_row;
 
--- name: jobs_survey_postgres
--- The rows of fetch_survey for all lanes. The lanes' index.
+-- name: jobs_peek_postgres
+-- The rows of fetch_peek for all lanes. The lanes' index.
 -- Only here: it jumps from one priority to the next.
 WITH RECURSIVE {{lanes}}
 SELECT a.*, l.name, l.priority, c.now, :worker IS NULL OR {{worker_lives}},
@@ -155,7 +157,7 @@ FROM (SELECT {fetch_time} AS now OFFSET 0) AS c
   LEFT JOIN {schema}{prefix}outbox_queues AS q ON q.queue = a.queue
 WHERE l.priority <= 100;
 
--- name: jobs_lock_wide_keys
+-- name: jobs_lock_parallel_keys
 -- Precedes jobs_dispatch for the queues $1, in which it meets a serial limit above 1. Fetches would
 -- want the same slots there, so they come one after the other. Version 0.3.0 takes the same lock.
 -- Lock class: that of outbox_lock_aggregate and 1. No table.
@@ -165,24 +167,25 @@ FROM (SELECT DISTINCT a.queue FROM unnest($1::text[]) AS a (queue) ORDER BY a.qu
 
 -- name: jobs_dispatch_postgres
 -- Carries out a FetchPlan, and returns the tasks in order. The lanes' index, then the primary key.
---   wide_keys  what each key with a limit above 1 admits, found once in place of once for each job
---   picked     the jobs that their keys admit and that nobody else has locked, until there are enough
---   buckets    the tokens of their queues, for which fetches wait for each other
---   admitted   those of `picked` that fit the byte limit and the tokens
+--   parallel_keys  what each key with a limit above 1 admits, found once for all of its jobs
+--   picked         the jobs that their keys admit and that nobody else has locked, up to the limit
+--   buckets        the tokens of their queues, for which fetches wait for each other
+--   admitted       those of `picked` that fit the byte limit and the tokens
 -- Only here: no other database updates and reads in one statement.
 WITH clock AS MATERIALIZED (SELECT {fetch_time} AS now),
-wide_keys AS MATERIALIZED (
+parallel_keys AS MATERIALIZED (
   SELECT k.*, z.*, k.serial_limit > (SELECT count(*) {{holders}}) AS has_slot
   FROM unnest(:key_queues, :key_names, :key_limits) AS k (queue, serial_key, serial_limit)
     LEFT JOIN LATERAL (SELECT h.event_seq, h.id {{open_of_key}}) AS z ON true),
 picked AS MATERIALIZED (
-  SELECT p.*, row_number() OVER earlier AS place, {{fits}} AS fits
+  SELECT p.*, row_number() OVER earlier AS place,
+    :max_bytes = 0 OR coalesce(sum(p.bytes) OVER earlier, 0) < :max_bytes AS fits
   FROM (
     SELECT t.*, c.now
     FROM clock AS c, unnest(:names, :shares) AS a (name, at_most), LATERAL (
-      SELECT k.*, x.bytes, l.pick
+      SELECT k.*, x.bytes, l.selection
       FROM unnest(:lane_names, :lane_priorities, :lane_times::timestamptz[], :lane_ids, :ranges)
-        WITH ORDINALITY AS l (name, priority, available_at, id, jobs, pick), LATERAL (
+        WITH ORDINALITY AS l (name, priority, available_at, id, jobs, selection), LATERAL (
         SELECT k.*
         FROM (
           SELECT d.id, d.status, d.transport, d.available_at, d.queue, d.serial_key, d.serial_limit,
@@ -191,12 +194,14 @@ picked AS MATERIALIZED (
         WHERE CASE l.jobs WHEN 0 THEN k.id = l.id ELSE k.id <> ALL (:chosen_ids) END
           AND (k.serial_key IS NULL OR coalesce((
             SELECT w.has_slot AND ((k.event_seq, k.id) > (w.event_seq, w.id)) IS NOT TRUE
-            FROM wide_keys AS w
+            FROM parallel_keys AS w
             WHERE (w.queue, w.serial_key, w.serial_limit) = (k.queue, k.serial_key, k.serial_limit)),
             k.serial_limit > (SELECT count(*) {{holders}})
               AND ((k.event_seq, k.id) > (SELECT h.event_seq, h.id {{open_of_key}})) IS NOT TRUE))
         OFFSET 0) AS k, LATERAL (
-        SELECT {{task_bytes}} AS bytes
+        SELECT coalesce(octet_length(d.checkpoint), 0) + (
+          SELECT {{event_bytes}}
+          FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq) AS bytes
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.id = k.id AND (d.status, d.transport, d.available_at, d.queue)
           IS NOT DISTINCT FROM (k.status, k.transport, k.available_at, k.queue)
@@ -229,20 +234,20 @@ taken AS (
   {{begin_attempt}}, serial_slot = f.slots[p.of_key]
   FROM admitted AS p LEFT JOIN free AS f ON f.queue = p.queue AND f.serial_key = p.serial_key
   WHERE d.id = ANY (ARRAY[p.id]) AND (p.serial_key IS NULL OR f.slots[p.of_key] < p.serial_limit)
-  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place, p.pick),
+  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place, p.selection),
 charged AS (
   UPDATE {schema}{prefix}outbox_queues AS q
   SET tokens = greatest(b.tokens - t.jobs, 0), refilled_at = b.refilled_at
   FROM buckets AS b, (SELECT queue, count(*) AS jobs FROM taken GROUP BY queue) AS t
   WHERE q.queue = b.queue AND t.queue = b.queue)
 SELECT {{task_columns}},
-  EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, d.pick
+  EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, d.selection
 FROM taken AS d {{join_event}}
 ORDER BY d.place;
 
 -- name: jobs_taken
 -- Which of the dispatches $3 the worker $2 has, as tasks, after a fetch whose commit is in doubt.
--- $1 time. Index: outbox_jobs_worker_idx.
+-- $1 time. Index: outbox_deliveries_running_idx.
 -- Only here: only a server can lose the answer to COMMIT.
 SELECT {{task_columns}}
 FROM (

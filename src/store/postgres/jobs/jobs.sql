@@ -11,7 +11,7 @@
 -- name: jobs_reroute
 -- Moves up to $4 jobs of route $1 and queue $2 to the transport $3, as `JobStore::reroute` says. To
 -- assign the status wakes the workers. Indexes: outbox_jobs_hand_out_idx and
--- outbox_deliveries_timeout_idx, or outbox_jobs_take_idx; then the primary key.
+-- outbox_deliveries_running_idx, or outbox_jobs_take_idx; then the primary key.
 WITH found AS MATERIALIZED (
   (
     SELECT d.id, d.status
@@ -110,41 +110,39 @@ WHERE d.id = ANY ($1::uuid[]);
 -- Ends the dispatches that are still running, and no others (compare-and-set): returns those.
 -- Pending again, a row keeps its dispatch and its result, so that the same end told twice is known;
 -- one that a person wants cancelled does not become pending. With $14 it skips locked rows.
--- A negative delay keeps the due time.
+-- A negative delay keeps the due time. $13 ends only a job that no worker has started. The arrays are
+-- read in place, because unnest in FROM would build a table for each.
 -- Locking first costs a tenth more, and is left out for a row that only its own, committed writer has
 -- ever locked. The caller handles a lock that is taken in between. Primary key.
 -- Only here: works on sets; SQLite goes row by row.
 UPDATE {schema}{prefix}outbox_deliveries AS d
 SET status = n.status,
-  attempts = n.attempts,
-  deaths = n.deaths,
-  snoozes = n.snoozes,
-  interruptions = n.interruptions,
+  attempts = ($5::integer[])[n.place],
+  deaths = ($6::integer[])[n.place],
+  snoozes = ($7::integer[])[n.place],
+  interruptions = ($8::integer[])[n.place],
   available_at = CASE
-    WHEN n.status = 'pending' AND n.available_in_ms >= 0
-      THEN c.now + n.available_in_ms * interval '1 ms'
+    WHEN n.status = 'pending' AND ($9::bigint[])[n.place] >= 0
+      THEN n.now + ($9::bigint[])[n.place] * interval '1 ms'
     ELSE d.available_at
   END,
   dispatched_at = CASE WHEN n.status <> 'pending' THEN d.dispatched_at END,
   delivery_timeout_at = NULL,
-  finished_at = CASE WHEN n.status <> 'pending' THEN c.now END,
+  finished_at = CASE WHEN n.status <> 'pending' THEN n.now END,
   worker = CASE WHEN n.status <> 'pending' THEN d.worker END,
   serial_slot = NULL,
   failure_code = n.failure_code,
   failure_detail = n.failure_detail,
   result = n.result
-FROM unnest(
-    $2::uuid[], $3::uuid[], $4::text[], $5::integer[], $6::integer[], $7::integer[],
-    $8::integer[], $9::bigint[], $10::text[], $11::text[], $12::text[], $13::boolean[]) AS n (
-    id, dispatch_id, status, attempts, deaths, snoozes, interruptions, available_in_ms,
-    failure_code, failure_detail, result, unless_started)
-  CROSS JOIN (
-    SELECT coalesce($1::timestamptz, clock_timestamp()) AS now, 'dispatched' AS status
-    OFFSET 0) AS c
-WHERE d.id = ANY (ARRAY[n.id])
-  AND d.status = c.status
-  AND d.dispatch_id = n.dispatch_id
-  AND (d.worker IS NULL OR NOT n.unless_started)
+FROM (
+  SELECT generate_series(1, cardinality($2::uuid[])) AS place,
+    unnest($4::text[]) AS status, unnest($10::text[]) AS failure_code,
+    unnest($11::text[]) AS failure_detail, unnest($12::text[]) AS result,
+    (SELECT coalesce($1::timestamptz, clock_timestamp())) AS now) AS n
+WHERE d.id = ANY (ARRAY[($2::uuid[])[n.place]])
+  AND d.status IS NOT DISTINCT FROM 'dispatched'
+  AND d.dispatch_id IS NOT DISTINCT FROM ($3::uuid[])[n.place]
+  AND (d.worker IS NULL OR NOT ($13::boolean[])[n.place])
   AND (d.cancel_requested_at IS NULL OR n.status <> 'pending')
   AND (NOT $14::boolean OR d.xmax = '0' OR d.xmax = d.xmin OR {{row_is_free}})
 RETURNING d.dispatch_id;
@@ -244,8 +242,8 @@ WHERE d.id = $2::uuid
 
 -- name: jobs_lost
 -- Attempts that nobody will end, $2 at most: of dead workers, then overdue ones. `holders` jumps
--- from worker to worker in outbox_jobs_worker_idx, so that those that live cost one probe each,
--- however many jobs they run. Overdue ones: outbox_deliveries_timeout_idx. $3 and $4 are the cutoffs
+-- from worker to worker in outbox_deliveries_running_idx, so that those that live cost one probe each,
+-- however many jobs they run. Overdue ones: outbox_deliveries_running_idx. $3 and $4 are the cutoffs
 -- of deadline and dispatch, or null. See worker_version.hpp for workers that wait for a lock.
 -- Only here: works on sets; SQLite goes row by row.
 WITH RECURSIVE clock AS MATERIALIZED (
@@ -322,7 +320,7 @@ ORDER BY l.worker_died DESC, d.delivery_timeout_at, d.id;
 
 -- name: jobs_need_reaper
 -- The columns of jobs_server_clock, and whether a job is running, a job expires within ten seconds,
--- or a worker has been silent since $1. Indexes: outbox_deliveries_timeout_idx,
+-- or a worker has been silent since $1. Indexes: outbox_deliveries_running_idx,
 -- outbox_jobs_expiry_idx and outbox_workers_alive_idx.
 -- Only here: the other databases have no notifications, so they are polled anyway.
 SELECT
@@ -366,7 +364,7 @@ WHERE c.oid = '{schema}{prefix}outbox_deliveries'::regclass;
 
 -- name: workers_beat
 -- Registers worker $2, or says that it lives. Returns its attempts, or one row without any. `known`
--- is false if it has been declared dead, or had signed off. Primary key; outbox_jobs_worker_idx.
+-- is false if it has been declared dead, or had signed off. Primary key; outbox_deliveries_running_idx.
 WITH beaten AS (
   INSERT INTO {schema}{prefix}outbox_workers AS w (
     id, name, host, pid, version, queues, state, started_at, last_seen_at)
@@ -396,7 +394,7 @@ WHERE w.id = $1::uuid
 
 -- name: jobs_running
 -- Those of the dispatches $2 that worker $1 has, with the columns of jobs_lost. Index:
--- outbox_jobs_worker_idx.
+-- outbox_deliveries_running_idx.
 SELECT
   {{job_columns}},
   d.worker, false AS worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers

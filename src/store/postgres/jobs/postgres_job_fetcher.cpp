@@ -10,7 +10,7 @@
 #include "store/postgres/connection/postgres_rows.hpp"
 #include "store/postgres/connection/postgres_session.hpp"
 #include "store/postgres/jobs/postgres_job_rows.hpp"
-#include "store/sql/jobs/lane_survey.hpp"
+#include "store/sql/jobs/queue_peek.hpp"
 #include "store_postgres_sql.hpp"
 
 namespace postrider::store::postgres {
@@ -23,17 +23,18 @@ constexpr std::string_view slot_is_taken = "23505";
 /// The columns that follow a task in `jobs_take_simple` and `jobs_dispatch`.
 enum FetchedColumn : std::uint8_t {
   fetched_cut = task_columns,
-  fetched_pick,
-  fetched_simple = fetched_pick,
+  fetched_selection,
+  fetched_simple = fetched_selection,
   fetched_now,
-  fetched_next_at
+  fetched_next_at,
+  fetched_place
 };
 
 std::string_view fetch_text(std::string_view name, bool for_broker) {
   namespace own = sql::store_postgres;
   static constexpr auto all =
       std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
-                                     {"jobs_survey", own::jobs_survey_postgres},
+                                     {"jobs_peek", own::jobs_peek_postgres},
                                      {"jobs_dispatch", own::jobs_dispatch_postgres}});
   static const auto& of_queues = *new DialectTexts(all, jobs::fetch_words(false));
   static const auto& of_routes = *new DialectTexts(all, jobs::fetch_words(true));
@@ -92,27 +93,28 @@ class LaneArrays {
   std::vector<Uuid> ids_;
 };
 
-void bind_picks(Query& query, const std::vector<jobs::Pick>& picks) {
+void bind_selections(Query& query, const std::vector<jobs::Selection>& selections) {
   LaneArrays places;
   std::vector<std::int64_t> ranges;
   std::vector<Uuid> chosen;
-  for (const auto& pick : picks) {
-    places.add(pick.lane.name, pick.lane.priority, pick.job.place);
-    ranges.push_back(jobs::as_limit(pick.range));
-    if (pick.range == 0) chosen.push_back(pick.job.place.id);
+  for (const auto& selection : selections) {
+    places.add(selection.lane.name, selection.lane.priority, selection.job.place);
+    ranges.push_back(jobs::as_limit(selection.range));
+    if (selection.range == 0) chosen.push_back(selection.job.place.id);
   }
   places.bind(query);
   query.bind_list(":ranges", ranges).bind_ids(":chosen_ids", chosen);
 }
 
 /// Binds the serial keys with a limit above 1, and returns their queues.
-std::vector<std::string> bind_wide_keys(Query& query, const std::vector<jobs::Pick>& picks) {
+std::vector<std::string> bind_parallel_keys(Query& query,
+                                            const std::vector<jobs::Selection>& selections) {
   std::set<std::tuple<std::string, std::string, std::int64_t>> seen;
   std::vector<std::string> queues;
   std::vector<std::string> names;
   std::vector<std::int64_t> limits;
-  for (const auto& pick : picks) {
-    const auto& job = pick.job;
+  for (const auto& selection : selections) {
+    const auto& job = selection.job;
     if (!job.serial_key || job.serial_limit == 1) continue;
     if (!seen.emplace(job.queue, *job.serial_key, job.serial_limit).second) continue;
     queues.push_back(job.queue);
@@ -139,8 +141,8 @@ struct JobFetcher::Fetch {
   const std::vector<Uuid>& dispatches;
   Deadline deadline;
   JobPositions::Fetch positions;
-  std::optional<DueLanes> due = {};  ///< Without it, lanes are read from their fronts.
-  std::optional<Call> meter = {};    ///< if it is time to measure these reads
+  std::optional<DueLanes> due = {};       ///< Without it, lanes are read from their fronts.
+  std::optional<Call> read_counter = {};  ///< if it is time to measure these reads
 
   /// Under an old snapshot, looking for keys reads dead entries, so it is done only with a scan.
   [[nodiscard]] bool finds_keys() const { return !due || due->scanned; }
@@ -184,7 +186,7 @@ Result<TaskBatch> JobFetcher::fetch(const jobs::FetchRequest& request,
   const bool is_idle_poll = request.max_delay.count() > 0 && idle_for > request.max_delay * 9 / 10;
 
   open.due = POSTRIDER_TRY(positions_.find_lanes(connection_, open.positions, deadline));
-  if (!open.due && !is_idle_poll) open.meter = positions_.meter(open.positions);
+  if (!open.due && !is_idle_poll) open.read_counter = positions_.read_counter(open.positions);
   auto batch = POSTRIDER_TRY(fetch_due(open, is_idle_poll));
   if (batch.tasks.empty()) idle_since_ = now;
   if (const auto wait = open.due ? open.due->next_in : std::nullopt)
@@ -214,14 +216,18 @@ Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
 Result<std::optional<TaskBatch>> JobFetcher::take_simply(const Fetch& fetch) {
   const auto& request = fetch.request;
   FetchStatement statement("jobs_take_simple", request,
-                           [&](const Call& call) { return write_metered(fetch, call); });
+                           [&](const Call& call) { return write_and_measure(fetch, call); });
   fetch.bind_lanes(statement.query().bind(":ageing_ms", request.ageing.count()));
   fetch.bind_limits(statement.query(), request.sources);
   const auto rows = POSTRIDER_TRY(statement.run());
   if (!rows.boolean(0, fetched_simple)) return std::optional<TaskBatch>();
   TaskBatch batch;
   batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
+  std::vector<std::pair<std::int64_t, int>> in_order;
   for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
+    in_order.emplace_back(rows.integer(row, fetched_place), row);
+  std::ranges::sort(in_order);
+  for (const auto& [place, row] : in_order)
     batch.tasks.push_back(read_task(rows, row));
   if (const auto at = rows.time_if(0, fetched_next_at))
     batch.next_in = until(*at, rows.time(0, fetched_now));
@@ -230,7 +236,7 @@ Result<std::optional<TaskBatch>> JobFetcher::take_simply(const Fetch& fetch) {
 }
 
 Result<TaskBatch> JobFetcher::find_and_dispatch(const Fetch& fetch) {
-  const auto found = POSTRIDER_TRY(survey(fetch));
+  const auto found = POSTRIDER_TRY(peek(fetch));
   PostgresSession session(connection_);
   POSTRIDER_TRY(session.ready(fetch.deadline));
   jobs::FetchSession reads(session, fetch.request.is_for_broker());
@@ -239,17 +245,17 @@ Result<TaskBatch> JobFetcher::find_and_dispatch(const Fetch& fetch) {
   return finder_.conclude(fetch.request, plan, std::move(dispatched));
 }
 
-Result<jobs::LaneSurvey> JobFetcher::survey(const Fetch& fetch) {
-  FetchStatement statement("jobs_survey", fetch.request, [&](const Call& call) -> Result<Rows> {
-    if (fetch.meter) return write_metered(fetch, call);
+Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
+  FetchStatement statement("jobs_peek", fetch.request, [&](const Call& call) -> Result<Rows> {
+    if (fetch.read_counter) return write_and_measure(fetch, call);
     const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
     return results.front();
   });
-  auto found = jobs::begin_survey(fetch.request);
+  auto found = jobs::begin_peek(fetch.request);
   auto& rows = statement.query();
   fetch.bind_lanes(rows.bind(":limit", jobs::as_limit(found.max_counted)));
   while (rows.next())
-    jobs::add_to_survey(rows, fetch.request, found);
+    jobs::add_to_peek(rows, fetch.request, found);
   POSTRIDER_TRY(rows.result());
   for (auto& lane : found.lanes) {
     if (lane.has_keys) {
@@ -266,7 +272,7 @@ Result<jobs::LaneSurvey> JobFetcher::survey(const Fetch& fetch) {
 
 Result<jobs::Dispatched> JobFetcher::dispatch(const Fetch& fetch, const jobs::FetchPlan& plan) {
   jobs::Dispatched dispatched;
-  if (plan.picks.empty()) return dispatched;
+  if (plan.selections.empty()) return dispatched;
   std::vector<Call> calls;
   FetchStatement statement("jobs_dispatch", fetch.request, [&](const Call& call) -> Result<Rows> {
     calls.push_back(call);
@@ -274,24 +280,26 @@ Result<jobs::Dispatched> JobFetcher::dispatch(const Fetch& fetch, const jobs::Fe
     return results.back();
   });
   fetch.bind_limits(statement.query(), plan.sources);
-  bind_picks(statement.query(), plan.picks);
-  if (const auto queues = bind_wide_keys(statement.query(), plan.picks); !queues.empty())
-    calls.emplace_back(Call{"jobs_lock_wide_keys"}).parameters.texts(queues);
+  bind_selections(statement.query(), plan.selections);
+  if (const auto queues = bind_parallel_keys(statement.query(), plan.selections); !queues.empty())
+    calls.emplace_back(Call{"jobs_lock_parallel_keys"}).parameters.texts(queues);
   const auto rows = POSTRIDER_TRY(statement.run());
   for (int row = 0; row < rows.size(); ++row) {
     dispatched.tasks.push_back(read_task(rows, row));
-    dispatched.picks.push_back(static_cast<std::size_t>(rows.integer(row, fetched_pick) - 1));
+    dispatched.selections.push_back(
+        static_cast<std::size_t>(rows.integer(row, fetched_selection) - 1));
     dispatched.is_cut_by_bytes = rows.boolean(row, fetched_cut);
   }
   return dispatched;
 }
 
-Result<Rows> JobFetcher::write_metered(const Fetch& fetch, const Call& call) {
-  const auto& meter = fetch.meter;
-  const auto calls = meter ? std::vector{*meter, call, *meter} : std::vector{call};
+Result<Rows> JobFetcher::write_and_measure(const Fetch& fetch, const Call& call) {
+  const auto& read_counter = fetch.read_counter;
+  const auto calls =
+      read_counter ? std::vector{*read_counter, call, *read_counter} : std::vector{call};
   const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
-  if (meter) positions_.on_metered(fetch.positions, results.front(), results.back());
-  return results.at(meter ? 1 : 0);
+  if (read_counter) positions_.on_measured(fetch.positions, results.front(), results.back());
+  return results.at(read_counter ? 1 : 0);
 }
 
 }  // namespace postrider::store::postgres

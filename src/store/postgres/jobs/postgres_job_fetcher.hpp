@@ -3,8 +3,8 @@
 /// The two paths of a fetch on PostgreSQL.
 ///
 /// `jobs_take_simple` serves queues without keys or rates in one statement. Everything else takes
-/// the three steps of fetch_plan.hpp, with `jobs_survey` and `jobs_dispatch`. So does the poll of
-/// an idle worker, because a survey needs no transaction.
+/// the three steps of fetch_plan.hpp, with `jobs_peek` and `jobs_dispatch`. So does the poll of
+/// an idle worker, because a peek needs no transaction.
 
 #include <algorithm>
 #include <cstddef>
@@ -45,15 +45,15 @@ class JobFetcher {
   /// Returns nothing if a queue needs the finder.
   Result<std::optional<TaskBatch>> take_simply(const Fetch& fetch);
   Result<TaskBatch> find_and_dispatch(const Fetch& fetch);
-  Result<jobs::LaneSurvey> survey(const Fetch& fetch);
+  Result<jobs::QueuePeek> peek(const Fetch& fetch);
   Result<jobs::Dispatched> dispatch(const Fetch& fetch, const jobs::FetchPlan& plan);
-  Result<Rows> write_metered(const Fetch& fetch, const Call& call);
+  Result<Rows> write_and_measure(const Fetch& fetch, const Call& call);
 
   PostgresConnection& connection_;
   JobPositions positions_;
   jobs::JobFinder finder_;
   int finder_fetches_left_ = 0;
-  std::set<std::string> keyed_queues_;   // as of the last survey that looked for keys
+  std::set<std::string> keyed_queues_;   // as of the last peek that looked for keys
   std::optional<Timestamp> idle_since_;  // the last fetch, if it found nothing
 };
 

@@ -163,7 +163,7 @@ DueLanes JobPositions::advance(const Fetch& fetch, const Rows& rows) {
   return due;
 }
 
-std::optional<Call> JobPositions::meter(const Fetch& fetch) const {
+std::optional<Call> JobPositions::read_counter(const Fetch& fetch) const {
   const auto is_due = [&](const auto& name) { return needs_check(name, fetch); };
   if (fetch.max_delay.count() == 0 || std::ranges::none_of(fetch.names, is_due)) {
     return std::nullopt;
@@ -174,7 +174,7 @@ std::optional<Call> JobPositions::meter(const Fetch& fetch) const {
 }
 
 // After a slow fetch the names stay due for a check, so the next fetch scans them.
-void JobPositions::on_metered(const Fetch& fetch, const Rows& before, const Rows& after) {
+void JobPositions::on_measured(const Fetch& fetch, const Rows& before, const Rows& after) {
   const bool is_slow = after.any_integer(0, 0) - before.any_integer(0, 0) > max_dead_entries;
   for (const auto& name : fetch.names)
     sources_[name] = {is_slow, is_slow ? Timestamp() : time_of(fetch), {}};

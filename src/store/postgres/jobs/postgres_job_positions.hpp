@@ -57,8 +57,8 @@ class JobPositions {
                                                            const Fetch& fetch, Deadline deadline);
 
   /// If it is time to measure a fetch from the front, returns the call to run before and after it.
-  [[nodiscard]] std::optional<Call> meter(const Fetch& fetch) const;
-  void on_metered(const Fetch& fetch, const Rows& before, const Rows& after);
+  [[nodiscard]] std::optional<Call> read_counter(const Fetch& fetch) const;
+  void on_measured(const Fetch& fetch, const Rows& before, const Rows& after);
 
  private:
   struct Source {

@@ -235,43 +235,43 @@ slice AS MATERIALIZED (
   ORDER BY e.seq
   LIMIT $4::bigint),
 old AS MATERIALIZED (
-  SELECT e.seq
+  SELECT e.ctid AS event_row, d.rows, d.may_be_locked
   FROM {schema}{prefix}outbox_events AS e
+    CROSS JOIN LATERAL (
+      SELECT array_agg(d.ctid) AS rows,
+        bool_or(NOT (d.xmax = '0' OR d.xmax = d.xmin)) AS may_be_locked,
+        bool_or(
+          d.status IN ('held', 'pending', 'dispatched')
+          OR (d.status = 'failed' AND d.current)
+          OR d.finished_at > (SELECT c.before FROM clock AS c)) AS keep_event
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.event_seq = e.seq) AS d
   WHERE e.seq > $3::bigint
     AND e.seq <= (SELECT max(s.seq) FROM slice AS s)
     AND e.seq <> ALL ($5::bigint[])
     AND coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))
       <= (SELECT c.before FROM clock AS c)
-    AND NOT EXISTS (
-      SELECT 1
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.event_seq = e.seq
-        AND (
-          d.status IN ('held', 'pending', 'dispatched')
-          OR (d.status = 'failed' AND d.current)
-          OR d.finished_at > (SELECT c.before FROM clock AS c))
-      OFFSET 0)
+    AND d.keep_event IS NOT TRUE
   ORDER BY e.seq
   FOR UPDATE OF e SKIP LOCKED),
 free AS MATERIALIZED (
-  -- An application that tries to cancel a finished job locks its row.
-  SELECT o.seq
+  -- An application that tries to cancel a finished job locks its row. As in jobs_record, a row that
+  -- only its own writer has ever locked is not tested.
+  SELECT o.*
   FROM old AS o
-  EXCEPT
-  SELECT d.event_seq
-  FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM old AS o))
-    AND CASE WHEN d.kind = 'job' THEN NOT EXISTS (
-      SELECT 1
+  WHERE o.may_be_locked IS NOT TRUE OR cardinality(o.rows) = (
+    SELECT count(*)
+    FROM (
+      SELECT
       FROM {schema}{prefix}outbox_deliveries AS l
-      WHERE l.ctid = d.ctid
-      FOR UPDATE SKIP LOCKED) END),
+      WHERE l.ctid = ANY (o.rows)
+      FOR UPDATE SKIP LOCKED) AS locked)),
 deliveries AS (
   DELETE FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM free AS o))),
+  WHERE d.ctid = ANY (ARRAY(SELECT unnest(o.rows) FROM free AS o))),
 events AS (
   DELETE FROM {schema}{prefix}outbox_events AS e
-  WHERE e.seq = ANY (ARRAY(SELECT o.seq FROM free AS o))
+  WHERE e.ctid = ANY (ARRAY(SELECT o.event_row FROM free AS o))
   RETURNING e.seq),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)

@@ -1,6 +1,6 @@
 -- The job fetch; see fetch_plan.hpp. A FetchSession runs these statements and has their own words.
 -- A lane's index is outbox_jobs_take for a queue, and outbox_jobs_hand_out for a broker route.
--- PostgreSQL shares the finder's reads, and has its own survey and dispatch.
+-- PostgreSQL shares the finder's reads, and has its own peek and dispatch.
 
 -- piece: pending_in_lane
 FROM {schema}{prefix}outbox_deliveries AS d {by_lane}
@@ -56,8 +56,8 @@ LIMIT :limit
     FROM {prefix}outbox_queues AS q
     WHERE q.queue = d.queue)
 
--- name: fetch_survey
--- One lane in the order of `SurveyColumn`. The lane's index and those of the keys.
+-- name: fetch_peek
+-- One lane in the order of `PeekColumn`. The lane's index and those of the keys.
 SELECT h.available_at, h.id, h.queue, h.serial_key, h.serial_limit,
   :name AS name, :priority AS priority, {fetch_time} AS now,
   :worker IS NULL OR EXISTS (

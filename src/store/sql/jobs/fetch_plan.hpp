@@ -2,7 +2,7 @@
 /// \file
 /// What the three steps of a job fetch tell each other.
 ///
-///     survey    one read          the state of each lane           LaneSurvey
+///     peek      one read          the state of each lane           QueuePeek
 ///     choose    reads, no locks   what to try, in order            FetchPlan (job_finder.hpp)
 ///     dispatch  one transaction   locks, checks again, dispatches  Dispatched
 ///
@@ -75,7 +75,7 @@ struct QueueLimits {
 struct LaneState {
   JobLane lane;
   WaitingJob first;     ///< without its fairness key
-  std::size_t due = 0;  ///< counted up to `LaneSurvey::max_counted`
+  std::size_t due = 0;  ///< counted up to `QueuePeek::max_counted`
   Timestamp last_due_at;
   std::string last_due_queue;  ///< A route has several queues after its configuration has changed.
   std::optional<Timestamp> next_due_at;
@@ -83,14 +83,14 @@ struct LaneState {
   QueueLimits limits;     ///< of the queue of `first`
 };
 
-struct LaneSurvey {
+struct QueuePeek {
   Timestamp now;
   std::size_t max_counted = 0;
   std::vector<LaneState> lanes;  ///< none if the worker is dead
 };
 
 /// One chosen job, or whatever may start among the due jobs from there on.
-struct Pick {
+struct Selection {
   JobLane lane;
   WaitingJob job;
   std::size_t range = 0;  ///< how many jobs to look at; 0 for a chosen job
@@ -101,13 +101,13 @@ struct Pick {
 struct FetchPlan {
   Timestamp now;
   std::vector<FetchRequest::Source> sources;
-  std::vector<Pick> picks;             ///< in the order of their sources
-  std::set<std::string> rated_queues;  ///< those of the picks that were seen to have a rate
+  std::vector<Selection> selections;   ///< in the order of their sources
+  std::set<std::string> rated_queues;  ///< those of the selections that were seen to have a rate
 };
 
 struct Dispatched {
   std::vector<Task> tasks;
-  std::vector<std::size_t> picks;  ///< for each task, its index in `FetchPlan::picks`
+  std::vector<std::size_t> selections;  ///< for each task, its index in `FetchPlan::selections`
   bool is_cut_by_bytes = false;
 };
 

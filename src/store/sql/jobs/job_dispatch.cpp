@@ -9,7 +9,7 @@
 #include "base/try.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 #include "store/sql/jobs/lane_queries.hpp"
-#include "store/sql/jobs/lane_survey.hpp"
+#include "store/sql/jobs/queue_peek.hpp"
 #include "store/sql/jobs/serial_slots.hpp"
 
 namespace postrider::store::jobs {
@@ -21,15 +21,15 @@ constexpr std::size_t lock_growth = 4;
 constexpr std::size_t max_jobs_per_dispatch = 100;
 
 struct LockedJob {
-  std::size_t pick = 0;
+  std::size_t selection = 0;
   WaitingJob waiting;
   std::size_t bytes = 0;
   bool has_limits = false;  ///< Its queue is paused or has a rate.
   std::optional<std::int64_t> slot = {};
 
   friend bool operator<(const LockedJob& left, const LockedJob& right) {
-    return left.pick != right.pick ? left.pick < right.pick
-                                   : left.waiting.place < right.waiting.place;
+    return left.selection != right.selection ? left.selection < right.selection
+                                             : left.waiting.place < right.waiting.place;
   }
 };
 
@@ -39,8 +39,8 @@ class JobDispatch {
       : session_(session), request_(request), plan_(plan) {
     for (const auto& source : plan.sources)
       shares_[source.name] = source.at_most;
-    for (const auto& pick : plan.picks)
-      untried_.push_back({pick.job.place, std::max<std::size_t>(pick.range, 1)});
+    for (const auto& selection : plan.selections)
+      untried_.push_back({selection.job.place, std::max<std::size_t>(selection.range, 1)});
   }
 
   Result<Dispatched> run(IdGenerator& ids) {
@@ -65,36 +65,36 @@ class JobDispatch {
   }
 
  private:
-  /// What is left of a pick.
+  /// What is left of a selection.
   struct Untried {
     JobPlace from;
     std::size_t jobs = 0;
     std::size_t repeated = 0;  ///< 1 once the job at `from` has been tried
   };
   struct Round {
-    std::map<std::string, std::size_t> chosen;                ///< picks by the id of their job
-    std::vector<std::pair<std::size_t, std::size_t>> ranges;  ///< a pick, and how many to lock
+    std::map<std::string, std::size_t> chosen;                ///< selections by the id of their job
+    std::vector<std::pair<std::size_t, std::size_t>> ranges;  ///< a selection, and how many to lock
   };
 
-  /// The next picks, for `factor` times as many jobs as there is room for.
+  /// The next selections, for `factor` times as many jobs as there is room for.
   Round next_round(std::size_t factor) {
     Round round;
     auto room = (request_.limit - admitted_.size()) * factor;
     std::map<std::string, std::size_t> asked;
     for (std::size_t i = 0; i < untried_.size(); ++i) {
-      const auto& pick = plan_.picks[i];
-      auto& of_source = asked[pick.lane.name];
+      const auto& selection = plan_.selections[i];
+      auto& of_source = asked[selection.lane.name];
       // The server skips the locked jobs of a range, so more would only be kept from other workers.
-      const auto weight = pick.range > 0 && !pick.is_exhaustive ? factor : 1;
-      const auto left = std::min(room, shares_[pick.lane.name] * factor - of_source);
+      const auto weight = selection.range > 0 && !selection.is_exhaustive ? factor : 1;
+      const auto left = std::min(room, shares_[selection.lane.name] * factor - of_source);
       const auto jobs = std::min(untried_[i].jobs, (left + weight - 1) / weight);
       if (jobs == 0) continue;
       room -= std::min(left, jobs * weight);
       of_source += std::min(left, jobs * weight);
-      if (pick.range > 0) {
+      if (selection.range > 0) {
         round.ranges.emplace_back(i, jobs);
       } else {
-        round.chosen.emplace(pick.job.place.id.to_string(), i);
+        round.chosen.emplace(selection.job.place.id.to_string(), i);
         untried_[i].jobs = 0;
       }
     }
@@ -104,18 +104,18 @@ class JobDispatch {
   Result<void> lock(const Round& round) {
     POSTRIDER_TRY(lock_chosen(round.chosen));
     const auto bind = [&](AnyQuery& rows, std::size_t i) {
-      const auto [pick, jobs] = round.ranges[i];
-      const auto& left = untried_[pick];
-      session_.bind_lane(rows, plan_.picks[pick].lane, left.from, plan_.now);
+      const auto [selection, jobs] = round.ranges[i];
+      const auto& left = untried_[selection];
+      session_.bind_lane(rows, plan_.selections[selection].lane, left.from, plan_.now);
       rows.bind(":jobs", as_limit(left.jobs + left.repeated));
       rows.bind(":limit", as_limit(jobs + left.repeated));
     };
     const auto read = [&](Query& rows, std::size_t i) {
-      const auto [pick, jobs] = round.ranges[i];
-      auto& left = untried_[pick];
+      const auto [selection, jobs] = round.ranges[i];
+      auto& left = untried_[selection];
       std::size_t found = 0;
       for (; rows.next(); ++found)
-        left.from = std::max(left.from, keep_locked(rows, pick));
+        left.from = std::max(left.from, keep_locked(rows, selection));
       left.jobs = found < jobs + left.repeated ? 0 : left.jobs - jobs;
       left.repeated = 1;
       return rows.result();
@@ -125,23 +125,24 @@ class JobDispatch {
     return {};
   }
 
-  Result<void> lock_chosen(const std::map<std::string, std::size_t>& picks) {
-    if (picks.empty()) return {};
+  Result<void> lock_chosen(const std::map<std::string, std::size_t>& selections) {
+    if (selections.empty()) return {};
     std::vector<std::string> ids;
-    for (const auto& [id, pick] : picks)
+    for (const auto& [id, selection] : selections)
       ids.push_back(id);
     auto rows = session_.named("fetch_lock_chosen");
     rows.bind_list(":ids", ids);
     while (rows.next())
-      keep_locked(rows, picks.at(rows.text(1)));
+      keep_locked(rows, selections.at(rows.text(1)));
     return rows.result();
   }
 
-  JobPlace keep_locked(const Query& row, std::size_t pick) {
+  JobPlace keep_locked(const Query& row, std::size_t selection) {
     auto job = read_waiting_job(row);
     const auto place = job.place;
-    if (is_due_in_lane(row, plan_.picks[pick].lane, plan_.now) && seen_.insert(place.id).second) {
-      locked_.push_back({pick, std::move(job),
+    if (is_due_in_lane(row, plan_.selections[selection].lane, plan_.now) &&
+        seen_.insert(place.id).second) {
+      locked_.push_back({selection, std::move(job),
                          static_cast<std::size_t>(row.integer(waiting_job_columns)),
                          row.integer(waiting_job_columns + 1) != 0});
     }
@@ -173,20 +174,20 @@ class JobDispatch {
   }
 
   bool admit(LockedJob& job) {
-    const auto& pick = plan_.picks[job.pick];
-    auto& share = shares_[pick.lane.name];
+    const auto& selection = plan_.selections[job.selection];
+    auto& share = shares_[selection.lane.name];
     if (share == 0 || admitted_.size() == request_.limit) return false;
     result_.is_cut_by_bytes = request_.max_bytes > 0 && bytes_ >= request_.max_bytes;
     if (result_.is_cut_by_bytes) return false;
     QueueLimits none;
     auto& limits = job.has_limits ? limits_[job.waiting.queue] : none;
     if (limits.is_paused || (limits.bucket && limits.bucket->available() == 0)) {
-      if (job.waiting.queue == pick.job.queue) untried_[job.pick].jobs = 0;
+      if (job.waiting.queue == selection.job.queue) untried_[job.selection].jobs = 0;
       return false;
     }
     if (job.waiting.serial_key) {
       job.slot = slots_.take(job.waiting);
-      if (!job.slot && !pick.is_exhaustive) untried_[job.pick].jobs = 0;
+      if (!job.slot && !selection.is_exhaustive) untried_[job.selection].jobs = 0;
       if (!job.slot) return false;
     }
     if (limits.bucket) limits.bucket->take();
@@ -242,7 +243,7 @@ class JobDispatch {
       const auto task = tasks.find(job.waiting.place.id.to_string());
       if (task == tasks.end()) continue;
       result_.tasks.push_back(std::move(task->second));
-      result_.picks.push_back(job.pick);
+      result_.selections.push_back(job.selection);
     }
     return rows.result();
   }
@@ -250,7 +251,7 @@ class JobDispatch {
   FetchSession& session_;
   const FetchRequest& request_;
   const FetchPlan& plan_;
-  std::vector<Untried> untried_;               ///< for each pick
+  std::vector<Untried> untried_;               ///< for each selection
   std::map<std::string, std::size_t> shares_;  ///< what each source may still give
   std::set<Uuid> seen_;
   std::vector<LockedJob> locked_;  ///< in this round

@@ -21,15 +21,15 @@ constexpr int max_counted_misses = 8;
 constexpr milliseconds max_refill_lead{1000};
 
 /// A lane gains one priority for each `ageing` that its first job has waited.
-std::vector<LaneState> lanes_by_urgency(const LaneSurvey& survey, const std::string& name,
+std::vector<LaneState> lanes_by_urgency(const QueuePeek& peek, const std::string& name,
                                         milliseconds ageing) {
   std::vector<LaneState> lanes;
-  for (const auto& state : survey.lanes) {
+  for (const auto& state : peek.lanes) {
     if (state.lane.name == name) lanes.push_back(state);
   }
   const auto urgency = [&](const LaneState& state) {
     const auto due_at = state.first.place.available_at;
-    const auto gained = ageing.count() > 0 ? (survey.now - due_at) / ageing : 0;
+    const auto gained = ageing.count() > 0 ? (peek.now - due_at) / ageing : 0;
     return std::tuple(state.lane.priority - gained, due_at, state.lane.priority);
   };
   std::ranges::sort(lanes, {}, urgency);
@@ -60,13 +60,13 @@ void JobFinder::OpenFetch::look_again_in(milliseconds wait) {
 }
 
 Result<FetchPlan> JobFinder::choose(FetchSession& session, const FetchRequest& request,
-                                    const LaneSurvey& survey) {
+                                    const QueuePeek& peek) {
   open_ = {};
-  open_.plan.now = survey.now;
-  open_.max_counted = survey.max_counted;
+  open_.plan.now = peek.now;
+  open_.max_counted = peek.max_counted;
   open_.room = request.limit;
   for (const auto& source : request.sources) {
-    auto lanes = lanes_by_urgency(survey, source.name, request.ageing);
+    auto lanes = lanes_by_urgency(peek, source.name, request.ageing);
     POSTRIDER_TRY(plan_source(session, source, std::move(lanes)));
   }
   return std::move(open_.plan);
@@ -91,7 +91,7 @@ Result<void> JobFinder::plan_source(FetchSession& session, FetchRequest::Source 
     if (state.has_keys && wanted > 0 && state.due > 1) {
       POSTRIDER_TRY(choose_by_keys(session, wanted, offer));
     } else {
-      pick_front(offer, source.at_most);
+      select_front(offer, source.at_most);
     }
     if (bucket && wanted > 0 && offer.jobs > 0) open_.plan.rated_queues.insert(state.first.queue);
     if (offer.may_be_blocked) continue;
@@ -141,7 +141,7 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
   const bool is_short = state.due < wanted + LaneTurns::margin;
   if (is_short ? choice != Choice::dealt : choice == Choice::oldest && memory.spare == 0) {
     offer.may_be_blocked = is_short;
-    pick_front(offer, wanted);
+    select_front(offer, wanted);
     return {};
   }
 
@@ -156,18 +156,18 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
   offer.jobs = chosen.size();
   offer.may_be_blocked = false;
   for (auto& job : chosen)
-    open_.plan.picks.push_back({state.lane, std::move(job)});
+    open_.plan.selections.push_back({state.lane, std::move(job)});
   if ((offer.jobs >= wanted && offer.has_more) || state.last_due_queue != state.first.queue)
-    pick_front(offer, wanted);
+    select_front(offer, wanted);
   return {};
 }
 
-void JobFinder::pick_front(const Offer& offer, std::size_t wanted) {
+void JobFinder::select_front(const Offer& offer, std::size_t wanted) {
   const auto& state = offer.state;
   const auto jobs = state.due < open_.max_counted
                         ? state.due
                         : expected_rivals * (wanted + lanes_[state.lane].spare) + min_front_jobs;
-  open_.plan.picks.push_back({state.lane, state.first, jobs, offer.may_be_blocked});
+  open_.plan.selections.push_back({state.lane, state.first, jobs, offer.may_be_blocked});
 }
 
 TaskBatch JobFinder::conclude(const FetchRequest& request, const FetchPlan& plan,
@@ -182,7 +182,7 @@ TaskBatch JobFinder::conclude(const FetchRequest& request, const FetchPlan& plan
     share_left[source.name] = source.at_most;
   for (std::size_t i = 0; i < batch.tasks.size(); ++i) {
     const auto& job = batch.tasks[i].job;
-    const auto& lane = plan.picks.at(dispatched.picks.at(i)).lane;
+    const auto& lane = plan.selections.at(dispatched.selections.at(i)).lane;
     ids.insert(job.delivery_id.value());
     ++of_lane[lane];
     ++of_queue[job.queue];

@@ -26,7 +26,7 @@ namespace postrider::store::jobs {
 class JobFinder {
  public:
   Result<FetchPlan> choose(FetchSession& session, const FetchRequest& request,
-                           const LaneSurvey& survey);
+                           const QueuePeek& peek);
   /// Call it when the last plan has been carried out and committed.
   TaskBatch conclude(const FetchRequest& request, const FetchPlan& plan, Dispatched dispatched);
 
@@ -61,7 +61,7 @@ class JobFinder {
                            std::vector<LaneState> lanes);
   Result<bool> pass_limits(FetchSession& session, LaneState& state);
   Result<void> choose_by_keys(FetchSession& session, std::size_t wanted, Offer& offer);
-  void pick_front(const Offer& offer, std::size_t wanted);
+  void select_front(const Offer& offer, std::size_t wanted);
   void note_outcome(const Offer& offer, bool has_missed);
 
   std::map<JobLane, LaneMemory> lanes_;

@@ -31,22 +31,22 @@ Result<TaskBatch> SqlJobFetcher::fetch(Connection& connection, const FetchReques
   return TaskBatch{{}, true, milliseconds(0)};
 }
 
-// A server is surveyed before the transaction, which sends nothing if nothing is due. SQLite is
-// surveyed inside it, because a worker is woken while the writer of its job is still committing.
+// On a server, the peek precedes the transaction, which sends nothing if nothing is due. On SQLite
+// it is inside, because a worker is woken while the writer of its job is still committing.
 Result<TaskBatch> SqlJobFetcher::try_fetch(Connection& connection, FetchRequest request,
                                            IdGenerator& ids, Deadline deadline) {
   POSTRIDER_TRY(connection.ready(deadline));
   FetchSession session(connection, request.is_for_broker());
   const bool has_server = connection.dialect() != Dialect::sqlite;
-  LaneSurvey survey;
-  if (has_server) survey = POSTRIDER_TRY(surveyor_.survey(session, request));
+  QueuePeek peek;
+  if (has_server) peek = POSTRIDER_TRY(peeker_.peek(session, request));
   FetchPlan plan;
   auto dispatched = connection.write(deadline, [&]() -> Result<Dispatched> {
     if (!has_server) {
       request.now = POSTRIDER_TRY(connection.now(request.now));
-      survey = POSTRIDER_TRY(surveyor_.survey(session, request));
+      peek = POSTRIDER_TRY(peeker_.peek(session, request));
     }
-    plan = POSTRIDER_TRY(finder_.choose(session, request, survey));
+    plan = POSTRIDER_TRY(finder_.choose(session, request, peek));
     return dispatch_jobs(session, request, plan, ids);
   });
   if (!dispatched) return dispatched.error();

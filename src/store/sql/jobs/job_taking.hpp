@@ -5,7 +5,7 @@
 #include <postrider/job_store.hpp>
 
 #include "store/sql/jobs/job_finder.hpp"
-#include "store/sql/jobs/lane_survey.hpp"
+#include "store/sql/jobs/queue_peek.hpp"
 
 namespace postrider::store::jobs {
 
@@ -19,7 +19,7 @@ class SqlJobFetcher {
   Result<TaskBatch> try_fetch(Connection& connection, FetchRequest request, IdGenerator& ids,
                               Deadline deadline);
 
-  LaneSurveyor surveyor_;
+  QueuePeeker peeker_;
   JobFinder finder_;
 };
 

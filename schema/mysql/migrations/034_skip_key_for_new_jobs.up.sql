@@ -1,0 +1,6 @@
+-- Changes a key and triggers on PostgreSQL only. The step exists here so that a schema number
+-- means the same in every database.
+--
+-- Oldest version: 0.4.0
+-- Locks: none.
+DO 0;

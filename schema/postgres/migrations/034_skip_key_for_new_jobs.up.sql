@@ -1,0 +1,296 @@
+-- Spares a job that commits with its own event the check of the foreign key.
+--
+-- Oldest version: 0.4.0
+-- Locks: outbox_events and outbox_deliveries, for a moment. No row is read.
+
+-- Writers lock the two tables in one order, and workers in the other. So this never waits long for
+-- one while it holds the other, or the server would end somebody's transaction as a deadlock.
+DO $$
+DECLARE
+  usual text := pg_catalog.current_setting('lock_timeout');
+  tables text[] := ARRAY['{schema}{prefix}outbox_events', '{schema}{prefix}outbox_deliveries'];
+  has_first boolean;
+BEGIN
+  FOR try IN 0..100 LOOP
+    has_first := false;
+    BEGIN
+      EXECUTE 'LOCK TABLE ' || tables[1 + try % 2];
+      has_first := true;
+      PERFORM pg_catalog.set_config('lock_timeout', '20ms', true);
+      EXECUTE 'LOCK TABLE ' || tables[2 - try % 2];
+      PERFORM pg_catalog.set_config('lock_timeout', usual, true);
+      EXIT;
+    EXCEPTION WHEN lock_not_available THEN
+      IF try = 100 OR NOT has_first THEN
+        RAISE;
+      END IF;
+    END;
+  END LOOP;
+END
+$$;
+
+-- The key moves to a copy of event_seq, which such jobs and all existing rows leave null. Whoever
+-- sees their event sees them too, so one query for each DELETE protects them. A row that is added to
+-- an older event still needs the key, because only the server can look past an old snapshot. The key
+-- also guides TRUNCATE and pg_dump. RESTRICT needs one query for each deleted event instead of two.
+ALTER TABLE {schema}{prefix}outbox_deliveries
+  DROP CONSTRAINT IF EXISTS {prefix}outbox_deliveries_event_seq_fkey,
+  ADD CONSTRAINT {prefix}outbox_deliveries_event_seq_fkey FOREIGN KEY (referenced_seq)
+    REFERENCES {schema}{prefix}outbox_events (seq) ON DELETE RESTRICT NOT VALID;
+
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_keep_events()
+RETURNS trigger
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off
+SET jit = off
+AS $$
+BEGIN
+  IF TG_OP = 'UPDATE' THEN
+    UPDATE {schema}{prefix}outbox_deliveries SET referenced_seq = event_seq WHERE id = NEW.id;
+  ELSIF EXISTS (
+    SELECT
+    FROM deleted AS e, LATERAL (
+      SELECT FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = e.seq LIMIT 1) AS d)
+  THEN
+    RAISE EXCEPTION 'deleting this event violates the foreign key of its job or delivery: delete '
+      'events with postrider purge'
+    USING ERRCODE = 'foreign_key_violation', TABLE = '{prefix}outbox_deliveries',
+      CONSTRAINT = '{prefix}outbox_deliveries_event_seq_fkey';
+  END IF;
+  RETURN NULL;
+END
+$$;
+
+REVOKE ALL ON FUNCTION {schema}{prefix}outbox_keep_events() FROM PUBLIC;
+
+DROP TRIGGER IF EXISTS {prefix}outbox_events_keep_used ON {schema}{prefix}outbox_events;
+
+CREATE TRIGGER {prefix}outbox_events_keep_used
+  AFTER DELETE ON {schema}{prefix}outbox_events
+  REFERENCING OLD TABLE AS deleted
+  FOR EACH STATEMENT
+  EXECUTE FUNCTION {schema}{prefix}outbox_keep_events();
+
+DROP TRIGGER IF EXISTS {prefix}outbox_deliveries_follow_event ON {schema}{prefix}outbox_deliveries;
+
+CREATE TRIGGER {prefix}outbox_deliveries_follow_event
+  AFTER UPDATE OF event_seq ON {schema}{prefix}outbox_deliveries
+  FOR EACH ROW
+  EXECUTE FUNCTION {schema}{prefix}outbox_keep_events();
+
+-- It now sets the copy. Its trigger skips exactly the jobs that need none.
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_check_delivery()
+RETURNS trigger
+LANGUAGE plpgsql
+AS $$
+DECLARE
+  broken_rule text := CASE
+    WHEN NEW.slot NOT BETWEEN 0 AND 16383
+      THEN 'slot_has_14_bits'
+    WHEN pg_catalog.json_typeof(NEW.retry_delays::json) <> 'array'
+      THEN 'retry_delays_are_a_json_array'
+    WHEN NEW.timeout_ms < 0
+      THEN 'timeout_is_not_negative'
+    WHEN NEW.on_failed <> ALL ('{skip,halt,stop}')
+      THEN 'on_failed_is_known'
+    WHEN NEW.generation < 1
+      THEN 'generation_is_positive'
+    WHEN NEW.kind <> ALL ('{job,publish}')
+      THEN 'kind_is_known'
+    WHEN CASE NEW.kind
+        WHEN 'job' THEN (
+          NEW.job <> '' AND NEW.queue <> ''
+          AND NEW.transport = ANY ('{database,broker}')
+          AND NEW.priority BETWEEN -100 AND 100
+          AND NEW.on_worker_death = ANY ('{retry,fail}')
+          AND NEW.max_deaths BETWEEN 0 AND 100
+          AND NEW.timeout_limit_ms >= NEW.timeout_ms
+          AND NEW.ordering_key IS NULL) IS NOT TRUE
+        ELSE pg_catalog.num_nonnulls(
+          NEW.job, NEW.queue, NEW.transport, NEW.priority, NEW.serial_key, NEW.unique_key,
+          NEW.on_worker_death, NEW.max_deaths, NEW.timeout_limit_ms, NEW.worker,
+          NEW.cancel_requested_at, NEW.hooks) > 0
+      END
+      THEN 'jobs_are_whole'
+    WHEN (NEW.serial_key IS NULL) <> (NEW.serial_limit IS NULL)
+      OR NEW.serial_limit NOT BETWEEN 1 AND 1000
+      THEN 'serial_jobs_have_a_key_and_a_limit'
+    WHEN pg_catalog.json_typeof(NEW.hooks::json) <> 'object'
+      THEN 'hooks_are_a_json_object'
+    WHEN NEW.percent NOT BETWEEN 0 AND 100
+      THEN 'percent_is_up_to_100'
+    WHEN pg_catalog.octet_length(NEW.checkpoint) > 65536
+      THEN 'checkpoint_has_at_most_64_kib'
+    WHEN NEW.attempts > 1 AND NEW.attempts > pg_catalog.json_array_length(NEW.retry_delays::json) + 1
+      THEN 'attempts_fit_the_delays'
+    WHEN NOT {schema}{prefix}outbox_check_delivery_state(
+      NEW.status, NEW.route, NEW.current, NEW.finished_at, NEW.delivery_timeout_at, NEW.dispatch_id,
+      NEW.dispatched_at, NEW.serial_limit, NEW.serial_slot,
+      least(NEW.attempts, NEW.deaths, NEW.snoozes, NEW.interruptions))
+      THEN 'state_is_valid'
+  END;
+BEGIN
+  IF broken_rule IS NOT NULL THEN
+    RAISE EXCEPTION 'this delivery breaks the rule %', broken_rule
+    USING ERRCODE = 'check_violation', CONSTRAINT = broken_rule, TABLE = TG_TABLE_NAME;
+  END IF;
+  NEW.referenced_seq := NEW.event_seq;
+  RETURN NEW;
+END
+$$;
+
+-- The event of a job is routed already, and now calls no function to find that out.
+DROP TRIGGER IF EXISTS {prefix}outbox_events_wake_relay ON {schema}{prefix}outbox_events;
+
+CREATE CONSTRAINT TRIGGER {prefix}outbox_events_wake_relay
+  AFTER INSERT ON {schema}{prefix}outbox_events
+  DEFERRABLE INITIALLY DEFERRED
+  FOR EACH ROW
+  WHEN (NEW.routed_at IS NULL AND {schema}{prefix}outbox_must_wake_relay(NEW.routed_at))
+  EXECUTE FUNCTION {schema}{prefix}outbox_wake_relay();
+
+ALTER TABLE {schema}{prefix}outbox_events ENABLE ALWAYS TRIGGER {prefix}outbox_events_wake_relay;
+
+-- It now writes its event as a batch does.
+CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
+  queue text,
+  type text,
+  payload text,
+  run_at timestamptz DEFAULT NULL,
+  unique_key text DEFAULT NULL,
+  serial_key text DEFAULT NULL,
+  priority integer DEFAULT 0,
+  max_attempts integer DEFAULT NULL,
+  headers jsonb DEFAULT NULL,
+  id uuid DEFAULT NULL)
+RETURNS uuid
+LANGUAGE plpgsql
+AS $$
+#variable_conflict use_column
+DECLARE
+  given_type ALIAS FOR $2;
+  given_key text := nullif($5, '');
+  given_id ALIAS FOR $10;
+  delays text := '[1000,5000,30000,120000,600000]';
+  new_seq bigint;
+  new_event uuid := coalesce(given_id, {schema}{prefix}outbox_uuidv7());
+  new_slot smallint := ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer;
+  job_id uuid;
+  setting text;
+BEGIN
+  IF ($1 COLLATE "C" ~ '^[a-z0-9_.-]+$' AND pg_catalog.length($1) <= 64
+    AND given_type COLLATE "C" ~ '^[A-Za-z0-9_.:-]+$'
+    AND pg_catalog.length(given_type) <= 255) IS NOT TRUE THEN
+    RAISE EXCEPTION 'A queue''s name must have 1 to 64 lower-case letters, digits, dots, hyphens '
+      'or underscores. A job''s name can have 255, and also capitals and colons.'
+    USING ERRCODE = 'invalid_parameter_value';
+  END IF;
+  IF $7 <> 0 OR NOT ($4, $5, $6, $8) IS NULL THEN
+    IF $7 NOT BETWEEN -100 AND 100 OR $8 NOT BETWEEN 1 AND 65 OR NOT pg_catalog.isfinite($4)
+      OR greatest(pg_catalog.octet_length($5), pg_catalog.octet_length($6)) > 255 THEN
+      RAISE EXCEPTION 'A job needs a priority from -100 to 100, 1 to 65 attempts, a finite run_at, '
+        'and keys of at most 255 bytes.'
+      USING ERRCODE = 'invalid_parameter_value';
+    END IF;
+    IF $8 IS NOT NULL THEN
+      delays := pg_catalog.to_json(ARRAY(
+        SELECT (ARRAY[1000, 5000, 30000, 120000, 600000])[least(n, 5)]
+        FROM pg_catalog.generate_series(1, $8 - 1) AS n));
+    END IF;
+  END IF;
+
+  IF given_key IS NOT NULL THEN
+    -- Callers with the same key take turns, so the second one sees the job of the first.
+    PERFORM pg_catalog.pg_advisory_xact_lock(
+      1349743999, pg_catalog.hashtext(given_type || ' ' || given_key));
+    SELECT coalesce(
+      (
+        SELECT g.id
+        FROM {schema}{prefix}outbox_deliveries AS g
+        WHERE d.generation > 1
+          AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
+      d.id) INTO job_id
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.job = given_type AND d.unique_key = given_key AND d.status IN ('pending', 'dispatched');
+    IF FOUND THEN
+      RETURN job_id;
+    END IF;
+  END IF;
+
+  -- Each value of the job is a constant or was checked above. The event skips its checks too if it
+  -- brings its xid, so it does that only if its payload and its headers are the usual ones.
+  setting := pg_catalog.set_config('postrider.copying_job', 'on', true);
+  -- The event is stored as routed, because no relay has to route it.
+  IF pg_catalog.ascii($3) = 123 AND ($9 IS NULL OR pg_catalog.jsonb_typeof($9) = 'object')
+    AND pg_catalog.current_setting('synchronous_commit') <> 'off' THEN
+    INSERT INTO {schema}{prefix}outbox_events AS e (
+      id, type, payload, headers, routed_at, slot, xid, seq)
+    VALUES (
+      new_event, given_type, $3, $9::text, pg_catalog.clock_timestamp(), new_slot,
+      pg_catalog.pg_current_xact_id(),
+      pg_catalog.nextval('{schema}{prefix}outbox_events_seq'::regclass))
+    ON CONFLICT (id) DO NOTHING
+    RETURNING e.seq INTO new_seq;
+  ELSE
+    INSERT INTO {schema}{prefix}outbox_events AS e (id, type, payload, headers, routed_at)
+    VALUES (new_event, given_type, $3, $9::text, pg_catalog.clock_timestamp())
+    ON CONFLICT (id) DO NOTHING
+    RETURNING e.seq INTO new_seq;
+  END IF;
+  IF NOT FOUND THEN
+    setting := pg_catalog.set_config('postrider.copying_job', '', true);
+    RETURN (
+      SELECT d.id
+      FROM {schema}{prefix}outbox_events AS e
+        INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
+      WHERE e.id = new_event AND d.kind = 'job'
+      ORDER BY d.generation, d.id DESC
+      LIMIT 1);
+  END IF;
+
+  INSERT INTO {schema}{prefix}outbox_deliveries AS d (
+    id, event_seq, event_id, slot, route, status, retry_delays, timeout_ms, on_failed, available_at,
+    kind, job, queue, transport, priority, serial_key, serial_limit, unique_key, on_worker_death,
+    max_deaths, timeout_limit_ms)
+  VALUES (
+    {schema}{prefix}outbox_uuidv7(), new_seq, new_event, new_slot, '@enqueue', 'pending', delays,
+    600000, 'skip', coalesce($4, pg_catalog.clock_timestamp()), 'job', given_type, $1, 'database',
+    coalesce($7, 0), nullif($6, ''), CASE WHEN $6 <> '' THEN 1 END, given_key, 'retry', 2, 86400000)
+  RETURNING d.id INTO job_id;
+  setting := pg_catalog.set_config('postrider.copying_job', '', true);
+  RETURN job_id;
+END
+$$;
+
+-- It no longer searches a table that is empty, as that of results often is.
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_delete_job_rows()
+RETURNS trigger
+LANGUAGE plpgsql
+SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off
+SET jit = off
+AS $$
+DECLARE
+  ids uuid[];
+BEGIN
+  IF TG_OP = 'TRUNCATE' THEN
+    DELETE FROM {schema}{prefix}outbox_job_failures WHERE true;
+    DELETE FROM {schema}{prefix}outbox_job_results WHERE true;
+    RETURN NULL;
+  END IF;
+  FOR ids IN
+    SELECT array_agg(d.id)
+    FROM (SELECT id, row_number() OVER () / 10000 AS part FROM deleted) AS d
+    GROUP BY d.part
+  LOOP
+    DELETE FROM {schema}{prefix}outbox_job_failures
+    WHERE delivery_id = ANY (ids) AND EXISTS (SELECT FROM {schema}{prefix}outbox_job_failures);
+    DELETE FROM {schema}{prefix}outbox_job_results
+    WHERE delivery_id = ANY (ids) AND EXISTS (SELECT FROM {schema}{prefix}outbox_job_results);
+  END LOOP;
+  RETURN NULL;
+END
+$$;
