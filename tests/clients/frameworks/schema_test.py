@@ -43,16 +43,25 @@ def effect_of(statement):
     return None
 
 
+def text_in_sql(statement):
+    """On MySQL, a check's name ends with a hash of its table's name, which must follow the client's prefix."""
+    text = "'" + statement.replace("'", "''") + "'"
+    if suffix := re.search(r"CONSTRAINT \w+(_[0-9a-f]{8})\s", statement):
+        table = re.search(r"<prefix>\w+", statement)[0]
+        return f"replace({text}, '{suffix[1]}', concat('_', left(sha2('{table}', 256), 8)))"
+    return text
+
+
 def repeatable(step):
     """MySQL and MariaDB commit each statement, so a client that was interrupted runs the step's first ones again."""
     for statement in step:
         if condition := effect_of(statement):
             assert "\\" not in statement, "The meaning of a backslash in a string depends on sql_mode."
-            literal = statement.replace("'", "''")
-            yield f"SET @postrider_ddl = IF({condition}, 'DO 0', '{literal}')"
+            yield f"SET @postrider_ddl = IF({condition}, 'DO 0', {text_in_sql(statement)})"
             yield "PREPARE postrider_ddl FROM @postrider_ddl"
             yield "EXECUTE postrider_ddl"
         else:
+            assert text_in_sql(statement).startswith("'"), "The names of its checks would clash."
             yield statement
 
 
