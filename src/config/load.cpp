@@ -539,7 +539,9 @@ class Loader {
     if (request_->among_many && !is_given("source"))
       settings.read.source = loaded_.shares_database ? EventSource::poll : EventSource::adaptive;
     // Renewals go before deliveries, and would be most of what idle stores cost their database.
-    if (request_->among_many && loaded_.shares_database && !is_given("lease_time")) {
+    // Under a limit for the server, they may also have to wait for a connection.
+    const bool is_crowded = loaded_.shares_database || settings.pool.scope == PoolScope::server;
+    if (request_->among_many && is_crowded && !is_given("lease_time")) {
       settings.relay.lease_time *= 3;
       if (!is_given("lease_renewal")) settings.relay.lease_renewal *= 3;
     }

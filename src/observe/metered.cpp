@@ -60,7 +60,8 @@ Instant now() {
 /// Times database calls, and reports each as progress.
 class CallMeter {
  public:
-  CallMeter(Metrics& metrics, Health& health) : metrics_(metrics), health_(health) {}
+  CallMeter(Metrics& metrics, Health& health, WorkCheck check)
+      : metrics_(metrics), health_(health), check_(std::move(check)) {}
 
   template <class Call>
   auto operator()(const char* name, Call call) {
@@ -68,6 +69,16 @@ class CallMeter {
     auto result = call();
     record({{"call", name}}, begun, result.ok());
     return result;
+  }
+
+  template <class Batch, class Work, class Call>
+  Result<Batch> read(const char* name, Work Batch::*work, Call call) {
+    return (*this)(name, [&]() -> Result<Batch> {
+      auto batch = call();
+      if (!check_ || !batch || ((*batch).*work).empty()) return batch;
+      if (const auto checked = check_(); !checked) return checked.error();
+      return batch;
+    });
   }
 
  private:
@@ -80,14 +91,15 @@ class CallMeter {
 
   Metrics& metrics_;
   Health& health_;
+  WorkCheck check_;
 };
 
 class MeteredStore final : public Store {
  public:
-  MeteredStore(std::unique_ptr<Store> inner, Metrics& metrics, Health& health)
+  MeteredStore(std::unique_ptr<Store> inner, Metrics& metrics, CallMeter meter)
       : inner_(std::move(inner)),
         metrics_(metrics),
-        meter_(metrics, health),
+        meter_(std::move(meter)),
         owned_(metrics.gauge(partitions_owned)),
         routed_(metrics.counter(events_routed)),
         passed_over_(metrics.counter(events_passed_over)) {}
@@ -113,7 +125,8 @@ class MeteredStore final : public Store {
     return inner_->release(leases, deadline);
   }
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
-    auto batch = meter_("claim", [&] { return inner_->claim(request, deadline); });
+    auto batch = meter_.read("claim", &ClaimedBatch::events,
+                             [&] { return inner_->claim(request, deadline); });
     if (batch && batch->correction) {
       passed_over_.Increment(static_cast<double>(batch->correction->passed_over));
       metrics_.gauge(read_position).Set(0);
@@ -126,10 +139,11 @@ class MeteredStore final : public Store {
     return batch;
   }
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
-    return meter_("due", [&] { return inner_->due(request, deadline); });
+    return meter_.read("due", &DueBatch::deliveries,
+                       [&] { return inner_->due(request, deadline); });
   }
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
-    return meter_("held", [&] { return inner_->held(request, deadline); });
+    return meter_.read("held", &HeldBatch::events, [&] { return inner_->held(request, deadline); });
   }
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
     auto result = meter_("settle", [&] { return inner_->settle(request, deadline); });
@@ -156,7 +170,7 @@ class MeteredStore final : public Store {
 class MeteredJobStore final : public JobStore {
  public:
   MeteredJobStore(std::unique_ptr<JobStore> inner, CallMeter meter)
-      : inner_(std::move(inner)), meter_(meter) {}
+      : inner_(std::move(inner)), meter_(std::move(meter)) {}
 
   JobStoreTraits traits() const override { return inner_->traits(); }
   Result<void> check_schema(Deadline deadline) override {
@@ -166,7 +180,7 @@ class MeteredJobStore final : public JobStore {
     return meter_("heartbeat", [&] { return inner_->heartbeat(request, deadline); });
   }
   Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
-    return meter_("take", [&] { return inner_->take(request, deadline); });
+    return meter_.read("take", &TaskBatch::tasks, [&] { return inner_->take(request, deadline); });
   }
   Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
     return meter_("start", [&] { return inner_->start(request, deadline); });
@@ -356,8 +370,10 @@ class MeteredRunner final : public ForwardingRunner {
 
 }  // namespace
 
-std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics, Health& health) {
-  return std::make_unique<MeteredStore>(std::move(store), metrics, health);
+std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics, Health& health,
+                               WorkCheck check) {
+  return std::make_unique<MeteredStore>(std::move(store), metrics,
+                                        CallMeter(metrics, health, std::move(check)));
 }
 
 std::unique_ptr<Publisher> metered(std::unique_ptr<Publisher> publisher, const std::string& route,
@@ -366,8 +382,8 @@ std::unique_ptr<Publisher> metered(std::unique_ptr<Publisher> publisher, const s
                                             metrics);
 }
 
-JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health) {
-  return [stores = std::move(stores), meter = CallMeter(metrics, health)] {
+JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health, WorkCheck check) {
+  return [stores = std::move(stores), meter = CallMeter(metrics, health, std::move(check))] {
     return std::make_unique<MeteredJobStore>(stores(), meter);
   };
 }

@@ -22,11 +22,15 @@
 
 namespace postrider::observe {
 
+/// It follows each read that has found work, and its error counts as that of the read.
+using WorkCheck = std::function<Result<void>()>;
+
 [[nodiscard]] std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics,
-                                             Health& health);
+                                             Health& health, WorkCheck check = {});
 [[nodiscard]] std::unique_ptr<Publisher> metered(std::unique_ptr<Publisher> publisher,
                                                  const std::string& route, Metrics& metrics);
-[[nodiscard]] JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health);
+[[nodiscard]] JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health,
+                                      WorkCheck check = {});
 [[nodiscard]] JobRunnerFactory metered(JobRunnerFactory runner, Metrics& metrics);
 
 /// Counts every notice, tells `health`, and hands it on to `inner`, which is borrowed.

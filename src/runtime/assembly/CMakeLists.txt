@@ -3,5 +3,6 @@ postrider_subject(assembly
   USES adoption excerpts housekeeping monitoring receiver replay retention routes session upgrade
   SOURCES
     assembled_relay.hpp assembled_relay.cpp
+    copy_check.hpp copy_check.cpp
     runtime.hpp runtime.cpp
     sources.hpp sources.cpp)

@@ -7,6 +7,7 @@
 #include <vector>
 #include "engine/worker_engine.hpp"
 #include "runtime/adoption/adopted_rows.hpp"
+#include "runtime/assembly/copy_check.hpp"
 #include "runtime/housekeeping/housekeeping.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "runtime/monitoring/failure_recorder.hpp"
@@ -54,7 +55,7 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   for (auto& [route, publisher] : destinations.bindings) {
     if (publisher) publisher = observe::metered(std::move(publisher), route.name, metrics);
   }
-  store.store = observe::metered(std::move(store.store), metrics, health);
+  store.store = observe::metered(std::move(store.store), metrics, health, copy_check(session_));
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
   add_service(removed_routes_service(session_, log, options.store_timeout));
@@ -73,7 +74,8 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
     return made;
   };
   worker_ = std::make_unique<engine::WorkerEngine>(
-      observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health),
+      observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health,
+                       copy_check(session_)),
       observe::metered(noting_slots, monitoring_.metrics), options, system_clock(), *worker_random_,
       observer_, source, task_store_of(session_), std::move(share));
   if (!slots) return slots;

@@ -36,7 +36,7 @@ class Files(stores.Stores):
     def test_a_route_is_paused_and_resumed_in_every_store_that_answers(self):
         self.write(stores.FILES, stores.names("abc"))
         self.create("a", "b")
-        self.assertIn("ok: 2 of 3 stores", self.cli("route", "pause", "all", code=78))
+        self.assertIn("ok: 2 of 3 stores", self.cli("route", "pause", "all", code=69))
         self.create("c")
         self.start("relay", "--loop").await_record("store_started", 3)
         self.await_events("c", 1)
@@ -80,6 +80,23 @@ class Files(stores.Stores):
         self.run_in("c", "INSERT INTO outbox_events (type, payload) VALUES ('order.placed', '[7]')")
         eventually(lambda: "[7]" in self.receiver.accepted)
         self.assertLessEqual(len(self.receiver.accepted), 1 + 20 * (time.monotonic() - begun))
+
+    def test_a_copy_that_is_restored_over_a_running_store_runs_nothing(self):
+        self.write(stores.FILES, stores.names("ab"))
+        self.create("a", "b")
+        self.cli("job", "enqueue", "quick", "--store", "a")
+        self.run_in("a")
+        self.write(stores.FILES, stores.names("b"))
+        daemons = self.start("relay", "--loop"), workers.start_worker(self)
+        self.cli("job", "enqueue", "quick", "--store", "b")
+        with (servers.Sqlite(self.folder / "a.db").session() as original,
+              servers.Sqlite(self.folder / "b.db").session() as replaced):
+            eventually(lambda: replaced.count("outbox_events WHERE routed_at IS NOT NULL") == 2
+                       and replaced.count("outbox_deliveries WHERE status = 'completed'"))
+            original.connection.backup(replaced.connection)
+        for daemon in daemons:
+            self.assertIn("same identity as the store a", daemon.await_record("store_not_served")["detail"])
+        self.assertEqual(self.delivered("b"), 2)
 
     def test_a_store_that_leaves_the_list_with_open_work_is_reported(self):
         self.write(stores.FILES, stores.QUERY + 'query_url = "sqlite:catalog.db"')

@@ -10,7 +10,7 @@ OPTIONS = {"job": "a", "queue": "q", "priority": 3, "retry_delays": [5, 6], "tim
            "serial_key": "k", "serial_limit": 2, "fairness_key": "f", "expires_after_ms": 9000,
            "hooks": {"failed_event": "lost"}, "headers": {"a": "b"}}
 ROWS = """
-    SELECT to_jsonb(d) - '{id,event_id,event_seq,slot,available_at,expires_at}'::text[],
+    SELECT to_jsonb(d) - '{id,event_id,event_seq,referenced_seq,slot,available_at,expires_at}'::text[],
       to_jsonb(e) - '{id,seq,xid,slot,created_at,routed_at}'::text[],
       d.available_at - CASE WHEN NOT ? THEN e.routed_at ELSE '2001-01-01' END, d.expires_at - d.available_at,
       d.slot = ('x' || md5(e.id::text))::bit(14)::integer AND coalesce(e.slot, d.slot) = d.slot, d.id = e.id

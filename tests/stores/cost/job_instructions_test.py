@@ -6,7 +6,6 @@ import pathlib
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 
 import own_servers as servers
@@ -14,23 +13,26 @@ import psycopg2
 from harness import Deployment, eventually, need
 
 # In thousands, for PostgreSQL 15 and an optimized build.
-LIMITS = {"enqueue": 150, "fetch and record": 305, "worker": 45, "purge": 120}
+LIMITS = {"enqueue": 150, "fetch and record": 305, "worker": 62, "purge": 120}
 BATCH, FEW, MANY = 500, 1000, 3000
 PROGRAMS = "/usr/lib/postgresql/15/bin"
-# It answers whole batches, so that their size does not depend on the machine.
-HANDLER = r"""
-import json, sys
+
+
 def frame(**fields):
     return "\x1e" + json.dumps(fields, separators=(",", ":")) + "\n"
-batch, total = map(int, sys.argv[1:])
-print(end=frame(type="hello", protocol=1, concurrency=batch), flush=True)
-results = []
-for given in map(json.loads, sys.stdin):
-    if given["type"] == "run":
-        results.append(frame(type="result", id=given["id"], outcome="done"))
-        if len(results) % batch == 0:
-            print(end="".join(results[-batch:]) + frame(type="stop") * (len(results) == total), flush=True)
-"""
+
+
+def run_jobs(program, jobs, environment):
+    """It answers whole batches, so that their size does not depend on the machine."""
+    with subprocess.Popen([*program, "worker", "--queue", "default", "--stdio", "-"], env=environment, text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as worker:
+        print(end=frame(type="hello", protocol=1, concurrency=BATCH), file=worker.stdin, flush=True)
+        runs = (each["id"] for each in map(json.loads, worker.stdout) if each["type"] == "run")
+        for _ in range(jobs // BATCH):
+            results = [frame(type="result", id=next(runs), outcome="done") for _ in range(BATCH)]
+            print(end="".join(results), file=worker.stdin, flush=True)
+        print(end=frame(type="stop"), file=worker.stdin, flush=True)
+        worker.stdout.read()
 
 
 class JobInstructions(Deployment):
@@ -75,10 +77,9 @@ class JobInstructions(Deployment):
             session.connection.commit()
 
     def count(self, jobs):
+        worker = *self.callgrind("worker"), servers.PROGRAM
         steps = {"enqueue": lambda: self.enqueue(jobs),
-                 "fetch and record": lambda: self.run_program(
-                     *self.callgrind("worker"), servers.PROGRAM, "worker", "--queue", "default", "--stdio",
-                     sys.executable, "-c", HANDLER, str(BATCH), str(jobs)),
+                 "fetch and record": lambda: run_jobs(worker, jobs, self.environment),
                  "purge": lambda: self.assertIn(str(jobs), self.cli("purge", "--events", "--older-than", "1s"))}
         # Only the execution of statements counts, so it does not matter how many connections plan them.
         server = *self.callgrind("server"), "--toggle-collect=PortalRun"
