@@ -167,6 +167,7 @@ class TableModel {
   }
 
   std::map<DispatchId, int> accepted_;  // results of each dispatch that changed a row
+  int most_accepted_ = 0;
 
  private:
   struct Row {
@@ -203,7 +204,7 @@ class TableModel {
     if (row.status != Status::dispatched) {
       return row.result == update.result ? RecordAnswer::repeated : RecordAnswer::conflict;
     }
-    ++accepted_[update.dispatch_id];
+    most_accepted_ = std::max(most_accepted_, ++accepted_[update.dispatch_id]);
     row.status = update.status;
     row.result = update.result;
     row.job.attempts = update.attempts;
@@ -216,7 +217,7 @@ class TableModel {
 
   // A relay has ended the attempt, and the job is due again under no dispatch that is known here.
   void give_to_another(Row& row, Instant now) {
-    ++accepted_[row.dispatch];
+    most_accepted_ = std::max(most_accepted_, ++accepted_[row.dispatch]);
     row.status = Status::pending;
     row.dispatch = dispatch_numbered(++last_dispatch_);
     row.due_at = now + seconds(1);
@@ -370,8 +371,7 @@ class World {
   }
 
   void check() {
-    for (const auto& [dispatch, results] : table_.accepted_)
-      ASSERT_LE(results, 1) << "a dispatch with two results";
+    ASSERT_LE(table_.most_accepted_, 1) << "a dispatch with two results";
     ASSERT_LE(core_.running(), concurrency);
     ASSERT_LE(core_.unrecorded(), 2 * concurrency);
     ASSERT_LE(core_.waiting_tickets(), most_tickets);
