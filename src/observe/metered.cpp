@@ -76,7 +76,9 @@ class CallMeter {
     return (*this)(name, [&]() -> Result<Batch> {
       auto batch = call();
       if (!check_ || !batch || ((*batch).*work).empty()) return batch;
-      if (const auto checked = check_(); !checked) return checked.error();
+      std::span<const Task> fetched;
+      if constexpr (std::is_same_v<Batch, TaskBatch>) fetched = batch->tasks;
+      if (const auto checked = check_(fetched); !checked) return checked.error();
       return batch;
     });
   }

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <tuple>
 
@@ -22,8 +23,9 @@
 
 namespace postrider::observe {
 
-/// It follows each read that has found work, and its error counts as that of the read.
-using WorkCheck = std::function<Result<void>()>;
+/// It follows each read that has found work, and its error counts as that of the read. It must
+/// then release the jobs that were fetched.
+using WorkCheck = std::function<Result<void>(std::span<const Task> fetched)>;
 
 [[nodiscard]] std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics,
                                              Health& health, WorkCheck check = {});

@@ -11,6 +11,7 @@ namespace postrider::runtime {
 /// used only if the store is still itself after the read, which costs one query for each batch.
 ///
 /// Ownership: borrows the session. Thread safety: one thread at a time for each copy of the result.
-[[nodiscard]] observe::WorkCheck copy_check(const Session& session);
+[[nodiscard]] observe::WorkCheck copy_check(const Session& session,
+                                            std::function<void()> on_refused = {});
 
 }  // namespace postrider::runtime

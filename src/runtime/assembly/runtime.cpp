@@ -55,7 +55,9 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   for (auto& [route, publisher] : destinations.bindings) {
     if (publisher) publisher = observe::metered(std::move(publisher), route.name, metrics);
   }
-  store.store = observe::metered(std::move(store.store), metrics, health, copy_check(session_));
+  // A relay that has worked would try again for ever. The supervisor reports the refusal instead.
+  auto check = copy_check(session_, [this] { begin_stop(); });
+  store.store = observe::metered(std::move(store.store), metrics, health, std::move(check));
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
   add_service(removed_routes_service(session_, log, options.store_timeout));

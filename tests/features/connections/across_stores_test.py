@@ -86,6 +86,7 @@ class Files(stores.Stores):
         self.create("a", "b")
         self.cli("job", "enqueue", "quick", "--store", "a")
         self.run_in("a")
+        self.run_in("a")
         self.write(stores.FILES, stores.names("b"))
         daemons = self.start("relay", "--loop"), workers.start_worker(self)
         self.cli("job", "enqueue", "quick", "--store", "b")
@@ -97,6 +98,8 @@ class Files(stores.Stores):
         for daemon in daemons:
             self.assertIn("same identity as the store a", daemon.await_record("store_not_served")["detail"])
         self.assertEqual(self.delivered("b"), 2)
+        self.cli("identity", "renew", "--store", "b", "--open-work=keep")
+        self.await_events("b", 6)
 
     def test_a_store_that_leaves_the_list_with_open_work_is_reported(self):
         self.write(stores.FILES, stores.QUERY + 'query_url = "sqlite:catalog.db"')
