@@ -67,7 +67,8 @@ FILL = """
     RESET session_replication_role;
     ANALYZE"""
 TO_RUN = "queue = 'busy' AND status IN ('pending', 'dispatched') AND available_at < now() + interval '1 day'"
-OTHERS = """SELECT status, count(*), sum(hashtext((to_jsonb(d) - 'fairness_key' - 'expires_at')::text))
+OTHERS = """SELECT status, count(*),
+      sum(hashtext((to_jsonb(d) - 'fairness_key' - 'expires_at' - 'referenced_seq')::text))
     FROM outbox_deliveries AS d
     WHERE job = 'old' AND event_seq % 100 > 10 GROUP BY 1 ORDER BY 1"""
 
