@@ -31,7 +31,8 @@ class Purge(ProgramTest):
             FROM generate_series(1, {ROWS}) AS n,
               LATERAL (SELECT now() - (n <= {OLD})::int * interval '1 year' AS at) AS times;
             SELECT setval('outbox_events_seq', {ROWS});
-            {delivery(LOCKED, 'completed', 'created_at')}""")
+            {delivery(LOCKED, 'completed', 'created_at')};
+            INSERT INTO outbox_job_results SELECT id, '1' FROM outbox_deliveries""")
 
     def set_timeout(self, timeout):
         self.configure(f'store = "{self.database.url()}"\n[relay]\nstore_timeout = "{timeout}"')
@@ -42,7 +43,8 @@ class Purge(ProgramTest):
     def test_F154_cleanup_works_in_slices_spares_a_slow_writer_and_survives_a_kill(self):
         with self.database.session() as writer, self.database.session() as obstacle:
             writer.run(f"BEGIN; {EVENT}; {delivery(REOPENED, 'pending', 'NULL')}")
-            obstacle.run("BEGIN; SELECT 1 FROM outbox_deliveries FOR UPDATE")
+            # A purge passes over a locked delivery, but waits for a result.
+            obstacle.run("BEGIN; SELECT 1 FROM outbox_job_results FOR UPDATE")
             with running(PROGRAM, "purge", "--events", cwd=self.folder):
                 eventually(lambda: self.sql.count("pg_locks WHERE NOT granted"))
                 self.sql.run(EVENT)  # A purge that is stuck holds no writer up.
