@@ -706,18 +706,21 @@ $$;
 CREATE FUNCTION public.outbox_must_wake_relay(routed_at timestamp with time zone) RETURNS boolean
     LANGUAGE plpgsql
     AS $$
+DECLARE
+  must_defer boolean; -- Returning a variable needs no expression, and a trigger takes null for false.
 BEGIN
-  RETURN routed_at IS NULL
+  IF routed_at IS NULL
     AND NOT (
       pg_catalog.pg_try_advisory_lock_shared(
         1349743998, '"public".outbox_events'::regclass::integer)
       AND pg_catalog.pg_advisory_unlock_shared(
-        1349743998, '"public".outbox_events'::regclass::integer))
-    AND (
-      NOT pg_catalog.pg_try_advisory_xact_lock(
+        1349743998, '"public".outbox_events'::regclass::integer)) THEN
+    must_defer := NOT pg_catalog.pg_try_advisory_xact_lock(
         1349743993, '"public".outbox_events'::regclass::integer)
       OR pg_catalog.pg_notify(
-        'postrider_events_' || '"public".outbox_events'::regclass::oid, '') IS NULL);
+        'postrider_events_' || '"public".outbox_events'::regclass::oid, '') IS NULL;
+  END IF;
+  RETURN must_defer;
 END
 $$;
 
@@ -1308,7 +1311,7 @@ CREATE TRIGGER outbox_events_clear_ranges AFTER TRUNCATE ON public.outbox_events
 CREATE TRIGGER outbox_events_cut_ranges AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_cut_ranges();
 CREATE TRIGGER outbox_events_keep_owed AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_keep_owed();
 CREATE TRIGGER outbox_events_keep_used AFTER DELETE ON public.outbox_events REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_keep_events();
-CREATE CONSTRAINT TRIGGER outbox_events_wake_relay AFTER INSERT ON public.outbox_events DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((new.routed_at IS NULL) AND public.outbox_must_wake_relay(new.routed_at))) EXECUTE FUNCTION public.outbox_wake_relay();
+CREATE CONSTRAINT TRIGGER outbox_events_wake_relay AFTER INSERT ON public.outbox_events DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (public.outbox_must_wake_relay(new.routed_at)) EXECUTE FUNCTION public.outbox_wake_relay();
 
 ALTER TABLE public.outbox_events ENABLE ALWAYS TRIGGER outbox_events_wake_relay;
 
@@ -1416,7 +1419,7 @@ CREATE TRIGGER outbox_job_rows_follow_delete AFTER DELETE ON public.outbox_deliv
 CREATE TRIGGER outbox_job_rows_follow_truncate AFTER TRUNCATE ON public.outbox_deliveries FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_delete_job_rows();
 CREATE TRIGGER outbox_job_rows_keep_id AFTER UPDATE OF id ON public.outbox_deliveries FOR EACH ROW WHEN ((new.id <> old.id)) EXECUTE FUNCTION public.outbox_check_job_rows();
 CREATE CONSTRAINT TRIGGER outbox_jobs_tell_of_due_again AFTER UPDATE OF status, available_at ON public.outbox_deliveries DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((new.status = 'pending'::text) AND public.outbox_must_wake_workers(new.queue, new.transport, new.status, new.available_at))) EXECUTE FUNCTION public.outbox_wake_workers();
-CREATE CONSTRAINT TRIGGER outbox_jobs_tell_of_new AFTER INSERT ON public.outbox_deliveries DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (public.outbox_must_wake_workers(new.queue, new.transport, new.status, new.available_at)) EXECUTE FUNCTION public.outbox_wake_workers();
+CREATE CONSTRAINT TRIGGER outbox_jobs_tell_of_new AFTER INSERT ON public.outbox_deliveries DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (((current_setting('postrider.told_queue'::text, true) IS DISTINCT FROM new.queue) AND public.outbox_must_wake_workers(new.queue, new.transport, new.status, new.available_at))) EXECUTE FUNCTION public.outbox_wake_workers();
 
 CREATE SEQUENCE public.outbox_events_seq
     START WITH 1

@@ -96,16 +96,34 @@ BEGIN
 END
 $$;
 
-DROP TRIGGER IF EXISTS {prefix}outbox_events_wake_relay ON {schema}{prefix}outbox_events;
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_must_wake_relay(routed_at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  RETURN routed_at IS NULL
+    AND NOT (
+      pg_catalog.pg_try_advisory_lock_shared(
+        1349743998, '{schema}{prefix}outbox_events'::regclass::integer)
+      AND pg_catalog.pg_advisory_unlock_shared(
+        1349743998, '{schema}{prefix}outbox_events'::regclass::integer))
+    AND (
+      NOT pg_catalog.pg_try_advisory_xact_lock(
+        1349743993, '{schema}{prefix}outbox_events'::regclass::integer)
+      OR pg_catalog.pg_notify(
+        'postrider_events_' || '{schema}{prefix}outbox_events'::regclass::oid, '') IS NULL);
+END
+$$;
 
-CREATE CONSTRAINT TRIGGER {prefix}outbox_events_wake_relay
-  AFTER INSERT ON {schema}{prefix}outbox_events
+DROP TRIGGER IF EXISTS {prefix}outbox_jobs_tell_of_new ON {schema}{prefix}outbox_deliveries;
+
+CREATE CONSTRAINT TRIGGER {prefix}outbox_jobs_tell_of_new
+  AFTER INSERT ON {schema}{prefix}outbox_deliveries
   DEFERRABLE INITIALLY DEFERRED
   FOR EACH ROW
-  WHEN ({schema}{prefix}outbox_must_wake_relay(NEW.routed_at))
-  EXECUTE FUNCTION {schema}{prefix}outbox_wake_relay();
-
-ALTER TABLE {schema}{prefix}outbox_events ENABLE ALWAYS TRIGGER {prefix}outbox_events_wake_relay;
+  WHEN ({schema}{prefix}outbox_must_wake_workers(
+    NEW.queue, NEW.transport, NEW.status, NEW.available_at))
+  EXECUTE FUNCTION {schema}{prefix}outbox_wake_workers();
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   queue text,

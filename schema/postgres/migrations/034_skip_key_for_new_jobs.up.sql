@@ -141,17 +141,40 @@ BEGIN
 END
 $$;
 
--- The event of a job is routed already, and now calls no function to find that out.
-DROP TRIGGER IF EXISTS {prefix}outbox_events_wake_relay ON {schema}{prefix}outbox_events;
+-- Only a writer that has a relay to wake now prepares the second expression.
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_must_wake_relay(routed_at timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql
+AS $$
+DECLARE
+  must_defer boolean; -- Returning a variable needs no expression, and a trigger takes null for false.
+BEGIN
+  IF routed_at IS NULL
+    AND NOT (
+      pg_catalog.pg_try_advisory_lock_shared(
+        1349743998, '{schema}{prefix}outbox_events'::regclass::integer)
+      AND pg_catalog.pg_advisory_unlock_shared(
+        1349743998, '{schema}{prefix}outbox_events'::regclass::integer)) THEN
+    must_defer := NOT pg_catalog.pg_try_advisory_xact_lock(
+        1349743993, '{schema}{prefix}outbox_events'::regclass::integer)
+      OR pg_catalog.pg_notify(
+        'postrider_events_' || '{schema}{prefix}outbox_events'::regclass::oid, '') IS NULL;
+  END IF;
+  RETURN must_defer;
+END
+$$;
 
-CREATE CONSTRAINT TRIGGER {prefix}outbox_events_wake_relay
-  AFTER INSERT ON {schema}{prefix}outbox_events
+-- The further jobs of a batch now call no function.
+DROP TRIGGER IF EXISTS {prefix}outbox_jobs_tell_of_new ON {schema}{prefix}outbox_deliveries;
+
+CREATE CONSTRAINT TRIGGER {prefix}outbox_jobs_tell_of_new
+  AFTER INSERT ON {schema}{prefix}outbox_deliveries
   DEFERRABLE INITIALLY DEFERRED
   FOR EACH ROW
-  WHEN (NEW.routed_at IS NULL AND {schema}{prefix}outbox_must_wake_relay(NEW.routed_at))
-  EXECUTE FUNCTION {schema}{prefix}outbox_wake_relay();
-
-ALTER TABLE {schema}{prefix}outbox_events ENABLE ALWAYS TRIGGER {prefix}outbox_events_wake_relay;
+  WHEN (pg_catalog.current_setting('postrider.told_queue', true) IS DISTINCT FROM NEW.queue
+    AND {schema}{prefix}outbox_must_wake_workers(
+    NEW.queue, NEW.transport, NEW.status, NEW.available_at))
+  EXECUTE FUNCTION {schema}{prefix}outbox_wake_workers();
 
 -- It now writes its event as a batch does.
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
