@@ -15,6 +15,24 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_allow_only_erasure() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  IF coalesce(OLD.routed_at, "public".outbox_routed_at(OLD.seq)) IS NULL
+    OR pg_catalog.num_nonnulls(NEW.payload, NEW.payload_bytes, NEW.headers) > 0
+    OR (NEW.seq, NEW.xid, NEW.id, NEW.aggregate_type, NEW.aggregate_id, NEW.aggregate_version,
+        NEW.type, NEW.content_type, NEW.slot, NEW.available_at, NEW.created_at)
+      IS DISTINCT FROM
+      (OLD.seq, OLD.xid, OLD.id, OLD.aggregate_type, OLD.aggregate_id, OLD.aggregate_version,
+        OLD.type, OLD.content_type, OLD.slot, OLD.available_at, OLD.created_at) THEN
+    RAISE EXCEPTION 'events are immutable: write a new event instead'
+    USING ERRCODE = 'PR002', TABLE = TG_TABLE_NAME;
+  END IF;
+  RETURN NULL;
+END
+$$;
+
 CREATE FUNCTION public.outbox_check_change(d record) RETURNS boolean
     LANGUAGE plpgsql IMMUTABLE
     AS $$
@@ -280,11 +298,6 @@ DECLARE
   entry text;
   done boolean;
 BEGIN
-  IF NEW.id IS NULL OR NEW.created_at IS NULL THEN
-    NEW.id := coalesce(NEW.id, "public".outbox_uuidv7());
-    NEW.created_at := coalesce(NEW.created_at, pg_catalog.clock_timestamp());
-  END IF;
-
   -- A null anywhere makes this test unknown, which leads to the full check.
   IF (NEW.content_type = 'application/json'
     AND least(NEW.type, NEW.aggregate_type, NEW.aggregate_id COLLATE "C") <> ''
@@ -292,6 +305,8 @@ BEGIN
     AND (NEW.type || name) COLLATE "C" !~ '[\x01-\x1f\x7f]'
     AND pg_catalog.octet_length(NEW.payload) <= 67108864
     AND pg_catalog.ascii(NEW.payload) IN (123, 91) -- An object or an array.
+    AND NEW.id IS NOT NULL
+    AND NEW.created_at IS NOT NULL
     AND NEW.payload_bytes IS NULL
     AND NEW.available_at IS NULL) IS NOT TRUE THEN
     -- A copy of a checked job brings its slot and its numbers. Only its payload is new.
@@ -302,6 +317,8 @@ BEGIN
         RETURN NEW;
       END IF;
     END IF;
+    NEW.id := coalesce(NEW.id, "public".outbox_uuidv7());
+    NEW.created_at := coalesce(NEW.created_at, pg_catalog.clock_timestamp());
     NEW.content_type := coalesce(NEW.content_type, 'application/json');
     -- Drivers send JSON that was bound as bytes in the form \x7b…, and no JSON text begins so.
     IF pg_catalog.starts_with(NEW.payload, '\x') AND NEW.content_type = 'application/json' THEN
@@ -368,17 +385,16 @@ BEGIN
   END IF;
 
   -- The short way for a transaction's first aggregate, at the default settings.
-  IF name IS NOT NULL AND NEW.seq IS NULL
+  IF NEW.seq IS NULL
     AND (pg_catalog.current_setting('postrider.locked_aggregates', true) <> '') IS NOT TRUE
     AND pg_catalog.current_setting('postrider.ordering', true) IS NULL
-    AND pg_catalog.current_setting('synchronous_commit') <> 'off' THEN
-    NEW.xid := CASE
-      WHEN pg_catalog.pg_advisory_xact_lock(1349743988, pg_catalog.hashtext(name)) IS NOT NULL
-        AND pg_catalog.set_config(
-          'postrider.locked_aggregates', (pg_catalog.hashtext(name) - 6000000000)::text, true)
-          IS NOT NULL
-        THEN pg_catalog.pg_current_xact_id()
-    END;
+    AND pg_catalog.current_setting('synchronous_commit') <> 'off'
+    -- Without an aggregate, this takes no lock and is null.
+    AND pg_catalog.pg_advisory_xact_lock(1349743988, pg_catalog.hashtext(name)) IS NOT NULL
+    AND pg_catalog.set_config(
+      'postrider.locked_aggregates', (pg_catalog.hashtext(name) - 6000000000)::text, true)
+      IS NOT NULL THEN
+    NEW.xid := pg_catalog.pg_current_xact_id();
     NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer::smallint;
     NEW.seq := pg_catalog.nextval('"public".outbox_events_seq'::regclass);
     RETURN NEW;
@@ -1300,7 +1316,7 @@ ALTER TABLE ONLY public.outbox_events
     ADD CONSTRAINT outbox_events_pkey PRIMARY KEY (seq);
 CREATE UNIQUE INDEX outbox_events_aggregate_version_key ON public.outbox_events USING btree (aggregate_type, aggregate_id, aggregate_version) WHERE (aggregate_version IS NOT NULL);
 CREATE INDEX outbox_events_xid_idx ON public.outbox_events USING btree (xid);
-CREATE TRIGGER outbox_events_are_immutable AFTER UPDATE OF seq, xid, id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type, headers, slot, available_at, created_at ON public.outbox_events FOR EACH ROW WHEN (((COALESCE(old.routed_at, public.outbox_routed_at(old.seq)) IS NULL) OR (num_nonnulls(new.payload, new.payload_bytes, new.headers) > 0) OR (((((((((((new.seq IS DISTINCT FROM old.seq) OR (new.xid IS DISTINCT FROM old.xid)) OR (new.id IS DISTINCT FROM old.id)) OR (new.aggregate_type IS DISTINCT FROM old.aggregate_type)) OR (new.aggregate_id IS DISTINCT FROM old.aggregate_id)) OR (new.aggregate_version IS DISTINCT FROM old.aggregate_version)) OR (new.type IS DISTINCT FROM old.type)) OR (new.content_type IS DISTINCT FROM old.content_type)) OR (new.slot IS DISTINCT FROM old.slot)) OR (new.available_at IS DISTINCT FROM old.available_at)) OR (new.created_at IS DISTINCT FROM old.created_at)))) EXECUTE FUNCTION public.outbox_refuse_change('events are immutable: write a new event instead');
+CREATE TRIGGER outbox_events_are_immutable AFTER UPDATE OF seq, xid, id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type, headers, slot, available_at, created_at ON public.outbox_events FOR EACH ROW EXECUTE FUNCTION public.outbox_allow_only_erasure();
 CREATE TRIGGER outbox_events_are_routed_once AFTER UPDATE OF routed_at ON public.outbox_events FOR EACH ROW WHEN ((old.routed_at IS NOT NULL)) EXECUTE FUNCTION public.outbox_refuse_change('events are routed once: write a new event instead');
 CREATE TRIGGER outbox_events_before_forward BEFORE INSERT ON public.outbox_events FOR EACH ROW WHEN ((pg_trigger_depth() > 0)) EXECUTE FUNCTION public.outbox_events_before_insert();
 
