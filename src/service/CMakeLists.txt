@@ -4,5 +4,6 @@ postrider_library(service
     executor.hpp executor.cpp
     runner.hpp runner.cpp
     service.hpp service.cpp
+    step_limit.hpp step_limit.cpp
   DEPENDS base
   PRIVATE_DEPENDS Threads::Threads)

@@ -45,6 +45,7 @@ class Runner::Slot {
         service_(std::move(service)),
         context_{runner.clock_, stop_.get_token()},
         strand_([this] { return take_turn(); }, service_->threading_) {
+    if (runner.limit_) place_.emplace(*runner.limit_, &runner, strand_);
     service_->run_on(&strand_);
     strand_.wake();
   }
@@ -65,10 +66,14 @@ class Runner::Slot {
  private:
   std::optional<milliseconds> take_turn() {
     if (reporter_.failed && strand_.take_shortage()) report_shortage();
-    const bool is_woken = service_->take_wake_up() && failures_ == 0;
-    if (!std::exchange(has_stepped_, true) ||
-        (!stop_.stop_requested() && (is_woken || next_.due <= context_.now())))
+    if (service_->take_wake_up() && failures_ == 0) next_ = Next::at_once();
+    if (stop_.stop_requested()) {
+      if (!has_stepped_) step();
+    } else if (const auto now = context_.now(); next_.due <= now) {
+      if (const auto pause = place_ ? place_->enter(now) : std::nullopt) return pause;
       step();
+    }
+    if (place_) place_->leave();
     if (next_.is_done || stop_.stop_requested()) {
       finish();
       return std::nullopt;
@@ -79,6 +84,7 @@ class Runner::Slot {
   }
 
   void step() {
+    has_stepped_ = true;
     const auto stepped = without_exceptions(*service_, [&] { return service_->step(context_); });
     if (stepped) {
       if (failures_ > 0 && reporter_.recovered) reporter_.recovered(name_);
@@ -124,11 +130,12 @@ class Runner::Slot {
   std::uint32_t failures_ = 0;
   std::optional<ErrorCode> reported_;
   std::atomic<bool> has_finished_ = false;
+  std::optional<StepLimit::Place> place_;
   Strand strand_;
 };
 
-Runner::Runner(const Clock& clock, Reporter reporter)
-    : clock_(clock), reporter_(std::move(reporter)) {}
+Runner::Runner(const Clock& clock, Reporter reporter, std::shared_ptr<StepLimit> limit)
+    : clock_(clock), reporter_(std::move(reporter)), limit_(std::move(limit)) {}
 
 Runner::~Runner() {
   stop();

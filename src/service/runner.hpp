@@ -12,6 +12,7 @@
 
 #include "base/mutex.hpp"
 #include "service/service.hpp"
+#include "service/step_limit.hpp"
 
 namespace postrider::service {
 
@@ -38,7 +39,9 @@ struct Reporter {
 /// Thread safety: any thread, but a service must not stop its own runner.
 class Runner {
  public:
-  explicit Runner(const Clock& clock, Reporter reporter = {});
+  /// The runners that share a `limit` take turns under it, each as one store.
+  explicit Runner(const Clock& clock, Reporter reporter = {},
+                  std::shared_ptr<StepLimit> limit = nullptr);
   ~Runner();
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
@@ -65,6 +68,7 @@ class Runner {
 
   const Clock& clock_;
   const Reporter reporter_;
+  const std::shared_ptr<StepLimit> limit_;
   Mutex stop_mutex_;  ///< A second `stop` must also wait for the services that the first has taken.
   mutable Mutex mutex_;
   std::list<std::unique_ptr<Slot>> slots_ POSTRIDER_GUARDED_BY(mutex_);

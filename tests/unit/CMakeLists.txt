@@ -71,6 +71,6 @@ endif()
 
 if(TARGET postrider_service)
   postrider_test(service_unit_test
-    SOURCES executor_test.cpp service_runner_test.cpp
+    SOURCES executor_test.cpp service_runner_test.cpp step_limit_test.cpp
     DEPENDS service)
 endif()

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 #include <vector>
+#include "base/shared_in_process.hpp"
 #include "engine/worker_engine.hpp"
 #include "runtime/adoption/adopted_rows.hpp"
 #include "runtime/assembly/copy_check.hpp"
@@ -17,9 +18,21 @@
 #include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
+#include "store/common/pool/server_budget.hpp"
 #include "values/message_decoding.hpp"
 
 namespace postrider::runtime {
+namespace {
+
+/// Each server has its own limit, so that one that hangs holds up no store of another.
+std::shared_ptr<service::StepLimit> step_limit_of(const Session& session) {
+  if (!session.settings().pool.serves_many_stores || !session.backend().pool) return nullptr;
+  return shared_in_process<service::StepLimit>(store::server_of_url(session.settings().store), [] {
+    return std::make_shared<service::StepLimit>();
+  });
+}
+
+}  // namespace
 
 void wait_for_stop(const std::stop_token& stop) {
   std::promise<void> stopped;
@@ -103,7 +116,8 @@ Result<void> Runtime::start() {
   const bool may_lack_role = !relay_ && (worker_ || receiver_);
   runner_.emplace(system_clock(),
                   service_reporter(monitoring_.log, session_.failures(),
-                                   may_lack_role ? housekeeping::lacks_role : nullptr));
+                                   may_lack_role ? housekeeping::lacks_role : nullptr),
+                  step_limit_of(session_));
   POSTRIDER_TRY(telemetry_.start());
   return runner_->start(std::exchange(services_, {}));
 }
