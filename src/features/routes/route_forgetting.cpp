@@ -26,10 +26,17 @@ bool forget_route(StoredRoutes& stored, const std::string& name, const std::stri
   return removed > 0;
 }
 
-/// The process would store the route again, but only after the reader had passed over some events.
-Result<void> refuse_if_served(Tables& tables, const std::string& name) {
+/// The holder of the route's lease would store it again, but only after the reader had passed over
+/// some events. A reader that has the route itself loses only what is discarded.
+Result<bool> is_in_use(Tables& tables, const StoredRoutes& stored, const RouteOptions& flags) {
   const auto leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
-  if (std::ranges::count(leased, name) == 0) return {};
+  if (std::ranges::count(leased, flags.name) > 0) return true;
+  if (!flags.discard || !is_stored_route(stored, flags.name)) return false;
+  if (!POSTRIDER_TRY(runtime::is_owed_events(tables, flags.name))) return false;
+  return runtime::may_have_process(tables, flags.name);
+}
+
+Error route_in_use(const std::string& name) {
   return Error{ErrorCode::busy, Disposition::reject,
                fmt::format("a running process still has the route \"{}\". Remove it from that "
                            "process's configuration, or stop the process, and try again.",
@@ -52,7 +59,7 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
   const auto changed = transact(session, [&](Tables& tables) {
     return runtime::change_stored_routes(tables, [&](auto& stored) -> Result<void> {
       if (type.empty() && POSTRIDER_TRY(keeps_owed(tables))) {
-        POSTRIDER_TRY(refuse_if_served(tables, flags.name));
+        if (POSTRIDER_TRY(is_in_use(tables, stored, flags))) return route_in_use(flags.name);
         POSTRIDER_TRY(tables.execute("absences_delete", {{":route", flags.name}}));
         if (flags.discard)
           discarded = POSTRIDER_TRY(runtime::discard_owed(tables, flags.name, who));

@@ -46,8 +46,13 @@ Result<bool> may_have_process(Tables& tables, const std::string& route) {
   return POSTRIDER_TRY(tables.first<std::int64_t>("places_have_owner")).has_value();
 }
 
+Result<bool> is_owed_events(Tables& tables, const std::string& route) {
+  return POSTRIDER_TRY(tables.first<std::int64_t>("places_is_owed", {{":route", route}}))
+      .has_value();
+}
+
 Result<void> refuse_if_owed(Tables& tables, const std::string& route) {
-  if (!POSTRIDER_TRY(tables.first<std::int64_t>("places_is_owed", {{":route", route}}))) return {};
+  if (!POSTRIDER_TRY(is_owed_events(tables, route))) return {};
   return config_error(fmt::format(
       "the route \"{0}\" is still owed events, which a job route cannot send. Give the job route "
       "another name, or let \"{0}\" catch up with its former destination first. To give those "

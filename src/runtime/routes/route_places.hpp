@@ -21,6 +21,8 @@ namespace postrider::runtime {
 /// Whether a running process may have the route. It needs a lease, of the route or of partitions.
 [[nodiscard]] Result<bool> may_have_process(Tables& tables, const std::string& route);
 
+[[nodiscard]] Result<bool> is_owed_events(Tables& tables, const std::string& route);
+
 /// Fails with advice if a route that is to become a job route is still owed events.
 [[nodiscard]] Result<void> refuse_if_owed(Tables& tables, const std::string& route);
 

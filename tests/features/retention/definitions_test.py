@@ -54,6 +54,17 @@ class Definitions(administered.Administered):
         self.cli("route", "forget", "search", "--discard")
         self.cli("relay")
 
+    def test_owed_events_are_discarded_only_once_the_running_relay_lacks_their_route(self) -> None:
+        self.routes(WIDE)
+        self.cli("route", "pause", "search")
+        relay = self.relay(WIDE, until="lease_gained")
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_owed WHERE bits <> 0"))
+        self.assertIn("still has the route", self.cli("route", "forget", "search", "--discard", code=75))
+        self.stop(relay)
+        self.relay("", until="lease_gained")
+        self.assertIn("discarded 1 event", self.cli("route", "forget", "search", "--discard"))
+
 
 class OnSqlite(Definitions, administered.OnSqlite):
     def hand_routes_to_an_app(self) -> None:
