@@ -35,8 +35,8 @@ class StepLimit {
     Place(const Place&) = delete;
     Place& operator=(const Place&) = delete;
 
-    /// Returns nothing if the step may begin. Otherwise the strand must ask again after the returned
-    /// pause, or when it is woken.
+    /// Returns nothing if the step may begin. Otherwise the strand must ask again after the
+    /// returned pause, or when it is woken.
     [[nodiscard]] std::optional<milliseconds> enter(Instant now);
     /// Ends the step, or the wait. It must be called before the strand finishes.
     void leave();

@@ -166,9 +166,10 @@ Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline dea
       return done;
   }
   const auto ran = around_all(deadline, [&]() -> Result<void> {
+    std::optional<SchemaObjects> objects;
     for (const auto& step : database_->migrations()) {
       if (target && step.number > *target) break;
-      auto applied = around_step(deadline, [&] { return apply(step, target, done); });
+      auto applied = around_step(deadline, [&] { return apply(step, target, objects, done); });
       if (!applied) return applied;
     }
     return {};
@@ -227,14 +228,16 @@ Result<AppliedSteps> SqlMigrator::known_steps() {
 }
 
 Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target,
-                                std::vector<int>& done) {
+                                std::optional<SchemaObjects>& objects, std::vector<int>& done) {
   if (auto prepared = prepare_up(); !prepared) return prepared;
   const auto applied = usable_steps(*database_);
   if (!applied) return applied.error();
   if (applied->contains(step.number)) return {};
-  const auto objects = find_objects(*database_);
-  if (!objects) return objects.error();
-  if (auto free = objects->check_names(*applied, target, database_->origin()); !free) return free;
+  // A new store has only what this call has created, so nothing can be in the way.
+  if (!objects || !objects->is_empty() || applied->size() != done.size()) {
+    objects = POSTRIDER_TRY(find_objects(*database_));
+    POSTRIDER_TRY(objects->check_names(*applied, target, database_->origin()));
+  }
   if (step.number == identity_step) POSTRIDER_TRY(identify_store(*database_, false));
 
   const auto scripts = scripts_for(step);

@@ -4,6 +4,7 @@
 /// apart, whether a step is a transaction, and how a script is run.
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include <postrider/store/migration_scripts.hpp>
@@ -52,8 +53,10 @@ class SqlMigrator : public Migrator {
   /// Repairs tables that have been copied or renamed. Requires: the connection is ready.
   Result<void> relocate(Deadline deadline);
   Result<AppliedSteps> known_steps();
-  /// These two add the step to `done` unless there was nothing to do.
-  Result<void> apply(const Migration& step, std::optional<int> target, std::vector<int>& done);
+  /// These two add the step to `done` unless there was nothing to do. `objects` keeps what the
+  /// previous step has found.
+  Result<void> apply(const Migration& step, std::optional<int> target,
+                     std::optional<SchemaObjects>& objects, std::vector<int>& done);
   Result<void> roll_back(const Migration& step, int target, bool even_with_rows,
                          std::vector<int>& done);
   Result<void> check_nothing_lost(const AppliedSteps& applied, int target);

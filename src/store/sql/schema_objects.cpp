@@ -140,6 +140,11 @@ void SchemaObjects::add_existing(const std::string& name, const std::string& kin
   }
 }
 
+bool SchemaObjects::is_empty() const {
+  return existing_.size() == existing_.count(prefix_ + "postrider_schema") &&
+         existing_triggers_.empty() && existing_functions_.empty();
+}
+
 // A table is ours if it has all of our columns, and a view if it reads our events.
 SchemaObjects::Owner SchemaObjects::owner_of(const std::string& name) const {
   const auto found = existing_.find(prefix_ + name);
@@ -220,6 +225,7 @@ bool SchemaObjects::view_name_is_taken() const {
 }
 
 std::string SchemaObjects::up_script(int step, std::string_view sql) const {
+  if (is_empty()) return std::string(sql);
   const auto owner = owner_of(outbox_view);
   const bool with_view = owner == Owner::postrider ||
                          (owner == Owner::nobody && step == created_.at(outbox_view).step);

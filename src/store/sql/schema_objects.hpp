@@ -32,6 +32,9 @@ class SchemaObjects {
   /// `detail`, "function" with its body as `detail`, or any other kind of object.
   void add_existing(const std::string& name, const std::string& kind, const std::string& detail);
 
+  /// Whether none of the names is in use, apart from the table that records the steps.
+  [[nodiscard]] bool is_empty() const;
+
   /// Checks the names of all steps up to `target` that are not `applied`.
   ///
   /// Errors: `config_invalid`, naming the application's objects that are in the way.
