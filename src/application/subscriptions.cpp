@@ -8,7 +8,9 @@
 #include <string_view>
 #include <utility>
 #include "base/digest.hpp"
+#include "base/try.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "values/handler_receipts.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -114,12 +116,31 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) con
   if (for_saga == nullptr && for_message == nullptr) return JobOutcome::fail(job_code::no_handler);
   const TraceScope trace(event.headers);
   auto outcome = for_saga != nullptr ? connections_.apply(*for_saga, event) : JobOutcome::done();
-  if (for_message != nullptr && outcome.kind == JobOutcome::Kind::done) {
+  if (for_saga == nullptr) {
+    outcome = POSTRIDER_TRY(apply_with_receipt(*for_message, event, delivery));
+  } else if (for_message != nullptr && outcome.kind == JobOutcome::Kind::done) {
     outcome = connections_.apply(*for_message, event, delivery.identity);
   }
   if (outcome.code == job_code::database_failed) return receive::try_again();
   if (outcome.code == job_code::invalid_payload) outcome.delay.reset();
   if (outcome.kind == JobOutcome::Kind::snooze) outcome.kind = JobOutcome::Kind::retry;
+  return outcome;
+}
+
+/// Tells the receiver that it need not look for the receipt itself, before or afterwards.
+Result<JobOutcome> Subscriptions::apply_with_receipt(const Effect& effect, const Event& event,
+                                                     const receive::Delivery& delivery) const {
+  bool has_begun = false;
+  const auto noting_begin = [&](void* handle, const Transaction& tx, const Event& message) {
+    has_begun = true;
+    return effect.apply(handle, tx, message);
+  };
+  auto outcome = connections_.apply({effect.connector, noting_begin}, event, delivery.identity);
+  if (outcome.kind == JobOutcome::Kind::done) {
+    outcome.code = receipt_written_code;
+  } else if (delivery.may_share && !has_begun && outcome.code == to_string(ErrorCode::conflict)) {
+    return receive::try_again();  // The receiver's own check then finds an id with other content.
+  }
   return outcome;
 }
 

@@ -53,6 +53,8 @@ class Subscriptions {
   using Effects = std::map<std::string, Effect>;
 
   void add(Effects& effects, const std::string& type, Effect effect) const;
+  [[nodiscard]] Result<JobOutcome> apply_with_receipt(const Effect& effect, const Event& event,
+                                                      const receive::Delivery& delivery) const;
   [[nodiscard]] Route route_for(const std::string& job, const std::set<std::string>& types) const;
   [[nodiscard]] JobOutcome without_handler(const std::string& route, const std::string& type) const;
   [[nodiscard]] const Effect* message_handler(const std::string& type) const;

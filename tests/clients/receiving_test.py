@@ -100,7 +100,8 @@ class RoundTrips(Receiving):
 
         # Each of the first four messages needs two, and the lookups grow with the fetches. It would be three each.
         about_messages = [trip for trips in self.wire.of_program for trip in trips if b"msg-" in trip]
-        self.assertLess(len(about_messages), len(messages) / 2)
+        of_handlers = len(messages) * (LANGUAGE == "cpp")  # An App's handlers log in as the program does.
+        self.assertLess(len(about_messages) - of_handlers, len(messages) / 2)
         if self.driver not in MERGING_DRIVERS:
             return
         own = [trip for trips in self.wire.of_client for trip in trips

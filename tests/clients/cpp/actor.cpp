@@ -50,11 +50,11 @@ struct Script {
 POSTRIDER_STRUCT(Script, name, steps)
 
 /// transactions_test.py lists the steps.
-void run_script(App& app, const Transaction& tx, const Script& script, Attempt& attempt) {
+void run_script(App& app, const Transaction& tx, const Script& script, int attempt) {
   take_effect(tx, {script.name, {}});
   for (const std::string_view step : script.steps) {
     if (step == "once retry") {
-      if (attempt.number() == 1) throw RetryableError("later", 1ms);
+      if (attempt == 1) throw RetryableError("later", 1ms);
     } else if (step == "pool") {
       // On SQLite, the handler has the only write lock.
       if (tx.session().dialect() != SqlDialect::sqlite) app.transact([](const Transaction&) {});
@@ -107,11 +107,11 @@ void add_jobs(App& app, bool on_pqxx) {
   const JobType<Script> scripted("script");
   if (on_pqxx) {
     app.job(scripted, [&app](pqxx::work& tx, const Script& script, Attempt& attempt) {
-      run_script(app, tx, script, attempt);
+      run_script(app, tx, script, attempt.number());
     });
   } else {
     app.job(scripted, [&app](const Transaction& tx, const Script& script, Attempt& attempt) {
-      run_script(app, tx, script, attempt);
+      run_script(app, tx, script, attempt.number());
     });
   }
   using enum CommandKind;
@@ -163,6 +163,9 @@ void serve_handlers(const std::string& mode, const std::string& driver) {
   App app(app_options(mode));
   if (mode == "receive") {
     app.message("*", [](const Transaction& tx, const Order& order) { take_effect(tx, order); });
+    app.message("typed", [&app](const Transaction& tx, const Script& script) {
+      run_script(app, tx, script, 1);
+    });
   } else {
     add_jobs(app, driver == "pqxx");
   }
