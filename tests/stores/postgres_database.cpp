@@ -18,15 +18,38 @@ constexpr const char* own_tables =
     "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables "
     "WHERE schemaname NOT IN ('pg_catalog', 'information_schema')";
 
+void migrate_database(const PostgresOptions& options) {
+  const auto done =
+      make_postgres_migrator(options)->up(std::nullopt, Deadline::after(std::chrono::seconds(30)));
+  if (!done) throw std::runtime_error(describe(done.error()));
+}
+
+/// Copying a database takes a quarter of the time of migrating one. The first test makes it.
+std::string migrated_template(Postgres& server) {
+  std::string name = "migrated_by_library";
+  PostgresSession session(server.conninfo("postgres"));
+  session.run("SELECT pg_advisory_lock(hashtext('" + name + "'))");
+  if (!session.rows("SELECT 1 FROM pg_database WHERE datname = '" + name + "'").empty())
+    return name;
+  const auto draft = server.create_database();
+  PostgresOptions options;
+  options.conninfo = server.conninfo(draft);
+  migrate_database(options);
+  session.run("ALTER DATABASE " + draft + " IS_TEMPLATE true ALLOW_CONNECTIONS false");
+  session.run("ALTER DATABASE " + draft + " RENAME TO " + name);
+  return name;
+}
+
 }  // namespace
 
 PostgresDatabase::PostgresDatabase(PostgresOptions options, Postgres* server)
-    : server_(server != nullptr ? server : &shared_postgres()),
-      name_(server_->create_database()),
-      options_(std::move(options)) {
+    : server_(server != nullptr ? server : &shared_postgres()), options_(std::move(options)) {
+  const bool is_usual =
+      server == nullptr && options_.names.schema.empty() && options_.names.prefix.empty();
+  name_ = server_->create_database(is_usual ? migrated_template(*server_) : "template1");
   const int pooler = server == nullptr ? transaction_pooler_port() : 0;
   options_.conninfo = pooler == 0 ? conninfo() : server_->tcp_conninfo(name_, "postgres", pooler);
-  migrate();
+  if (!is_usual) migrate();
 }
 
 PostgresDatabase::~PostgresDatabase() {
@@ -34,9 +57,7 @@ PostgresDatabase::~PostgresDatabase() {
 }
 
 void PostgresDatabase::migrate() const {
-  const auto done =
-      make_postgres_migrator(options_)->up(std::nullopt, Deadline::after(std::chrono::seconds(30)));
-  if (!done) throw std::runtime_error(describe(done.error()));
+  migrate_database(options_);
 }
 
 void PostgresDatabase::end_sessions() const {

@@ -8,6 +8,7 @@ import subprocess
 import threading
 
 import own_servers as servers
+from migrated_template import migrated_template
 from own_servers import BUILD, PATIENCE, PROGRAM, ProgramTest, eventually, keep_log, running
 
 AGGREGATES = 3
@@ -111,7 +112,8 @@ class OnSqlite(Administered):
 class OnPostgres(Administered):
     def setUp(self):
         super().setUp()
-        self.use(self.enterContext(servers.Postgres(self.fixture_port("postgres"))))
+        port = self.fixture_port("postgres")
+        self.use(self.enterContext(servers.Postgres(port, migrated_template(port))))
 
 
 class OnMariadb(Administered):

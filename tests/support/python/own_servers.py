@@ -79,14 +79,14 @@ class Sqlite:
 
 
 class ServerDatabase:
-    """An empty database on the server at `port`."""
+    """An empty database on the server at `port`, or on PostgreSQL a copy of `template`."""
 
-    def __init__(self, port):
-        self.port, self.name = port, f"test_{uuid.uuid4().hex}"
+    def __init__(self, port, template=None):
+        self.port, self.name, self.template = port, f"test_{uuid.uuid4().hex}", template
 
     def __enter__(self):
         with Session(self.connect(None)) as session:
-            session.run(f"CREATE DATABASE {self.name}")
+            session.run(f"CREATE DATABASE {self.name}" + (f" TEMPLATE {self.template}" if self.template else ""))
         return self
 
     def __exit__(self, *_):

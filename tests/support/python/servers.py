@@ -9,6 +9,7 @@ import psycopg2
 import pymysql
 
 from harness import Deployment
+from migrated_template import migrated_template
 
 
 class ServerDeployment(Deployment):
@@ -22,12 +23,15 @@ class ServerDeployment(Deployment):
         self.port = int(address.read_text().split()[-1])
         self.name = f"secure_{os.getpid()}"
         self.server = self.connect(self.OWNER, self.SYSTEM_DATABASE)
-        self.server.execute(f"CREATE DATABASE {self.name}")
+        self.create()
         self.addCleanup(self.drop)
         self.owner = self.connect(self.OWNER)
         self.environment["POSTRIDER_SECURITY_ROLE_PREFIX"] = f"{self.name}_"
         self.act_as(self.OWNER)
         self.cli("migrate")
+
+    def create(self):
+        self.server.execute(f"CREATE DATABASE {self.name}")
 
     def connect(self, user, database=None):
         """A cursor that commits each statement."""
@@ -54,6 +58,9 @@ class ServerDeployment(Deployment):
 class Postgres(ServerDeployment):
     FIXTURE, SCHEME, OWNER, SYSTEM_DATABASE = "POSTRIDER_TEST_POSTGRES", "postgresql", "postgres", "postgres"
     SCHEMA = "current_schema()"
+
+    def create(self):
+        self.server.execute(f"CREATE DATABASE {self.name} TEMPLATE {migrated_template(self.port)}")
 
     def open_connection(self, **address):
         connection = psycopg2.connect(**address)

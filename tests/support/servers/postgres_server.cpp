@@ -208,11 +208,11 @@ std::string Postgres::tcp_conninfo(std::string_view database, std::string_view r
          " dbname=" + std::string(database);
 }
 
-std::string Postgres::create_database() {
+std::string Postgres::create_database(const std::string& original) {
   static std::atomic<int> last{0};
   const auto name = "test_" + std::to_string(::getpid()) + "_" + std::to_string(++last);
   PostgresSession session(conninfo("postgres"));
-  session.run("CREATE DATABASE " + name);
+  session.run("CREATE DATABASE " + name + " TEMPLATE " + original);
   const char* const test = std::getenv(test_variable);  // NOLINT(concurrency-mt-unsafe)
   if (test != nullptr && *test != '\0') {
     session.run("COMMENT ON DATABASE " + name + " IS 'by " + std::string(test) + "'");
@@ -228,7 +228,7 @@ std::vector<std::string> Postgres::leftovers() const {
   return PostgresSession(conninfo("postgres"))
       .rows(
           "SELECT 'database ' || concat_ws(' ', datname, shobj_description(oid, 'pg_database'))"
-          " FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1')"
+          " FROM pg_database WHERE datname <> 'postgres' AND NOT datistemplate"
           " UNION ALL"
           " SELECT 'schema ' || nspname FROM pg_namespace"
           " WHERE nspname !~ '^pg_' AND nspname NOT IN ('public', 'information_schema')"

@@ -39,7 +39,7 @@ class Postgres {
   [[nodiscard]] virtual bool running() { return true; }
 
   /// A database of its own, with a name that no other has.
-  [[nodiscard]] std::string create_database();
+  [[nodiscard]] std::string create_database(const std::string& original = "template1");
   void drop_database(const std::string& name);
   /// What tests have left on the server, one line each: databases, and schemas and tables in the
   /// database that all share.
