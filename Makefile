@@ -149,6 +149,10 @@ part-arm64:
 
 part-sanitizers: analyze ;
 
+part-lint:
+	scripts/install-deps run build test lint
+	scripts/lint-new --all
+
 current-servers: test-build
 	scripts/fetch-current-servers
 	scripts/fetch-mysql 9

@@ -2,6 +2,8 @@
 # errors) is chosen by a preset: see CMakePresets.json.
 
 set(POSTRIDER_SANITIZE "" CACHE STRING "Sanitizers, for example address,undefined or thread")
+set(POSTRIDER_OPTIMIZE_ONLY "" CACHE STRING
+    "The libraries that a release build optimises, for example core;engine. Empty means all.")
 
 # A ten-line change should not cost a full build after switching branches and back.
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
