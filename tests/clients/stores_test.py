@@ -255,5 +255,6 @@ class Ledger(Tenants):
         for store in stores:
             eventually(lambda store=store: self.delivered(store) == self.expected(store))
         print(f"\n{len(stores)} schemas, peaks:", ", ".join(f"{value} {name}" for name, value in self.peaks.items()))
-        for name, limit in {"connections": 20, "threads": 600, "MB": 600}.items():
+        # An idle store has two threads. On a busy machine, each of its calls that waits for a connection has another.
+        for name, limit in {"connections": 20, "threads": 100 + 5 * len(stores), "MB": 600}.items():
             self.assertLessEqual(self.peaks[name], limit, name)
