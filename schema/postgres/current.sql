@@ -1405,9 +1405,9 @@ CREATE TABLE public.outbox_deliveries (
 )
 WITH (fillfactor='80', autovacuum_vacuum_scale_factor='0.02');
 ALTER TABLE ONLY public.outbox_deliveries
-    ADD CONSTRAINT outbox_deliveries_event_route_generation_key UNIQUE (event_seq, route, generation);
+    ADD CONSTRAINT outbox_deliveries_event_route_generation_key UNIQUE (event_seq, route, generation) WITH (deduplicate_items=off);
 ALTER TABLE ONLY public.outbox_deliveries
-    ADD CONSTRAINT outbox_deliveries_pkey PRIMARY KEY (id);
+    ADD CONSTRAINT outbox_deliveries_pkey PRIMARY KEY (id) WITH (deduplicate_items=off);
 CREATE UNIQUE INDEX outbox_deliveries_current_key ON public.outbox_deliveries USING btree (event_seq, route) WHERE (current AND (kind = 'publish'::text));
 CREATE INDEX outbox_deliveries_due_idx ON public.outbox_deliveries USING btree (available_at) WHERE (current AND (status = 'pending'::text) AND (kind = 'publish'::text));
 CREATE INDEX outbox_deliveries_failed_idx ON public.outbox_deliveries USING btree (event_seq) WHERE (current AND (status = 'failed'::text));

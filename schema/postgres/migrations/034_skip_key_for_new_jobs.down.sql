@@ -425,3 +425,7 @@ CREATE TRIGGER {prefix}outbox_events_are_immutable
     'events are immutable: write a new event instead');
 
 DROP FUNCTION IF EXISTS {schema}{prefix}outbox_allow_only_erasure();
+
+ALTER INDEX IF EXISTS {schema}{prefix}outbox_deliveries_pkey RESET (deduplicate_items);
+ALTER INDEX IF EXISTS {schema}{prefix}outbox_deliveries_event_route_generation_key
+  RESET (deduplicate_items);

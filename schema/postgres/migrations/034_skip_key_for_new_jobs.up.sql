@@ -504,3 +504,9 @@ CREATE TRIGGER {prefix}outbox_events_are_immutable
   ON {schema}{prefix}outbox_events
   FOR EACH ROW
   EXECUTE FUNCTION {schema}{prefix}outbox_allow_only_erasure();
+
+-- A fetch fills these pages with a second version of each key. Merging the versions takes a
+-- twentieth of the time for running a job, and saves only about 35 bytes.
+ALTER INDEX IF EXISTS {schema}{prefix}outbox_deliveries_pkey SET (deduplicate_items = off);
+ALTER INDEX IF EXISTS {schema}{prefix}outbox_deliveries_event_route_generation_key
+  SET (deduplicate_items = off);
