@@ -44,8 +44,9 @@ std::string migrated_template(Postgres& server) {
 
 PostgresDatabase::PostgresDatabase(PostgresOptions options, Postgres* server)
     : server_(server != nullptr ? server : &shared_postgres()), options_(std::move(options)) {
-  const bool is_usual =
-      server == nullptr && options_.names.schema.empty() && options_.names.prefix.empty();
+  const bool is_usual = server == nullptr && options_.names.schema.empty() &&
+                        options_.names.prefix.empty() &&
+                        options_.partitions == PostgresOptions().partitions;
   name_ = server_->create_database(is_usual ? migrated_template(*server_) : "template1");
   const int pooler = server == nullptr ? transaction_pooler_port() : 0;
   options_.conninfo = pooler == 0 ? conninfo() : server_->tcp_conninfo(name_, "postgres", pooler);

@@ -200,7 +200,10 @@ class ProgramTest(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def configure(self, text):
-        (self.folder / "postrider.toml").write_text(text)
+        """A process that is still starting must not find the file empty."""
+        draft = self.folder / "postrider.toml.new"
+        draft.write_text(text)
+        draft.replace(self.folder / "postrider.toml")
 
     def cli(self, *words, code=0):
         """Standard output; with an exit code of sysexits, standard error."""
