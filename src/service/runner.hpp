@@ -28,8 +28,8 @@ struct Reporter {
   std::function<void(const std::string& service)> ended = {};
 };
 
-/// Each step gets a thread, so one that blocks or fails delays no other. An exception that
-/// leaves a step counts as a failed step.
+/// Each step gets a thread, so one that blocks or fails delays no other of this runner. An
+/// exception that leaves a step counts as a failed step.
 ///
 /// A reload is `stop`, followed by `start` with the services of the new configuration. The old
 /// services have then released their leases and connections before the new ones ask for them.
