@@ -12,6 +12,7 @@ postrider_feature(status
     overview.hpp overview.cpp
     queue_history.cpp
     serve.cpp
+    sibling_stores.hpp sibling_stores.cpp
     status.cpp
     status_view.hpp status_view.cpp
     store_health.hpp store_health.cpp

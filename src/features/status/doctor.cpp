@@ -14,6 +14,7 @@
 #include "features/routes/route_probe.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/adoption/reading_session.hpp"
 #include "runtime/housekeeping/findings.hpp"
@@ -152,8 +153,8 @@ ExitCode examine_grants(const Call<DoctorOptions>& options, const Session& sessi
   return print_diagnosis({{Fact{"role_prefix", prefix}}, plan->findings}, options.flags, console);
 }
 
-ExitCode examine_one_store(const Call<DoctorOptions>& options, const Session& session,
-                           Console& console) {
+ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStores& siblings,
+                           const Session& session, Console& console) {
   const auto& chosen = options.flags;
   if (chosen.grants) return examine_grants(options, session, console);
   Examination examination;
@@ -166,6 +167,7 @@ ExitCode examine_one_store(const Call<DoctorOptions>& options, const Session& se
   auto diagnosis = session.backend().doctor()->examine(
       examination, Deadline::after(chosen.deep ? deep_patience : doctor_patience));
   if (!diagnosis) return console.fail("doctor", diagnosis.error());
+  siblings.drop_findings(session.settings(), diagnosis->findings);
   // The admin API has not looked up the secrets of routes, without which they cannot be judged.
   if (relays && options.database.inherited == nullptr)
     append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
@@ -188,8 +190,10 @@ ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
   const EveryStore how{.needs = needs_routes ? Needs::store_and_routes : Needs::store,
                        .json = chosen.json,
                        .checks_list = !chosen.grants};
-  return for_every_store(options.database, how, console,
-                         std::bind_front(examine_one_store, options));
+  Session session(options.database);
+  if (const auto failed = session.load(how.needs, console)) return *failed;
+  return for_every_store(session, how, console,
+                         std::bind_front(examine_one_store, options, SiblingStores(session)));
 }
 
 }  // namespace postrider::cli

@@ -134,6 +134,21 @@ class OnPostgres(Sharded, empty_databases.Postgres):
         self.assertEqual(self.query("SELECT count(*) FROM pg_tables WHERE tablename = 'outbox_events'"), ["5"])
         self.cli("check")
 
+    def test_doctor_warns_of_work_in_another_schema_only_if_no_store_has_it(self):
+        self.configure_stores("acme", "birch", "former")
+        self.environment["POSTRIDER_SCHEMA"] = "tenant_{store}"
+        self.cli("migrate")
+        for store in ("birch", "former"):
+            self.cli("job", "enqueue", "ship", "--store", store)
+        self.configure_stores("acme", "birch")
+
+        done = subprocess.run([BUILD / "bin/postrider", "doctor", "--format=json"], cwd=self.folder,
+                              env=self.environment, capture_output=True, timeout=PATIENCE, check=False)
+
+        self.assertEqual([(row["store"], each["subject"]) for row in json.loads(done.stdout)["stores"]
+                          for each in row["result"]["findings"] if each["code"] == "work_in_other_tables"],
+                         [("acme", "tenant_former.outbox_events"), ("birch", "tenant_former.outbox_events")])
+
     def test_stores_that_hang_hold_up_no_other(self):
         del self.environment["POSTRIDER_STORE"]
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
