@@ -24,14 +24,16 @@ std::string previewed_payload(const std::string& payload) {
 }
 
 // Only the names of headers are shown, because their values may be credentials.
-std::string previewed_event(const adoption::RowEvent& row, bool by_trigger) {
+std::string previewed_event(const adoption::RowEvent& row, const adoption::AdoptionPlan& plan) {
   const auto& event = row.event;
   std::string text;
   const auto add = [&](std::string_view name, const std::string& value) {
     if (!value.empty()) text += fmt::format("  {:<14}{}\n", name, harmless(value));
   };
   const auto id = event.id.value_or(EventId()).value().to_string();
-  const auto invented = by_trigger ? "a new one" : id + ", which is derived";
+  // A derived id depends on the store's identity, which only the migrations create.
+  const auto derived = plan.is_migrated ? id + ", which is derived" : "a derived one";
+  const auto invented = plan.record.method == AdoptionMethod::trigger ? "a new one" : derived;
   add("id", row.has_own_id ? id : invented + ", because the row has no UUID");
   add("type", event.type);
   if (event.aggregate) add("aggregate", event.aggregate->type + "/" + event.aggregate->id);
@@ -61,7 +63,7 @@ std::string adoption_preview_text(const adoption::AdoptionPlan& plan,
   if (preview.example) {
     text += preview.rows_to_send > 0 ? "\nThe next row becomes this event:\n"
                                      : "\nAs an example, one row would become this event:\n";
-    text += previewed_event(*preview.example, by_trigger);
+    text += previewed_event(*preview.example, plan);
   }
   text += fmt::format("\nExisting rows that will be sent: {}\n", preview.rows_to_send);
   if (preview.rows_left_alone > 0) {

@@ -136,7 +136,12 @@ class OnServer(Preview):
 
 
 class OnSqlite(Preview, application.Sqlite):
-    pass
+    def test_no_derived_id_is_shown_before_the_store_has_its_identity(self):
+        self.cli("migrate", "--down-to", "0", "--even-with-rows")
+        self.create_outbox()
+        self.sql("INSERT INTO app_outbox (event_type, payload) VALUES ('order.a', '1')")
+        self.assertRegex(self.adopt("--with-rows"), "id +a derived one,")
+        self.assertEqual(self.relay(), ["1"])
 
 
 class OnPostgres(OnServer, application.Postgres):
