@@ -51,8 +51,9 @@ func (w *Worker) Job(name string, handler Handler) {
 	register(&w.jobs, name, handler)
 }
 
-// Message registers the handler of a type of received message. "*" matches all types that have no
-// handler. It panics if the type already has one.
+// Message registers the handler of a type of received message, or of a pattern such as "order.*" or
+// "*". A message goes to the handler of its exact type, or else to that of the longest pattern that
+// matches. Message panics if the type or the pattern already has a handler.
 func (w *Worker) Message(eventType string, handler Handler) {
 	register(&w.messages, eventType, handler)
 }
@@ -152,6 +153,12 @@ func (w *Worker) find(run *frame) Handler {
 		return w.jobs[run.Job]
 	} else if handler := w.messages[run.Event.Type]; handler != nil {
 		return handler
+	}
+	for prefix := run.Event.Type; strings.Contains(prefix, "."); {
+		prefix = prefix[:strings.LastIndex(prefix, ".")]
+		if handler := w.messages[prefix+".*"]; handler != nil {
+			return handler
+		}
 	}
 	return w.messages["*"]
 }

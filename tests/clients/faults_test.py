@@ -4,6 +4,7 @@ Each language has an application with these handlers. `block` appends its event'
 for the file that the payload's `until` names, even if it is cancelled. `crash` and `freeze` do so too, and then end or
 freeze the process. `retry` asks for a retry with the payload's `reason`, or with an exception whose message is `error`.
 `throw` fails with an error whose cause has that message. With FAULTS_SERVER, the application also serves HTTP.
+The handlers of `bill.*`, `bill.tax.*` and `bill.tax.due` fail with the codes `short`, `long` and `exact`.
 """
 
 import contextlib
@@ -206,6 +207,16 @@ class Sqlite(EveryStore, FaultsTest):
 
         self.eventually(lambda: stored() == [("poison", "failed", "worker_died"), ("unknown", "failed", "no_handler")])
         self.assertEqual(list(map(tuple, self.sql("SELECT message_id FROM inbox_receipts"))), [("sound",)])
+
+    def test_a_message_goes_to_its_exact_type_or_else_to_the_longest_pattern(self):
+        _, url = self.listen("--stdio", *APP)
+        codes = {"bill.tax.due": "exact", "bill.tax.due.soon": "long", "bill.tax": "short", "bill.a.b": "short",
+                 "bill": "no_handler", "billing.tax.due": "no_handler"}
+        for kind in codes:
+            self.assertEqual(post_webhook(url, kind, json.dumps({"type": kind}).encode(), {}), 200)
+
+        failed = "SELECT message_id, failure_code FROM inbox_messages WHERE status = 'failed'"
+        self.eventually(lambda: dict(map(tuple, self.sql(failed))) == codes)
 
     def start_stopping(self):
         """Returns a blocked job and its application, which has got one signal."""

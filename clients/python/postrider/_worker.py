@@ -127,7 +127,10 @@ class Worker:
     @overload
     def message(self, type: str) -> Callable[[H], H]: ...
     def message(self, type: EventType[Any] | str) -> Callable[[H], H]:
-        """Registers the handler of a type of received message. "*" matches all types that have no handler."""
+        """Registers the handler of a type of received message, or of a pattern such as "order.*" or "*".
+
+        A message goes to the handler of its exact type, or else to that of the longest pattern that matches.
+        """
         def register(handler: H) -> H:
             self._register("message", type_of(type), handler)
             if isinstance(type, EventType):
@@ -208,7 +211,12 @@ class Worker:
     def _find(self, run: Frame) -> Handler | None:
         if run.get("job"):
             return self._handlers.get(("job", run["job"]))
-        return self._handlers.get(("message", run["event"]["type"])) or self._handlers.get(("message", "*"))
+        prefix = run["event"]["type"]
+        handler = self._handlers.get(("message", prefix))
+        while handler is None and "." in prefix:
+            prefix = prefix.rpartition(".")[0]
+            handler = self._handlers.get(("message", f"{prefix}.*"))
+        return handler or self._handlers.get(("message", "*"))
 
     def _declare(self, schedule: Schedule) -> None:
         if self._sessions:

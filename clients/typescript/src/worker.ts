@@ -119,7 +119,10 @@ export class Worker {
     return this;
   }
 
-  /** Registers the handler of a type of received message. "*" matches all types that have no handler. */
+  /**
+   * Registers the handler of a type of received message, or of a pattern such as "order.*" or "*". A message goes to
+   * the handler of its exact type, or else to that of the longest pattern that matches.
+   */
   message<Payload>(type: EventType<never, Payload>, handler: Handler<Exactly<Payload>>): this;
   message<Payload = unknown>(type: string, handler: Handler<Payload>): this;
   message(type: AnyEventType, given: Handler<never>): this {
@@ -176,8 +179,16 @@ export class Worker {
 
   /** @internal */
   handlerOf({ job, type }: Attempt): Handler | undefined {
-    const handler = job ? this.#jobs.get(job) : (this.#messages.get(type) ?? this.#messages.get("*"));
+    const handler = job ? this.#jobs.get(job) : this.#messageHandler(type);
     return handler && this.#pipeline.around(handler, this.logger);
+  }
+
+  #messageHandler(type: string): Handler | undefined {
+    let handler = this.#messages.get(type);
+    for (let end = type.length; !handler && end > 0; end--) {
+      if (type[end - 1] === ".") handler = this.#messages.get(`${type.slice(0, end)}*`);
+    }
+    return handler ?? this.#messages.get("*");
   }
 
   /** Starts `postrider worker`, and runs jobs until it is stopped. */

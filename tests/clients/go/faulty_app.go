@@ -65,6 +65,10 @@ func serveFaults(ctx context.Context) error {
 	worker.Message("block", block)
 	worker.Job("crash", crash)
 	worker.Message("crash", crash)
+	for pattern, code := range map[string]string{"bill.*": "short", "bill.tax.*": "long", "bill.tax.due": "exact"} {
+		failure := postrider.Fail(code, "")
+		worker.Message(pattern, func(context.Context, *postrider.Attempt) error { return failure })
+	}
 	worker.Job("freeze", after(func() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }))
 	worker.Job("retry", func(_ context.Context, job *postrider.Attempt) error {
 		if payload := faultOf(job); payload.Error != "" {

@@ -31,6 +31,12 @@ def crash(attempt):
     os._exit(3)
 
 
+for pattern, code in {"bill.*": "short", "bill.tax.*": "long", "bill.tax.due": "exact"}.items():
+    @worker.message(pattern)
+    def fail_with_code(_message, code=code):
+        raise postrider.Fail(code)
+
+
 @worker.job("freeze")
 async def freeze(job):
     await asyncio.to_thread(block, job)

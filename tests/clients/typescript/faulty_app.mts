@@ -43,6 +43,9 @@ await new Worker({ concurrency: Number(process.env.FAULTS_CONCURRENCY) })
   .message("block", block)
   .job("crash", crash)
   .message("crash", crash)
+  .message("bill.*", () => Promise.reject(new Fail("short")))
+  .message("bill.tax.*", () => Promise.reject(new Fail("long")))
+  .message("bill.tax.due", () => Promise.reject(new Fail("exact")))
   .job("freeze", async (job: Job) => {
     await block(job);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
