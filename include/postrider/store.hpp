@@ -93,7 +93,7 @@ class Store {
   virtual Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) = 0;
 
   /// Gives leases back at once, with their suspicion cleared; those that are not ours any more are
-  /// passed over.
+  /// passed over. Requires: all leases of partitions have the same `owner`, which may be empty.
   virtual Result<void> release(std::span<const Lease> leases, Deadline deadline) = 0;
 
   /// Reads the next events that are not routed yet, without the held ones: `held` reads those.

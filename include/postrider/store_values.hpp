@@ -45,6 +45,10 @@ struct Lease {
   /// If this is set, the lease is for that route on all partitions, and `partition` is only the
   /// number by which requests and results name the lease. See `RouteLeaseRequest`.
   std::string route = {};
+  /// Only for `Store::release`, and only of a partition. If this is set, the lease ends under any
+  /// token, provided that this owner still has it. A change of the routes raises the token of a
+  /// lease without ending it.
+  std::string owner = {};
   friend bool operator==(const Lease&, const Lease&) = default;
 };
 

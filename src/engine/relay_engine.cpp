@@ -203,7 +203,7 @@ Result<void> RelayEngine::close() {
   if (renewal_lane_) renewal_lane_->stop();
   if (scaling_.waker) scaling_.waker->stop();
   if (scaling_.roster) scaling_.roster->leave();
-  const auto leases = core_.leases();
+  const auto leases = core_.leases_to_release();
   if (leases.empty()) return {};
   return store_->release(leases, Deadline::after(release_patience));
 }
@@ -421,7 +421,7 @@ std::optional<Instant> RelayEngine::guard_at() const {
 // A release lets another relay try without counting a crash.
 bool RelayEngine::hand_over() {
   if (!guard_.should_hand_over()) return false;
-  if (!store_->release(core_.leases(), Deadline::after(release_patience))) return false;
+  if (!store_->release(core_.leases_to_release(), Deadline::after(release_patience))) return false;
   if (scaling_.roster) scaling_.roster->leave();
   guard_.on_handed_over();
   take_step(core::input::Released{});

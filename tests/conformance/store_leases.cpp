@@ -218,6 +218,25 @@ TEST_P(StoreConformance, Releasing_what_is_not_ours_any_more_takes_it_from_nobod
   EXPECT_THAT(first.lease().leases, IsEmpty());
 }
 
+TEST_P(StoreConformance, A_release_that_names_an_owner_ends_only_its_leases_under_any_token) {
+  Claimant first(*store_, clock_, "relay-1");
+  first.lease();
+  Claimant second(*store_, clock_, "relay-2");
+  auto leases = first.leases();
+
+  for (auto& lease : leases)
+    lease.owner = "relay-2";
+  expect_ok(store_->release(leases, soon()));
+  EXPECT_THAT(second.lease().leases, IsEmpty());
+
+  for (auto& lease : leases)
+    lease = {lease.partition, FencingToken(lease.token.value() - 1), "", "relay-1"};
+  expect_ok(store_->release(leases, soon()));
+  const auto grant = second.lease();
+  ASSERT_THAT(grant.leases, SizeIs(partitions_of(*store_)));
+  EXPECT_EQ(grant.leases[0].suspicion, Suspicion{0});
+}
+
 TEST_P(StoreConformance, Releasing_twice_is_harmless) {
   Claimant relay(*store_, clock_);
   relay.lease();

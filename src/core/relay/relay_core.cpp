@@ -56,6 +56,15 @@ std::vector<Lease> RelayCore::leases() const {
   return leases;
 }
 
+std::vector<Lease> RelayCore::leases_to_release() const {
+  auto all = leases();
+  all.insert(all.end(), fenced_.begin(), fenced_.end());
+  for (auto& lease : all) {
+    if (lease.route.empty()) lease.owner = owner_;
+  }
+  return all;
+}
+
 void RelayCore::on(input::Begin& begin) {
   POSTRIDER_ASSERT(!active_);
   active_ = true;
@@ -149,6 +158,7 @@ bool RelayCore::is_being_stopped(const std::string& route) const {
 }
 
 void RelayCore::take_leases(const LeaseGrant& grant) {
+  fenced_.clear();
   std::vector<Partition> missing = partitions();
   std::vector<Partition> gained;
   int crashes = 0;
@@ -285,8 +295,11 @@ void RelayCore::on(input::Settled& settled) {
 }
 
 void RelayCore::lose_partitions(const std::vector<Partition>& lost) {
-  for (const auto partition : lost)
+  for (const auto partition : lost) {
+    if (!is_route_lease(partition) && holdings_.contains(partition))
+      fenced_.push_back(lease_of(partition));
     drop_partition(partition);
+  }
   notify_of_leases(NoticeKind::lease_lost, lost);
   tell_of_suspicion();
   // The other partitions may be lost as well, and under global order what is left of a lane would

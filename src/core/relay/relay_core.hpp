@@ -76,8 +76,12 @@ class RelayCore {
   /// When a `Tick` is worth giving although nothing else happened; none when nothing is planned.
   [[nodiscard]] std::optional<Instant> wake_at() const;
 
-  /// The leases held, for giving them back at the end.
+  /// The leases held.
   [[nodiscard]] std::vector<Lease> leases() const;
+
+  /// Returns what to give back at the end. That includes partitions whose tokens have changed,
+  /// because they may still be ours, and their next owner would then count a crash.
+  [[nodiscard]] std::vector<Lease> leases_to_release() const;
 
   /// True from a settle that failed for good until one succeeds: not all is well with the store,
   /// whatever else it answers.
@@ -451,6 +455,7 @@ class RelayCore {
   std::uint64_t last_attempt_ = 0;
 
   std::map<Partition, Holding> holdings_;
+  std::vector<Lease> fenced_;  // The store has refused these tokens since its last grant.
   bool foreign_partitions_ = false;
   NamesakeWatch namesake_{options_};
   Instant lease_until_{};

@@ -391,8 +391,9 @@ class MemoryStore final : public Store {
   Result<void> release(std::span<const Lease> leases, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
     for (const auto& lease : leases) {
-      if (!holds(database_->tables, lease)) continue;
-      with_row_of(database_->tables, lease, [](auto& row) {
+      if (lease.owner.empty() && !holds(database_->tables, lease)) continue;
+      with_row_of(database_->tables, lease, [&](auto& row) {
+        if (!lease.owner.empty() && row.owner != lease.owner) return;
         row.owner.clear();
         row.suspicion = {};
       });

@@ -156,7 +156,7 @@ void RelayWorld::end_pass(Process& relay) {
   if (!relay.stopping) return;
   history_.note("{} releases its leases and ends", relay.name);
   history_.reach(relay.in_flight.empty() ? Situation::clean_stop : Situation::forced_stop);
-  (void)store_->release(relay.core->leases(), no_wait_);
+  (void)store_->release(relay.core->leases_to_release(), no_wait_);
   start(relay);
 }
 

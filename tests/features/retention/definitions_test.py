@@ -65,6 +65,16 @@ class Definitions(administered.Administered):
         self.relay("", until="lease_gained")
         self.assertIn("discarded 1 event", self.cli("route", "forget", "search", "--discard"))
 
+    def test_a_relay_that_stops_right_after_a_change_of_the_routes_releases_its_partitions(self) -> None:
+        self.routes(WIDE)
+        self.cli("relay")
+        self.set_up(self.database.url(), "", 'lease_renewal = "30s"\nlease_time = "2m"')
+        relay = self.start("relay", "--loop")
+        eventually(lambda: "lease_gained" in relay.log())
+        self.cli("route", "forget", "search")
+        self.stop(relay)
+        self.assertEqual(self.sql.count("outbox_partitions WHERE owner IS NOT NULL"), 0)
+
 
 class OnSqlite(Definitions, administered.OnSqlite):
     def hand_routes_to_an_app(self) -> None:

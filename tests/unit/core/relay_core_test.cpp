@@ -175,6 +175,25 @@ TEST(RelayCore, A_taken_over_partition_is_dropped_with_all_that_was_read_of_it) 
   EXPECT_FALSE(script.wants<action::Settle>());
 }
 
+TEST(RelayCore, A_fenced_partition_is_still_released_until_the_store_says_that_it_is_not_ours) {
+  Script script;
+  script.begin();
+  script.read({1});
+  script.give(Script::confirmed(script.take<action::Submit>()));
+  (void)script.take<action::Settle>();
+  SettleResult lost;
+  lost.lost.push_back(Partition(0));
+  script.give(input::Settled{lost});
+  const auto owner = script.take<action::Lease>().request.owner;
+
+  const auto leases = script.core_.leases_to_release();
+  ASSERT_EQ(leases.size(), 1U);
+  EXPECT_EQ(leases[0].owner, owner);
+
+  script.give(input::Leased{{}, script.clock_.steady()});
+  EXPECT_TRUE(script.core_.leases_to_release().empty());
+}
+
 TEST(RelayCore, F6_after_a_long_freeze_the_timers_are_one_tick_and_no_burst) {
   Script script;
   script.begin(true);

@@ -285,12 +285,15 @@ Result<std::optional<LeaseGrant>> renew_leases(MariadbConnection& connection,
 Result<void> release_leases(MariadbConnection& connection, std::span<const Lease> leases) {
   std::vector<std::int64_t> partitions;
   std::string pairs;
+  std::string owner;
   for (const auto& lease : leases) {
+    if (lease.route.empty()) owner = lease.owner;
     partitions.push_back(lease.partition.value());
     if (!pairs.empty()) pairs += ',';
     pairs += fmt::format("({},{})", lease.partition.value(), lease.token.value());
   }
   auto rows = connection.query(statements::partitions_release);
+  rows.bind(":owner", owner);
   return rows.bind_list(":partitions", partitions).bind_sql(":leases", std::move(pairs)).run();
 }
 

@@ -107,8 +107,8 @@ WHERE `partition` IN :partitions
   AND owner = :owner;
 
 -- name: partitions_release
--- Ends leases, given as pairs of partition and token; tokens and marks stay, and nobody has died.
--- The rows are locked in their order. Primary key.
+-- Ends the leases of an owner, or if that is empty, those given as pairs of partition and token.
+-- Tokens and marks stay, and nobody has died. The rows are locked in their order. Primary key.
 UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
 SET owner = NULL,
   leased_until = NULL,
@@ -116,7 +116,7 @@ SET owner = NULL,
   probe_seq = NULL,
   session_lock = NULL
 WHERE `partition` IN :partitions
-  AND (`partition`, token) IN (:leases);
+  AND CASE WHEN :owner = '' THEN (`partition`, token) IN (:leases) ELSE owner = :owner END;
 
 -- name: partitions_hold_session
 -- Takes the lock that tells others that this session lives. Not while an earlier session of the same

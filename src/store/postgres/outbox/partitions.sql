@@ -188,8 +188,8 @@ FROM (
 WHERE p.partition = held.partition;
 
 -- name: partitions_release
--- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order. If $3
--- is not null, only the leases of that owner end. Primary key.
+-- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order. A
+-- lease is known by its owner in $3, or by its token if that is empty. Primary key.
 UPDATE {schema}{prefix}outbox_partitions AS p
 SET owner = NULL,
   leased_until = NULL,
@@ -199,10 +199,9 @@ SET owner = NULL,
 FROM (
   SELECT o.partition
   FROM {schema}{prefix}outbox_partitions AS o
-    INNER JOIN unnest($1::integer[], $2::bigint[]) AS n (partition, token)
-      ON n.partition = o.partition AND n.token = o.token
-  WHERE $3::text IS NULL
-    OR o.owner = $3::text
+    INNER JOIN unnest($1::integer[], $2::bigint[], $3::text[]) AS n (partition, token, owner)
+      ON n.partition = o.partition
+  WHERE CASE WHEN n.owner = '' THEN o.token = n.token ELSE o.owner = n.owner END
   ORDER BY o.partition
   FOR NO KEY UPDATE OF o) AS held
 WHERE p.partition = held.partition;

@@ -163,20 +163,22 @@ class PostgresStore final : public Store {
     idle_from_ = Deadline::after(idle_renewal_after);
     std::vector<std::int32_t> partitions;
     std::vector<std::int64_t> tokens;
+    std::vector<std::string> owners;
     for (const auto& lease : leases) {
       partitions.push_back(lease.partition.value());
       tokens.push_back(lease.token.value());
+      owners.push_back(lease.owner);
     }
     Call call{"partitions_release"};
     call.parameters.small_integers(partitions).integers(tokens);
     std::vector<Call> calls;
     // The one row that was renewed may be among those that are given up.
     if (whole_renewal_) calls.push_back(*whole_renewal_);
-    calls.emplace_back(call).parameters.null();
+    calls.emplace_back(call).parameters.texts(owners);
     auto released = connection_->write(calls, deadline);
     if (!released && leased_elsewhere()) {
       // This server may have given the same tokens to another relay.
-      call.parameters.text(owner_);
+      call.parameters.texts(std::vector(leases.size(), owner_));
       connection_->hold_to(std::nullopt);
       released = connection_->write({&call, 1}, deadline);
       connection_->hold_to(leased_on_);

@@ -63,7 +63,7 @@ SET owner = NULL,
   crashes = 0,
   probe_seq = NULL
 WHERE partition = :partition
-  AND token = :token;
+  AND CASE WHEN :owner = '' THEN token = :token ELSE owner = :owner END;
 
 -- name: partitions_store_mark
 -- How far everything is settled. Primary key.

@@ -84,7 +84,7 @@ class SqliteStore final : public Store {
     return connection_.write(deadline, [&]() -> Result<void> {
       for (const auto& lease : leases) {
         auto row = connection_.query(statements::partitions_release);
-        row.bind(":partition", std::int64_t{lease.partition.value()});
+        row.bind(":partition", std::int64_t{lease.partition.value()}).bind(":owner", lease.owner);
         if (auto done = row.bind(":token", lease.token.value()).run(); !done) return done;
       }
       return {};
