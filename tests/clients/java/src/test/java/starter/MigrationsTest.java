@@ -12,6 +12,7 @@ import io.postrider.spring.Outbox;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -89,6 +90,23 @@ class MigrationsTest {
     assertWorks(start(properties));
     database.postrider("migrate", "--down-to=13");
     assertWorks(start(properties));
+  }
+
+  @Test
+  void aToolWithAFetchSizeUpgradesTheLastReleaseInOneTransaction() throws Exception {
+    database.postrider("migrate");
+    database.postrider("migrate", "--down-to=28");
+    try (Connection connection = database.sql.getDataSource().getConnection();
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.setFetchSize(1000);
+      statement.setEscapeProcessing(false);
+      for (String text : new Postrider().missingStatements(connection)) {
+        statement.execute(text);
+      }
+      connection.commit();
+    }
+    assertThat(database.postrider("migrate")).containsIgnoringCase("up to date");
   }
 
   @Test

@@ -202,7 +202,11 @@ final class Migrator {
   }
 
   List<String> missingStatements() throws SQLException {
-    return missingSteps().stream().flatMap(step -> step.begin().stream()).toList();
+    List<Step> missing = missingSteps();
+    // PostgreSQL keeps the last query open until another one takes its unnamed portal, and does not alter its table
+    // meanwhile. A caller that sets a fetch size, as Liquibase 4.31 does, uses only named portals.
+    sql.strings("SELECT 1");
+    return missing.stream().flatMap(step -> step.begin().stream()).toList();
   }
 
   private List<Step> missingSteps() throws SQLException {
