@@ -286,7 +286,8 @@ final class Migrator {
     if (sql.isPostgres && sql.schema.isEmpty() && !sql.prefix.isEmpty()) {
       others = sql.strings(mayBeMeant + " = ? AND source NOT IN ('client', 'user', 'database user')", records);
     }
-    if (!others.isEmpty() && !present.contains(records)) {
+    // On another primary of a cluster, an instance may have created this very set since `present` was read.
+    if (!others.isEmpty() && !present.contains(records) && !others.contains(records)) {
       throw new PostriderException(CONFIGURATION, "This database already has Postrider's tables, such as "
           + others.get(0) + ", and no relay would read a second set. Give the client their schema and prefix. For a"
           + " second set, name its schema or its prefix.");
