@@ -43,7 +43,9 @@ class JobInstructions(Deployment):
         self.environment = os.environ | {
             "POSTRIDER_STORE": self.url, "POSTRIDER_RELAY_STORE_TIMEOUT": "5m", "POSTRIDER_WORKER_HEARTBEAT": "5m",
             "POSTRIDER_WORKER_DEAD_AFTER": "30m", "POSTRIDER_WORKER_HOUSEKEEPING": "false"}
-        self.owner = {"cwd": self.folder, "user": "nobody" if os.geteuid() == 0 else None}
+        # valgrind needs a temporary folder, and the server's user may not write to that of the run.
+        self.owner = {"cwd": self.folder, "user": "nobody" if os.geteuid() == 0 else None,
+                      "env": os.environ | {"TMPDIR": str(self.folder)}}
         subprocess.run([need(f"{PROGRAMS}/initdb"), "-N", "-A", "trust", "-U", "postgres", "-E", "UTF8", "--no-locale",
                         "data"], check=True, stdout=subprocess.DEVNULL, **self.owner)
 
