@@ -18,6 +18,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterable
 from typing import Any
 
@@ -240,6 +241,17 @@ class Ledger(Tenants):
                 notes.add(((event := json.loads(line))["type"], json.loads(event["payload"])))
         return sorted(notes)
 
+    def await_progress(self, stores: list[str]) -> None:
+        """The stores take turns, so one may finish only with the last. This waits as long as any writes new notes."""
+        def count() -> int:
+            return sum(len(self.notes(store)) for store in stores)
+
+        with contextlib.suppress(AssertionError):  # await_orders says what is missing.
+            while (before := count()) < sum(len(self.expected(store)) for store in stores):
+                print(f"{time.strftime('%T')} {before} notes", flush=True)
+                time.sleep(len(stores) / 40)  # Counting without a pause would take the server's CPU.
+                eventually(lambda before=before: count() > before)
+
     def test_every_order_of_every_schema_takes_effect_once_through_kills(self) -> None:
         stores = [f"t{number}" for number in range(int(os.environ["LEDGER_SCHEMAS"]))]
         self.share_database(stores, "schema", "pool.max_connections = 7\n" + QUICK_RECOVERY * (len(stores) < 10))
@@ -251,6 +263,7 @@ class Ledger(Tenants):
             for store in random.sample(stores, 2):
                 eventually(lambda store=store: self.has_booked(store))
             self.kill(victim)
+        self.await_progress(stores)
         self.await_orders(stores)
         for store in stores:
             eventually(lambda store=store: self.delivered(store) == self.expected(store))
