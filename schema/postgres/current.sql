@@ -1938,7 +1938,7 @@ ALTER TABLE ONLY public.saga_locks
     ADD CONSTRAINT saga_locks_pkey PRIMARY KEY (resource);
 
 ALTER TABLE ONLY public.outbox_deliveries
-    ADD CONSTRAINT outbox_deliveries_event_seq_fkey FOREIGN KEY (referenced_seq) REFERENCES public.outbox_events(seq) ON DELETE RESTRICT NOT VALID;
+    ADD CONSTRAINT outbox_deliveries_event_seq_fkey FOREIGN KEY (referenced_seq) REFERENCES public.outbox_events(seq) NOT VALID;
 
 ALTER TABLE ONLY public.outbox_job_errors
     ADD CONSTRAINT outbox_job_errors_failure_fkey FOREIGN KEY (delivery_id, dispatch_id) REFERENCES public.outbox_job_failures(delivery_id, dispatch_id) ON DELETE CASCADE;

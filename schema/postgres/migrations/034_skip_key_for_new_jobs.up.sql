@@ -32,11 +32,12 @@ $$;
 -- The key moves to a copy of event_seq, which such jobs and all existing rows leave null. Whoever
 -- sees their event sees them too, so one query for each DELETE protects them. A row that is added to
 -- an older event still needs the key, because only the server can look past an old snapshot. The key
--- also guides TRUNCATE and pg_dump. RESTRICT needs one query for each deleted event instead of two.
+-- also guides TRUNCATE and pg_dump. RESTRICT would be cheaper, but PostgreSQL 18 then reports another
+-- error code than foreign_key_violation, which applications catch.
 ALTER TABLE {schema}{prefix}outbox_deliveries
   DROP CONSTRAINT IF EXISTS {prefix}outbox_deliveries_event_seq_fkey,
   ADD CONSTRAINT {prefix}outbox_deliveries_event_seq_fkey FOREIGN KEY (referenced_seq)
-    REFERENCES {schema}{prefix}outbox_events (seq) ON DELETE RESTRICT NOT VALID;
+    REFERENCES {schema}{prefix}outbox_events (seq) NOT VALID;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_keep_events()
 RETURNS trigger
