@@ -92,9 +92,9 @@ void SagaSteps::sleep(const std::string& name, milliseconds duration) {
 }
 
 std::optional<SagaSignal> SagaSteps::wait_any(const std::string& name,
-                                              const std::vector<std::string>& signals,
+                                              const std::vector<std::string>& signal_names,
                                               std::optional<milliseconds> timeout) {
-  const auto entry = turn_.reach(saga_turns::WaitStep(turn_, name, "wait", signals, timeout));
+  const auto entry = turn_.reach(saga_turns::WaitStep(turn_, name, "wait", signal_names, timeout));
   if (entry.code.empty()) return std::nullopt;
   return SagaSignal{entry.code, entry.result};
 }

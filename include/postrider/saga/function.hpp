@@ -271,7 +271,7 @@ class SagaSteps {
   }
   /// Returns the first of 1 to 100 signals, or nothing after the timeout.
   std::optional<SagaSignal> wait_any(const std::string& name,
-                                     const std::vector<std::string>& signals,
+                                     const std::vector<std::string>& signal_names,
                                      std::optional<milliseconds> timeout = {});
 
   /// Runs a child saga for each input at the same time, and returns their results in order. If one
