@@ -121,7 +121,8 @@ class Store {
 
   /// Returns the routes that an `App` has stored for all relays, as it has written them, or an
   /// empty string. A relay asks when it has new fencing tokens. A wrapper should pass the call on.
-  /// After `permission_denied`, the relay goes on without them.
+  /// An error counts as one of `lease`. Only if the store grants no `LeaseGrant::routes` does the
+  /// relay go on without them after `permission_denied`.
   virtual Result<std::string> stored_routes(Deadline /*deadline*/) { return std::string(); }
 };
 

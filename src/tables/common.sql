@@ -9,11 +9,6 @@ SELECT {now};
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
 VALUES ({now}, :who, :action, :object, :reason, :detail);
 
--- name: migration_applied
--- 1 if the migration has been applied, and otherwise 0. Reads the record of migrations.
-SELECT count(*)
-WHERE {has_step :name};
-
 -- name: table_state
 -- The last step, the schema that the tables have come from, and whether they are a copy that waits for
 -- an answer. Reads the record of migrations, and the catalog.

@@ -1,10 +1,5 @@
 -- Owed events, as several features ask for them.
 
--- name: owed_are_kept
--- Primary key.
-SELECT 1
-WHERE {keeps_owed};
-
 -- name: event_if_owed
 -- Primary key; index on first_seq.
 SELECT e.seq

@@ -2,7 +2,6 @@
 
 #include "store/common/dialect_texts.hpp"
 #include "store/common/statement_words.hpp"
-#include "tables/keeps_owed.hpp"
 #include "tables/sql_words.hpp"
 #include "tables_sql.hpp"
 
@@ -14,26 +13,12 @@ const store::DialectTexts& all_statements() {
   return texts;
 }
 
-/// For a store that owes no events yet, and may lack their table or its grant.
-const store::DialectTexts& statements_without_owed() {
-  static const auto& texts = *[] {
-    constexpr std::string_view none =
-        "(SELECT '' AS route, 0 AS first_seq, 0 AS bits, 0 AS guard_seq) AS owing";
-    std::vector<store::Placeholder> words(sql_words::all.begin(), sql_words::all.end());
-    words.push_back({"{owing}", none, none, none});
-    return new store::DialectTexts(sql::tables::statements, words);
-  }();
-  return texts;
-}
-
 }  // namespace
 
 Result<SqlAnswer> Tables::run(std::string_view name, SqlParameters parameters,
                               std::vector<SqlType> columns) {
-  auto call = all_statements().call(name, dialect(), std::move(parameters), std::move(columns));
-  if (call.text.find("outbox_owed AS owing") != std::string_view::npos &&
-      !POSTRIDER_TRY(keeps_owed(*this)))
-    call.text = statements_without_owed().at(name, dialect());
+  const auto call =
+      all_statements().call(name, dialect(), std::move(parameters), std::move(columns));
   auto answer =
       session_ != nullptr ? session_->run(call) : reader_->select(call, Deadline::after(timeout_));
   if (answer) return answer;
@@ -68,12 +53,6 @@ Result<Timestamp> Tables::now() {
   if (session_ == nullptr && dialect() == SqlDialect::sqlite) return system_clock().wall();
   const auto times = POSTRIDER_TRY(values<Timestamp>("clock"));
   return times.at(0);
-}
-
-Result<bool> Tables::has_migration(std::string name) {
-  const auto count =
-      POSTRIDER_TRY(first<std::int64_t>("migration_applied", {{":name", std::move(name)}}));
-  return count == 1;
 }
 
 Result<void> Tables::audit(const Operator& who, std::string action, std::string object,

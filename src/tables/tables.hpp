@@ -86,8 +86,6 @@ class Tables {
 
   /// Returns the time by the database's clock.
   Result<Timestamp> now();
-  /// Whether the migration of this name has run. Asking first leaves no error in the server's log.
-  Result<bool> has_migration(std::string name);
   Result<void> audit(const Operator& who, std::string action, std::string object,
                      std::string detail);
   /// Call it before erasing, so that no copy stays in SQLite's free pages.

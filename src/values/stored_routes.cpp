@@ -82,7 +82,6 @@ std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
     for (const auto& item : document.items()) {
       auto& group = stored[item.key()];
       item.value().at("program").get_to(group.program);
-      item.value().at("asks_until_ms").get_to(group.asks_until_ms);
       visit_optional_fields(group, [&](const char* key, auto& value) {
         if (item.value().contains(key)) item.value().at(key).get_to(value);
       });
@@ -137,7 +136,8 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
     if (group.routes.empty()) continue;
     if (!only_routes) {
       auto& fields = document[owner];
-      fields = {{"program", group.program}, {"asks_until_ms", group.asks_until_ms}};
+      // Version 0.5.0 cannot read a group without `asks_until_ms`.
+      fields = {{"program", group.program}, {"asks_until_ms", 0}};
       visit_optional_fields(group,
                             [&](const char* key, const auto& value) { fields[key] = value; });
     }

@@ -33,9 +33,7 @@ struct RouteGroup {
   std::vector<RouteVersion> versions;
   std::set<std::string> never_lapse;  ///< Their processes have `removed_routes = "off"`.
   std::string program;                ///< the executable that has the handlers; empty for a relay
-  std::string app_name;  ///< The named app that has taken over the unnamed app's group.
-  /// Until this time, in milliseconds of the database's clock, the relay asks for the leases.
-  std::int64_t asks_until_ms = 0;
+  std::string app_name;         ///< The named app that has taken over the unnamed app's group.
   bool precedes_relay = false;  ///< So far, only apps have routed the events of this database.
   Backfill backfill;
 

@@ -5,7 +5,6 @@
 
 #include "base/try.hpp"
 #include "features/events/event_search.hpp"
-#include "tables/keeps_owed.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -108,7 +107,7 @@ Result<void> add_inferred_entries(Tables& tables, const Explainer& explainer,
 /// An owed event leaves no row when its route is retired, so it would look delivered.
 Result<void> mark_route_gaps(Tables& tables, const EventSummary& event,
                              std::vector<TimelineEntry>& entries) {
-  if (!event.routed_at || !POSTRIDER_TRY(keeps_owed(tables))) return {};
+  if (!event.routed_at) return {};
   const auto gaps = POSTRIDER_TRY(tables.select<std::string, Timestamp>(
       "route_gaps_at", {{":seq", event.seq.value()}, {":routed_at", *event.routed_at}}));
   for (const auto& [route, at] : gaps) {

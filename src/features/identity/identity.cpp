@@ -31,15 +31,11 @@ struct IdentityReport {
 };
 
 Result<void> set_awaits_answer(Tables& tables, bool awaits) {
-  const bool has_column = POSTRIDER_TRY(tables.has_migration("describe_identity"));
-  if (!has_column) return {};
   return tables.execute_queued("identity_set_awaits_answer",
                                {{":awaits", std::int64_t{awaits ? 1 : 0}}});
 }
 
 Result<bool> read_plain_steps(Tables& tables) {
-  const bool has_column = POSTRIDER_TRY(tables.has_migration("describe_identity"));
-  if (!has_column) return false;
   const auto plain = POSTRIDER_TRY(tables.first<std::int64_t>("identity_plain_steps"));
   return plain == 1;
 }
@@ -170,9 +166,6 @@ Result<runtime::OpenWork> decide_open_work(const Session& session, IdentityOptio
   } else if (console.confirm("Keep it, so that it runs here?").value_or(false)) {
     wanted.open_work = "keep";
   } else {
-    const bool can_hold = POSTRIDER_TRY(reading.has_migration("describe_identity"));
-    if (!can_hold)
-      return runtime::config_error("the " + fact + " Add --open-work discard or --open-work keep.");
     wanted.open_work = "hold";
     console.note("postrider: warning: the " + fact +
                  " No relay, worker or receiver starts on it until you repeat this command with "

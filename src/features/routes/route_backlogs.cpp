@@ -67,8 +67,7 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   const auto& settings = source.settings;
   const auto stored = runtime::read_stored_routes(tables);
   const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("places_granted"));
-  if (!granted) return Backlogs();
-  if (*granted == 0) {
+  if (granted == 0) {
     return Backlogs{
         {.feature = "route",
          .name = "backlog",

@@ -8,7 +8,6 @@
 #include "cli/table.hpp"
 #include "features/routes/commands.hpp"
 #include "runtime/routes/route_places.hpp"
-#include "tables/keeps_owed.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -58,7 +57,7 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
   std::int64_t discarded = 0;
   const auto changed = transact(session, [&](Tables& tables) {
     return runtime::change_stored_routes(tables, [&](auto& stored) -> Result<void> {
-      if (type.empty() && POSTRIDER_TRY(keeps_owed(tables))) {
+      if (type.empty()) {
         if (POSTRIDER_TRY(is_in_use(tables, stored, flags))) return route_in_use(flags.name);
         POSTRIDER_TRY(tables.execute("absences_delete", {{":route", flags.name}}));
         if (flags.discard)

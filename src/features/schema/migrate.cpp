@@ -21,6 +21,7 @@
 #include "features/adoption/adopt.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
+#include "runtime/upgrade/upgrade.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
 
@@ -230,6 +231,16 @@ void warn_of_table_rebuild(const Session& session, const Steps& steps, Console& 
       "or make sure that your application repeats them.\n");
 }
 
+/// A failure is only a warning, because the tables are ready and every relay tries again.
+void shut_out_older_daemons(const Session& session, Console& console) {
+  const auto done = upgrade::complete(session, session.deadline());
+  if (done && *done) return;
+  console.note(
+      fmt::format("postrider: warning: daemons before {} can still use this store: {}\n",
+                  upgrade::required_version,
+                  done ? "one of their relays holds a lease. Stop it." : done.error().message));
+}
+
 ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
                     const Steps& steps, Console& console) {
   if (schema_of(steps) == 0 && !options.flags.second_set) {
@@ -248,6 +259,7 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
     if (const auto held = join_many_stores(session); !held)
       return console.fail("migrate", held.error());
   }
+  if (schema_of(steps) > 0) shut_out_older_daemons(session, console);
   console.print(!*applied ? "The tables are up to date.\n"
                           : "The tables are ready. Next: write events, then postrider relay\n");
   return ExitCode::ok;

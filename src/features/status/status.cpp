@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <string>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/every_store.hpp"
@@ -18,20 +19,20 @@
 namespace postrider::cli {
 namespace {
 
-/// A store without a relay has nothing to complete, so that is not worth a line.
-std::string upgrade_text(const Result<upgrade::Progress>& progress, const Status& status) {
-  if (!progress || progress->stage == upgrade::Stage::complete) return "";
-  if (progress->stage == upgrade::Stage::ready && !has_relay(status)) return "";
-  return "\n" + harmless(upgrade::describe(*progress)) + "\n";
+std::string upgrade_text(const Result<upgrade::Progress>& progress) {
+  if (!progress || progress->older_relays.empty()) return "";
+  return fmt::format("\nThe relay {} is older than {}, so newer relays stand by. Stop it.\n",
+                     harmless(progress->older_relays.front()), upgrade::required_version);
 }
 
 nlohmann::ordered_json upgrade_json(const Result<upgrade::Progress>& progress) {
   if (!progress) return nullptr;
   auto older = nlohmann::ordered_json::array();
-  for (const auto& process : progress->older)
-    older.push_back({{"kind", process.kind}, {"name", process.name}});
+  for (const auto& name : progress->older_relays)
+    older.push_back({{"kind", "relay"}, {"name", name}});
+  const auto* const incomplete = older.empty() ? "ready" : "waits_for_processes";
   return {{"version", upgrade::required_version},
-          {"state", upgrade::name_of(progress->stage)},
+          {"state", progress->is_complete ? "complete" : incomplete},
           {"older_processes", older}};
 }
 
@@ -70,7 +71,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
     console.print(status_text(*status, *jobs, routes, schedules, console,
                               recording_routes(session.settings())) +
                   health_report_text(*health, console) + backlogs_text(backlogs, console) +
-                  upgrade_text(progress, *status));
+                  upgrade_text(progress));
     return ExitCode::ok;
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "tables/keeps_owed.hpp"
+#include "tables/tables.hpp"
 #include "values/owed_deliveries.hpp"
 
 namespace postrider::verify {
@@ -157,7 +157,6 @@ Result<std::vector<std::string>> scan_tables(TableReader& reader, milliseconds t
 Result<void> check_owed_events(TableReader& reader, milliseconds timeout,
                                const checker::Report& report) {
   Tables tables(reader, timeout);
-  if (!POSTRIDER_TRY(keeps_owed(tables))) return {};
   for (std::int64_t last = -1;;) {
     const auto first =
         POSTRIDER_TRY(tables.first<std::int64_t>("verify_next_owed", {{":after", last}}));

@@ -10,7 +10,7 @@
 #include "base/try.hpp"
 #include "store/adoption/statements.hpp"
 #include "store/common/headers_codec.hpp"
-#include "tables/keeps_owed.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::adoption {
 namespace {
@@ -95,7 +95,7 @@ Result<void> EventIds::read(std::span<const RowEvent> rows) {
 
 Result<void> EventIds::read_owed(const std::vector<std::int64_t>& seqs) {
   Tables tables(session_);
-  if (seqs.empty() || !POSTRIDER_TRY(keeps_owed(tables))) return {};
+  if (seqs.empty()) return {};
   std::vector<SqlParameters> events;
   for (const auto seq : seqs)
     events.push_back({{":seq", seq}});

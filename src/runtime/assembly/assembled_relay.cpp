@@ -9,7 +9,6 @@
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/sharing_store.hpp"
 #include "runtime/routes/trial_pass.hpp"
-#include "runtime/upgrade/upgrade_service.hpp"
 
 namespace postrider::runtime {
 
@@ -41,10 +40,8 @@ RelaySchedules relay_schedules(const Session& session) {
 
 inspect::RouteRecorderOptions recorder_options(const RelayContext& context,
                                                const Destinations& destinations) {
-  // A database that has not been migrated yet is supported, so that case is no warning.
   const auto log_unavailable = [&log = context.log](const Error& error) {
-    log.write(error.code == ErrorCode::schema_mismatch ? Severity::info : Severity::warning,
-              "route_health_not_stored", {{"detail", error.message}});
+    log.write(Severity::warning, "route_health_not_stored", {{"detail", error.message}});
   };
   std::function<milliseconds()> absences =
       AbsenceWatch(context.session, destinations.owner, context.loops, context.log);
@@ -115,8 +112,6 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
                                Destinations destinations, service::Services& services)
     : recorder_(std::make_shared<inspect::RouteRecorder>(recorder_options(context, destinations),
                                                          context.observer, system_clock())) {
-  services.push_back(upgrade::complete_now_or_later(context.session, context.log));
-  const bool is_upgraded = services.back() == nullptr;
   services.push_back(recorder_);
   services.push_back(keep_excerpts(context, destinations.bindings));
   // Jobs come from elsewhere, too, and every daemon recovers those that are lost.
@@ -128,7 +123,7 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   const auto& session = context.session;
   const auto& backend = session.backend();
   store.store = sharing_routes(std::move(store.store), session,
-                               {destinations.owner, context.loops, &context.log, is_upgraded});
+                               {destinations.owner, context.loops, &context.log});
   std::unique_ptr<Purger> purger;
   if (context.loops) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),

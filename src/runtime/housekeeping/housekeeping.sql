@@ -13,8 +13,8 @@ SELECT
 -- is meant only for older versions.
 SELECT
   id, process, name, dead_after_ms, events_ms, keys_ms, receipts_ms, workers_ms, archives,
-  schedules, live_until, recovers_until, fires_until, purges_until, version
-FROM {schema}{prefix}outbox_housekeeping {null_if_missing version}
+  schedules, live_until, recovers_until, fires_until, purges_until
+FROM {schema}{prefix}outbox_housekeeping
 WHERE process <> 'upgrade'
   OR version > CAST(:version AS {integer})
 ORDER BY id;
@@ -23,17 +23,11 @@ ORDER BY id;
 -- Primary key.
 INSERT INTO {schema}{prefix}outbox_housekeeping (
   id, process, name, dead_after_ms, events_ms, keys_ms, receipts_ms, workers_ms, archives,
-  schedules, live_until, purger)
+  schedules, live_until, purger, version)
 VALUES (
   :id, :process, :name, :dead_after_ms, :events_ms, :keys_ms, :receipts_ms, :workers_ms, :archives,
-  :schedules, :until, '')
+  :schedules, :until, '', CAST(:version AS {integer}))
 {or_update id} live_until = :until;
-
--- name: housekeeping_set_version
--- It needs step 029. Primary key.
-UPDATE {schema}{prefix}outbox_housekeeping
-SET version = CAST(:version AS {integer})
-WHERE id = :id;
 
 -- name: housekeeping_forget
 -- Deletes a registration, unless its process has come back meanwhile. Primary key.

@@ -47,7 +47,7 @@ auto registration_columns(RegistrationRow& row) {
   return std::tie(row.stored.id, row.process, own.name, own.dead_after, own.periods[0],
                   own.periods[1], own.periods[2], own.periods[3], own.archives, row.schedules,
                   own.live_until, row.stored.recovers_until, row.stored.fires_until,
-                  row.stored.purges_until, row.stored.version);
+                  row.stored.purges_until);
 }
 
 }  // namespace
@@ -115,19 +115,14 @@ Result<std::vector<StoredRegistration>> renew_registration(Tables& tables,
                                                            const core::Registration& own,
                                                            Timestamp now, Timestamp until) {
   auto parameters = settings_parameters(own);
-  const auto id = id_of(own);
-  const auto version = store::own_version_number();
-  parameters.push_back({":id", id});
+  parameters.push_back({":id", id_of(own)});
+  parameters.push_back({":version", store::own_version_number()});
   parameters.push_back({":until", until});
   POSTRIDER_TRY(tables.execute("housekeeping_register", std::move(parameters)));
   auto stored = POSTRIDER_TRY(read_registrations(tables));
   std::vector<StoredRegistration> left;
   for (auto& other : stored) {
-    if (other.id == id && other.version == 0)
-      POSTRIDER_TRY(
-          tables.execute("housekeeping_set_version", {{":id", id}, {":version", version}}));
-    const bool may_delay_upgrade = other.version < version && other.may_be_alive(now);
-    if (!may_delay_upgrade && core::supersedes(own, other.settings, now)) {
+    if (core::supersedes(own, other.settings, now)) {
       const auto deleted =
           POSTRIDER_TRY(tables.execute("housekeeping_forget", {{":id", other.id}, {":now", now}}));
       if (deleted > 0) continue;

@@ -3,8 +3,6 @@
 /// The table `outbox_housekeeping`, in which each configuration registers its settings and the work
 /// that its processes do.
 
-#include <chrono>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,13 +20,6 @@ struct StoredRegistration {
   std::optional<Timestamp> recovers_until;
   std::optional<Timestamp> fires_until;
   std::optional<Timestamp> purges_until;
-  /// See `store::version_number`. It is 0 for version 0.4.0, and empty before step 029.
-  std::optional<std::int64_t> version;
-
-  /// A process that stops ends the row for all that share it. Those renew it within 15 seconds.
-  [[nodiscard]] bool may_be_alive(Timestamp now) const {
-    return settings.live_until + std::chrono::seconds(20) > now;
-  }
 };
 
 /// Returns what a process of this kind registers.

@@ -126,7 +126,7 @@ SELECT
       AND d.current
       AND d.status <> 'completed'
       AND (d.route = :route OR d.status = 'held')),
-  (SELECT count(*) FROM {owing} WHERE owing.route = :route AND {owes_event})
+  (SELECT count(*) FROM {schema}{prefix}outbox_owed AS owing WHERE owing.route = :route AND {owes_event})
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq > :after
   AND e.seq <= :last

@@ -1,6 +1,6 @@
 # The destinations of routes, and what relays record about them.
 postrider_subject(routes
-  USES session
+  USES session upgrade
   SOURCES
     backfill.hpp backfill.cpp
     destinations.hpp destinations.cpp

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "runtime/routes/stored_routes.hpp"
-#include "tables/keeps_owed.hpp"
 
 namespace postrider::runtime {
 
@@ -13,10 +12,8 @@ namespace {
 /// Workers run the jobs of a stored route, and the holder of a route's lease sends its deliveries.
 bool is_served_elsewhere(const Session& session, const std::string& name) {
   auto tables = tables_of(session);
-  if (const auto upgraded = keeps_owed(tables); upgraded && *upgraded) {
-    const auto leased = tables.values<std::string>("places_leased");
-    if (leased && std::ranges::count(*leased, name) > 0) return true;
-  }
+  const auto leased = tables.values<std::string>("places_leased");
+  if (leased && std::ranges::count(*leased, name) > 0) return true;
   const auto stored = read_stored_routes(tables);
   const auto is_it = [&](const Route& route) { return route.job && route.name == name; };
   return stored && std::ranges::any_of(*stored, [&](const auto& each) {

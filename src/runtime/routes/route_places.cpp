@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "config/duration.hpp"
-#include "tables/keeps_owed.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -118,7 +117,6 @@ Result<AbsenceWatch::Absences> AbsenceWatch::read_absences(Tables& tables) {
 Result<void> AbsenceWatch::check() {
   {
     Tables tables(session_->backend().table_reader(), absence_read_timeout);
-    if (!POSTRIDER_TRY(keeps_owed(tables))) return {};
     const auto stored = POSTRIDER_TRY(read_stored_routes(tables));
     const auto absences = POSTRIDER_TRY(read_absences(tables));
     if (absences.empty() && lacked_in(stored).empty()) return {};

@@ -30,7 +30,7 @@ namespace postrider::runtime {
 [[nodiscard]] bool never_lapses(const StoredRoutes& stored, const std::string& route);
 
 /// Gives up the events that a route is owed, audits that, and returns their number.
-/// Requires: `tables` is the transaction of `change_stored_routes`, and `keeps_owed` holds.
+/// Requires: `tables` is the transaction of `change_stored_routes`.
 [[nodiscard]] Result<std::int64_t> discard_owed(Tables& tables, const std::string& route,
                                                 const Operator& who);
 

@@ -1,17 +1,8 @@
 -- The places that routes keep: what they are owed, who serves them, and when they lapse.
 
 -- name: places_granted
--- No row while the store owes no events, and 0 without the grant. Primary key.
-SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END
-WHERE {keeps_owed};
-
--- name: places_probe
--- No row for a role that was granted before these tables existed. Unlike a refused statement, this
--- leaves no error in the server's log. The catalog.
-SELECT 1
-WHERE {may_read outbox_owed}
-  AND {may_read outbox_route_leases}
-  AND {may_read outbox_stored_routes};
+-- 0 without the grant. The catalog.
+SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END;
 
 -- name: places_owed
 -- Reads a row for up to 60 owed events.

@@ -5,7 +5,6 @@
 
 #include "runtime/routes/health_report.hpp"
 #include "runtime/routes/stored_routes.hpp"
-#include "tables/keeps_owed.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -152,19 +151,16 @@ void RouteRecorder::put_back(const Changes& changes) {
 Result<void> RouteRecorder::write(Tables& tables, const Batch& batch) const {
   const auto& changes = batch.changes;
   const auto epoch = POSTRIDER_TRY(measure_steady_epoch(tables, clock_));
-  const bool shares_routes = POSTRIDER_TRY(keeps_owed(tables));
   if (changes.lease_gained_at) {
     // SQLite stores routed_at in whole milliseconds.
     const Timestamp started_at =
         std::chrono::floor<milliseconds>(on_database_clock(epoch, *changes.lease_gained_at));
-    auto routes = options_.routes;
-    if (shares_routes) routes = POSTRIDER_TRY(with_routes_of_others(tables, routes));
+    const auto routes = POSTRIDER_TRY(with_routes_of_others(tables, options_.routes));
     POSTRIDER_TRY(record_routes(tables, routes, options_.relay, started_at));
   }
   const auto stored = POSTRIDER_TRY(tables.values<std::string>("health_routes"));
   std::vector<std::string> leased;  // The holders of these routes report on them.
-  if (shares_routes && !stored.empty())
-    leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
+  if (!stored.empty()) leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
   for (const auto& route : stored) {
     const auto name = route.substr(route.starts_with(behind_prefix) ? behind_prefix.size() : 0);
     const bool affected = (changes.cleanup_at && std::ranges::count(leased, name) == 0) ||

@@ -103,13 +103,6 @@ ORDER BY p.partition
 -- because only a write conflicts with a relay that takes them on another primary. The token 0
 -- tells housekeeping that no relay has ever run. All rows.
 UPDATE {schema}{prefix}outbox_partitions
-SET token = token + 1
-WHERE token > 0
-  AND (owner IS NULL OR owner <> :owner);
-
--- name: stored_routes_fence_signed
--- From step 029 on, a lease that has its owner's version keeps it. All rows.
-UPDATE {schema}{prefix}outbox_partitions
 SET signed_token = signed_token + 1, token = token + 1
 WHERE token > 0
   AND (owner IS NULL OR owner <> :owner);

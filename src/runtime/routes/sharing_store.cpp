@@ -14,19 +14,10 @@
 #include "runtime/routes/route_versions.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "runtime/routes/trial_pass.hpp"
-#include "tables/keeps_owed.hpp"
+#include "runtime/upgrade/upgrade.hpp"
 
 namespace postrider::runtime {
 namespace {
-
-/// A standby repeats its request for the leases, in case the active relay has missed it.
-constexpr milliseconds asking_interval{60'000};
-
-/// Whether a relay with `routes` can send on all of `wanted`. Any relay can create a job.
-bool can_send_all(const std::vector<Route>& routes, const std::vector<Route>& wanted) {
-  return std::ranges::all_of(
-      wanted, [&](const Route& each) { return each.job || has_route(routes, each.name); });
-}
 
 Result<std::int64_t> database_ms(Tables& tables) {
   const auto now = POSTRIDER_TRY(tables.now());
@@ -64,35 +55,23 @@ class SharingStore final : public Store {
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
     // A process that cannot store its routes must fail before it holds leases.
     if (lease_owner_.empty()) {
+      if (!POSTRIDER_TRY(upgrade::complete(session_, deadline))) return stand_by(request, deadline);
       POSTRIDER_TRY(read_and_store(deadline));
       POSTRIDER_TRY(finish_backfill(deadline));
       lease_owner_ = request.owner;
     }
-    auto asked = request;
-    if (!yields_until_.passed()) asked.at_most = 0;
-    auto grant = POSTRIDER_TRY(lease_unlocked(asked, deadline));
-    if (std::exchange(is_upgraded_, grant.routes.has_value()) != grant.routes.has_value()) {
-      known_.reset();
-      may_write_ = true;
-    }
+    auto grant = POSTRIDER_TRY(lease_unlocked(request, deadline));
     const LeaseHolders holders(grant);
-    const bool stands_in = !holders.own.empty() && request_of_better_relay();
-    if (holders == known_ && may_read_ && !reads_at_.passed() && !stands_in &&
-        !(holders.has_no_partition() && watches_at_.passed()) &&
-        !(should_ask(holders) && asks_at_.passed()))
+    if (holders == known_ && !reads_at_.passed() &&
+        !(holders.has_no_partition() && watches_at_.passed()))
       return grant;
 
     POSTRIDER_TRY(read_and_store(deadline));
-    if (is_upgraded_) POSTRIDER_TRY(follow_versions(deadline));
-    if (should_ask(holders)) POSTRIDER_TRY(change(&SharingStore::ask_for_leases, deadline));
-    POSTRIDER_TRY(yield_if_asked(grant, deadline));
+    POSTRIDER_TRY(follow_versions(deadline));
     grant.shared_routes = routes_of_others();
-    if (is_upgraded_) {
-      add_versions(*grant.shared_routes);
-      warn_of_redefinitions();
-      warn_of_namesakes();
-    }
-    if (!grant.leases.empty() && !is_upgraded_) warn_of_unsent(*grant.shared_routes);
+    add_versions(*grant.shared_routes);
+    warn_of_redefinitions();
+    warn_of_namesakes();
     known_.emplace(grant);
     return grant;
   }
@@ -142,63 +121,32 @@ class SharingStore final : public Store {
     return store_->lease(request, deadline);
   }
 
-  /// In version 0.4.0, relays of the program do not follow each other.
-  [[nodiscard]] bool follows(const std::string& owner) const {
-    return is_upgraded_ || owner != program_relays || sharing_.owner != program_relays;
+  /// Takes nothing, and only reports who holds the leases.
+  Result<LeaseGrant> stand_by(LeaseRequest request, Deadline deadline) {
+    request.at_most = 0;
+    request.routes.reset();
+    return store_->lease(request, deadline);
   }
 
   [[nodiscard]] bool should_store() const {
     const bool has_app =
         sharing_.owner != program_relays || stored_.size() > stored_.count(program_relays);
-    if (!may_write_ || !(is_trial_ ? has_app && !is_set_aside(routes_) : has_app || is_upgraded_))
-      return false;
+    if (is_trial_ && (!has_app || is_set_aside(routes_))) return false;
     const auto own = stored_.find(sharing_.owner);
     // A later start may redefine a route, but one that is forgotten too early comes back.
-    return !has_stored_ ||
-           (is_upgraded_ && std::ranges::any_of(routes_, [&](const Route& route) {
-              return !of_handlers_.contains(route.name) &&
-                     (own == stored_.end() || !has_route(own->second.routes, route.name));
-            }));
-  }
-
-  [[nodiscard]] bool should_ask(const LeaseHolders& holders) const {
-    return !is_upgraded_ && has_stored_ && !holders.others.empty() && !can_send_all({}, routes_) &&
-           !session_.settings().relay.share;
-  }
-
-  /// Returns nothing if no relay can send on all these routes and more.
-  [[nodiscard]] std::optional<std::int64_t> request_of_better_relay() const {
-    std::optional<std::int64_t> until_ms;
-    for (const auto& [owner, group] : stored_) {
-      if (!is_upgraded_ && has_stored_ && follows(owner) && can_send_all(group.routes, routes_) &&
-          !can_send_all(routes_, group.routes))
-        until_ms = std::max(until_ms.value_or(0), group.asks_until_ms);
-    }
-    return until_ms;
-  }
-
-  /// Until the upgrade is complete, a relay whose role is older than the table goes on without it.
-  Result<void> tolerate_denial(const Error& error, bool& is_allowed) const {
-    if (error.code != ErrorCode::permission_denied || is_upgraded_ ||
-        sharing_.owner != program_relays)
-      return error;
-    if (std::exchange(is_allowed, false) && sharing_.loops && sharing_.log != nullptr) {
-      sharing_.log->write(
-          Severity::warning, "routes_not_shared",
-          {{"detail", error.message + " This matters only if a C++ app uses the database."}});
-    }
-    return {};
+    return !has_stored_ || std::ranges::any_of(routes_, [&](const Route& route) {
+      return !of_handlers_.contains(route.name) &&
+             (own == stored_.end() || !has_route(own->second.routes, route.name));
+    });
   }
 
   Result<void> read(Deadline deadline) {
-    const auto text = store_->stored_routes(deadline);
-    if (!text) return tolerate_denial(text.error(), may_read_);
-    stored_ = POSTRIDER_TRY(decode_stored_routes(*text));
-    may_read_ = true;
+    const auto text = POSTRIDER_TRY(store_->stored_routes(deadline));
+    stored_ = POSTRIDER_TRY(decode_stored_routes(text));
     known_.reset();
     reads_at_ = Deadline::after(absence_check_interval(session_.settings()));
     // Only the owners of partitions learn of a change from their tokens.
-    watches_at_ = is_upgraded_ ? Deadline::after(2 * lease_time()) : reads_at_;
+    watches_at_ = Deadline::after(2 * lease_time());
     return {};
   }
 
@@ -264,21 +212,18 @@ class SharingStore final : public Store {
       return change_stored_routes(
           tables, [&](auto& stored) { return (this->*how)(tables, stored); }, lease_owner_);
     };
-    const auto changed = transact(*session_.backend().saga_store(), deadline, work);
-    if (!changed) POSTRIDER_TRY(tolerate_denial(changed.error(), may_write_));
-    has_stored_ = changed.ok();
-    if (changed) stored_ = *changed;
+    stored_ = POSTRIDER_TRY(transact(*session_.backend().saga_store(), deadline, work));
+    has_stored_ = true;
     return {};
   }
 
   Result<void> store_own_routes(Tables& tables, StoredRoutes& stored) {
-    is_upgraded_ = POSTRIDER_TRY(keeps_owed(tables));
     if (sharing_.owner != program_relays) {
       POSTRIDER_TRY(add_last_relay(tables, stored));
-    } else if (is_upgraded_ && lease_owner_.empty() && precedes_relay(stored)) {
+    } else if (lease_owner_.empty() && precedes_relay(stored)) {
       stored[program_relays].backfill = POSTRIDER_TRY(plan_backfill(tables, stored, routes_));
     }
-    if (is_upgraded_ && lease_owner_.empty()) POSTRIDER_TRY(prepare_redefinitions(tables, stored));
+    if (lease_owner_.empty()) POSTRIDER_TRY(prepare_redefinitions(tables, stored));
     merge_own_routes(stored);
     return {};
   }
@@ -299,7 +244,6 @@ class SharingStore final : public Store {
   }
 
   void merge_own_routes(StoredRoutes& stored) {
-    const bool replaces_all = sharing_.loops && !is_upgraded_;
     auto& group = stored[sharing_.owner];
     auto& own = group.routes;
     // A route that has moved to another service keeps its place there.
@@ -309,9 +253,8 @@ class SharingStore final : public Store {
                return each.first != sharing_.owner && has_route(each.second.routes, old.name);
              });
     };
-    std::erase_if(own, [&](const Route& old) {
-      return replaces_all || has_route(routes_, old.name) || has_moved(old);
-    });
+    std::erase_if(own,
+                  [&](const Route& old) { return has_route(routes_, old.name) || has_moved(old); });
     for (const auto& route : routes_) {
       const auto feeds_handlers = [&](const auto& each) {
         return each.second.has_handlers() && has_route(each.second.routes, route.name);
@@ -332,39 +275,12 @@ class SharingStore final : public Store {
     }
   }
 
-  // A single pass tries again after one lease time.
-  Result<void> ask_for_leases(Tables& tables, StoredRoutes& stored) {
-    const auto& options = session_.settings().relay;
-    const auto now_ms = POSTRIDER_TRY(database_ms(tables));
-    auto& own = stored[sharing_.owner];
-    // An app's older replica must not ask in the name of a newer one.
-    if (can_send_all(routes_, own.routes) || sharing_.owner == program_relays)
-      own.asks_until_ms = now_ms + (options.lease_time + 2 * options.lease_renewal).count();
-    asks_at_ = Deadline::after(asking_interval);
-    return {};
-  }
-
-  Result<void> yield_if_asked(LeaseGrant& grant, Deadline deadline) {
-    const auto until_ms = request_of_better_relay();
-    if (grant.leases.empty() || until_ms.value_or(0) <= expired_ms_) return {};
-    Tables tables(session_.backend().table_reader(), deadline.remaining());
-    const auto now_ms = POSTRIDER_TRY(database_ms(tables));
-    if (until_ms > now_ms) {
-      POSTRIDER_TRY(store_->release(LeaseHolders(grant).own, deadline));
-      grant.leases.clear();
-      yields_until_ = Deadline::after(std::min(milliseconds(*until_ms - now_ms), asking_interval));
-    }
-    expired_ms_ = *until_ms;
-    return {};
-  }
-
   // An older replica has its handlers' routes too, but with fewer types.
   [[nodiscard]] std::vector<Route> routes_of_others() const {
     std::vector<Route> others;
     for (const auto& [owner, group] : stored_) {
       for (const auto& route : group.routes) {
-        if (follows(owner) && (group.has_handlers() || !has_route(routes_, route.name)))
-          others.push_back(route);
+        if (group.has_handlers() || !has_route(routes_, route.name)) others.push_back(route);
       }
     }
     return others;
@@ -419,18 +335,6 @@ class SharingStore final : public Store {
       sharing_.log->write(Severity::warning, kind, {{"route", route}, {"detail", detail}});
   }
 
-  void warn_of_unsent(const std::vector<Route>& others) {
-    for (const auto& route : others) {
-      if (route.job || sharing_.log == nullptr || !warned_.insert(route.name).second) continue;
-      sharing_.log->write(
-          Severity::warning, "route_of_another_relay",
-          {{"route", route.name},
-           {"detail",
-            "this relay lacks the route, so it stores the deliveries. Run a relay that has all "
-            "routes, or retire this route with `postrider route forget`."}});
-    }
-  }
-
   const std::unique_ptr<Store> store_;
   const Session& session_;
   const RouteSharing sharing_;
@@ -441,15 +345,9 @@ class SharingStore final : public Store {
   std::optional<LeaseHolders> known_;
   std::set<std::string> of_handlers_;  ///< An app has stored these of `routes_` itself.
   std::string lease_owner_;            ///< It is empty until the first lease.
-  bool is_upgraded_ = sharing_.is_upgraded;
   bool has_stored_ = false;
-  bool may_read_ = true;
-  bool may_write_ = true;  ///< A refused write is not repeated, because the server logs each one.
-  std::int64_t expired_ms_ = 0;  ///< Requests up to this one have been dealt with.
-  Deadline asks_at_ = Deadline::after(milliseconds(0));
-  Deadline yields_until_ = asks_at_;
-  Deadline reads_at_ = asks_at_;
-  Deadline watches_at_ = asks_at_;
+  Deadline reads_at_ = Deadline::after(milliseconds(0));
+  Deadline watches_at_ = reads_at_;
   std::set<std::string> redefined_;
   std::set<std::string> warned_;
 };

@@ -15,12 +15,10 @@ struct RouteSharing {
   std::string owner;  ///< under which the session's routes are stored
   bool loops = true;  ///< A single pass only adds routes, because it may have just a few of them.
   observe::Log* log = nullptr;
-  bool is_upgraded = false;  ///< The upgrade is known to be complete before the first lease.
 };
 
 /// Returns `store` with leases that carry `LeaseGrant::shared_routes`, in place of its
-/// `stored_routes`. Until the upgrade is complete, there are no route leases. It then gives the
-/// partitions up when a relay asks that can send on more routes, as version 0.4.0 expects.
+/// `stored_routes`. Before the first lease, it completes the store's upgrade.
 ///
 /// Cost: two queries when the leases or their owners change, and every few minutes. A process
 /// without partitions repeats them after two lease times, and any process more often during a

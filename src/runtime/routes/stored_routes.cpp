@@ -36,11 +36,8 @@ Result<StoredRoutes> rewrite_stored_routes(Tables& tables,
   POSTRIDER_TRY(change(stored));
   for (auto& [owner, group] : stored)
     group.precedes_relay = had_no_relay && !stored.contains(program_relays);
-  if (encode_stored_routes(stored, true) != before) {
-    const bool is_signed = POSTRIDER_TRY(tables.has_migration("record_versions"));
-    POSTRIDER_TRY(tables.execute(is_signed ? "stored_routes_fence_signed" : "stored_routes_fence",
-                                 {{":owner", lease_owner}}));
-  }
+  if (encode_stored_routes(stored, true) != before)
+    POSTRIDER_TRY(tables.execute("stored_routes_fence", {{":owner", lease_owner}}));
   const auto text = encode_stored_routes(stored);
   POSTRIDER_TRY(tables.execute("stored_routes_set", {{":routes", text}}));
   return decode_stored_routes(text);  // What no relay could read is not committed.

@@ -20,8 +20,8 @@ namespace postrider::runtime {
     Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change,
     const std::string& lease_owner = {});
 
-/// Version 0.4.0 stores no routes before the first app comes. This adds the publishing routes of
-/// its last relay, as far as the history knows them, unless routes are stored already.
+/// A database that comes from version 0.4.0 or earlier may have had a relay that stored no routes.
+/// This adds its publishing routes, as far as the history knows them, unless routes are stored.
 [[nodiscard]] Result<void> add_last_relay(Tables& tables, StoredRoutes& stored);
 
 }  // namespace postrider::runtime

@@ -22,10 +22,8 @@ bool is_trial_pass(const Session& session, bool loops) {
 }
 
 Result<std::string> set_trial_aside(Session& session, Store& store) {
-  const auto text = store.stored_routes(session.deadline());
-  if (!text && text.error().code == ErrorCode::permission_denied) return std::string();
-  if (!text) return text.error();
-  const auto stored = POSTRIDER_TRY(decode_stored_routes(*text));
+  const auto text = POSTRIDER_TRY(store.stored_routes(session.deadline()));
+  const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
   auto loaded = session.loaded();
   auto& own = loaded.settings.routes.at(0);
   const auto sends_elsewhere = [&](const auto& each) {

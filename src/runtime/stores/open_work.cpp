@@ -56,11 +56,8 @@ std::string OpenWork::text() const {
 Result<OpenWork> count_open_work(Tables& tables) {
   const auto counts = POSTRIDER_TRY(tables.select("open_work_count", {}, open_work_columns));
   auto work = counts.at(0);
-  const bool has_owed = POSTRIDER_TRY(tables.has_migration("create_owed_events"));
-  if (has_owed) {
-    const auto owed = POSTRIDER_TRY(tables.first<std::int64_t>("open_work_count_owed"));
-    work.events += owed.value_or(0);
-  }
+  const auto owed = POSTRIDER_TRY(tables.first<std::int64_t>("open_work_count_owed"));
+  work.events += owed.value_or(0);
   const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
   for (const auto& rows : adopted)
     work.events += POSTRIDER_TRY(adoption::count_rows(tables.session(), rows.from));
@@ -71,11 +68,9 @@ Result<void> discard_open_work(Tables& tables) {
   for (const auto* statement :
        {"open_work_fence", "open_work_discard_holds", "open_work_discard_events",
         "open_work_discard_deliveries", "open_work_discard_sagas", "open_work_discard_saga_locks",
-        "open_work_discard_messages", "open_work_discard_replays"}) {
+        "open_work_discard_messages", "open_work_discard_replays", "open_work_discard_owed"}) {
     POSTRIDER_TRY(tables.execute(statement));
   }
-  const bool has_owed = POSTRIDER_TRY(tables.has_migration("create_owed_events"));
-  if (has_owed) POSTRIDER_TRY(tables.execute("open_work_discard_owed"));
   const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
   for (const auto& rows : adopted)
     POSTRIDER_TRY(adoption::run_built(tables.session(), "adopted_discard", rows.discard));

@@ -1,6 +1,5 @@
-# Begins what older daemons would damage, once none of them is alive.
+# Shuts out the daemons that would damage a store.
 postrider_subject(upgrade
-  USES housekeeping session
+  USES session
   SOURCES
-    upgrade.hpp upgrade.cpp
-    upgrade_service.hpp upgrade_service.cpp)
+    upgrade.hpp upgrade.cpp)

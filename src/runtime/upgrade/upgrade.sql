@@ -1,14 +1,16 @@
--- Finding the processes of older versions, and shutting them out.
+-- Shutting out the daemons of older versions.
 
 -- name: upgrade_state
--- The time, the oldest version that every partition allows, and whether the step :step has run. It
--- reads the 64 partitions at most.
-SELECT
-  {now},
-  (
-    SELECT min(coalesce(oldest_version, 0))
-    FROM {schema}{prefix}outbox_partitions {null_if_missing oldest_version}),
-  (SELECT count(*) FROM {schema}{prefix}postrider_schema WHERE number = CAST(:step AS {integer}));
+-- The oldest version that every partition allows. It reads the 64 partitions at most.
+SELECT min(coalesce(oldest_version, 0))
+FROM {schema}{prefix}outbox_partitions;
+
+-- name: upgrade_granted
+-- No row for a role that was granted before these tables existed. The catalog.
+SELECT 1
+WHERE {may_read outbox_owed}
+  AND {may_read outbox_route_leases}
+  AND {may_read outbox_stored_routes};
 
 -- name: upgrade_older_relays
 -- Reads all partitions.
@@ -17,14 +19,6 @@ FROM {schema}{prefix}outbox_partitions AS p
 WHERE p.leased_until > {now}
   AND (p.signed_token <> p.token OR p.owner_version < CAST(:version AS {integer}))
 ORDER BY p.owner;
-
--- name: upgrade_live_workers
--- Reads the table of workers.
-SELECT w.name, w.host, w.pid, w.version
-FROM {schema}{prefix}outbox_workers AS w
-WHERE w.state IN ('running', 'quiet', 'stopping')
-  AND w.last_seen_at > :since
-ORDER BY w.name, w.host, w.pid;
 
 -- name: upgrade_lock_partitions
 -- Waits for running settles, and keeps all leases as they are. Primary key.
@@ -55,7 +49,7 @@ SET oldest_version = CAST(:version AS {integer}),
 WHERE coalesce(oldest_version, 0) < CAST(:version AS {integer});
 
 -- name: upgrade_refuse_starts
--- Raises the oldest version of the previous release's last step. Its daemons check every step with a
+-- Raises the oldest version of the last step of 0.4.0. Its daemons check every step with a
 -- positive number, but its clients check only steps that they do not know. Primary key.
 UPDATE {schema}{prefix}postrider_schema
 SET number = 28, name = :name

@@ -2,17 +2,14 @@
 -- the statements of src/client, because they run on a connection of the application.
 
 -- name: turn_instance
--- The last two columns are the identity for a saga without steps. A schema that lacks the column
--- plain_steps reads the outer one. Primary keys.
+-- The last two columns are the identity for a saga without steps. Primary keys.
 SELECT saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress,
   saga_data,
   (
     SELECT substr(name, 1, 36)
     FROM {schema}{prefix}postrider_schema
     WHERE number = 0 AND substr(name, 38) = 'keys'),
-  (
-    SELECT (SELECT plain_steps FROM {schema}{prefix}postrider_schema WHERE number = 0)
-    FROM (SELECT 0 AS plain_steps) AS absent)
+  (SELECT plain_steps FROM {schema}{prefix}postrider_schema WHERE number = 0)
 FROM {schema}{prefix}saga_instances
 WHERE id = :id
   AND saga = :saga

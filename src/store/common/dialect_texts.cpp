@@ -80,9 +80,6 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     everywhere(
         "{has_step}",
         "EXISTS (SELECT 1 FROM {schema}{prefix}postrider_schema WHERE {first_word name} = @)"),
-    // Behind a table, it makes an integer column NULL until the migration that adds it has run.
-    everywhere("{null_if_missing}",
-               "NATURAL LEFT JOIN (SELECT CAST(NULL AS {integer}) AS @) AS missing_@"),
     {"{first_word}", "substr(@, 1, instr(@ || ' ', ' ') - 1)", "split_part(@, ' ', 1)",
      "substring_index(@, ' ', 1)"},
     // The same for a table's grant. MariaDB lists only the tables on which a user has a privilege.
@@ -123,18 +120,16 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{holds_attempt}", "d.status = 'dispatched'", "d.delivery_timeout_at IS NOT NULL",
      "d.status = 'dispatched'"},
 
-    // Owed events. Their table may be read only if the first word is true.
-    everywhere("{keeps_owed}",
-               "EXISTS (SELECT 1 FROM {schema}{prefix}outbox_partitions AS k "
-               "{null_if_missing oldest_version} WHERE k.partition = 0 AND oldest_version >= 500)"),
-    everywhere("{owing}", "{schema}{prefix}outbox_owed AS owing"),
-    // Whether the nearest row of that table has the event `e`.
+    // Owed events.
+    // Whether the nearest row of outbox_owed has the event `e`.
     everywhere("{owes_event}",
                "first_seq = e.seq - e.seq % 60 AND ((bits >> {bit_of_event}) & 1) = 1"),
     {"{bit_of_event}", "(e.seq % 60)", "CAST(e.seq % 60 AS integer)", "(e.seq % 60)"},
-    everywhere("{routes_owed_event}", "(SELECT count(*) FROM {owing} WHERE {owes_event})"),
+    everywhere("{routes_owed_event}",
+               "(SELECT count(*) FROM {schema}{prefix}outbox_owed WHERE {owes_event})"),
     {"{rows_keeping_event}", "{routes_owed_event}", "{routes_owed_event}",
-     "{routes_owed_event} /*!80000 + (SELECT count(*) FROM {owing} WHERE guard_seq = e.seq) */"},
+     "{routes_owed_event} /*!80000 + (SELECT count(*) FROM {schema}{prefix}outbox_owed WHERE "
+     "guard_seq = e.seq) */"},
     // Each route with the number of its owed events, and the time of the first.
     everywhere("{owed_totals}", R"(SELECT t.route, t.events, coalesce(
         (SELECT e.created_at FROM {schema}{prefix}outbox_events AS e {by_seq}

@@ -80,7 +80,7 @@ WHERE id = {id}
 -- Primary key; index on first_seq.
 SELECT owing.route, e.available_at
 FROM {schema}{prefix}outbox_events AS e
-  INNER JOIN {owing} ON {owes_event}
+  INNER JOIN {schema}{prefix}outbox_owed AS owing ON {owes_event}
 WHERE e.seq = :seq;
 
 -- name: deliveries_store_owed

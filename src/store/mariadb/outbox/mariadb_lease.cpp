@@ -29,8 +29,7 @@ struct PartitionRow {
   ReadMark mark;
   std::int64_t generation = 0;
   Suspicion suspicion;
-  bool gone = false;                         ///< the owner's session
-  std::optional<std::int64_t> signed_token;  ///< It is empty before step 029.
+  bool gone = false;  ///< the owner's session
 };
 
 PartitionRow read_row(const MariadbQuery& row) {
@@ -41,8 +40,7 @@ PartitionRow read_row(const MariadbQuery& row) {
           ReadMark(row.text(4)),
           row.integer(5),
           read_suspicion(row),
-          row.integer(8) != 0,
-          row.optional_integer(11)};
+          row.integer(8) != 0};
 }
 
 bool contains(const std::vector<std::int64_t>& numbers, Partition partition) {
@@ -99,15 +97,12 @@ class Leasing {
   Result<void> renew() {
     std::vector<std::int64_t> own;
     Timestamp end;
-    bool is_unsigned = false;
     for (const auto& row : rows_) {
       if (row.owner != request_.owner) continue;
       own.push_back(row.partition.value());
       end = row.leased_until.value_or(now_);
-      is_unsigned |= row.signed_token && *row.signed_token != row.token.value();
     }
     if (own.empty()) return {};
-    if (is_unsigned) POSTRIDER_TRY(sign(own));
     const auto needed = now_ + request_.lease_time;
     const auto wanted = renewal_ == Renewal::seldom
                             ? now_ + std::min(request_.lease_time * 3 / 2, most_lease_time)
@@ -126,17 +121,6 @@ class Leasing {
     if (auto renewed = renewal.run(); !renewed) return renewed;
     held_ = static_cast<std::size_t>(connection_.changes());
     return {};
-  }
-
-  Result<void> sign(const std::vector<std::int64_t>& own) {
-    auto rows = connection_.query(statements::partitions_sign);
-    rows.bind_list(":partitions", own).bind(":owner", request_.owner);
-    return rows.bind(":version", own_version_number()).run();
-  }
-
-  [[nodiscard]] std::string signature() const {
-    if (!rows_.front().signed_token) return " ";
-    return fmt::format("owner_version = {}, signed_token = token + 1,", own_version_number());
   }
 
   void bind_lease(MariadbQuery& row, Timestamp end) const {
@@ -175,7 +159,7 @@ class Leasing {
     auto taking = connection_.query(statements::partitions_take);
     taking.bind_list(":partitions", gained_).bind(":owner", request_.owner);
     bind_lease(taking, now_ + request_.lease_time);
-    return taking.bind_sql(":signature", signature()).run();
+    return taking.bind(":version", own_version_number()).run();
   }
 
   void restore_whole_marks() {

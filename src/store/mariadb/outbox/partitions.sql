@@ -30,9 +30,8 @@ SELECT p.`partition`, p.owner, p.token,
     OR EXISTS (
       SELECT 1
       FROM {prefix}outbox_throttles AS t
-      WHERE t.throttled_until > utc_timestamp(6)) AS routes_wait,
-  signed_token
-FROM {prefix}outbox_partitions AS p {null_if_missing signed_token}
+      WHERE t.throttled_until > utc_timestamp(6)) AS routes_wait
+FROM {prefix}outbox_partitions AS p
 ORDER BY p.`partition`;
 
 -- name: partitions_renew
@@ -86,25 +85,17 @@ FOR UPDATE SKIP LOCKED;
 -- name: partitions_take
 -- Gives partitions to an owner, each with its next token; partitions_free has locked them. One that
 -- its last owner has not released counts a crash; it is asked for before owner is set, as MariaDB
--- assigns from left to right. The signature is empty before step 029. Primary key.
+-- assigns from left to right. Primary key.
 -- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
-SET :signature
+SET owner_version = :version,
+  signed_token = token + 1,
   crashes = crashes + (owner IS NOT NULL),
   owner = :owner,
   token = token + 1,
   leased_until = :leased_until,
   session_lock = :session_lock
 WHERE `partition` IN :partitions;
-
--- name: partitions_sign
--- Records the version in leases that were taken before step 029. Primary key.
--- Only here: on PostgreSQL, a trigger signs leases.
-UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
-SET owner_version = :version,
-  signed_token = token
-WHERE `partition` IN :partitions
-  AND owner = :owner;
 
 -- name: partitions_release
 -- Ends the leases of an owner, or if that is empty, those given as pairs of partition and token.

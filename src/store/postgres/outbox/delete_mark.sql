@@ -40,35 +40,9 @@ SELECT d.seq
 FROM deleted AS d;
 
 -- name: events_delete_completed
--- Of the events of the deliveries $1, deletes those with nothing open, no dead letter and no job,
--- with their deliveries. Primary keys; the unique index on (event_seq, route, generation).
--- Only here: no other store deletes in a settle.
-WITH done AS MATERIALIZED (
-  SELECT e.seq
-  FROM {schema}{prefix}outbox_events AS e
-  WHERE e.seq = ANY (ARRAY(
-      SELECT d.event_seq
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.id = ANY ($1::uuid[])))
-    AND coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) IS NOT NULL
-    AND NOT EXISTS (
-      SELECT 1
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.event_seq = e.seq
-        AND (
-          d.status IN ('held', 'pending', 'dispatched')
-          OR (d.status = 'failed' AND d.current)
-          OR d.kind = 'job')
-      OFFSET 0)),
-deliveries AS (
-  DELETE FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM done AS o)))
-DELETE FROM {schema}{prefix}outbox_events AS e
-WHERE e.seq = ANY (ARRAY(SELECT o.seq FROM done AS o));
-
--- name: events_delete_unowed
--- Replaces events_delete_completed once events can be owed. It also looks at the events $2, whose
--- bits were just cleared, and keeps those that a route is still owed. Index: outbox_owed_seq_idx.
+-- Looks at the events of the deliveries $1, and at the events $2, whose bits were just cleared. It
+-- deletes those with nothing owed or open, no dead letter and no job, with their deliveries. Primary
+-- keys; the unique index on (event_seq, route, generation); outbox_owed_seq_idx.
 -- Only here: no other store deletes in a settle.
 WITH done AS MATERIALIZED (
   SELECT e.seq

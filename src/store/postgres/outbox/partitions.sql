@@ -94,18 +94,16 @@ ORDER BY p.partition;
 -- name: partitions_renew_idle
 -- Renews the lowest partition of the owner $1 for $2 ms, and returns the columns of partitions_lease.
 -- It needs no transaction, and waits for no row. It returns nothing if partitions_lease has more to
--- do: a partition is free or unsigned, the session lock is not $3, the paused routes are not $4, a route is
+-- do: a partition is free, the session lock is not $3, the paused routes are not $4, a route is
 -- throttled, or the trigger of step 026 does not keep older relays off the other rows. Primary keys.
 -- Only here: the other databases need no transaction for their ordinary renewal, or have no server.
 WITH clock AS MATERIALIZED (
   SELECT clock_timestamp() AS now),
 stored AS MATERIALIZED (
   SELECT p.partition, p.owner, p.token, p.position, p.in_flight, p.server_identity, p.generation,
-    p.crashes, p.probe_seq, p.session_lock, signed_token,
+    p.crashes, p.probe_seq, p.session_lock,
     max(p.leased_until) OVER (PARTITION BY p.owner) AS leased_until
-  FROM {schema}{prefix}outbox_partitions AS p
-    -- The column is NULL before step 029.
-    NATURAL LEFT JOIN (SELECT NULL::bigint AS signed_token) AS missing),
+  FROM {schema}{prefix}outbox_partitions AS p),
 calm AS MATERIALIZED (
   SELECT c.now, (SELECT min(s.partition) FROM stored AS s WHERE s.owner = $1::text) AS lowest
   FROM clock AS c
@@ -116,7 +114,6 @@ calm AS MATERIALIZED (
         WHEN s.owner IS NULL OR s.leased_until <= c.now THEN true
         WHEN s.owner = $1::text
           THEN s.session_lock IS DISTINCT FROM $3::integer
-            OR s.signed_token <> s.token
             OR s.leased_until > c.now + $2::bigint * interval '1 ms'
         ELSE s.leased_until > c.now + interval '10 min'
           OR pg_try_advisory_xact_lock_shared(1349743990, s.session_lock)

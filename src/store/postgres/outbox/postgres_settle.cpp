@@ -79,8 +79,8 @@ std::string_view statement_of(Mark mark) {
 
 class Settling {
  public:
-  Settling(PostgresConnection& connection, const SettleRequest& request, Mark mark, bool keeps_owed)
-      : connection_(connection), request_(request), mark_(mark), keeps_owed_(keeps_owed) {}
+  Settling(PostgresConnection& connection, const SettleRequest& request, Mark mark)
+      : connection_(connection), request_(request), mark_(mark) {}
 
   Result<SettleResult> run(Deadline deadline) {
     if (auto made = make_calls(); !made) return made.error();
@@ -330,10 +330,9 @@ class Settling {
 
   void add_completed() {
     if (request_.updates.empty() && request_.cleared.empty()) return;
-    add(keeps_owed_ ? "events_delete_unowed" : "events_delete_completed");
+    add("events_delete_completed");
     calls_.back().parameters.uuids(
         column(request_.updates, [](const auto& row) { return row.id.value(); }));
-    if (!keeps_owed_) return;
     calls_.back().parameters.integers(
         column(request_.cleared, [](const auto& event) { return event.seq.value(); }));
   }
@@ -438,7 +437,6 @@ class Settling {
   PostgresConnection& connection_;
   const SettleRequest& request_;
   const Mark mark_;
-  const bool keeps_owed_;
   std::vector<Call> calls_;
   NewRows deliveries_;  ///< of publish routes, and held ones
   NewRows jobs_;
@@ -463,9 +461,9 @@ void assert_leases(const SettleRequest& request) {
 }  // namespace
 
 Result<SettleResult> apply_settle(PostgresConnection& connection, const SettleRequest& request,
-                                  Mark mark, bool keeps_owed, Deadline deadline) {
+                                  Mark mark, Deadline deadline) {
   assert_leases(request);
-  return Settling(connection, request, mark, keeps_owed).run(deadline);
+  return Settling(connection, request, mark).run(deadline);
 }
 
 }  // namespace postrider::store::postgres

@@ -18,6 +18,6 @@ namespace postrider::store::postgres {
 
 [[nodiscard]] Result<SettleResult> apply_settle(PostgresConnection& connection,
                                                 const SettleRequest& request, Mark mark,
-                                                bool keeps_owed, Deadline deadline);
+                                                Deadline deadline);
 
 }  // namespace postrider::store::postgres

@@ -215,7 +215,7 @@ class PostgresStore final : public Store {
     idle_from_ = Deadline::after(idle_renewal_after);
     auto settled = deferral_.settle(request, [&](const SettleRequest& asked, bool brief) {
       const BriefLockWaits waits(*connection_, brief);
-      return apply_settle(*connection_, asked, mark_, routes_.in_use(), deadline);
+      return apply_settle(*connection_, asked, mark_, deadline);
     });
     due_.on_settle(request, settled.ok());
     // A plain RAISE EXCEPTION in somebody's trigger refuses a row, as a constraint does.

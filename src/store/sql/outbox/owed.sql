@@ -1,11 +1,5 @@
 -- What a relay runs on owed events and route leases. See docs/internals/routes.md.
 
--- name: owed_in_use
--- Whether version 0.4.0 can no longer run here. Primary key.
-SELECT CASE WHEN oldest_version >= 500 THEN 1 ELSE 0 END
-FROM {schema}{prefix}outbox_partitions AS p {null_if_missing oldest_version}
-WHERE p.partition = 0;
-
 -- name: owed_next_route
 -- The next route that is owed events. Primary key.
 SELECT o.route

@@ -13,12 +13,6 @@
 namespace postrider::store {
 namespace {
 
-Result<bool> may_have_owed_events(Session& session) {
-  auto kept = session.named("owed_kept");
-  const auto row = POSTRIDER_TRY(first_integer(kept));
-  return row.has_value();
-}
-
 ListedDelivery owed_delivery_in(const Query& row) {
   ListedDelivery listed{{}, true, row.text(3), aggregate_in(row, 4)};
   auto& delivery = listed.delivery;
@@ -63,7 +57,6 @@ bool belongs_on_page(const ListedDelivery& owed, const DeliveryFilter& filter,
 Result<void> add_owed_deliveries(Session& session, const DeliveryFilter& filter,
                                  const DeliverySpan& span, Timestamp now, DeliveryPage& page) {
   if (filter.status.value_or(DeliveryStatus::pending) != DeliveryStatus::pending) return {};
-  if (!POSTRIDER_TRY(may_have_owed_events(session))) return {};
   std::vector<ListedDelivery> all;
   for (auto last = span.last; last >= span.first && all.size() < filter.limit;) {
     auto next = session.named("owed_list_starts");
@@ -86,7 +79,6 @@ Result<void> add_owed_deliveries(Session& session, const DeliveryFilter& filter,
 }
 
 Result<std::vector<std::int64_t>> owed_in_slice(Session& session, const PurgeRequest& request) {
-  if (!POSTRIDER_TRY(may_have_owed_events(session))) return std::vector<std::int64_t>();
   auto rows = session.named("owed_in_slice");
   rows.bind(":after", request.after.value());
   return integers_of(rows.bind(":limit", static_cast<std::int64_t>(request.rows)));

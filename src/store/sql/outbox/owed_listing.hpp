@@ -1,7 +1,6 @@
 #pragma once
 /// \file
-/// Finds owed events for the list of deliveries and for the purgers. A store whose upgrade is not
-/// complete has none, and need not have their table.
+/// Finds owed events for the list of deliveries and for the purgers.
 
 #include <cstdint>
 #include <vector>

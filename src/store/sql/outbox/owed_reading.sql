@@ -1,9 +1,8 @@
 -- Owed events, as operators and the purger see them.
 
--- name: owed_kept
--- No row while the store owes no events, and 0 without the grant. Primary key.
-SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END
-WHERE {keeps_owed};
+-- name: owed_granted
+-- 0 without the grant. The catalog.
+SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END;
 
 -- name: owed_totals
 -- Reads a row for up to 60 owed events.

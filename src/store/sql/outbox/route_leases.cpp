@@ -148,16 +148,9 @@ Result<LeaseGrant> RouteLeases::add_to(LeaseGrant grant, Connection& connection,
   last_.reset();  // After an error, the next call reads everything.
   versions_.clear();
   POSTRIDER_TRY(connection.ready(deadline));
-  bool in_use = grant.routes.has_value();
-  if (!in_use) {
-    auto row = connection.named("owed_in_use");
-    in_use = POSTRIDER_TRY(first_integer(row)) == 1;
-  }
-  if (in_use) {
-    const RouteLeasePlanner planner(request, routes, grant);
-    last_ =
-        POSTRIDER_TRY(RouteLeasing(connection, request, planner, distrusts_tokens_).run(deadline));
-  }
+  const RouteLeasePlanner planner(request, routes, grant);
+  last_ =
+      POSTRIDER_TRY(RouteLeasing(connection, request, planner, distrusts_tokens_).run(deadline));
   grant.routes = last_;
   if (grant.routes && (routes.lists_owed || has_changed))
     grant.routes->owed = POSTRIDER_TRY(routes_with_owed_events(connection));

@@ -25,8 +25,6 @@ class RouteLeases {
 
   /// Makes the next call raise the tokens that it holds, because they come from another server.
   void distrust_tokens() noexcept { distrusts_tokens_ = true; }
-  /// Tells whether the last call found that the database keeps owed events.
-  [[nodiscard]] bool in_use() const noexcept { return last_.has_value(); }
 
  private:
   std::optional<RouteGrant> last_;

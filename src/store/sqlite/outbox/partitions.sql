@@ -14,23 +14,6 @@ ORDER BY p.partition;
 -- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions
 SET owner = :owner,
-  token = token + 1,
-  leased_until = :leased_until,
-  crashes = crashes + (owner IS NOT NULL)
-WHERE partition = :partition
-  AND (owner IS NULL OR leased_until <= :now OR leased_until > :latest_end);
-
--- name: partitions_signed
--- Whether the lease has its owner's version. It is NULL before step 029. Primary key.
--- Only here: the others read this with their leases.
-SELECT signed_token = p.token
-FROM {prefix}outbox_partitions AS p {null_if_missing signed_token};
-
--- name: partitions_take_signed
--- Replaces partitions_take from step 029 on. Primary key.
--- Only here: the others use one statement on both schemas.
-UPDATE {prefix}outbox_partitions
-SET owner = :owner,
   owner_version = :version,
   token = token + 1,
   signed_token = token + 1,
@@ -38,14 +21,6 @@ SET owner = :owner,
   crashes = crashes + (owner IS NOT NULL)
 WHERE partition = :partition
   AND (owner IS NULL OR leased_until <= :now OR leased_until > :latest_end);
-
--- name: partitions_sign
--- Records the version in a lease that was taken before step 029. Primary key.
--- Only here: on PostgreSQL, a trigger signs leases.
-UPDATE {prefix}outbox_partitions
-SET owner_version = :version,
-  signed_token = token
-WHERE owner = :owner;
 
 -- name: partitions_renew
 -- Moves the end of a lease, also of one that ran out and that nobody took. Primary key.

@@ -130,7 +130,6 @@ class SqliteStore final : public Store {
 
  private:
   Result<LeaseGrant> take_lease(const LeaseRequest& request, milliseconds waited);
-  Result<bool> sign_lease(const std::string& owner);
   Result<void> renew_or_take(const LeaseRequest& request, Timestamp now, milliseconds waited,
                              bool& gained);
   Result<LeaseGrant> read_grant(const LeaseRequest& request, Timestamp now, bool gained);
@@ -157,20 +156,6 @@ Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request, millisec
   return read_grant(request, *now, gained);
 }
 
-/// Returns whether the schema records the versions of owners.
-Result<bool> SqliteStore::sign_lease(const std::string& owner) {
-  std::optional<std::int64_t> is_signed;
-  auto row = connection_.query(statements::partitions_signed);
-  while (row.next())
-    is_signed = row.optional_integer(0);
-  POSTRIDER_TRY(row.result());
-  if (is_signed == 0) {
-    auto signing = connection_.query(statements::partitions_sign);
-    POSTRIDER_TRY(signing.bind(":owner", owner).bind(":version", own_version_number()).run());
-  }
-  return is_signed.has_value();
-}
-
 /// A lease of another owner that ran out is taken with the next token; the own one goes on.
 /// While this call `waited` for the write lock, the other owner could not renew either.
 Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp now,
@@ -179,14 +164,12 @@ Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp n
     row.bind(":partition", std::int64_t{only_partition.value()}).bind(":owner", request.owner);
     row.bind(":leased_until", now + request.lease_time);
   };
-  const bool signs = POSTRIDER_TRY(sign_lease(request.owner));
   auto renewal = connection_.query(statements::partitions_renew);
   bind_owner(renewal);
   if (auto renewed = renewal.run(); !renewed) return renewed;
   if (connection_.changes() > 0 || request.at_most == 0) return {};
-  auto taking =
-      connection_.query(signs ? statements::partitions_take_signed : statements::partitions_take);
-  if (signs) taking.bind(":version", own_version_number());
+  auto taking = connection_.query(statements::partitions_take);
+  taking.bind(":version", own_version_number());
   bind_owner(taking);
   taking.bind(":now", Timestamp(now - waited));
   taking.bind(":latest_end", now + most_lease_time);
