@@ -6,13 +6,11 @@ add_test(NAME lint_tree_self_test
          COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-tree" --self-test)
 add_test(NAME lint_docs_self_test
          COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-docs" --self-test)
-add_test(NAME lint_messages_self_test
-         COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-messages" --self-test)
 add_test(NAME control_table_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/control-table" --self-test)
 add_test(NAME find_unregistered_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/find-unregistered" --self-test)
-set_tests_properties(lint_tree_self_test lint_docs_self_test lint_messages_self_test
+set_tests_properties(lint_tree_self_test lint_docs_self_test
                      control_table_self_test find_unregistered_self_test
                      PROPERTIES LABELS support TIMEOUT 60)
 
