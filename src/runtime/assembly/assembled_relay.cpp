@@ -1,6 +1,7 @@
 #include "runtime/assembly/assembled_relay.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include <postrider/saga/retention.hpp>
 #include "runtime/excerpts/excerpt_recorder.hpp"
@@ -123,7 +124,8 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   const auto& session = context.session;
   const auto& backend = session.backend();
   store.store = sharing_routes(std::move(store.store), session,
-                               {destinations.owner, context.loops, &context.log});
+                               {destinations.owner, context.loops, &context.log,
+                                std::bind_front(&inspect::RouteRecorder::note_grant, recorder_)});
   std::unique_ptr<Purger> purger;
   if (context.loops) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),

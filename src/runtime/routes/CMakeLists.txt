@@ -7,6 +7,7 @@ postrider_subject(routes
     health_report.hpp health_report.cpp
     namesakes.hpp namesakes.cpp
     removed_routes.hpp removed_routes.cpp
+    report_fence.hpp report_fence.cpp
     route_history.hpp route_history.cpp
     route_places.hpp route_places.cpp
     route_recorder.hpp route_recorder.cpp

@@ -45,19 +45,20 @@ std::optional<RecordedRoutes> decode_routes(const std::string& text) {
 }  // namespace
 
 Result<void> record_routes(Tables& tables, const RecordedRoutes& routes, const std::string& relay,
-                           Timestamp started_at) {
+                           Timestamp started_at, std::int64_t tokens) {
   const auto encoded = encode_routes(routes);
   const auto latest =
       POSTRIDER_TRY(tables.select<Timestamp, std::string>("history_at", {{":at", end_of_history}}));
   for (const auto& [since, stored] : latest) {
     if (since >= started_at || stored == encoded) return {};
   }
-  POSTRIDER_TRY(tables.execute(
-      "history_insert", {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}}));
   const auto expired = POSTRIDER_TRY(
-      tables.first<Timestamp>("history_first_expired", {{":kept", kept_configurations}}));
-  if (expired) POSTRIDER_TRY(tables.execute("history_delete", {{":at", *expired}}));
-  return {};
+      tables.first<Timestamp>("history_first_expired", {{":kept", kept_configurations - 1}}));
+  const SqlParameter fence{":tokens", tokens};
+  if (expired) POSTRIDER_TRY(tables.execute_queued("history_delete", {{":at", *expired}, fence}));
+  return tables.execute_queued(
+      "history_insert",
+      {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}, fence});
 }
 
 Result<std::optional<RecordedRoutes>> routes_at(Tables& tables, Timestamp time) {

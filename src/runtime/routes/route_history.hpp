@@ -22,8 +22,9 @@ struct RecordedRoute {
 using RecordedRoutes = std::vector<RecordedRoute>;
 
 /// Records that `routes` have been in force since `started_at`, unless they are the latest record.
+/// The writes are queued, and `tokens` is `ReportFence::tokens`.
 Result<void> record_routes(Tables& tables, const RecordedRoutes& routes, const std::string& relay,
-                           Timestamp started_at);
+                           Timestamp started_at, std::int64_t tokens);
 
 /// Returns nothing if no routes were recorded for that time, or if their table is unavailable.
 Result<std::optional<RecordedRoutes>> routes_at(Tables& tables, Timestamp time);

@@ -23,6 +23,15 @@ std::string_view state_for_code(std::string_view code) {
   return code == "route_suspect" ? route_state::failing : route_state::down;
 }
 
+/// A throttle and a lag end without another message, so a relay cannot be left believing in them.
+bool ends_by_itself(std::string_view code) {
+  return state_for_code(code) == route_state::throttled;
+}
+
+std::string route_of_health_row(const std::string& row) {
+  return row.substr(row.starts_with(behind_prefix) ? behind_prefix.size() : 0);
+}
+
 Timestamp on_database_clock(Timestamp steady_epoch, Instant instant) {
   return steady_epoch + std::chrono::floor<std::chrono::microseconds>(instant.time_since_epoch());
 }
@@ -80,23 +89,66 @@ void RouteRecorder::record(const Notice& notice) {
     note_outage(notice);
   } else if (resumed) {
     if (outages_.erase(notice.route) > 0) changes_.routes.insert(notice.route);
-  } else if (!notice.route.empty()) {
-    changes_.routes.insert(notice.route);  // The lease of one route outdates only its report.
   } else {
-    const auto now = clock_.steady();
-    if (!changes_.lease_gained_at) changes_.lease_gained_at = now;
-    changes_.cleanup_at = now + cleanup_delay;
+    if (notice.route.empty() && !changes_.lease_gained_at)
+      changes_.lease_gained_at = clock_.steady();
+    plan_cleanup();
   }
   wake();
+}
+
+void RouteRecorder::note_grant(const std::string& owner, const LeaseGrant& grant) {
+  const MutexLock lock(mutex_);
+  previous_leases_ = std::exchange(leases_, KnownLeases::of(owner, grant));
+  if (leases_.continues(previous_leases_) &&
+      leases_.leased_routes == previous_leases_.leased_routes)
+    return;
+  for (auto& [row, outage] : outages_) {
+    outage.is_doubtful |= is_doubtful(row, outage);
+    if (outage.is_doubtful) changes_.routes.erase(row);
+  }
+  if (leases_.leases.empty()) return;
+  plan_cleanup();
+  wake();
+}
+
+bool RouteRecorder::is_doubtful(const std::string& row, const Outage& outage) const {
+  if (ends_by_itself(outage.code) || (outage.has_failed_probe && is_job_route(row))) return false;
+  const auto held = leases_.for_route(row);
+  return held.leases.empty() || !held.continues(previous_leases_.for_route(row));
+}
+
+// An open circuit breaker can confirm a report only with its next probe.
+void RouteRecorder::plan_cleanup() {
+  auto probed_at = clock_.steady();
+  for (const auto& [row, outage] : outages_) {
+    if (outage.is_doubtful) probed_at = std::max(probed_at, outage.probe_at.value_or(probed_at));
+  }
+  changes_.cleanup_at = probed_at + cleanup_delay;
+}
+
+const RecordedRoute* RouteRecorder::configured(const std::string& route) const {
+  const auto found = std::ranges::find_if(
+      options_.routes, [&](const RecordedRoute& each) { return each.route.name == route; });
+  return found == options_.routes.end() ? nullptr : &*found;
+}
+
+// Every relay hands jobs to their broker, with or without a lease.
+bool RouteRecorder::is_job_route(const std::string& route) const {
+  const auto* const own = configured(route);
+  return own != nullptr && own->route.job;
 }
 
 void RouteRecorder::note_outage(const Notice& notice) {
   const auto now = clock_.steady();
   auto& outage = outages_.try_emplace(notice.route, Outage{"", "", now, {}}).first->second;
+  if (outage.is_doubtful) outage.since = now;
   if (notice.code != outage.code || !notice.detail.empty()) outage.detail = notice.detail;
   outage.code = notice.code;
   outage.probe_at = notice.wait ? std::optional<Instant>(now + *notice.wait) : std::nullopt;
-  changes_.routes.insert(notice.route);
+  outage.has_failed_probe |= notice.kind == NoticeKind::probe_scheduled;
+  outage.is_doubtful = is_doubtful(notice.route, outage);
+  if (!outage.is_doubtful) changes_.routes.insert(notice.route);
 }
 
 Result<service::Next> RouteRecorder::step(const service::Context& context) {
@@ -123,16 +175,16 @@ void RouteRecorder::write_changes(bool is_last) {
   Batch batch;
   {
     const MutexLock lock(mutex_);
-    batch = {std::exchange(changes_, {}), outages_};
+    batch = {std::exchange(changes_, {}), outages_, leases_};
     if (!is_last && batch.changes.cleanup_at > clock_.steady())
       std::swap(changes_.cleanup_at, batch.changes.cleanup_at);
   }
-  const auto written = transact(*options_.connect(), Deadline::after(write_timeout),
-                                [&](Tables& tables) { return write(tables, batch); });
+  std::erase_if(batch.outages, [](const auto& each) { return each.second.is_doubtful; });
+  const auto written = commit(batch);
   has_failed_ = !written;
+  if (!written || !*written) put_back(batch.changes);
   auto pause = write_interval;
   if (has_failed_) {
-    put_back(batch.changes);
     const bool unavailable = is_table_unavailable(written.error());
     if (unavailable && !std::exchange(has_reported_, true))
       options_.on_unavailable(written.error());
@@ -148,53 +200,77 @@ void RouteRecorder::put_back(const Changes& changes) {
   if (!changes_.cleanup_at) changes_.cleanup_at = changes.cleanup_at;
 }
 
-Result<void> RouteRecorder::write(Tables& tables, const Batch& batch) const {
+Result<bool> RouteRecorder::commit(const Batch& batch) const {
+  const auto database = options_.connect();
+  const auto deadline = Deadline::after(write_timeout);
+  const auto read_fence = [&](Tables& tables) { return ReportFence::read(tables, batch.leases); };
+  const auto write_fenced = [&](Tables& tables) -> Result<ReportFence> {
+    auto fence = read_fence(tables);
+    if (fence) POSTRIDER_TRY(write(tables, batch, *fence));
+    return fence;
+  };
+  const auto before = POSTRIDER_TRY(transact(*database, deadline, write_fenced));
+  const auto after = POSTRIDER_TRY(transact(*database, deadline, read_fence));
+  return before.tokens() == after.tokens();
+}
+
+// All reads come first, so that the writes and the commit share one round trip.
+Result<void> RouteRecorder::write(Tables& tables, const Batch& batch,
+                                  const ReportFence& fence) const {
   const auto& changes = batch.changes;
   const auto epoch = POSTRIDER_TRY(measure_steady_epoch(tables, clock_));
-  if (changes.lease_gained_at) {
+  const auto stored = POSTRIDER_TRY(tables.select<std::string, std::string>("health_routes"));
+  if (changes.lease_gained_at && fence.owns_a_partition()) {
     // SQLite stores routed_at in whole milliseconds.
     const Timestamp started_at =
         std::chrono::floor<milliseconds>(on_database_clock(epoch, *changes.lease_gained_at));
     const auto routes = POSTRIDER_TRY(with_routes_of_others(tables, options_.routes));
-    POSTRIDER_TRY(record_routes(tables, routes, options_.relay, started_at));
+    POSTRIDER_TRY(record_routes(tables, routes, options_.relay, started_at, fence.tokens()));
   }
-  const auto stored = POSTRIDER_TRY(tables.values<std::string>("health_routes"));
-  std::vector<std::string> leased;  // The holders of these routes report on them.
-  if (!stored.empty()) leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
-  for (const auto& route : stored) {
-    const auto name = route.substr(route.starts_with(behind_prefix) ? behind_prefix.size() : 0);
-    const bool affected = (changes.cleanup_at && std::ranges::count(leased, name) == 0) ||
-                          changes.routes.contains(route);
-    if (!affected || batch.outages.contains(route)) continue;
-    POSTRIDER_TRY(tables.execute("health_delete", {{":route", route}}));
-  }
-  for (const auto& [route, outage] : batch.outages) {
-    if (!changes.routes.contains(route)) continue;
+  for (const auto& [row, writer] : stored) {
+    if (!should_delete(row, writer, batch, fence)) continue;
     POSTRIDER_TRY(
-        write_outage(tables, route, outage, std::ranges::count(stored, route) > 0, epoch));
+        tables.execute_queued("health_delete", {{":route", row}, {":tokens", fence.tokens()}}));
+  }
+  for (const auto& [row, outage] : batch.outages) {
+    // No probe repeats a throttle or a lag whose write has been refused.
+    const bool is_due =
+        changes.routes.contains(row) || (changes.cleanup_at && ends_by_itself(outage.code));
+    const bool needs_no_lease =
+        is_job_route(row) && (outage.has_failed_probe || ends_by_itself(outage.code));
+    if (is_due && (needs_no_lease || fence.allows(route_of_health_row(row))))
+      POSTRIDER_TRY(write_outage(tables, row, outage, fence, epoch));
   }
   return {};
 }
 
+bool RouteRecorder::should_delete(const std::string& row, const std::string& writer,
+                                  const Batch& batch, const ReportFence& fence) const {
+  if (batch.outages.contains(row)) return false;
+  const auto route = route_of_health_row(row);
+  if (batch.changes.routes.contains(row)) return fence.allows(route) || is_job_route(route);
+  // Relays that share the partitions clean up their own reports.
+  return batch.changes.cleanup_at && fence.allows(route) &&
+         (writer == options_.relay || !fence.is_sender(writer, route));
+}
+
 Result<void> RouteRecorder::write_outage(Tables& tables, const std::string& route,
-                                         const Outage& outage, bool exists,
+                                         const Outage& outage, const ReportFence& fence,
                                          Timestamp steady_epoch) const {
-  const auto configured = std::ranges::find_if(
-      options_.routes, [&](const RecordedRoute& each) { return each.route.name == route; });
+  const auto* const own = configured(route);
   SqlValue next_probe_at;
   if (outage.probe_at) next_probe_at = on_database_clock(steady_epoch, *outage.probe_at);
-  SqlParameters parameters{
-      {":route", route},
-      {":state", std::string(state_for_code(outage.code))},
-      {":code", outage.code},
-      {":detail", outage.detail},
-      {":address", configured == options_.routes.end() ? std::string() : configured->address},
-      {":relay", options_.relay},
-      {":next_probe_at", next_probe_at},
-      {":reported_at", on_database_clock(steady_epoch, clock_.steady())}};
-  if (!exists) parameters.push_back({":since", on_database_clock(steady_epoch, outage.since)});
-  POSTRIDER_TRY(tables.execute(exists ? "health_update" : "health_insert", std::move(parameters)));
-  return {};
+  SqlParameters parameters{{":route", route},
+                           {":state", std::string(state_for_code(outage.code))},
+                           {":code", outage.code},
+                           {":detail", outage.detail},
+                           {":address", own == nullptr ? std::string() : own->address},
+                           {":relay", options_.relay},
+                           {":next_probe_at", next_probe_at},
+                           {":reported_at", on_database_clock(steady_epoch, clock_.steady())},
+                           {":since", on_database_clock(steady_epoch, outage.since)},
+                           {":tokens", fence.tokens()}};
+  return tables.execute_queued("health_set", std::move(parameters));
 }
 
 }  // namespace postrider::inspect

@@ -27,27 +27,41 @@ ORDER BY route;
 
 -- name: health_routes
 -- Primary key.
-SELECT route
+SELECT route, relay
 FROM {schema}{prefix}outbox_route_health
 ORDER BY route;
 
--- name: health_insert
--- Primary key.
+-- name: health_leases
+-- The partitions, whose route is empty, and the route leases. Only a route lease that is in use may
+-- look released, so the others get an owner that no relay has. Reads both tables.
+SELECT '', CAST(p.partition AS {integer}), p.owner, p.token,
+  CASE WHEN p.leased_until > {now} THEN 1 ELSE 0 END
+FROM {schema}{prefix}outbox_partitions AS p
+UNION ALL
+SELECT l.route, 0, CASE WHEN l.lacked_by IS NULL THEN '-' ELSE l.owner END, l.token,
+  CASE WHEN l.leased_until > {now} THEN 1 ELSE 0 END
+FROM {schema}{prefix}outbox_route_leases AS l;
+
+-- piece: no_takeover
+-- No lease has changed hands since health_leases; see report_fence.hpp.
+(SELECT sum(p.token) FROM {schema}{prefix}outbox_partitions AS p)
+  + (SELECT coalesce(sum(l.token), 0) FROM {schema}{prefix}outbox_route_leases AS l)
+  = CAST(:tokens AS {integer})
+
+-- name: health_set
+-- Keeps `since`, so that an outage keeps its start when a relay restarts. Primary key.
 INSERT INTO {schema}{prefix}outbox_route_health (
   route, state, code, detail, address, relay, since, next_probe_at, reported_at)
-VALUES (:route, :state, :code, :detail, :address, :relay, :since, :next_probe_at, :reported_at);
-
--- name: health_update
--- Keeps `since`, so that an outage keeps its start when a relay restarts. Primary key.
-UPDATE {schema}{prefix}outbox_route_health
-SET state = :state, code = :code, detail = :detail, address = :address, relay = :relay,
-  next_probe_at = :next_probe_at, reported_at = :reported_at
-WHERE route = :route;
+SELECT :route, :state, :code, :detail, :address, :relay, :since, :next_probe_at, :reported_at
+WHERE {{no_takeover}}
+{or_update route} state = :state, code = :code, detail = :detail, address = :address,
+  relay = :relay, next_probe_at = :next_probe_at, reported_at = :reported_at;
 
 -- name: health_delete
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_route_health
-WHERE route = :route;
+WHERE route = :route
+  AND {{no_takeover}};
 
 -- name: history_at
 -- The configuration that was in force at a time. Primary key.
@@ -60,7 +74,8 @@ LIMIT 1;
 -- name: history_insert
 -- Primary key.
 INSERT INTO {schema}{prefix}outbox_route_history (started_at, relay, routes)
-VALUES (:started_at, :relay, :routes);
+SELECT :started_at, :relay, :routes
+WHERE {{no_takeover}};
 
 -- name: history_first_expired
 -- The newest row that is not among the latest :kept. Primary key.
@@ -72,7 +87,8 @@ LIMIT 1 OFFSET :kept;
 -- name: history_delete
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_route_history
-WHERE started_at <= :at;
+WHERE started_at <= :at
+  AND {{no_takeover}};
 
 -- name: stored_routes_granted
 -- No row without the table, and 0 without its grant. Reads the record of migrations.

@@ -61,6 +61,7 @@ class SharingStore final : public Store {
       lease_owner_ = request.owner;
     }
     auto grant = POSTRIDER_TRY(lease_unlocked(request, deadline));
+    sharing_.on_grant(request.owner, grant);
     const LeaseHolders holders(grant);
     if (holders == known_ && !reads_at_.passed() &&
         !(holders.has_no_partition() && watches_at_.passed()))

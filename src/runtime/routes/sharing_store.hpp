@@ -2,6 +2,7 @@
 /// \file
 /// Makes a relay follow the stored routes, and stores its own for the others.
 
+#include <functional>
 #include <memory>
 #include <postrider/store.hpp>
 #include <string>
@@ -15,6 +16,8 @@ struct RouteSharing {
   std::string owner;  ///< under which the session's routes are stored
   bool loops = true;  ///< A single pass only adds routes, because it may have just a few of them.
   observe::Log* log = nullptr;
+  /// Called with the owner of the leases and each grant, before the relay gets it.
+  std::function<void(const std::string&, const LeaseGrant&)> on_grant;
 };
 
 /// Returns `store` with leases that carry `LeaseGrant::shared_routes`, in place of its

@@ -88,6 +88,15 @@ if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publi
   add_dependencies(unroutable_test postrider)
 endif()
 
+postrider_database_test(former_owner_test.OnSqlite)
+if(POSTRIDER_HAS_POSTGRES)
+  postrider_database_test(former_owner_test.OnPostgres PART faults)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_test(former_owner_test.OnMariadb PART mariadb)
+  postrider_database_test(former_owner_test.OnMysql PART stores)
+endif()
+
 if(POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
   postrider_python_tests(routes_test Routes)
 endif()
