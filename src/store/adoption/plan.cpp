@@ -145,10 +145,23 @@ bool needs_row_id(const AdoptionRequest& request, const AdoptionPlan& plan) {
          lower_case(plan.table.setting("aggregate_type")) == "aggregatetype";
 }
 
-/// The fields that decide which rows are unsent or left alone can only follow a lost column.
+/// Returns the table with its recorded key, if that column still exists but no longer identifies a
+/// row. Requires: `table` has its new mapping.
+std::optional<AdoptedTable> with_unusable_key(AdoptedTable table, const ColumnMapping& recorded) {
+  const auto key = recorded.find("key");
+  if (key == recorded.end() || !table.has("key")) return std::nullopt;
+  auto mapping = table.mapping();
+  mapping["key"] = key->second;
+  if (!table.map(std::move(mapping)) || table.check_movable()) return std::nullopt;
+  return table;
+}
+
+/// The fields that decide which rows are unsent or left alone can only follow a lost column, or
+/// replace a key that has become unusable.
 bool changes_unsent_rows(const AdoptedTable& table, const ColumnMapping& recorded,
                          const ColumnMapping& wanted) {
-  const auto lost = table.lost_fields(recorded);
+  auto lost = table.lost_fields(recorded);
+  if (with_unusable_key(table, recorded)) lost.emplace_back("key");
   const auto differs = [&](const char* field) {
     const auto before = recorded.find(field);
     const auto after = wanted.find(field);
@@ -237,22 +250,43 @@ void plan_record(const Adoptions& adoptions, AdoptionPlan& plan) {
   }
 }
 
+/// The relay's role may not update these rows, and a migration's role need not either.
+std::string copy_skips(const std::string& old_name, const std::string& name) {
+  return fmt::format(
+      "INSERT INTO {0} (table_name, row_key)\nSELECT {1}, row_key FROM {0} WHERE table_name = "
+      "{2} AND problem IS NULL",
+      skips_table, name, old_name);
+}
+
+/// One row's new key can equal another's old key, so the new ones are collected under another name.
+void plan_new_skip_keys(const std::string& is_left_alone, AdoptionPlan& plan) {
+  const RowSql row(plan.table);
+  const std::string interim = "(new keys)";
+  plan.bookkeeping.insert(
+      plan.bookkeeping.end(),
+      {fmt::format("INSERT INTO {} (table_name, row_key)\nSELECT DISTINCT {}, {} FROM {} WHERE {}",
+                   skips_table, row.literal(interim), row.skip_key(), row.from(), is_left_alone),
+       forget_table(plan.table.dialect(), skips_table, plan.table.name()),
+       copy_skips(row.literal(interim), row.literal(plan.table.name())),
+       forget_table(plan.table.dialect(), skips_table, interim)});
+}
+
 void plan_moving(const AdoptionRequest& request, AdoptionPlan& plan) {
   const RowSql row(plan.table);
   const auto name = row.literal(plan.table.name());
   const auto forget = forget_table(plan.table.dialect(), skips_table, plan.table.name());
   if (plan.earlier && !request.with_rows) {
     const auto old_name = row.literal(plan.earlier->table);
-    plan.rows_to_send = fmt::format(
-        "{} AND NOT EXISTS (SELECT 1 FROM {} AS s WHERE s.table_name = {} AND s.row_key = {} AND "
+    const auto former = with_unusable_key(plan.table, parse_mapping(plan.earlier->mapping).value());
+    const auto is_left_alone = fmt::format(
+        "EXISTS (SELECT 1 FROM {} AS s WHERE s.table_name = {} AND s.row_key = {} AND "
         "s.problem IS NULL)",
-        row.unsent(), skips_table, old_name, row.skip_key());
-    if (old_name != name) {
-      // The relay's role may not update these rows, and a migration's role need not either.
-      plan.bookkeeping.push_back(fmt::format(
-          "INSERT INTO {0} (table_name, row_key)\nSELECT {1}, row_key FROM {0} WHERE table_name = "
-          "{2} AND problem IS NULL",
-          skips_table, name, old_name));
+        skips_table, old_name, former ? RowSql(*former).skip_key() : row.skip_key());
+    plan.rows_to_send = row.unsent() + " AND NOT " + is_left_alone;
+    if (former) {
+      plan_new_skip_keys(is_left_alone, plan);
+    } else if (old_name != name) {
+      plan.bookkeeping.push_back(copy_skips(old_name, name));
     }
     // The rows that were set aside get another try.
     plan.bookkeeping.push_back(forget + " AND problem IS NOT NULL");

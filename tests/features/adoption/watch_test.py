@@ -24,6 +24,20 @@ class Watch:
         (own,) = [each for each in self.cli_json("status")["backlogs"] if each["feature"] == "adoption"]
         return own
 
+    def test_a_new_key_replaces_one_that_no_longer_identifies_a_row(self):
+        columns = "type text, payload text, sent boolean"
+        self.sql(f"CREATE TABLE app_outbox (id integer PRIMARY KEY, n integer NOT NULL UNIQUE, {columns})")
+        self.sql("INSERT INTO app_outbox VALUES (2, 1, 'order.a', '1', false)")
+        self.adopt()
+        self.assertIn("adopted already", self.adopt("--map", "key=n", code=65))
+        # The row from before the adoption stays unsent, and the row that has got its old key is sent.
+        self.sql("DROP TABLE app_outbox")
+        self.sql(f"CREATE TABLE app_outbox (id integer, n integer PRIMARY KEY, {columns})")
+        self.sql("INSERT INTO app_outbox VALUES (2, 1, 'order.a', '1', false), (NULL, 2, 'order.a', '2', false)")
+        self.assertIn("--map key=COLUMN", self.cli("check", code=1))
+        self.adopt("--map", "key=n")
+        self.assertEqual((self.relay(), self.exceeded()), (["2"], []))
+
     def test_waiting_and_invalid_rows_fail_the_check(self):
         self.create_outbox()
         self.sql("INSERT INTO app_outbox (event_type, payload, created_at) VALUES ('order.a', '0', '2020-01-01')")
