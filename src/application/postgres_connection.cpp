@@ -18,8 +18,8 @@ std::string conninfo_with_defaults(const std::string& url) {
   const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(
       PQconninfoParse(url.c_str(), nullptr), PQconninfoFree);
   if (!options || store::postgres::is_malformed(url))
-    throw Exception(registry::unusable(
-        "the store's URL cannot be read. Write @, / and % of a password as %40, %2F and %25."));
+    throw Exception(registry::unusable("the store's URL cannot be read. " +
+                                       store::postgres::advice_for_malformed(url)));
   std::string conninfo =
       "connect_timeout=10 keepalives_idle=10 keepalives_interval=5 keepalives_count=3 "
       "tcp_user_timeout=15000 client_encoding=UTF8";

@@ -138,13 +138,23 @@ class OnPostgres(Outages):
     def test_a_mistake_is_not_waited_for(self) -> None:
         self.assertIn("sslmode", self.cli("relay", "--loop", "--store", f"{self.database.url()}?sslmode=verify-full",
                                           code=69))
-        self.door.refusal = 'database "gone" does not exist'
-        self.cli("relay", "--loop", code=os.EX_CONFIG)
+        for refusal in ('database "gone" does not exist', "(EAUTHQUERY) user not found in the database",
+                        "(ESSLREQUIRED) SSL connection is required", "(ENOIDENTIFIER) no tenant identifier provided",
+                        "Tenant or user not found", "(ENOTFOUND) tenant/user app.shop not found"):
+            self.door.refusal = refusal
+            self.cli("relay", "--loop", code=os.EX_CONFIG)
         self.door.refusal = "Couldn't connect to compute node"
         worker = self.start("worker", "--queue", "default", "--exec", "true")
         self.assert_waits(worker, self.door.refusal)
         self.door.refusal = "password authentication failed for user"
         self.assertEqual(worker.wait(PATIENCE), os.EX_NOPERM)
+
+    def test_a_parameter_of_a_newer_libpq_works_or_is_named(self) -> None:
+        for name, value in (("load_balance_hosts", "random"), ("oauth_client_secret", "c4n4ry")):
+            done = subprocess.run([PROGRAM, "status", "--store", f"{self.database.url()}?{name}={value}"],
+                                  cwd=self.folder, capture_output=True, text=True, timeout=PATIENCE, check=False)
+            self.assertTrue(done.returncode == 0 or f"{name} needs a newer libpq" in done.stderr, done.stderr)
+            self.assertNotRegex(done.stderr, "password|c4n4ry")
 
     def test_a_worker_that_idles_in_an_outage_has_failed(self) -> None:
         code = "import postrider as p; p._session.FIRST_FETCH_SECONDS = 2; p.Worker().work(idle_timeout=0)"

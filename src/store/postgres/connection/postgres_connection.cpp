@@ -60,9 +60,9 @@ Result<void> check_options(const PostgresOptions& options) {
                                most_partitions));
   }
   if (is_malformed(options.conninfo)) {
-    return failure(ErrorCode::config_invalid, Disposition::stop,
-                   "the connection string cannot be read. Check the names of its parameters, and "
-                   "in a URL write @, / and % of a password as %40, %2F and %25.");
+    return failure(
+        ErrorCode::config_invalid, Disposition::stop,
+        "the connection string cannot be read. " + advice_for_malformed(options.conninfo));
   }
   return validate(options.names, SchemaSupport::optional);
 }

@@ -1,5 +1,6 @@
 #include "store/postgres/connection/postgres_conninfo.hpp"
 
+#include <fmt/format.h>
 #include <libpq-fe.h>
 
 #include <algorithm>
@@ -52,14 +53,34 @@ bool is_malformed(const std::string& conninfo) {
   return end != std::string::npos && conninfo.find('@', end + 1) < conninfo.find('?', end);
 }
 
+// libpq's own message may quote a part of the password, so only known names are repeated.
+std::string advice_for_malformed(const std::string& conninfo) {
+  char* message = nullptr;
+  PQconninfoFree(PQconninfoParse(conninfo.c_str(), &message));
+  const std::string refusal = message == nullptr ? "" : message;
+  PQfreemem(message);
+  for (const std::string name :
+       {"require_auth", "sslcertmode", "gssdelegation", "load_balance_hosts", "sslnegotiation",
+        "sslkeylogfile", "min_protocol_version", "max_protocol_version", "scram_client_key",
+        "scram_server_key", "oauth_issuer", "oauth_client_id", "oauth_client_secret",
+        "oauth_scope"}) {
+    if (refusal.find('"' + name + '"') == std::string::npos || parse_conninfo(name + "=")) continue;
+    return fmt::format(
+        "The parameter {} needs a newer libpq than this one, which is version {}. "
+        "Remove the parameter, or use a newer libpq.",
+        name, PQlibVersion() / 10'000);
+  }
+  return "Check the names of its parameters, and in a URL write @, / and % of a password as %40, "
+         "%2F and %25.";
+}
+
 Result<std::string> current_conninfo(const PostgresOptions& options, Deadline deadline) {
   if (!options.conninfo_source) return options.conninfo;
   auto conninfo = options.conninfo_source(deadline);
   if (!conninfo || !is_malformed(*conninfo)) return conninfo;
   return Error{
       ErrorCode::config_invalid, Disposition::stop,
-      "the connection string has changed and cannot be read. In a URL, write @, / and % of "
-      "a password as %40, %2F and %25.",
+      "the connection string has changed and cannot be read. " + advice_for_malformed(*conninfo),
       "postgres", ""};
 }
 

@@ -14,6 +14,8 @@ namespace postrider::store::postgres {
 /// Whether libpq would refuse it, or take part of a password for a host or port. Its message would
 /// then quote that part.
 [[nodiscard]] bool is_malformed(const std::string& conninfo);
+/// Says how to correct such a string, without quoting any value.
+[[nodiscard]] std::string advice_for_malformed(const std::string& conninfo);
 
 /// Returns the string for the next connection.
 ///

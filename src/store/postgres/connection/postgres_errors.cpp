@@ -152,7 +152,9 @@ Error login_refused(std::string_view state, std::string_view server_message) {
     if (says("authentication failed") || says("wrong password") || says("no such user")) {
       row = error_row("28");
     } else if (says("no such database") || says("\" does not exist") ||
-               says("unsupported startup") || says("ssl required")) {
+               says("unsupported startup") || says("ssl required") ||
+               says("ssl connection is required") || says("user not found") ||
+               says("tenant/user") || says("no tenant identifier")) {
       row = {"", config_invalid, retry, "Correct the URL, or the pooler's settings.", true};
     }
   }
