@@ -44,7 +44,12 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
     return is_exact ? operations->status(std::nullopt, session.deadline())
                     : operations->bounded_status(exact_rows, session.deadline());
   };
+  auto tables = tables_of(session);
   const auto status = count(session.backend().operations());
+  if (!status && status.error().code == ErrorCode::schema_mismatch) {
+    if (const auto usable = check_tables(tables); !usable)
+      return console.fail("status", usable.error());
+  }
   if (!status) return console.fail("status", status.error());
   const auto jobs = count(session.backend().job_operations());
   if (!jobs) return console.fail("status", jobs.error());
@@ -52,7 +57,6 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   if (!states) return console.fail("status", states.error());
   const auto schedules = shown_schedules(session.settings().schedules, *states);
   const auto routes = route_names(session.settings());
-  auto tables = tables_of(session);
   Result<inspect::HealthReport> health = inspect::HealthReport();
   Backlogs backlogs;
   Result<void> usable;
