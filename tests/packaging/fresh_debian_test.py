@@ -116,7 +116,7 @@ class FreshDebian(Browser):
     def upgrade(self):
         old_relay = self.relay_pid()
         self.assertIn("~previous", self.inside("apt-get install --yes /current.deb"))
-        self.assertIn("applied", self.inside(f"{AS_SERVICE} postrider migrate"))
+        self.assertRegex(self.inside(f"{AS_SERVICE} postrider migrate"), "applied|up to date")
         self.deliver("by the old relay on the new schema")
         self.assertEqual(self.relay_pid(), old_relay)
         self.inside("systemctl restart postrider-relay")

@@ -1,4 +1,4 @@
-"""The stores, identities, stored routes and C++ apps of 0.4.0 go on with today's program and library."""
+"""The stores, identities, stored routes and C++ apps of releases go on with today's program and library."""
 
 import json
 import subprocess
@@ -10,8 +10,8 @@ from harness import SOURCE, Deployment, need
 
 
 class RecordedApps:
-    def go_on(self, migrates):
-        files = release.read_recording(28)
+    def go_on(self, schema, migrates):
+        files = release.read_recording(schema)
         self.run_program(*self.loader(), stdin=files[f"stores.{self.STORE}.sql"])
         tenants = release.Tenants(self, files["stores.toml"])
         if migrates:
@@ -20,7 +20,7 @@ class RecordedApps:
         for store, identity in tenants.identities().items():
             self.assertEqual(identity | recorded[store], identity)
 
-        self.cli("relay")  # It knows the apps only from what 0.4.0 has stored.
+        self.cli("relay")  # It knows the apps only from what the release has stored.
         tenants.sell(4)
         tenants.work_until_idle()
 
@@ -31,11 +31,30 @@ class RecordedApps:
             lines = (self.folder / f"{store}.jsonl").read_text().splitlines()
             self.assertEqual([json.loads(line)["aggregate_id"] for line in lines], [f"{store}-3", f"{store}-4"])
 
-    def test_they_go_on_after_the_migration(self):
-        self.go_on(migrates=True)
+    def test_those_of_schema_28_go_on_after_the_migration(self):
+        self.go_on(28, migrates=True)
 
-    def test_they_go_on_before_the_migration(self):
-        self.go_on(migrates=False)
+    def test_those_of_schema_34_go_on_before_the_migration(self):
+        self.go_on(34, migrates=False)
+
+    def test_owed_events_a_redefined_route_and_the_sagas_of_a_named_app_go_on(self):
+        self.run_program(*self.loader(), stdin=release.read_recording(34)[f"depot.{self.STORE}.sql"])
+        depot = release.Depot(self)
+        depot.configure("parcel.scanned")
+        self.cli("migrate")
+        depot.check_recorded_state()
+
+        depot.scan(depot.SCANS)
+        depot.run("a", "yes")
+        depot.run("b", "no")
+        depot.work_until(["completed", "compensated", "waiting"], ["a sent", "b unloaded", "c counted", "c loaded"])
+        self.cli("route", "resume", "scans")
+        self.cli("relay", "--drain")
+
+        sent = [int(json.loads(line)["payload"]) for line in (self.folder / "scans.jsonl").read_text().splitlines()]
+        for belt in range(7):
+            self.assertEqual([each for each in sent if each % 7 == belt], list(range(belt, depot.SCANS + 1, 7)))
+        self.cli("verify")
 
 
 class Sqlite(RecordedApps, empty_databases.Sqlite):
@@ -55,8 +74,14 @@ class Mysql(Mariadb):
 
 
 class Examples(Deployment):
-    def test_the_apps_of_the_release_compile_with_the_current_headers(self):
-        archive = subprocess.check_output(["git", "archive", "2621a7e2", "examples/cpp"], cwd=SOURCE)
+    def test_the_apps_of_0_4_0_compile_with_the_current_headers(self):
+        self.compile("2621a7e2")
+
+    def test_the_apps_of_0_5_0_compile_with_the_current_headers(self):
+        self.compile("2883c26d")
+
+    def compile(self, commit):
+        archive = subprocess.check_output(["git", "archive", commit, "examples/cpp"], cwd=SOURCE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
         for source in "orders/main.cpp", "delivery/main.cpp", "demo/demo.cpp":
             self.run_program(need("g++"), "-std=c++20", "-fsyntax-only", f"-I{SOURCE}/include", "-Iexamples/cpp",

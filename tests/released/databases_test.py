@@ -14,6 +14,8 @@ STABLE = {"id", "event_id", "seq", "type", "status", "state", "route", "attempts
           "payload", "fairness_key", "expires_at", "input", "stack"}
 # A later schema has another version, and what a worker or saga is called depends on its age.
 CHANGING = {("status", "version"), ("worker list", "state"), ("saga list", "reason"), ("saga show", "reason")}
+# `migrate` adds a row to each of these tables.
+OLD_ROWS = {"postrider_audit": " WHERE action <> 'migrate'", "outbox_housekeeping": " WHERE process <> 'upgrade'"}
 
 
 def differences(old, new, command, path=""):
@@ -58,7 +60,7 @@ class StoredData:
         return set(re.findall(r"(?m)^CREATE TABLE (?:IF NOT EXISTS )?(?:public\.)?\W?(\w+)", dump))
 
     def rows(self, table, columns):
-        old = " WHERE action <> 'migrate'" if table == "postrider_audit" else ""
+        old = OLD_ROWS.get(table, "")
         return sorted(self.query(f"SELECT {', '.join(map(self.as_text, columns))} FROM {table}{old}"))
 
     def lines_of(self, name):
@@ -264,10 +266,15 @@ class StoredData:
         self.finish_the_work_of_schema_23()
         self.assertTrue(self.cli_json("identity")["enabled"])
 
-    def test_the_database_of_schema_28_works_before_it_is_migrated(self):
-        self.restore_schema_23(28)
+    def test_the_database_of_schema_34(self):
+        self.migrate_and_compare_every_row(self.restore_schema_23(34))
         self.finish_the_work_of_schema_23()
-        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["28"])
+        self.assertTrue(self.cli_json("identity")["enabled"])
+
+    def test_the_database_of_schema_34_works_before_it_is_migrated(self):
+        self.restore_schema_23(34)
+        self.finish_the_work_of_schema_23()
+        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["34"])
 
 
 class Sqlite(StoredData, empty_databases.Sqlite):

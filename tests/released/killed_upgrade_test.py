@@ -1,4 +1,4 @@
-"""The processes of 0.4.0 are replaced by today's under busy writers, and each is killed or frozen on the way.
+"""The processes of 0.5.0 are replaced by today's under busy writers, and each is killed or frozen on the way.
 
 POSTRIDER_TEST_RELEASED names the program of that release, which build-release makes. Without it, today's program
 stands in, which is enough only for the tests of `Rolling`. One writer always has the client of the release.
@@ -17,6 +17,7 @@ from harness import BUILD, JOB_ROUTE, SOURCE, Receiver, eventually
 
 TODAY = BUILD / "bin/postrider"
 RELEASED = pathlib.Path(os.environ.get("POSTRIDER_TEST_RELEASED", TODAY))
+RELEASED_VERSION = 500
 CONNECT = """
 import random, sys, time, uuid
 client, driver, user, port, database = sys.argv[1:]
@@ -43,7 +44,6 @@ _schema.apply(tx, "postgres" if driver == "psycopg2" else "mysql", "", "")
 """
 RELAY = ("relay", "--loop")
 WORKER = ("worker", "--queue=parcels", "--exec", "sh", "-c", "mark=$(grep -oE '[0-9a-f]{32}') && echo $mark >> shipped")
-RECEIVER = ("receive", "--listen=127.0.0.1:0", "--consumer=crm", "--exec", "true")
 
 
 class Ledger:
@@ -65,17 +65,16 @@ class Ledger:
             statuses = ["503=unavailable"]""")
         self.environment |= {"POSTRIDER_RELAY_LEASE_TIME": "9s", "POSTRIDER_RELAY_LEASE_RENEWAL": "500ms",
                              "POSTRIDER_RELAY_STORE_TIMEOUT": "5s", "POSTRIDER_WORKER_HEARTBEAT": "500ms",
-                             "POSTRIDER_WORKER_DEAD_AFTER": "6s",
-                             "POSTRIDER_RECEIVE_WEBHOOK_SECRETS": self.environment["HOOK_SECRET"]}
+                             "POSTRIDER_WORKER_DEAD_AFTER": "6s"}
         self.cli("migrate", "--down-to=0")
         self.run_program(RELEASED, "migrate")
-        self.cli("migrate", "--down-to=28")
+        self.cli("migrate", "--down-to=34")
         if self.DRIVER == "psycopg2":
             self.environment["POSTRIDER_RELAY_SOURCE"] = "notify"  # `auto` does not listen on this server.
             self.run_program(RELEASED, "source", "create", "notify")
         self.sql("CREATE TABLE ledger (place serial, aggregate text, mark text)")
         (self.folder / "shipped").touch()
-        archive = subprocess.check_output(["git", "archive", "2621a7e2", "clients/python"], cwd=SOURCE)
+        archive = subprocess.check_output(["git", "archive", "2883c26d", "clients/python"], cwd=SOURCE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
         self.writers = {tree: self.start_writer(tree) for tree in (self.folder, SOURCE)}
         self.daemons = [(command, self.start(*command, program=RELEASED)) for command in (RELAY, WORKER) * 2]
@@ -113,13 +112,6 @@ class Ledger:
             self.writers[tree] = self.start_writer(tree)
         self.await_progress()
 
-    def upgrade(self):
-        return self.cli_json("status")["upgrade"]
-
-    def await_completion(self):
-        eventually(lambda: self.upgrade()["state"] == "complete", 1)
-        self.await_progress()
-
     def committed(self):
         return dict(self.sql("SELECT mark, aggregate FROM ledger ORDER BY place"))
 
@@ -147,31 +139,30 @@ class Rolling(Ledger):
         self.cli("migrate")
         self.replace(RELEASED, 2)
         self.replace(TODAY)
-        self.await_completion()
         self.replace(TODAY)
         self.check_ledger()
 
     def test_restarting_first(self):
         self.replace(TODAY)
-        self.assertEqual(self.upgrade()["state"], "needs_migration")
         self.cli("migrate")
-        self.await_completion()
         self.replace(TODAY)
         self.check_ledger()
 
 
 class WithTheRelease(Rolling):
-    def test_rolling_back_before_the_upgrade_is_complete(self):
-        self.start(*RECEIVER, program=RELEASED)
+    def owner_versions(self):
+        return {row[0] for row in self.sql("SELECT owner_version FROM outbox_partitions WHERE owner IS NOT NULL")}
+
+    def test_rolling_back(self):
         self.cli("migrate")
         self.replace(TODAY)
-        last = {"kind": "receiver", "name": "of the consumer crm"}
-        eventually(lambda: self.upgrade()["older_processes"] == [last], 1)
+        self.assertNotIn(RELEASED_VERSION, self.owner_versions())
         self.replace(RELEASED)
-        self.cli("migrate", "--down-to=28")
+        self.assertEqual(self.owner_versions(), {RELEASED_VERSION})
+        self.cli("migrate", "--down-to=34")
         self.check_ledger()
 
-    def test_frozen_processes_do_no_harm_and_old_ones_no_longer_start(self):
+    def test_frozen_processes_do_no_harm_and_take_over_again(self):
         self.environment["POSTRIDER_RETENTION_EVENTS"] = "1s"
         self.replace(RELEASED)
         self.cli("migrate")
@@ -179,23 +170,15 @@ class WithTheRelease(Rolling):
             daemon.process.send_signal(signal.SIGSTOP)
         relay = self.start(*RELAY)
         self.start(*WORKER)
-        eventually(lambda: not self.sql("SELECT 1 FROM outbox_partitions WHERE signed_token <> token"), 0.2)
-        self.await_completion()
-        self.assertEqual(relay.stop(), 0)
+        eventually(lambda: RELEASED_VERSION not in self.owner_versions(), 0.2)
+        self.await_progress()
 
         for _, daemon in self.daemons:
             daemon.process.send_signal(signal.SIGCONT)
-        for _, old in self.daemons[::2]:
-            eventually(lambda old=old: "newer" in old.log.read_text() or old.process.poll() is not None)
-        self.assertEqual(self.sql("SELECT owner FROM outbox_partitions WHERE owner IS NOT NULL"), [])
-        subprocess.run([RELEASED, "purge", "--events", "--older-than=0s"], cwd=self.folder, env=self.environment,
-                       capture_output=True, check=False)
-        for command in RELAY, ["relay"], WORKER, RECEIVER:
-            self.assertIn("needs Postrider 0.5.0 or later", self.run_program(RELEASED, *command, code=78))
-        self.assertIn("needs Postrider 0.5.0 or later",
-                      self.run_program(RELEASED.with_name("released-app"), code=-signal.SIGABRT))
+        self.await_progress()
+        self.assertEqual(relay.stop(), 0)
+        self.run_program(RELEASED, "purge", "--events", "--older-than=0s")
         self.run_program(*self.client(MIGRATOR, self.folder))
-        self.start(*RELAY)
         self.check_ledger()
 
 

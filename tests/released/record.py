@@ -3,7 +3,7 @@
 Run it once for each release, and never change the result. It needs pg_dump and mariadb-dump, and the
 tree and a build of that release, with its servers running:
 
-    cmake --build --preset release --target record-inbox released-app
+    cmake --build --preset release --target record-inbox released-app released-named-app
     ctest --test-dir build/release -R '^(postgres|mariadb|mysql)_up$'
     PYTHONPATH=tests/support/python python3 tests/released/record.py
 """
@@ -305,6 +305,27 @@ class Recording:
         FILES["stores.toml"] = MANY_STORES
         FILES[f"stores.{self.STORE}.sql"] = self.dump()
         FILES[f"stores.{self.STORE}.json"] = json.dumps(tenants.identities(), indent=1)
+
+    def test_record_owed_events_route_versions_and_a_named_app(self):
+        """The sagas of the parcels a and b wait for their signal. Parcel c was routed while the app was down."""
+        depot = release.Depot(self)
+        depot.configure("parcel.scanned", "parcel.weighed")
+        self.cli("migrate")
+        self.cli("route", "pause", "scans", "--operator", "ops")
+        relay = self.start("relay", "--loop")
+        relay.await_record("lease_gained")
+        depot.run("a")
+        depot.run("b")
+        depot.work_until(["waiting"] * 2, ["a counted", "a loaded", "b counted", "b loaded"])
+        depot.run("c")
+        depot.scan(*range(depot.SCANS))
+        self.await_rows("SELECT sum(events) FROM outbox_owed", {str(depot.SCANS)})
+        depot.configure("parcel.scanned")
+        canary = self.start("relay", "--loop")
+        canary.await_record("route_redefined")
+        self.assertEqual((canary.stop(), relay.stop()), (0, 0))
+        depot.check_recorded_state()
+        FILES[f"depot.{self.STORE}.sql"] = self.dump()
 
 
 class Sqlite(Recording, empty_databases.Sqlite):

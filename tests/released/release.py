@@ -167,6 +167,44 @@ class Tenants:
         return {store: self.deployment.cli_json("identity", "--store", store) for store in self.NAMES}
 
 
+class Depot:
+    """programs/named_app.cpp, beside relays that have the route `scans`. The app has no routes of its own."""
+
+    SCANS = 70  # They take more than one row of outbox_owed.
+
+    def __init__(self, deployment):
+        self.deployment = deployment
+        self.app = ["env", "POSTRIDER_CONFIG=depot.toml", BUILD / "bin/released-named-app"]
+        (deployment.folder / "depot.toml").write_text('[relay]\nsleep = "50ms"\n[worker]\npoll = "50ms"\n')
+        (deployment.folder / "effects").touch()
+
+    def configure(self, *events):
+        self.deployment.configure(f'[[routes]]\nname = "scans"\nevents = {json.dumps(events)}\nto = "file:scans.jsonl"')
+
+    def scan(self, *numbers):
+        rows = ", ".join(f"('parcel.scanned', 'belt', '{number % 7}', '{number}')" for number in numbers)
+        self.deployment.query(f"INSERT INTO outbox_events (type, aggregate_type, aggregate_id, payload) VALUES {rows}")
+
+    def run(self, *words):
+        self.deployment.run_program(*self.app, *words)
+
+    def work_until(self, states, effects):
+        """Runs the app until its sagas, in the order of their keys, have these states, and checks its effects."""
+        app, file = self.deployment.spawn(*self.app, stderr=None), self.deployment.folder / "effects"
+        eventually(lambda: self.deployment.query("SELECT state FROM saga_instances ORDER BY saga_key") == states, 0.2)
+        eventually(lambda: len(file.read_text().splitlines()) >= len(effects))
+        app.terminate()
+        self.deployment.assertEqual(app.wait(PATIENCE), 0)
+        self.deployment.assertCountEqual(file.read_text().splitlines(), effects)
+
+    def check_recorded_state(self):
+        query = self.deployment.query
+        stored = json.loads(query("SELECT routes FROM outbox_stored_routes")[0])
+        self.deployment.assertIn("app.depot", stored)
+        self.deployment.assertEqual(len(stored["postrider relay"]["versions"]), 2)
+        self.deployment.assertEqual(query("SELECT sum(events) FROM outbox_owed"), [str(self.SCANS)])
+
+
 def endpoint_routes(endpoints):
     """The routes of schema 13. `endpoints` has a `Receiver` for each of ENDPOINTS."""
     return "".join(f"""

@@ -1,13 +1,14 @@
-"""When a relay completes an upgrade, and what the database refuses afterwards.
+"""When a relay or `migrate` completes an upgrade, and what the database refuses afterwards.
 
-These tests write the rows that 0.4.0 writes. killed_upgrade_test.py runs that release itself.
+These tests write the rows that 0.4.0 writes.
 """
 
 import datetime
 import subprocess
 
+import databases_test
 import empty_databases
-from harness import eventually
+from harness import JOB_ROUTE, eventually
 
 
 class UpgradeRule:
@@ -23,68 +24,65 @@ class UpgradeRule:
         statement = f"UPDATE outbox_partitions SET owner = 'old', token = token + 1, leased_until = {self.time(300)}"
         return subprocess.run([*self.shell, statement], cwd=self.folder, capture_output=True, text=True, check=False)
 
-    def assert_waits_for(self, kind, name):
-        self.cli("relay")
-        self.assertEqual(self.upgrade()["older_processes"], [{"kind": kind, "name": name}])
-        self.assertIn(f"waits for older processes: {kind} {name}.", self.cli("status"))
-
-    def test_it_waits_for_each_kind_of_older_process_and_then_refuses_them_until_a_rollback(self):
-        self.cli("migrate")
-        self.query("INSERT INTO outbox_housekeeping (id, process, name, dead_after_ms, archives, schedules, live_until,"
-                   f" purger) VALUES ('old', 'receiver', 'crm', 1000, 0, '', {self.time(300)}, '')")
-        self.assert_waits_for("receiver", "of the consumer crm")
-        self.query(f"UPDATE outbox_housekeeping SET live_until = {self.time(0)}")  # One of its replicas stops.
-        self.assert_waits_for("receiver", "of the consumer crm")
-        self.query(f"UPDATE outbox_housekeeping SET live_until = {self.time(-30)}")
-
-        self.query("INSERT INTO outbox_workers (id, name, host, pid, version, queues, state, started_at, last_seen_at)"
-                   " VALUES ('01900000-0000-7000-8000-000000000001', 'mail', 'web-1', 7, '0.4.0+locked', '[]',"
-                   f" 'running', {self.time(0)}, {self.time(0)})")
-        self.assert_waits_for("worker", "mail (process 7 on web-1)")
-        self.query("UPDATE outbox_workers SET state = 'stopped'")
-
-        self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
-        relay = self.start("relay", "--loop")
-        self.assertIn("relay old.", relay.await_record("upgrade_waiting")["detail"])
-        self.query(f"UPDATE outbox_partitions SET leased_until = {self.time(-1)}")
-        relay.await_record("upgrade_completed")
-        self.assertEqual(self.upgrade(), {"version": "0.5.0", "state": "complete", "older_processes": []})
-        self.assertEqual(self.query("SELECT owner FROM outbox_partitions WHERE owner = 'old'"), [])
-        self.assertEqual(relay.stop(), 0)
-
-        self.assertIn("newer", self.older_relay_takes_the_leases().stderr)
-        record = "SELECT name FROM postrider_schema WHERE number = {}"
-        self.assertEqual(self.query(record.format(28)), ["create_stored_routes >=0.5.0"])
-        self.cli("migrate", "--down-to=28")
-        self.assertEqual(self.query(record.format(-28)), ["create_stored_routes >=0.3.0"])
-        self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
-
-    def test_processes_that_were_restarted_first_complete_it_after_the_migration(self):
-        self.cli("migrate")
-        self.cli("migrate", "--down-to=28")
+    def test_a_relay_stands_by_for_an_older_one_and_then_refuses_it_until_a_rollback(self):
         self.environment["POSTRIDER_RELAY_LEASE_RENEWAL"] = "200ms"
-        relay = self.start("relay", "--loop")
-        self.start("worker", "--queue=default", "--exec", "true")
-        self.cli("emit", "--type=order.placed", "--payload=1")
-        eventually(lambda: self.receiver.accepted)
-        self.assertEqual(self.upgrade()["state"], "needs_migration")
-
         self.cli("migrate")
-        relay.await_record("upgrade_completed")
-        self.cli("emit", "--type=order.placed", "--payload=2")
-        eventually(lambda: self.receiver.accepted == ["1", "2"])
+        self.cli("emit", "--type=order.placed", "--payload=1")
+        self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
+        relay = self.start("relay", "--loop")
+        eventually(lambda: relay.get("/readyz").status == 200)
+        self.cli("migrate")
+        self.assertEqual(self.upgrade(), {"version": "0.5.0", "state": "waits_for_processes",
+                                          "older_processes": [{"kind": "relay", "name": "old"}]})
+        self.assertIn("The relay old is older than 0.5.0", self.cli("status"))
+        self.assertEqual(self.receiver.accepted, [])
+
+        self.query(f"UPDATE outbox_partitions SET leased_until = {self.time(-1)}")
+        eventually(lambda: self.receiver.accepted == ["1"])
+        self.assertEqual(relay.stop(), 0)
+        self.assert_complete()
+
+        self.cli("migrate", "--down-to=28")
+        self.assertEqual(self.record_of(-28), ["create_stored_routes >=0.3.0"])
+        self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
+
+    def test_migrate_completes_it_in_a_store_that_never_had_a_relay(self):
+        self.cli("migrate")
+        self.assertEqual(self.upgrade()["state"], "ready")
+        self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")
+        self.assert_complete()
+
+    def test_a_store_that_another_tool_has_migrated_owes_events_from_its_first_pass(self):
+        self.configure(JOB_ROUTE)  # A relay reads nothing while all its routes are paused.
+        self.run_program(*self.loader(), stdin=self.cli("migrate", "--print"))
+        self.cli("emit", "--type=order.placed", "--payload=1")
+        for command in "events", "deliveries", "purge", "verify", "route list", "route pause orders":
+            self.cli(*command.split())
+        self.assertEqual(self.upgrade()["state"], "ready")
+        self.cli("relay")
+        self.assertEqual(self.query("SELECT events FROM outbox_owed"), ["1"])
+        self.assert_complete()
+
+    def record_of(self, step):
+        return self.query(f"SELECT name FROM postrider_schema WHERE number = {step}")
+
+    def assert_complete(self):
+        self.assertEqual(self.upgrade(), {"version": "0.5.0", "state": "complete", "older_processes": []})
+        self.assertIn("newer", self.older_relay_takes_the_leases().stderr)
+        self.assertEqual(self.record_of(28), ["create_stored_routes >=0.5.0"])
 
 
 class Sqlite(UpgradeRule, empty_databases.Sqlite):
-    pass
+    loader = databases_test.Sqlite.loader
 
 
 class Postgres(UpgradeRule, empty_databases.Postgres):
-    pass
+    loader = databases_test.Postgres.loader
 
 
 class Mariadb(UpgradeRule, empty_databases.Mariadb):
     TIME = "'%Y-%m-%d %H:%M:%S.%f'"
+    loader = databases_test.Mariadb.loader
 
 
 class Mysql(Mariadb):

@@ -1,7 +1,7 @@
 # Two other versions of the program for the upgrade tests; see ADR 0039. They differ from this one
 # in the migrations that they know:
 #
-#   postrider-previous   lacks the last one
+#   postrider-previous   has only those of the last release
 #   postrider-next       also has ${next_migrations}, which alter the tables that a relay works on
 #
 # Only the file of each store that reads the migrations is compiled again. The linker then
@@ -14,7 +14,10 @@ function(postrider_add_store_of_version version store)
   get_target_property(migrations ${library} POSTRIDER_MIGRATION_FILES)
   list(SORT migrations)
   if(version STREQUAL "previous")
-    list(POP_BACK migrations up down)
+    file(STRINGS "${PROJECT_SOURCE_DIR}/src/store/common/usable_schema.hpp" line REGEX "oldest_usable_schema =")
+    string(REGEX MATCH "[0-9]+" schema "${line}")
+    math(EXPR files "2 * ${schema}")
+    list(SUBLIST migrations 0 ${files} migrations)
   else()
     list(APPEND migrations ${next_migrations})
   endif()

@@ -85,11 +85,13 @@ class Upgrade:
         self.make_rows_in_every_state(old)
         self.run_program(new, "status")  # It works before its migration has run.
         before = self.early_rows()
+        has_new_steps = len({self.run_program(each, "migrate", "--status") for each in (old, new)}) > 1
+        self.assertTrue(has_new_steps or old == PREVIOUS)
 
         old_relay = self.start("relay", "--loop", program=old)
         with self.writing():
             self.await_an_event_written_from_now_on()
-            self.assertIn("applied", self.run_program("sh", "-c", MIGRATE, new))
+            self.assertIn("applied" if has_new_steps else "up to date", self.run_program("sh", "-c", MIGRATE, new))
             self.await_an_event_written_from_now_on()
             new_relay = self.start("relay", "--loop", program=new)
             eventually(lambda: new_relay.get("/readyz").status == 200)

@@ -5,7 +5,6 @@ import re
 
 import servers
 from harness import SCHEDULE, SOURCE, eventually
-from round_trips import Wire
 
 # What an app of version 0.4.0 stores, which every later version must read.
 APP_ROUTES = json.dumps({"app": {"program": "shop", "asks_until_ms": 0, "routes": [{
@@ -92,38 +91,31 @@ class Grants:
         self.assertEqual(self.receiver.accepted, ["canary"])
         self.assertNotIn("denied", relay.log.read_text())
 
-    def test_a_relay_works_without_the_routes_of_apps_until_it_may_read_them(self):
-        def deliver():
-            count = len(self.receiver.accepted)
-            self.emit()
-            eventually(lambda: len(self.receiver.accepted) > count)
-            return self.sql("SELECT 1 FROM outbox_deliveries WHERE job = 'app.message'")
-
-        self.environment["POSTRIDER_RELAY_LEASE_RENEWAL"] = "200ms"
-        for table in "outbox_stored_routes", "outbox_owed":  # The upgrade waits for these grants.
-            self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
-        as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
+    def test_a_relay_completes_the_upgrade_without_the_privilege_to_change_a_step(self):
+        self.sql("UPDATE outbox_partitions SET oldest_version = NULL")
+        self.sql(f"REVOKE UPDATE (number, name) ON postrider_schema FROM {self.name}_relay")
         self.act_as(self.login("relay"))
-        wire = self.enterContext(Wire.before(self.environment["POSTRIDER_STORE"]))
-        self.environment["POSTRIDER_STORE"] = wire.url
         self.emit()
         self.cli("relay")
         self.assertEqual(len(self.receiver.accepted), 1)
+        self.assertEqual(self.sql("SELECT DISTINCT oldest_version FROM outbox_partitions"), [(500,)])
 
+    def test_a_relay_changes_nothing_until_it_may_use_the_tables_of_routes(self):
+        self.sql("UPDATE outbox_partitions SET oldest_version = NULL")
+        for table in "outbox_stored_routes", "outbox_owed":
+            self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
+        as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
+        self.act_as(self.login("relay"))
         self.sql("INSERT INTO outbox_stored_routes VALUES (1, ?)", APP_ROUTES)
-        relay = self.start("relay", "--loop")
-        self.assertIn("migrate --grants", relay.await_record("routes_not_shared")["detail"])
-        self.assertFalse(deliver())
-        self.assertIn("migrate --grants", self.cli("route", "forget", "app.message", code=77))
-        self.assertNotRegex(b"".join(wire.in_order), rb"(FROM|INTO) \S*outbox_stored_routes")
-
-        self.sql(f"GRANT SELECT ON outbox_stored_routes TO {self.name}_relay")
-        eventually(deliver, 0.2)
-        self.assertEqual(relay.stop(), 0)
-        self.assertEqual(relay.log.read_text().count("routes_not_shared"), 2)  # for reading, and for writing
+        self.emit()
+        for command in "relay", "route forget app.message":
+            self.assertIn("migrate --grants", self.cli(*command.split(), code=77))
+        self.assertEqual(self.sql("SELECT DISTINCT oldest_version FROM outbox_partitions"), [(None,)])
 
         self.cli("migrate", "--grants", as_owner)
         self.cli("relay")
+        self.assertEqual(len(self.receiver.accepted), 1)
+        self.assertTrue(self.sql("SELECT 1 FROM outbox_deliveries WHERE job = 'app.message'"))
         self.act_as(self.login("operator"))
         self.cli("route", "forget", "app.message")
         [(stored,)] = self.sql("SELECT routes FROM outbox_stored_routes")

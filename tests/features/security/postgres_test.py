@@ -139,7 +139,6 @@ class OnPostgres(servers.Postgres):
         self.cli("migrate", "--down-to=28")
         self.cli("migrate")
         self.assertEqual((rights("writer"), rights("jobs")), ([], ["SELECT"]))
-        self.cli("relay")  # The owner completes the upgrade.
         self.emit()
         relay, operator = self.login("relay"), self.login("operator")
         self.act_as(relay)
