@@ -74,10 +74,6 @@ void ByteBudget::remove_in_flight(std::size_t route, std::size_t bytes) noexcept
   total_.in_flight -= bytes;
 }
 
-void ByteBudget::clear_in_flight(std::size_t route) noexcept {
-  remove_in_flight(route, routes_[route].in_flight);
-}
-
 bool ByteBudget::may_send(std::size_t route, std::size_t bytes) const noexcept {
   const auto in_flight = routes_[route].in_flight;
   return in_flight + bytes <= reserve_ || in_flight == 0 || total_.in_flight + bytes <= limit_ / 2;

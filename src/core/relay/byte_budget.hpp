@@ -50,7 +50,6 @@ class ByteBudget {
 
   void add_in_flight(std::size_t route, std::size_t bytes) noexcept;
   void remove_in_flight(std::size_t route, std::size_t bytes) noexcept;
-  void clear_in_flight(std::size_t route) noexcept;
   [[nodiscard]] bool may_send(std::size_t route, std::size_t bytes) const noexcept;
 
   /// Forgets events and stored deliveries. Messages in flight still count.

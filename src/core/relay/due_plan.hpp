@@ -6,6 +6,7 @@
 /// others. A *round* therefore has one poll for each route with a backlog, and one for the rest.
 
 #include <algorithm>
+#include <cstddef>
 #include <deque>
 #include <string>
 #include <utility>
@@ -27,6 +28,20 @@ class DuePlan {
   /// A relay without open rows leaves out this many polls. New rows come from its own settles, or
   /// from an operator's command, of which the next lease renewal tells.
   static constexpr int resting_polls = 4;
+
+  explicit DuePlan(std::size_t routes) : routes_(routes) {}
+
+  /// A required round is made even in a single pass, which does not end before it.
+  void require(bool is_required = true) noexcept { is_required_ = is_required; }
+  [[nodiscard]] bool is_required() const noexcept { return is_required_; }
+  /// Tells whether a limit cut the last poll that returned rows of the route.
+  [[nodiscard]] bool has_backlog(std::size_t route) const { return routes_[route].has_backlog; }
+  void set_backlog(std::size_t route, bool has_one) { routes_[route].has_backlog = has_one; }
+  /// Asks for a poll as soon as the route has no row in memory any more.
+  void poll_after_rows(std::size_t route, bool wanted = true) { routes_[route].waits = wanted; }
+  void on_rows_finished(std::size_t route, Instant now) {
+    if (routes_[route].waits) poll_by(now);
+  }
 
   [[nodiscard]] Instant due_at() const noexcept { return due_at_; }
   /// However long a poll takes, other calls have their turn after it.
@@ -92,6 +107,13 @@ class DuePlan {
  private:
   static constexpr int rounds_before_rest = 3;
 
+  struct OfRoute {
+    bool has_backlog = false;
+    bool waits = false;
+  };
+
+  std::vector<OfRoute> routes_;
+  bool is_required_ = false;
   std::deque<Routes> round_;
   Routes polled_;
   Instant due_at_{};

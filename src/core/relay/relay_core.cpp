@@ -1,8 +1,7 @@
-// Inputs: what a step changes before the next actions are planned.
+// Hands each input to the parts that it concerns.
 #include "core/relay/relay_core.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -20,391 +19,303 @@ bool has_several_owners(const LeaseGrant& grant) {
 
 RelayCore::RelayCore(std::string owner, RelayOptions options, std::vector<Route> routes,
                      IdGenerator& ids, Random& random)
-    : owner_(std::move(owner)),
-      options_(std::move(options)),
-      ids_(&ids),
-      bytes_(options_.batch_bytes, routes),
-      purge_(options_.retention) {
-  const CircuitPolicy policy{options_.probe_least, options_.probe_most};
-  routes_.reserve(routes.size());
-  auto next_lease = RouteLeaseRequest::first_number;
-  for (auto& route : routes) {
-    route_names_.push_back(route.name);
-    const Partition lease(route.job ? 0 : next_lease++);
-    std::optional<JobRoute> job;
-    if (route.job) job.emplace(route);
-    RouteLag lag(route.name, options_.settle_patience);
-    routes_.push_back({std::move(route), std::move(job), Circuit(policy, random),
-                       StarvationWatch(options_.settle_patience), std::move(lag),
-                       RouteBacklog(options_, bytes_.reserve()),
-                       StarvationWatch(options_.settle_patience / 4), lease});
-  }
-}
+    : pass_(std::move(options), ids),
+      bytes_(pass_.options().batch_bytes, routes),
+      routes_(std::move(routes)),
+      leases_(std::move(owner), pass_, routes_),
+      senders_(make_senders(routes_, pass_, deliveries_, in_flight_, random)) {}
 
 std::vector<Action> RelayCore::step(Input input, Instant now) {
-  now_ = now;
-  take_arrived();
+  pass_.begin_step(now);
+  route_new_events();
   std::visit([&](auto& given) { on(given); }, input);
-  if (active_) plan();
-  return std::exchange(actions_, {});
+  if (pass_.is_active()) plan();
+  return pass_.end_step();
 }
 
-std::vector<Lease> RelayCore::leases() const {
-  std::vector<Lease> leases;
-  for (const auto& [partition, holding] : holdings_)
-    leases.push_back(lease_of(partition));
-  return leases;
-}
-
-std::vector<Lease> RelayCore::leases_to_release() const {
-  auto all = leases();
-  all.insert(all.end(), fenced_.begin(), fenced_.end());
-  for (auto& lease : all) {
-    if (lease.route.empty()) lease.owner = owner_;
-  }
-  return all;
-}
+// ---- the pass
 
 void RelayCore::on(input::Begin& begin) {
-  POSTRIDER_ASSERT(!active_);
-  active_ = true;
-  continuous_ = begin.continuous;
-  stopping_ = false;
-  error_.reset();
-  report_ = {};
-  trouble_.on_begin();
-  round_until_.reset();
-  wants_ = {true, wants_.held, true, true};
-  claim_at_ = now_;
-  due_.restart(now_);
-  mark_overdue_at_ = now_ + most_mark_interval;
-  more_events_ = true;
-  lists_owed_ = true;
+  pass_.begin(begin.continuous);
+  leases_.on_begin();
+  commits_.on_begin();
+  event_reader_.on_begin();
+  due_.restart(pass_.now());
+  due_.require();
 }
 
 void RelayCore::on(input::Tick&) {}
 
 void RelayCore::on(input::Woken& woken) {
-  pace_.set_listening(woken.is_listening);
-  claim_at_ = std::min(claim_at_, pace_.on_woken(now_, call_ == StoreCall::claim));
-  for (auto& state : routes_)
-    state.backlog.expect_events(now_);
+  event_reader_.on_woken(woken.is_listening);
+  for (const auto& own : routes_.own())
+    events_.backlog(own.index).expect_events(pass_.now());
 }
 
 void RelayCore::on(input::Stop&) {
-  stopping_ = true;
-  wants_ = {false, wants_.held, false, false};
+  pass_.stop();
+  leases_.require_nothing();
 }
 
-void RelayCore::on(input::Leased& leased) {
-  POSTRIDER_ASSERT(call_ == StoreCall::lease);
-  call_ = StoreCall::none;
-  lease_until_ = leased.asked_at + options_.lease_time;
-  const bool has_owed_list = lists_owed_;
-  follow_route_rules(leased.grant.routes);
-  take_leases(leased.grant);
-  if (const auto& routes = leased.grant.routes) {
-    partition_count_ = routes->partitions;
-    if (has_owed_list) take_owed_list(routes->owed);
-    leave_unneeded_routes(*routes);
-  }
-  report_.foreign = leased.grant.foreign;
-  if (sends_only_under_route_leases()) report_.foreign.clear();
-  foreign_partitions_ = !leased.grant.foreign.empty();
-  renew_at_ = next_renewal(leased);
-  if (leased.grant.shared_routes) take_shared_routes(*leased.grant.shared_routes);
-  if (leased.membership) follow_group(*leased.membership);
-  notify(namesake_.on_leases(leased.grant.foreign, leased.asked_at));
-  if (holdings_.empty()) trouble_.on_standing_by();
-  const auto& paused = leased.grant.paused_routes;
-  for (auto& state : routes_) {
-    if (state.job) continue;  // nothing leaves on it; workers are held back by their queues
-    const bool by_person =
-        std::find(paused.begin(), paused.end(), state.route.name) != paused.end();
-    const bool not_sole_owner =
-        state.route.order == Order::global &&
-        (state.is_leased ? has_several_owners(leased.grant) : foreign_partitions_);
-    note_circuit(state, state.circuit.set_blocked(by_person || not_sole_owner ||
-                                                  is_being_stopped(state.route.name)));
-    follow_throttle(state, leased.grant.throttles);
-  }
-  if (holdings_.empty()) wants_ = {};
-}
-
-// A stored throttle binds every relay, whichever of them was told, and ends for all of them.
-void RelayCore::follow_throttle(RouteState& state, const std::vector<Throttle>& stored) {
-  const auto find_in = [&](const std::vector<Throttle>& throttles) -> const Throttle* {
-    const auto found = std::ranges::find(throttles, state.route.name, &Throttle::route);
-    return found == throttles.end() ? nullptr : &*found;
-  };
-  const auto* throttle = find_in(stored);
-  const bool was_stored = std::exchange(state.throttle_stored, throttle != nullptr);
-  const bool being_stored = find_in(draft_.throttles) != nullptr ||
-                            (settling_ && find_in(settling_->throttles) != nullptr);
-  if (throttle != nullptr) {
-    note_circuit(state, state.circuit.on_throttled(now_, throttle->remaining));
-  } else if (was_stored && !being_stored) {
-    note_circuit(state, state.circuit.end_throttle());
-  }
-}
-
-// The grant was read before the settle that stops the route.
-bool RelayCore::is_being_stopped(const std::string& route) const {
-  const auto stops = [&](const SettleDraft& draft) {
-    return std::find(draft.stopped_routes.begin(), draft.stopped_routes.end(), route) !=
-           draft.stopped_routes.end();
-  };
-  return stops(draft_) || (settling_ && stops(*settling_));
-}
-
-void RelayCore::take_leases(const LeaseGrant& grant) {
-  fenced_.clear();
-  std::vector<Partition> missing = partitions();
-  std::vector<Partition> gained;
-  int crashes = 0;
-  auto leases = grant.leases;
-  if (grant.routes) std::ranges::copy(grant.routes->leases, std::back_inserter(leases));
-  for (const auto& granted : leases) {
-    const auto partition = granted.lease.partition;
-    std::erase(missing, partition);
-    const auto held = holdings_.find(partition);
-    const bool same = held != holdings_.end() && held->second.token == granted.lease.token;
-    if (!same) {
-      if (held != holdings_.end()) drop_partition(partition);
-      gain_partition(granted);
-      gained.push_back(partition);
-      crashes = std::max(crashes, granted.suspicion.crashes);
-    } else if (held->second.generation != granted.generation) {
-      held->second.generation = granted.generation;
-      reread_owed();
-      forget_rows_not_in_flight();
-      ask_for_owed_list();
-      wants_.due = !stopping_;
-    }
-    take_suspicion(granted, !same);
-  }
-  for (const auto partition : missing)
-    drop_partition(partition);
-  notify_of_leases(NoticeKind::lease_gained, gained, crashes);
-  notify_of_leases(NoticeKind::lease_lost, missing);
-  tell_of_suspicion();
-}
-
-void RelayCore::gain_partition(const GrantedLease& granted) {
-  holdings_[granted.lease.partition] = {granted.lease.token, granted.generation};
-  due_.restart(now_);
-  ask_for_owed_list();
-  if (is_route_lease(granted.lease.partition)) return;
-  reading_.gain(granted.lease.partition, granted.mark);
-  reread_up_to_ = highest_read_;
-  claim_at_ = now_;
-  wants_.held = true;
-  held_after_ = {};
-}
-
-// While a thousand events are taken up, the database can settle the thousand before them: then they
-// are taken up in the next step, before anything else.
-void RelayCore::on(input::Claimed& claimed) {
-  POSTRIDER_ASSERT(call_ == StoreCall::claim);
-  call_ = StoreCall::none;
-  claim_before_settle_ = false;
-  const auto lost = std::move(claimed.batch.lost);
-  const bool settle_first = lost.empty() && settle_is_due();
-  arrived_ = std::move(claimed.batch);
-  if (!settle_first) take_arrived();
-  if (!lost.empty()) lose_partitions(lost);
-}
-
-void RelayCore::take_arrived() {
-  if (!arrived_) return;
-  auto batch = *std::exchange(arrived_, std::nullopt);
-  if (batch.correction) {
-    reading_.go_back(batch.correction->from);
-    reread_up_to_ = highest_read_;
-    reread_owed();
-    notify(correction_notice(*batch.correction));
-  }
-  drop_reread(batch.events);
-  const auto number = reading_.on_claimed(std::move(batch.mark), batch.events.size());
-  const OpenHeads open_heads(batch.open_heads.begin(), batch.open_heads.end());
-  for (auto& event : batch.events)
-    take_event(event, number, std::nullopt, open_heads);
-  report_.claimed += batch.events.size();
-  report_.more = report_.more || batch.more;
-  more_events_ = batch.more;
-  const auto pause = pace_.pause_after(batch.events.size(), now_);
-  if (!batch.events.empty()) due_.poll_by(now_ + options_.sleep);  // This ends a rest.
-  claim_at_ = batch.more ? now_ : now_ + pause;
-}
-
-void RelayCore::on(input::TookDue& took) {
-  POSTRIDER_ASSERT(call_ == StoreCall::due);
-  call_ = StoreCall::none;
-  auto& batch = took.batch;
-  const auto rows_before = rows_in_memory_.size();
-  if (batch.more && !batch.deliveries.empty()) {  // Known rows may be all that the poll returned.
-    const auto route = route_by_name(batch.deliveries.front().delivery.route);
-    if (route) routes_[*route].rows_left_behind = true;
-  }
-  // The store is still searching past blocked rows, and the next process would begin anew.
-  if (!continuous_ && !stopping_ && batch.more && batch.deliveries.empty()) wants_.due = true;
-  drop_known_rows(batch.deliveries);
-  for (auto& due : batch.deliveries)
-    take_delivery(due, batch.more);
-  report_.more = report_.more || batch.more;
-  if (batch.next_in) note_next_due(*batch.next_in);
-  if (!batch.more) follow_polled_routes();
-  due_.on_answer(batch, rows_in_memory_.size() > rows_before, now_);
-  if (!due_.may_rest()) due_.poll_by(now_ + options_.sleep);
-}
-
-void RelayCore::on(input::TookHeld& took) {
-  const auto call = std::exchange(call_, StoreCall::none);
-  if (call == StoreCall::owed) return take_owed(owed_turn_, took.batch);
-  POSTRIDER_ASSERT(call == StoreCall::held);
-  const OpenHeads open_heads(took.batch.open_heads.begin(), took.batch.open_heads.end());
-  wants_.held = took.batch.cut_by_bytes || took.batch.events.size() >= read_limit();
-  if (owes_ && !wants_.held && !lacked_routes().empty()) renew_at_ = now_;
-  const auto known = unsettled_events();  // a gained partition starts the pages over
-  for (auto& held : took.batch.events) {
-    held_after_ = held.claimed.event->seq;
-    if (!any_route_matches(held.claimed)) continue;  // goes on waiting
-    if (known.contains(held_after_)) continue;
-    take_event(held.claimed, 0, held.delivery, open_heads);
-  }
-}
-
-void RelayCore::on(input::Settled& settled) {
-  POSTRIDER_ASSERT(call_ == StoreCall::settle && settling_);
-  call_ = StoreCall::none;
-  claim_before_settle_ = owed_before_settle_ = continuous_;
-  if (trouble_.on_answer()) {
-    Notice notice;
-    notice.kind = NoticeKind::store_recovered;
-    notify(std::move(notice));
-  }
-  auto draft = std::move(*settling_);
-  settling_.reset();
-  if (!settled.result.lost.empty()) {
-    draft.mark.reset();  // it may not hold for the partitions of the events that join this draft
-    draft.append(std::exchange(draft_, {}));
-    draft_ = std::move(draft);
-    return lose_partitions(settled.result.lost);
-  }
-  on_committed(draft, settled.result);
-}
-
-void RelayCore::lose_partitions(const std::vector<Partition>& lost) {
-  for (const auto partition : lost) {
-    if (!is_route_lease(partition) && holdings_.contains(partition))
-      fenced_.push_back(lease_of(partition));
-    drop_partition(partition);
-  }
-  notify_of_leases(NoticeKind::lease_lost, lost);
-  tell_of_suspicion();
-  // The other partitions may be lost as well, and under global order what is left of a lane would
-  // pass what was dropped: nothing is sent until the store has said who owns what.
-  lease_until_ = now_;
-  wants_.lease = true;
-}
-
-void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& result) {
-  if (draft.size() > 0) trouble_.on_committed(more_events_ || due_.has_more() || is_catching_up());
-  for (const auto& event : draft.events)
-    reading_.on_settled(event.batch);
-  for (const auto& row : draft.lane_rows)
-    routes_[row.route].queue.on_row_committed(row.key);
-  for (const auto& notice : draft.notices)
-    notify(notice);
-  for (const auto& throttle : draft.throttles)
-    routes_[*route_by_name(throttle.route)].throttle_stored = true;
-  if (draft.mark) {
-    reading_.on_stored(*draft.mark);
-    mark_stored_at_ = now_;
-    mark_overdue_at_ = now_ + most_mark_interval;
-  }
-  crash_watch_.on_stored(draft.suspicions);
-  tell_of_suspicion();
-  for (const auto& id : result.stale_deliveries)
-    notify(stale_result_notice(id));
-  for (auto& state : routes_) {
-    if (!state.lag.parks() || draft.deliveries.empty()) continue;
-    state.passed_over = true;
-    if (state.rows == 0 && !state.circuit.paused()) due_.poll_by(now_);
-  }
-}
-
-void RelayCore::on(input::StoreFailed& failed) {
-  const auto call = std::exchange(call_, StoreCall::none);
-  if (call == StoreCall::settle) {
-    const bool may_wait = continuous_ && !stopping_ && !error_;
-    const auto ruling = trouble_.on_failure(*settling_, failed.error, may_wait, now_);
-    if (ruling == SettleTrouble::Ruling::begin_wait) {
-      Notice notice;
-      notice.kind = NoticeKind::store_failed;
-      notice.code = to_string(failed.error.code);
-      notice.detail = failed.error.message;
-      notice.wait = std::chrono::ceil<milliseconds>(*trouble_.retry_at() - now_);
-      notify(std::move(notice));
-    }
-    if (ruling != SettleTrouble::Ruling::give_up) return;
-    settling_.reset();
-  }
-  error_ = std::move(failed.error);
-  wants_ = {};
-}
-
-void RelayCore::on(input::Outcomes& arrived) {
-  for (auto& outcome : arrived.outcomes)
-    on_outcome(outcome);
-  for (auto& state : routes_) {
-    resolve_doubts(state);
-    give_back_returned(state);
-  }
-}
-
-void RelayCore::on(input::Purged& purged) {
-  notify(purge_.on_slice(purged.slice, now_));
-}
-
-void RelayCore::on(input::PurgeFailed& failed) {
-  notify(purge_.on_failure(failed.error, now_));
-}
-
-// What is in flight becomes an orphan, and what was not settled is read again by the next pass.
+// What was not committed is read again by the next pass.
 void RelayCore::on(input::Abandon&) {
-  POSTRIDER_ASSERT(active_ && call_ == StoreCall::none);
+  POSTRIDER_ASSERT(pass_.is_active() && pass_.open_call() == StoreCall::none);
   end_pass();
 }
 
-void RelayCore::on(input::Released&) {
-  POSTRIDER_ASSERT(!active_);
-  leaving_ = partitions();
-  (void)hand_over();
+void RelayCore::on(input::StoreFailed& failed) {
+  const auto call = pass_.open_call();
+  pass_.end_call(call);
+  if (call == StoreCall::settle && commits_.on_failure(failed.error)) return;
+  pass_.fail(std::move(failed.error));
+  require_nothing();
 }
 
-// A defect, no outage: the pass ends with it, and what was in flight stays in the table.
+// This is a defect and no outage. The pass ends with it, and what was in flight stays in the table.
 void RelayCore::on(input::PublisherFailed& failed) {
-  for (const auto attempt : attempts_.ids()) {
-    if (items_.at(attempts_.at(attempt)).route == failed.route) attempts_.erase(attempt);
+  in_flight_.remove_route(failed.route);
+  pass_.fail(std::move(failed.error));
+  require_nothing();
+}
+
+void RelayCore::require_nothing() {
+  leases_.require_nothing();
+  event_reader_.require_nothing();
+  due_.require(false);
+}
+
+void RelayCore::forget_uncommitted() {
+  // An error may have cut the reading of held events short, or cost the commit that released them.
+  if (events_.has_held() || pass_.has_failed() || !commits_.next().released.empty())
+    event_reader_.require_held();
+  for (auto& sender : senders_) {
+    sender.forget_unanswered();
+    owed_reader_.allow_page(sender.index());
   }
-  std::erase_if(orphans_, [&](const auto& orphan) { return orphan.second.route == failed.route; });
-  std::erase_if(runs_, [&](const auto& run) { return run.second.route == failed.route; });
-  bytes_.clear_in_flight(failed.route);
-  routes_[failed.route].followers = 0;
-  routes_[failed.route].in_flight = 0;
-  error_ = std::move(failed.error);
-  wants_ = {};
+  in_flight_.forget_deliveries();
+  deliveries_.clear();
+  events_.clear();
+  bytes_.clear();
+  commits_.clear();
+  reading_.rewind();
+  due_.cancel_round();
+  crash_search_.cancel_round();
 }
 
-void RelayCore::notify(std::optional<Notice> notice) {
-  if (!notice) return;
-  if (notice->partition && is_route_lease(*notice->partition)) notice->partition.reset();
-  actions_.emplace_back(action::Notify{*std::move(notice)});
+// ---- leases
+
+void RelayCore::on(input::Leased& leased) {
+  pass_.end_call(StoreCall::lease);
+  const auto& grant = leased.grant;
+  const bool has_owed_list = leases_.awaits_owed_list();
+  follow_route_rules(grant.routes);
+  follow_leases(grant);
+  if (grant.routes) {
+    if (has_owed_list) follow_owed_list(grant.routes->owed);
+    for (const auto route : leases_.leave_unneeded_routes(*grant.routes))
+      parking_.forget_owed(route);
+  }
+  leases_.on_renewed(leased);
+  // The next request names the routes that this relay lacks, which lets other processes send.
+  if (grant.shared_routes && routes_.set_stored(*grant.shared_routes) && leases_.store_owes())
+    leases_.renew_now();
+  if (leased.membership) {
+    for (const auto partition : leases_.follow_group(*leased.membership))
+      reading_.lose(partition);  // Later marks say nothing about its rows.
+  }
+  follow_pauses(grant);
+  if (leases_.holds_any()) return;
+  commits_.on_standing_by();
+  require_nothing();
 }
 
-void RelayCore::note_next_due(milliseconds wait) {
-  report_.next_due_in = std::min(wait, report_.next_due_in.value_or(wait));
+// Events in memory are read again if they were taken under rules that no longer hold.
+void RelayCore::follow_route_rules(const std::optional<RouteGrant>& grant) {
+  const auto has_parked = [&](const KnownRoute& own) {
+    return deliveries_.queue(own.index).has_parked();
+  };
+  bool starts_over =
+      leases_.store_owes()
+          ? !grant
+          : grant && (!routes_.lacked().empty() || std::ranges::any_of(routes_.own(), has_parked));
+  for (const auto route : leases_.follow_route_rules(grant)) {
+    starts_over = starts_over || leases_.is_leased(route);
+    grant && !leases_.is_leased(route) ? owed_reader_.start_over(route)
+                                       : owed_reader_.allow_page(route);
+    due_.restart(pass_.now());
+    due_.require();
+  }
+  if (!starts_over || !leases_.owns_partitions()) return;
+  forget_uncommitted();
+  leases_.require_owed_list();
+  event_reader_.require_held();
+  event_reader_.require_new();
+  due_.require();
+}
+
+void RelayCore::follow_leases(const LeaseGrant& grant) {
+  auto missing = leases_.numbers();
+  std::vector<Partition> gained;
+  int crashes = 0;
+  const auto follow = [&](const GrantedLease& granted) {
+    std::erase(missing, granted.lease.partition);
+    if (leases_.has_token_of(granted.lease)) return keep_lease(granted);
+    gain_lease(granted);
+    gained.push_back(granted.lease.partition);
+    crashes = std::max(crashes, granted.suspicion.crashes);
+  };
+  std::ranges::for_each(grant.leases, follow);
+  if (grant.routes) std::ranges::for_each(grant.routes->leases, follow);
+  for (const auto number : missing)
+    drop_lease(number);
+  leases_.log_change(NoticeKind::lease_gained, gained, crashes);
+  leases_.log_change(NoticeKind::lease_lost, missing);
+  leases_.log_suspicion();
+}
+
+void RelayCore::gain_lease(const GrantedLease& granted) {
+  const auto number = granted.lease.partition;
+  if (leases_.holds(number)) drop_lease(number);  // It had another token.
+  leases_.gain(granted);
+  due_.restart(pass_.now());
+  if (!is_route_lease(number)) event_reader_.on_gained(number, granted.mark);
+  if (granted.suspicion.crashes == 0) return;
+  crash_search_.cancel_round();
+  event_reader_.require_new();
+  due_.require();
+}
+
+void RelayCore::keep_lease(const GrantedLease& granted) {
+  if (leases_.was_touched(granted)) {
+    parking_.forget_all_owed();
+    results_.forget_unsent_rows();
+    leases_.require_owed_list();
+    due_.require();
+  }
+  leases_.keep(granted);
+}
+
+void RelayCore::lose_leases(const std::vector<Partition>& lost) {
+  leases_.on_refused(lost);
+  for (const auto number : lost)
+    drop_lease(number);
+  leases_.log_suspicion();
+}
+
+void RelayCore::drop_lease(Partition number) {
+  results_.drop(number);
+  events_.drop(number, reading_);
+  commits_.drop(number);
+  reading_.lose(number);
+  leases_.drop(number);
+}
+
+void RelayCore::follow_owed_list(const std::vector<std::string>& owed) {
+  leases_.on_owed_list();
+  for (const auto& own : routes_.own()) {
+    if (own.job || std::ranges::count(owed, own.route.name) == 0) continue;
+    parking_.detach(own.index);
+    owed_reader_.start_over(own.index);
+  }
+}
+
+// The grant may have been read before the commit that stops or throttles a route.
+void RelayCore::follow_pauses(const LeaseGrant& grant) {
+  for (auto& sender : senders_) {
+    const auto& route = sender.route();
+    if (route.job) continue;  // Workers are held back by their queues.
+    const bool is_paused = std::ranges::count(grant.paused_routes, route.name) > 0;
+    const bool lacks_one_owner =
+        route.order == Order::global &&
+        (leases_.is_leased(sender.index()) ? has_several_owners(grant) : !grant.foreign.empty());
+    sender.set_blocked(is_paused || lacks_one_owner || commits_.stops(route.name));
+    sender.follow_throttle(grant.throttles, commits_.throttles(route.name));
+  }
+}
+
+void RelayCore::on(input::Released&) {
+  POSTRIDER_ASSERT(!pass_.is_active());
+  leases_.log_change(NoticeKind::lease_handed_over, leases_.numbers());
+  for (const auto number : leases_.numbers())
+    drop_lease(number);
+}
+
+// ---- what was read
+
+// While a thousand events are routed, the database can commit the thousand before them. So a commit
+// that is due is asked for first, and the events are routed at the beginning of the next step.
+void RelayCore::on(input::Claimed& claimed) {
+  pass_.end_call(StoreCall::claim);
+  turns_.on_new_events_read();
+  const auto lost = std::exchange(claimed.batch.lost, {});
+  event_reader_.on_arrived(std::move(claimed.batch));
+  if (!lost.empty() || !commit_is_due()) route_new_events();
+  if (!lost.empty()) lose_leases(lost);
+}
+
+void RelayCore::route_new_events() {
+  if (!event_reader_.has_arrived()) return;
+  auto batch = event_reader_.take_arrived();
+  if (batch.correction) parking_.forget_all_owed();
+  const auto number = event_reader_.accept(batch);
+  router_.add_new(batch, number);
+  if (!batch.events.empty()) due_.poll_by(pass_.now() + pass_.options().sleep);  // It ends a rest.
+}
+
+void RelayCore::on(input::TookDue& took) {
+  pass_.end_call(StoreCall::due);
+  delivery_reader_.accept(took.batch);
+  const bool has_new_rows = router_.add_stored(took.batch.deliveries);
+  if (!took.batch.more) fairness_.on_poll_exhausted();
+  due_.on_answer(took.batch, has_new_rows, pass_.now());
+  if (!due_.may_rest()) due_.poll_by(pass_.now() + pass_.options().sleep);
+}
+
+void RelayCore::on(input::TookHeld& took) {
+  if (pass_.open_call() == StoreCall::owed) {
+    pass_.end_call(StoreCall::owed);
+    if (const auto route = owed_reader_.accept(took.batch))
+      owed_reader_.on_blocked(router_.add_owed(*route, took.batch));
+    return;
+  }
+  pass_.end_call(StoreCall::held);
+  event_reader_.accept(took.batch);
+  router_.add_held(took.batch);
+  // Other processes have been waiting for this; see `ask_for_leases`.
+  if (leases_.store_owes() && !event_reader_.requires_held() && !routes_.lacked().empty())
+    leases_.renew_now();
+}
+
+// ---- results
+
+void RelayCore::on(input::Outcomes& arrived) {
+  results_.on_outcomes(arrived.outcomes, in_flight_);
+}
+
+void RelayCore::on(input::Settled& settled) {
+  pass_.end_call(StoreCall::settle);
+  turns_.on_commit_answered();
+  if (!settled.result.lost.empty()) {
+    commits_.on_fenced();
+    return lose_leases(settled.result.lost);
+  }
+  const bool has_backlog =
+      event_reader_.has_more() || due_.has_more() || owed_reader_.is_catching_up();
+  const auto done = commits_.on_committed(has_backlog);
+  for (const auto& throttle : done.throttles)
+    senders_[routes_.find_own(throttle.route).value()].on_throttle_stored();
+  leases_.on_stored(done.suspicions);
+  for (const auto& id : settled.result.stale_deliveries)
+    pass_.notify(stale_result_notice(id));
+  if (!done.deliveries.empty()) fairness_.on_rows_committed();
+}
+
+void RelayCore::on(input::Purged& purged) {
+  pass_.notify(purge_.on_slice(purged.slice, pass_.now()));
+}
+
+void RelayCore::on(input::PurgeFailed& failed) {
+  pass_.notify(purge_.on_failure(failed.error, pass_.now()));
 }
 
 }  // namespace postrider::core

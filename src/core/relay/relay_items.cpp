@@ -110,6 +110,16 @@ Notice item_notice(NoticeKind kind, const RelayItem& item, const Route& route) {
   return notice;
 }
 
+Notice verdict_notice(const RelayItem& item, const Route& route, const Verdict& verdict) {
+  const bool retries = verdict.kind == Verdict::Kind::retry;
+  auto notice =
+      item_notice(retries ? NoticeKind::retry_scheduled : NoticeKind::delivery_failed, item, route);
+  notice.code = verdict.code;
+  notice.detail = verdict.detail;
+  if (retries) notice.wait = verdict.wait;
+  return notice;
+}
+
 Notice entry_notice(NoticeKind kind, const RelayEntry& entry) {
   return notice_of_event(kind, *entry.event, entry.partition);
 }

@@ -16,6 +16,7 @@
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 
+#include "core/failure/verdict.hpp"
 #include "core/relay/reading.hpp"
 #include "core/relay/route_queue.hpp"
 
@@ -25,6 +26,7 @@ using EntryId = std::uint64_t;
 
 /// One event that was claimed, or that a route is owed, and whose result is not settled.
 struct RelayEntry {
+  EntryId id = 0;
   std::shared_ptr<const Event> event;
   Partition partition;
   std::size_t bytes = 0;
@@ -41,13 +43,16 @@ struct RelayEntry {
   Partition event_partition;         ///< It differs from `partition` under a route lease.
   /// Of an owed event: the entry under which it was claimed, which may not be complete yet.
   EntryId claimed_entry = 0;
+
+  /// Tells whether workers, other processes or a route that is behind wait for its commit.
+  [[nodiscard]] bool is_awaited() const { return has_jobs || !owed_to.empty(); }
 };
 
 /// Why an item is not sent when its turn comes: a row of it is stored instead.
 struct RowInstead {
-  std::optional<Outcome> outcome;  ///< it cannot be sent, or its result did not come in time
-  milliseconds delay{0};           ///< it is not to be sent before this time has passed
-  bool kills_relays = false;       ///< it is not to be sent any more
+  std::optional<Outcome> outcome{};  ///< it cannot be sent, or its result did not come in time
+  milliseconds delay{0};             ///< it is not to be sent before this time has passed
+  bool kills_relays = false;         ///< it is not to be sent any more
 };
 
 /// One delivery in memory.
@@ -66,6 +71,8 @@ struct RelayItem {
   bool maybe_duplicate = false;      ///< it was ambiguous already when its last attempt left
   std::optional<AttemptId> attempt;  ///< set while in flight
   std::optional<DispatchId> dispatch_id;
+
+  [[nodiscard]] bool kills_relays() const { return row_instead && row_instead->kills_relays; }
 };
 
 [[nodiscard]] NewDelivery first_row(const RelayItem& item, const Route& route, DeliveryId id,
@@ -79,6 +86,9 @@ struct RelayItem {
 [[nodiscard]] NewDelivery unrouted_dead_letter(const RelayEntry& entry, DeliveryId id);
 
 [[nodiscard]] Notice item_notice(NoticeKind kind, const RelayItem& item, const Route& route);
+/// Requires: the verdict is a retry or a failure.
+[[nodiscard]] Notice verdict_notice(const RelayItem& item, const Route& route,
+                                    const Verdict& verdict);
 [[nodiscard]] Notice entry_notice(NoticeKind kind, const RelayEntry& entry);
 [[nodiscard]] Notice failure_notice(const RelayEntry& entry, const NewDelivery& row);
 [[nodiscard]] Notice dropped_hooks_notice(const RelayEntry& entry, const NewDelivery& row);

@@ -14,6 +14,7 @@ RouteBacklog::RouteBacklog(const RelayOptions& options, std::size_t max_bytes)
 
 RelayEntry& RouteBacklog::add(EntryId id, const RelayItem& item) {
   auto& entry = entries_.add(id);
+  entry.id = id;
   entry.event = item.event;
   entry.partition = entry.event_partition = item.partition;
   entry.bytes = item.bytes;

@@ -1,0 +1,67 @@
+#include "core/relay/relay_routes.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace postrider::core {
+
+KnownRoute::KnownRoute(Route definition, std::size_t number)
+    : route(std::move(definition)), index(number) {
+  if (route.job) job.emplace(route);
+}
+
+// Headers that cannot be read might have matched, so such an event becomes a dead letter on every
+// route of its type. It must not pass one of them unnoticed.
+bool KnownRoute::takes(const ClaimedEvent& claimed) const {
+  return claimed.malformed.empty() ? matches(route, *claimed.event)
+                                   : matches(route, claimed.event->type);
+}
+
+RelayRoutes::RelayRoutes(std::vector<Route> own) {
+  for (auto& route : own) {
+    names_.push_back(route.name);
+    own_.emplace_back(std::move(route), own_.size());
+  }
+}
+
+std::size_t RelayRoutes::index_of(const std::string& name) const {
+  return static_cast<std::size_t>(std::ranges::find(names_, name) - names_.begin());
+}
+
+std::optional<std::size_t> RelayRoutes::find_own(const std::string& name) const {
+  const auto index = index_of(name);
+  return index < own_.size() ? std::optional(index) : std::nullopt;
+}
+
+bool RelayRoutes::set_stored(const std::vector<Route>& routes) {
+  const auto lacked_before = lacked();
+  stored_.clear();
+  for (const auto& route : routes) {
+    const auto index = index_of(route.name);
+    if (index == names_.size()) names_.push_back(route.name);
+    stored_.emplace_back(route, index);
+  }
+  return lacked() != lacked_before;
+}
+
+std::vector<std::string> RelayRoutes::lacked() const {
+  std::set<std::string> names;
+  for (const auto& known : stored_) {
+    if (!known.job && known.index >= own_.size()) names.insert(known.route.name);
+  }
+  return {names.begin(), names.end()};
+}
+
+bool RelayRoutes::any_takes(const ClaimedEvent& claimed) const {
+  const auto takes = [&](const KnownRoute& known) { return known.takes(claimed); };
+  return std::ranges::any_of(own_, takes) || std::ranges::any_of(stored_, takes);
+}
+
+bool RelayRoutes::stored_version_takes(const KnownRoute& own, const ClaimedEvent& claimed) const {
+  return !own.job && std::ranges::any_of(stored_, [&](const KnownRoute& known) {
+    return known.index == own.index && !known.job && known.takes(claimed);
+  });
+}
+
+}  // namespace postrider::core
