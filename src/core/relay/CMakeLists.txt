@@ -2,6 +2,7 @@ postrider_subject(relay
   USES failure housekeeping jobs
   SOURCES
     byte_budget.hpp byte_budget.cpp
+    commit_order.hpp
     commits.hpp commits.cpp
     crash_search.hpp crash_search.cpp
     crash_watch.hpp crash_watch.cpp
@@ -16,7 +17,6 @@ postrider_subject(relay
     namesake_watch.hpp
     open_deliveries.hpp open_deliveries.cpp
     open_events.hpp open_events.cpp
-    owed_order.hpp
     owed_reader.hpp owed_reader.cpp
     parking.hpp parking.cpp
     poll_pace.hpp poll_pace.cpp

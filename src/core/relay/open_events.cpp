@@ -71,7 +71,19 @@ bool OpenEvents::must_wait(const RelayEntry& entry) const {
   return order_.must_wait(entry.id) || unrouted_.contains(entry.claimed_entry);
 }
 
+// Workers and other processes take up these rows as soon as they are committed.
+void OpenEvents::keep_rows_in_order(const RelayEntry& entry) {
+  if (entry.undecided.empty() && order_.empty()) return;  // It is committed in its turn anyway.
+  const auto& aggregate = entry.event->aggregate;
+  for (const auto& row : entry.rows) {
+    if (row.ordering_key) keep_in_order(entry.id, *row.ordering_key);
+    if (row.job && !row.job->policy.serial_key.empty())
+      keep_in_order(entry.id, aggregate ? aggregate_key(*aggregate) : row.job->policy.serial_key);
+  }
+}
+
 void OpenEvents::on_routed(const RelayEntry& entry) {
+  if (entry.has_jobs) keep_rows_in_order(entry);
   if (entry.undecided.empty()) {
     decided_.push_back(entry.id);
   } else if (entry.is_awaited()) {

@@ -5,8 +5,9 @@
 /// An event that was read has an entry here, and so has each owed event in its route's backlog. The
 /// entry collects the rows of its deliveries until the last of them is decided.
 ///
-/// Invariant: `next_decided` returns an entry only if all its deliveries are decided, and only
-/// after the earlier entries of each key under which it is kept in order.
+/// Invariant: `next_decided` returns an entry only if all its deliveries are decided. Entries that
+/// leave ordered work to others, as a job with a serial key, a row or an owed event, are returned
+/// in the order of their aggregate.
 
 #include <cstddef>
 #include <deque>
@@ -17,8 +18,8 @@
 #include <vector>
 
 #include "core/relay/byte_budget.hpp"
+#include "core/relay/commit_order.hpp"
 #include "core/relay/crash_watch.hpp"
-#include "core/relay/owed_order.hpp"
 #include "core/relay/relay_pass.hpp"
 #include "core/relay/relay_routes.hpp"
 #include "core/relay/route_backlog.hpp"
@@ -72,6 +73,7 @@ class OpenEvents {
 
  private:
   [[nodiscard]] RelayEntry* find(EntryId id);
+  void keep_rows_in_order(const RelayEntry& entry);
 
   const RelayPass& pass_;
   const RelayRoutes& routes_;
@@ -81,7 +83,7 @@ class OpenEvents {
   IdTable<EntryId, RelayEntry> unrouted_;
   std::vector<RouteBacklog> backlogs_;  // by route
   EntryId last_id_ = 0;
-  OwedOrder order_;
+  CommitOrder order_;
   std::deque<EntryId> decided_;
   std::deque<std::pair<Instant, EntryId>> timeouts_;
 };

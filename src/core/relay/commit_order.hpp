@@ -1,9 +1,9 @@
 #pragma once
 /// \file
-/// Lets an owed event into a settle only with or after the earlier ones of its ordering key.
+/// Lets an event into a commit only with or after the earlier ones of its ordering key.
 ///
 /// An earlier event may still be undecided on another route. If its successor were committed first,
-/// whoever reads the owed events would send the successor first.
+/// a worker would start the successor's job first, and a route that is owed both would send it first.
 
 #include <algorithm>
 #include <deque>
@@ -16,8 +16,10 @@
 
 namespace postrider::core {
 
-class OwedOrder {
+class CommitOrder {
  public:
+  [[nodiscard]] bool empty() const { return keys_.empty(); }
+
   /// Entries may join in any order, and more than once.
   void join(EntryId entry, std::string key) {
     auto& line = lines_[key];
