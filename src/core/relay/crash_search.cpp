@@ -14,7 +14,9 @@ void CrashSearch::send_next() {
   commits_.next().put(crashes_.to_probe(probe));
   if (!chosen_ || !commits_.empty() || events_.has_decided()) return;
   const auto id = *std::exchange(chosen_, std::nullopt);
-  senders_[deliveries_.at(id).route].send_only(id);
+  const auto route = deliveries_.at(id).route;
+  begin_turn(route);
+  senders_[route].send_only(id);
 }
 
 void CrashSearch::store_unsendable() {
@@ -34,15 +36,18 @@ bool CrashSearch::is_sendable(ItemId id) const {
 }
 
 // What the last owner had named goes first, so that nothing comes between its two chances. Then
-// comes the oldest event of all routes that may send.
+// comes the route that has used the least time, and among equals the oldest event.
 std::optional<ItemId> CrashSearch::choose() {
   auto first = ready_suspect();
   if (first) return first;
+  const auto place = [&](ItemId id) {
+    return std::pair(time_used_[deliveries_.at(id).route], seq_of(id));
+  };
   for (auto& sender : senders_) {
     if (!sender.has_ready() || !sender.may_send()) continue;
     sender.turn_to_another_probe();
     const auto id = deliveries_.queue(sender.index()).next_ready();
-    if (!first || seq_of(id) < seq_of(*first)) first = id;
+    if (!first || place(id) < place(*first)) first = id;
   }
   return first;
 }
@@ -57,13 +62,17 @@ std::optional<ItemId> CrashSearch::ready_suspect() const {
   return std::nullopt;
 }
 
-// A waiting probe keeps its route from being parked. Then nothing would be committed before the
-// event that crashes relays.
-bool CrashSearch::would_wait(ItemId probe) const {
-  return crashes_.alone() && std::ranges::any_of(senders_, [&](const RouteSender& other) {
-           return other.may_send() && other.has_ready() &&
-                  seq_of(deliveries_.queue(other.index()).next_ready()) < seq_of(probe);
-         });
+// A route that has had nothing to send saves up no time.
+void CrashSearch::begin_turn(std::size_t route) {
+  for (auto& used : time_used_)
+    used = std::max(used, time_used_[route]);
+  turn_ = {route, pass_.now()};
+}
+
+void CrashSearch::end_turn() {
+  constexpr milliseconds naming_time{1};  // Even the quickest message needs a commit first.
+  if (const auto turn = std::exchange(turn_, std::nullopt))
+    time_used_[turn->route] += pass_.now() - turn->began + naming_time;
 }
 
 void CrashSearch::begin_round() {

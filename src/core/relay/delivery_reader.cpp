@@ -12,7 +12,7 @@ namespace postrider::core {
 // loop keeps to this route by route, or a destination that hangs would hold up all others' rows.
 bool DeliveryReader::has_room() const {
   if (!deliveries_.has_rows()) return true;
-  if (!pass_.is_loop() || leases_.crashes().alone()) return false;
+  if (!pass_.is_loop()) return false;
   const auto is_empty = [&](const KnownRoute& own) {
     return !own.job && deliveries_.rows(own.index) == 0;
   };

@@ -69,8 +69,8 @@ void Fairness::make_room_for_probe(const RouteSender& sender) {
 void Fairness::watch(std::size_t known_routes) {
   const auto now = pass_.now();
   const bool reads = pass_.is_loop() && leases_.may_read() && commits_.trouble().limit() > 1;
-  const bool lacks_room = reads && !leases_.crashes().alone() && !event_reader_.has_room();
-  new_events_.set_blocked(lacks_room, now);
+  const bool lacks_room = reads && !event_reader_.has_room();
+  new_events_.set_blocked(lacks_room && !leases_.crashes().alone(), now);
   // A slow database is no fault of a route.
   reading_delay_.set_blocked(
       lacks_room && known_routes > 1 && leases_.may_send() && !commits_.is_backed_up(), now);

@@ -290,6 +290,7 @@ void RelayCore::on(input::TookHeld& took) {
 
 void RelayCore::on(input::Outcomes& arrived) {
   results_.on_outcomes(arrived.outcomes, in_flight_);
+  if (in_flight_.empty()) crash_search_.end_turn();
 }
 
 void RelayCore::on(input::Settled& settled) {

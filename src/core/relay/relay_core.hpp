@@ -130,7 +130,8 @@ class RelayCore {
   Commits commits_{pass_, leases_, deliveries_, reading_, due_};
   DeliveryResults results_{pass_, events_, deliveries_, senders_, commits_, due_};
   Parking parking_{pass_, events_, deliveries_, results_, due_, leases_, senders_};
-  CrashSearch crash_search_{deliveries_, senders_, commits_, results_, leases_.crashes(), events_};
+  CrashSearch crash_search_{pass_,    deliveries_,       senders_, commits_,
+                            results_, leases_.crashes(), events_};
 
   // How work comes in.
   EventReader event_reader_{pass_, reading_, routes_, leases_, bytes_, events_, senders_, commits_};

@@ -53,10 +53,7 @@ std::optional<Instant> RelayCore::wake_at() const {
 
 void RelayCore::send() {
   if (!leases_.may_send()) return;
-  for (auto& sender : senders_) {
-    const auto probe = sender.early_probe();
-    if (probe && !crash_search_.would_wait(*probe)) sender.probe_early(*probe);
-  }
+  std::ranges::for_each(senders_, &RouteSender::probe_early);
   if (leases_.crashes().alone()) {
     if (in_flight_.empty() && !wants_to_read()) crash_search_.send_next();
     return;

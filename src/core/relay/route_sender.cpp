@@ -174,20 +174,16 @@ ItemId RouteSender::best_probe() const {
   return *std::ranges::min_element(queue_.ready(), {}, [&](ItemId id) { return rank_of(id); });
 }
 
-std::optional<ItemId> RouteSender::early_probe() const {
-  if (in_flight() > 0 || !has_ready()) return std::nullopt;
+void RouteSender::probe_early() {
+  if (in_flight() > 0 || !has_ready()) return;
   const bool suspect = circuit_.holds_back(pass_.now());
   const auto is_deserved = [&](MessageBlame::Rank rank) {
     return circuit_.backs_off(pass_.now()) && blame_.deserves_early_probe(rank);
   };
-  if (!suspect && !is_deserved(MessageBlame::Rank::untried_type)) return std::nullopt;
+  if (!suspect && !is_deserved(MessageBlame::Rank::untried_type)) return;
   const auto probe = best_probe();
-  if (suspect ? !is_free_to_try(probe) : !is_deserved(rank_of(probe))) return std::nullopt;
-  return probe;
-}
-
-void RouteSender::probe_early(ItemId probe) {
-  if (!circuit_.holds_back(pass_.now())) blame_.on_early_probe();
+  if (suspect ? !is_free_to_try(probe) : !is_deserved(rank_of(probe))) return;
+  if (!suspect) blame_.on_early_probe();
   circuit_.probe_now(pass_.now());
   queue_.move_to_front(probe);
 }

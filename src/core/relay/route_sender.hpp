@@ -73,9 +73,8 @@ class RouteSender {
   [[nodiscard]] bool has_untried() const;
   [[nodiscard]] MessageBlame::Rank rank_of(ItemId id) const;
   [[nodiscard]] bool is_free_to_try(ItemId id) const;
-  /// Returns a delivery that need not wait for the next probe, because the failures say little of it.
-  [[nodiscard]] std::optional<ItemId> early_probe() const;
-  void probe_early(ItemId probe);
+  /// Ends the wait for the next probe, if the failures so far say little of a ready delivery.
+  void probe_early();
   void turn_to_another_probe();
 
   // Judging.
