@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <type_traits>
 #include <unordered_map>
@@ -16,11 +17,12 @@
 
 namespace postrider {
 
-/// Neighbouring ids share a page. So a stream of them is read in the order of memory and reuses its
-/// pages, where a node for each would cost an allocation and a cache miss.
+/// Neighbouring ids share a page of pointers, which is found without hashing. Pages and the cells of
+/// the values are reused, so a stream of ids allocates nothing.
 ///
 /// `Id` is `std::uint64_t` or a `Named` one. A value stays at its address until it is erased.
-/// Memory: at worst each value holds a page, and up to `max_spare_pages` empty ones are kept.
+/// Memory: however far apart the ids are, a value takes its own size and at worst one page of about
+/// 300 bytes. Up to `max_spare_pages` empty pages are kept, and as many cells as they would hold.
 /// Thread safety: one thread at a time.
 template <class Id, class T>
 class IdTable {
@@ -43,7 +45,10 @@ class IdTable {
     POSTRIDER_ASSERT(!slot);
     ++page.used;
     ++size_;
-    return slot.emplace(std::move(value));
+    if (spare_cells_.empty()) spare_cells_.push_back(std::make_unique<Cell>());
+    slot.swap(spare_cells_.back());
+    spare_cells_.pop_back();
+    return slot->emplace(std::move(value));
   }
 
   /// False when there was none.
@@ -52,7 +57,12 @@ class IdTable {
     if (page == nullptr) return false;
     auto& slot = page->slots[number_of(id) % page_slots];
     if (!slot) return false;
-    slot.reset();
+    slot->reset();
+    if (spare_cells_.size() < max_spare_pages * page_slots) {
+      spare_cells_.emplace_back().swap(slot);
+    } else {
+      slot = nullptr;
+    }
     --size_;
     if (--page->used == 0) retire(number_of(id) / page_slots);
     return true;
@@ -82,10 +92,10 @@ class IdTable {
   static constexpr std::size_t recent_pages = 1024;
   static constexpr std::size_t max_spare_pages = 128;
 
+  using Cell = std::optional<T>;
   struct Page {
-    Page() noexcept {}  // NOLINT(*-use-equals-default): that would zero all slots first
     std::size_t used = 0;
-    std::array<std::optional<T>, page_slots> slots;
+    std::array<std::unique_ptr<Cell>, page_slots> slots;
   };
   using Pages = std::unordered_map<std::uint64_t, Page>;
   struct Recent {
@@ -113,8 +123,8 @@ class IdTable {
   template <class Table>
   static auto* find_in(Table& table, Id id) {
     auto* const page = page_of(table, number_of(id) / page_slots);
-    auto* const slot = page == nullptr ? nullptr : &page->slots[number_of(id) % page_slots];
-    return slot != nullptr && *slot ? &**slot : nullptr;
+    auto* const cell = page == nullptr ? nullptr : page->slots[number_of(id) % page_slots].get();
+    return cell == nullptr ? nullptr : &**cell;
   }
 
   Page& page_to_fill(std::uint64_t number) {
@@ -145,6 +155,7 @@ class IdTable {
   Pages pages_;
   std::vector<Recent> recent_;  // finds a page without hashing; empty only if `pages_` is
   std::vector<typename Pages::node_type> spare_;
+  std::vector<std::unique_ptr<Cell>> spare_cells_;
   std::size_t size_ = 0;
 };
 

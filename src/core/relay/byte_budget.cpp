@@ -9,6 +9,8 @@ namespace {
 
 // A node of the header map with its two strings.
 constexpr std::size_t header_overhead = 96;
+// This lets the average size fall quickly after one huge event.
+constexpr std::size_t min_read_rows = 16;
 
 std::size_t count_publishing(const std::vector<Route>& routes) {
   const auto count = std::ranges::count_if(routes, [](const Route& route) { return !route.job; });
@@ -40,8 +42,12 @@ std::size_t ByteBudget::claim_bytes(bool reads_ahead) const noexcept {
 }
 
 std::size_t ByteBudget::row_limit(std::size_t batch) const noexcept {
-  constexpr std::size_t minimum = 16;  // lets the average fall quickly after one huge event
-  return std::min(batch, std::max(minimum, limit_ / (typical_size_ + 1)));
+  return std::min(batch, std::max(min_read_rows, limit_ / (typical_size_ + 1)));
+}
+
+// An empty event and its delivery take about 1 KiB, and one read gets half of the route's reserve.
+std::size_t ByteBudget::route_batch(std::size_t batch) const noexcept {
+  return std::min(batch, std::max(min_read_rows, reserve_ / 2 / 1024));
 }
 
 void ByteBudget::add_row(std::size_t route, std::size_t bytes) noexcept {

@@ -11,6 +11,9 @@
 /// Each route also has a reserve of `batch_bytes` divided by the number of routes, so a destination
 /// that hangs on to a pool cannot block the others. One event always fits, whatever its size.
 /// The owed events of a route take up to another such reserve; see `RouteBacklog`.
+///
+/// Small events cost more than their content. `batch` bounds that cost only while there are few
+/// routes, so `fan_out_bytes` and `route_batch` bound it when there are many.
 
 #include <cstddef>
 #include <vector>
@@ -27,6 +30,14 @@ class ByteBudget {
 
   /// Returns the memory that the payload and the headers of `event` take.
   [[nodiscard]] static std::size_t size_of(const Event& event) noexcept;
+  /// Returns what an event costs besides, if it has so many deliveries and jobs.
+  [[nodiscard]] static constexpr std::size_t fan_out_bytes(std::size_t deliveries) noexcept {
+    constexpr std::size_t few = 8;
+    constexpr std::size_t delivery_bytes = 1024;
+    return deliveries > few ? (deliveries - few) * delivery_bytes : 0;
+  }
+  /// Returns how many owed events or stored deliveries, up to `batch`, one route reads at a time.
+  [[nodiscard]] std::size_t route_batch(std::size_t batch) const noexcept;
 
   [[nodiscard]] std::size_t reserve() const noexcept { return reserve_; }
   /// Learns the typical size of events from one that is counted elsewhere.

@@ -101,7 +101,8 @@ void DeliveryReader::ask_for_other_aggregates(std::size_t route) {
 
 void DeliveryReader::call_store(DueRequest request) {
   request.partitions = leases_.partitions_for(routes_.find_own(request.routes.front()).value());
-  request.limit = event_reader_.limit();
+  const auto limit = event_reader_.limit();
+  request.limit = std::min(limit, request.routes.size() * bytes_.route_batch(limit));
   request.bytes = bytes_.due_bytes();
   pass_.call_store(StoreCall::due, action::TakeDue{std::move(request)});
 }

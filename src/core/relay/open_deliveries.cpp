@@ -54,7 +54,8 @@ std::vector<ItemId> OpenDeliveries::with_rows() const {
 
 bool OpenDeliveries::has_room_for_rows(std::size_t route) const {
   if (rows(route) <= 1) return true;
-  return rows(route) <= pass_.options().batch / 2 && bytes_.has_room_for_rows(route);
+  return rows(route) <= bytes_.route_batch(pass_.options().batch) / 2 &&
+         bytes_.has_room_for_rows(route);
 }
 
 void OpenDeliveries::mark_all() {

@@ -11,7 +11,7 @@ OpenEvents::OpenEvents(const RelayPass& pass, const RelayRoutes& routes, const C
                        ByteBudget& bytes)
     : pass_(pass), routes_(routes), crashes_(crashes), bytes_(bytes) {
   while (backlogs_.size() < routes.own().size())
-    backlogs_.emplace_back(pass.options(), bytes.reserve());
+    backlogs_.emplace_back(pass.options(), bytes);
 }
 
 RelayEntry* OpenEvents::find(EntryId id) {
@@ -45,7 +45,6 @@ RelayEntry& OpenEvents::add(const ClaimedEvent& claimed) {
   entry.event = claimed.event;
   entry.partition = entry.event_partition = claimed.partition;
   entry.bytes = ByteBudget::size_of(*claimed.event);
-  bytes_.add_event(entry.bytes);
   return entry;
 }
 
@@ -82,7 +81,9 @@ void OpenEvents::keep_rows_in_order(const RelayEntry& entry) {
   }
 }
 
-void OpenEvents::on_routed(const RelayEntry& entry) {
+void OpenEvents::on_routed(RelayEntry& entry) {
+  entry.bytes += ByteBudget::fan_out_bytes(entry.undecided.size() + entry.rows.size());
+  bytes_.add_event(entry.bytes);
   if (entry.has_jobs) keep_rows_in_order(entry);
   if (entry.undecided.empty()) {
     decided_.push_back(entry.id);

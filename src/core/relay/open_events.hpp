@@ -17,7 +17,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/relay/byte_budget.hpp"
 #include "core/relay/commit_order.hpp"
 #include "core/relay/crash_watch.hpp"
 #include "core/relay/relay_pass.hpp"
@@ -54,7 +53,7 @@ class OpenEvents {
   [[nodiscard]] bool must_wait(const RelayEntry& entry) const;
 
   /// The entry has got all its deliveries and jobs.
-  void on_routed(const RelayEntry& entry);
+  void on_routed(RelayEntry& entry);
   void on_decided(RelayEntry& entry, ItemId item);
   [[nodiscard]] bool has_decided() const { return !decided_.empty(); }
   /// Returns null if there is none. The caller moves the entry into a draft and then erases it.

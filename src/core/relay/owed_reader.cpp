@@ -85,7 +85,7 @@ bool OwedReader::ask() {
     HeldRequest request;
     request.partitions = leases_.partitions_for(turn_);
     request.after = backlog.begin_read();
-    request.limit = event_reader_.limit();
+    request.limit = std::min(event_reader_.limit(), backlog.batch());
     request.bytes = backlog.read_bytes();
     request.owed = request_for(turn_);
     pass_.call_store(StoreCall::owed, action::TakeHeld{std::move(request)});

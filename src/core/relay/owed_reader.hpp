@@ -48,7 +48,7 @@ class OwedReader {
   [[nodiscard]] std::optional<std::size_t> accept(const HeldBatch& page);
   /// So many events of the page have to become deliveries, because their lanes are blocked.
   void on_blocked(std::size_t events) {
-    routes_[turn_].is_mostly_blocked = 2 * events > pass_.options().batch;
+    routes_[turn_].is_mostly_blocked = 2 * events > events_.backlog(turn_).batch();
   }
 
  private:

@@ -6,9 +6,9 @@
 
 namespace postrider::core {
 
-RouteBacklog::RouteBacklog(const RelayOptions& options, std::size_t max_bytes)
-    : batch_(options.batch),
-      max_bytes_(max_bytes),
+RouteBacklog::RouteBacklog(const RelayOptions& options, const ByteBudget& bytes)
+    : batch_(bytes.route_batch(options.batch)),
+      max_bytes_(bytes.reserve()),
       max_pause_(options.adaptive_polling ? std::min(options.sleep, PollPace::adaptive_most)
                                           : options.sleep) {}
 

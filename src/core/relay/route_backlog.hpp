@@ -14,14 +14,14 @@
 #include <postrider/relay_values.hpp>
 
 #include "base/id_table.hpp"
+#include "core/relay/byte_budget.hpp"
 #include "core/relay/relay_items.hpp"
 
 namespace postrider::core {
 
 class RouteBacklog {
  public:
-  /// `max_bytes` is the route's share of the memory.
-  RouteBacklog(const RelayOptions& options, std::size_t max_bytes);
+  RouteBacklog(const RelayOptions& options, const ByteBudget& bytes);
   RouteBacklog(const RouteBacklog&) = delete;
   RouteBacklog(RouteBacklog&&) = default;
   RouteBacklog& operator=(const RouteBacklog&) = delete;
@@ -45,6 +45,7 @@ class RouteBacklog {
   /// A route whose window is full reads one more batch ahead, as the relay does with new events.
   [[nodiscard]] bool has_room(bool reads_ahead) const noexcept;
   [[nodiscard]] bool exceeds_share() const noexcept;
+  [[nodiscard]] std::size_t batch() const noexcept { return batch_; }
   [[nodiscard]] std::size_t read_bytes() const noexcept { return max_bytes_ / 2; }
 
   [[nodiscard]] bool is_behind() const noexcept { return unread_after_.has_value(); }
