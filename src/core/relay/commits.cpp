@@ -29,13 +29,13 @@ bool Commits::is_backed_up() const {
 
 bool Commits::stops(const std::string& route) const {
   return either([&](const SettleDraft& draft) {
-    return std::ranges::count(draft.stopped_routes, route) > 0;
+    return std::ranges::count(draft.stopped_routes, route, &SettleDraft::StoppedRoute::route) > 0;
   });
 }
 
 bool Commits::throttles(const std::string& route) const {
   return either([&](const SettleDraft& draft) {
-    return std::ranges::count(draft.throttles, route, &Throttle::route) > 0;
+    return std::ranges::count(draft.throttles, route, &SettleDraft::ThrottledRoute::route) > 0;
   });
 }
 

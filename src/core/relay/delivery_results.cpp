@@ -32,10 +32,10 @@ void DeliveryResults::on_outcome(MessageOutcome& arrived, const MessagesInFlight
   auto& sender = senders_[sent.route];
   const auto& route = sender.route();
   auto& outcome = arrived.outcome;
-  if (outcome.kind == OutcomeKind::throttled && !outcome.target_only)
-    commits_.next().throttle({route.name, outcome.after});
   if (!sent.item) return sender.on_late_outcome(outcome);
   const auto id = *sent.item;
+  if (outcome.kind == OutcomeKind::throttled && !outcome.target_only)
+    commits_.next().throttle({deliveries_.at(id).partition, route.name, outcome.after});
   const auto verdict = sender.on_outcome(id, arrived.attempt, outcome);
   if (outcome.kind == OutcomeKind::gone && route.one_address) {
     if (!commits_.stops(route.name)) stop_route(deliveries_.at(id), outcome.code, outcome.detail);
@@ -147,7 +147,7 @@ bool DeliveryResults::postpone_failed_probe(ItemId id) {
 // This holds for all relays and over restarts, until an operator resumes the route.
 void DeliveryResults::stop_route(const RelayItem& item, const std::string& code,
                                  const std::string& detail) {
-  commits_.next().stopped_routes.push_back(route_of(item).name);
+  commits_.next().stopped_routes.push_back({item.partition, route_of(item).name});
   senders_[item.route].set_blocked(true);
   auto notice = item_notice(NoticeKind::route_stopped, item, route_of(item));
   notice.code = code;

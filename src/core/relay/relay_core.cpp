@@ -229,6 +229,7 @@ void RelayCore::follow_pauses(const LeaseGrant& grant) {
         route.order == Order::global &&
         (leases_.is_leased(sender.index()) ? has_several_owners(grant) : !grant.foreign.empty());
     sender.set_blocked(is_paused || lacks_one_owner || commits_.stops(route.name));
+    if (!sender.is_busy() && !leases_.may_serve(sender.index())) sender.stand_by();
     sender.follow_throttle(grant.throttles, commits_.throttles(route.name));
   }
 }

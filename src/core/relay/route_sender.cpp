@@ -53,6 +53,14 @@ void RouteSender::follow_throttle(const std::vector<Throttle>& stored, bool is_b
   }
 }
 
+// Without a lease there are no probes, so the route would stay down in this relay's health for ever.
+void RouteSender::stand_by() {
+  if (!circuit_.down() && !circuit_.suspect()) return;
+  auto notice = change_notice(route_, circuit_, circuit_.on_confirmed(), {}, pass_.now());
+  notice.detail = "another relay sends on this route now, and reports its state";
+  pass_.notify(std::move(notice));
+}
+
 // ---- sending
 
 void RouteSender::send(bool allows_runs, const std::function<void(ItemId)>& store_instead) {
@@ -288,7 +296,10 @@ Verdict RouteSender::verdict_on(const RelayItem& item, const Outcome& outcome, b
 
 void RouteSender::on_late_outcome(const Outcome& outcome) {
   if (outcome.kind != OutcomeKind::unknown || outcome.answered) return tell_circuit(outcome);
-  log(circuit_.on_outage(pass_.now(), outcome.code));
+  // The relay may have been frozen, so its timeout begins no outage. It only ends a probe.
+  if (circuit_.down() || circuit_.suspect())
+    return log(circuit_.on_outage(pass_.now(), outcome.code));
+  log(circuit_.on_target_failed());
 }
 
 void RouteSender::forget(ItemId id) {

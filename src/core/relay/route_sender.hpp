@@ -59,6 +59,8 @@ class RouteSender {
   void set_blocked(bool blocked) { log(circuit_.set_blocked(blocked)); }
   /// A stored throttle binds every relay, whichever of them was told, and ends for all of them.
   void follow_throttle(const std::vector<Throttle>& stored, bool is_being_stored);
+  /// The relay has no lease under which it could send on this route.
+  void stand_by();
   void on_throttle_stored() { is_throttle_stored_ = true; }
 
   // Sending.

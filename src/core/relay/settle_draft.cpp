@@ -52,12 +52,12 @@ void SettleDraft::put(const std::vector<PartitionSuspicion>& changes) {
   suspicions.insert(suspicions.end(), changes.begin(), changes.end());
 }
 
-void SettleDraft::throttle(const Throttle& asked) {
-  const auto known = std::ranges::find(throttles, asked.route, &Throttle::route);
+void SettleDraft::throttle(const ThrottledRoute& asked) {
+  const auto known = std::ranges::find(throttles, asked.route, &ThrottledRoute::route);
   if (known == throttles.end()) {
     throttles.push_back(asked);
-  } else {
-    known->remaining = std::max(known->remaining, asked.remaining);
+  } else if (asked.remaining > known->remaining) {
+    *known = asked;
   }
 }
 
@@ -88,6 +88,8 @@ SettleDraft::Removed SettleDraft::remove(Partition partition) {
   erase_of(released, partition);
   erase_of(owed, partition);
   erase_of(cleared, partition);
+  erase_of(stopped_routes, partition);
+  erase_of(throttles, partition);
   std::erase_if(notices, [&](const Notice& notice) { return notice.partition == partition; });
   if (mark) std::erase(mark->partitions, partition);
   return removed;
@@ -109,6 +111,8 @@ std::vector<Partition> SettleDraft::partitions() const {
   name_all(updates);
   name_all(released);
   name_all(cleared);
+  name_all(stopped_routes);
+  name_all(throttles);
   name_all(suspicions);
   if (mark) std::ranges::for_each(mark->partitions, name);
   std::vector<Partition> found;
@@ -127,8 +131,10 @@ SettleRequest SettleDraft::request() const {
   request.cleared = cleared;
   for (const auto& row : released)
     request.released.push_back(row.id);
-  request.stopped_routes = stopped_routes;
-  request.throttles = throttles;
+  for (const auto& stopped : stopped_routes)
+    request.stopped_routes.push_back(stopped.route);
+  for (const auto& throttled : throttles)
+    request.throttles.push_back({throttled.route, throttled.remaining});
   request.suspicions = suspicions;
   if (mark) request.mark = mark->mark;
   return request;

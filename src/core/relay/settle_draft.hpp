@@ -26,6 +26,16 @@ struct SettleDraft {
     Partition partition;
     DeliveryId id;
   };
+  // A change of a whole route is fenced by the lease of the message that has caused it.
+  struct StoppedRoute {
+    Partition partition;
+    std::string route;
+  };
+  struct ThrottledRoute {
+    Partition partition;
+    std::string route;
+    milliseconds remaining{0};
+  };
   struct LaneRow {
     Partition partition;
     std::size_t route = 0;
@@ -38,8 +48,8 @@ struct SettleDraft {
   std::vector<ReleasedRow> released;
   std::vector<OwedEvent> owed;
   std::vector<OwedEvent> cleared;
-  std::vector<std::string> stopped_routes;
-  std::vector<Throttle> throttles;
+  std::vector<StoppedRoute> stopped_routes;
+  std::vector<ThrottledRoute> throttles;
   std::vector<SettledEvent> events;      ///< of a batch, settled by this commit
   std::vector<LaneRow> lane_rows;        ///< open rows that become visible to claims
   std::vector<Notice> notices;           ///< true once this is committed
@@ -75,7 +85,7 @@ struct SettleDraft {
   /// In place of what this draft would store on the same partitions.
   void put(const std::vector<PartitionSuspicion>& changes);
   /// Of two throttles of one route the longer stays.
-  void throttle(const Throttle& asked);
+  void throttle(const ThrottledRoute& asked);
   /// Puts `later` behind this one.
   void append(SettleDraft later);
   /// What a commit of the part that was taken out would have led to.
