@@ -39,17 +39,8 @@ class IdTable {
   [[nodiscard]] const T& at(Id id) const { return existing(find(id)); }
 
   /// Requires: it is not there.
-  T& add(Id id, T value = {}) {
-    auto& page = page_to_fill(number_of(id) / page_slots);
-    auto& slot = page.slots[number_of(id) % page_slots];
-    POSTRIDER_ASSERT(!slot);
-    ++page.used;
-    ++size_;
-    if (spare_cells_.empty()) spare_cells_.push_back(std::make_unique<Cell>());
-    slot.swap(spare_cells_.back());
-    spare_cells_.pop_back();
-    return slot->emplace(std::move(value));
-  }
+  T& add(Id id) { return cell_to_fill(id).emplace(); }
+  T& add(Id id, T value) { return cell_to_fill(id).emplace(std::move(value)); }
 
   /// False when there was none.
   bool erase(Id id) {
@@ -125,6 +116,18 @@ class IdTable {
     auto* const page = page_of(table, number_of(id) / page_slots);
     auto* const cell = page == nullptr ? nullptr : page->slots[number_of(id) % page_slots].get();
     return cell == nullptr ? nullptr : &**cell;
+  }
+
+  Cell& cell_to_fill(Id id) {
+    auto& page = page_to_fill(number_of(id) / page_slots);
+    auto& slot = page.slots[number_of(id) % page_slots];
+    POSTRIDER_ASSERT(!slot);
+    ++page.used;
+    ++size_;
+    if (spare_cells_.empty()) spare_cells_.push_back(std::make_unique<Cell>());
+    slot.swap(spare_cells_.back());
+    spare_cells_.pop_back();
+    return *slot;
   }
 
   Page& page_to_fill(std::uint64_t number) {

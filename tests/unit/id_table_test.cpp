@@ -1,5 +1,8 @@
 #include "base/id_table.hpp"
 
+#include <malloc.h>
+
+#include <array>
 #include <map>
 #include <memory>
 #include <random>
@@ -41,6 +44,15 @@ TEST(IdTable, An_old_value_is_found_after_any_number_of_later_ones) {
   EXPECT_TRUE(table.erase(1));
   EXPECT_FALSE(table.contains(1));
   EXPECT_EQ(table.ids().size(), 100U);
+}
+
+TEST(IdTable, Values_whose_ids_are_far_apart_take_little_more_than_their_own_size) {
+  constexpr std::size_t values = 1000;
+  const auto before = mallinfo2().uordblks;
+  IdTable<std::uint64_t, std::array<char, 500>> table;
+  for (std::uint64_t number = 0; number < values; ++number)
+    table.add(50 * number);
+  EXPECT_LT(mallinfo2().uordblks, before + 1000 * values);
 }
 
 TEST(IdTable, A_value_keeps_its_address_and_ends_when_it_is_erased) {
