@@ -131,13 +131,7 @@ void RelayCore::on(input::Leased& leased) {
 
 // Events in memory are read again if they were taken under rules that no longer hold.
 void RelayCore::follow_route_rules(const std::optional<RouteGrant>& grant) {
-  const auto has_parked = [&](const KnownRoute& own) {
-    return deliveries_.queue(own.index).has_parked();
-  };
-  bool starts_over =
-      leases_.store_owes()
-          ? !grant
-          : grant && (!routes_.lacked().empty() || std::ranges::any_of(routes_.own(), has_parked));
+  bool starts_over = leases_.store_owes() != grant.has_value();
   for (const auto route : leases_.follow_route_rules(grant)) {
     starts_over = starts_over || leases_.is_leased(route);
     grant && !leases_.is_leased(route) ? owed_reader_.start_over(route)

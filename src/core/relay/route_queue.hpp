@@ -52,7 +52,6 @@ class RouteQueue {
   [[nodiscard]] bool is_parking(const std::string& key) const {
     return has_parked_ && lanes_.contains(parking_lane(key));
   }
-  [[nodiscard]] bool has_parked() const noexcept { return has_parked_; }
   /// Blocks the parking lane of `key`, and returns that lane's key.
   [[nodiscard]] std::string start_parking(const std::string& key);
 
