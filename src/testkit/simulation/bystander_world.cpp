@@ -10,7 +10,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -29,6 +28,9 @@ using namespace std::chrono_literals;
 /// Twice `settle_timeout`, counted from when an event or its retry is due.
 constexpr milliseconds bystander_bound = 2s;
 constexpr milliseconds bystander_delay = 300ms;
+/// `batch_bytes` is so small here that each of the two routes may hold only three pages of 16.
+constexpr std::size_t max_owed_in_memory = 96;
+constexpr unsigned large_batch = 100;
 
 /// The first four concern the whole route, and the others only its messages.
 enum class Plight : std::uint8_t {
@@ -62,11 +64,17 @@ class BystanderWorld {
         answer_time_(run.choices.one_of({1000ms, 400ms})),
         keys_(plight_ == Plight::busy ? 1 : run.choices.one_of({1000U, 40U, 3U, 0U})),
         payload_bytes_(run.choices.one_of({0U, 400U})),
-        core_{"relay", draw_options(), draw_routes(), ids_, run.random} {
+        options_(draw_options()),
+        core_{"relay", options_, draw_routes(), ids_, run.random} {
     const auto database = testing::make_memory_database(1, run.clock, run.random);
     store_ = testing::make_memory_store(database);
     const MutexLock lock(database->mutex);
     database->tables.routes().in_use = run.choices.chance(70);
+    if (bystander_ == Bystander::aggregate || !run.choices.chance(30)) return;
+    run.history.note("two relays have crashed");
+    database->tables.partition(Partition(0)).suspicion.crashes = core::CrashWatch::alone_from;
+    // One message is in flight at a time, so reading, sending and a retry may each wait for one.
+    bound_ += 3 * (plight_ == Plight::silent ? Route().timeout : answer_time_);
   }
 
   void play() {
@@ -86,7 +94,7 @@ class BystanderWorld {
  private:
   [[nodiscard]] RelayOptions draw_options() const {
     RelayOptions options;
-    options.batch = run_.choices.one_of({8U, 4U});
+    options.batch = run_.choices.one_of({8U, 4U, payload_bytes_ == 0 ? large_batch : 8U});
     options.batch_bytes = 2048;
     options.sleep = 200ms;
     if (run_.planted("slow_route_fills_memory")) options.settle_patience = 1h;
@@ -119,7 +127,7 @@ class BystanderWorld {
   // The circuit judges a route by its last 64 answers.
   void write_backlog() {
     const bool fails = plight_ == Plight::rejected || plight_ == Plight::refused;
-    std::vector<NewEvent> events(fails ? 90 : 50);
+    std::vector<NewEvent> events((fails ? 90 : 50) + (options_.batch == large_batch ? 200 : 0));
     for (std::size_t i = 0; i < events.size(); ++i) {
       events[i].type = "backlog";
       events[i].payload.assign(payload_bytes_, 'x');
@@ -147,10 +155,10 @@ class BystanderWorld {
 
   void await(const EventId& id, milliseconds due_in) {
     awaited_.insert(id);
-    schedule(due_in + bystander_bound, [this, id] {
+    schedule(due_in + bound_, [this, id] {
       if (!awaited_.contains(id)) return;
       run_.history.violate("G6", "an event of the bystander still waits {} ms after it was due",
-                           bystander_bound.count());
+                           bound_.count());
     });
   }
 
@@ -177,11 +185,28 @@ class BystanderWorld {
       std::visit([this](auto& asked) { execute(asked); }, action);
   }
 
+  void prepare(core::input::Leased& leased) const {
+    leased.asked_at = run_.now();
+    if (is_suspicious_ && run_.planted("suspicion_serves_one_route"))
+      leased.grant.paused_routes = {"b"};
+  }
+
+  // The relay gets copies of its own, so what it holds shows in which copies are still alive.
+  void prepare(core::input::TookHeld& took) {
+    std::erase_if(owed_events_, [](const auto& event) { return event.expired(); });
+    for (auto& owed : took.batch.events) {
+      owed.claimed.event = std::make_shared<const Event>(*owed.claimed.event);
+      owed_events_.emplace_back(owed.claimed.event);
+    }
+    if (owed_events_.size() > max_owed_in_memory)
+      run_.history.violate("G25", "the relay holds {} owed events", owed_events_.size());
+  }
+
   template <class Answer, class Request, class Call>
   void call_store(Request request, Call call) {
     schedule(call_time_, [this, request = std::move(request), call] {
       Answer answer{std::invoke(call, *store_, request, no_wait_).value()};
-      if constexpr (std::is_same_v<Answer, core::input::Leased>) answer.asked_at = run_.now();
+      if constexpr (requires { this->prepare(answer); }) prepare(answer);
       step(std::move(answer));
     });
   }
@@ -196,6 +221,7 @@ class BystanderWorld {
     call_store<core::input::TookDue>(std::move(asked.request), &Store::due);
   }
   void execute(core::action::TakeHeld& asked) {
+    if (run_.planted("small_events_not_counted")) asked.request.limit = options_.batch;
     call_store<core::input::TookHeld>(std::move(asked.request), &Store::held);
   }
   void execute(core::action::Settle& asked) {
@@ -206,6 +232,8 @@ class BystanderWorld {
   }
   void execute(core::action::Notify& asked) {
     if (asked.notice.event_seq) return;
+    if (asked.notice.kind == NoticeKind::crashes_suspected) is_suspicious_ = true;
+    if (asked.notice.kind == NoticeKind::crashes_cleared) is_suspicious_ = false;
     run_.history.note("the relay logs {} {}", to_string(asked.notice.kind), asked.notice.route);
   }
   void execute(core::action::Purge& /*asked*/) {}
@@ -256,6 +284,7 @@ class BystanderWorld {
   const milliseconds answer_time_;
   const std::size_t keys_;  // of the backlog; 0: its events have no aggregate
   const std::size_t payload_bytes_;
+  const RelayOptions options_;
   const Deadline no_wait_ = Deadline::after({});
   IdGenerator ids_{run_.clock, run_.random};
   std::unique_ptr<Store> store_;
@@ -264,6 +293,9 @@ class BystanderWorld {
   std::multimap<Instant, std::function<void()>> agenda_;
   std::set<EventId> awaited_;
   std::set<EventId> to_refuse_;
+  std::vector<std::weak_ptr<const Event>> owed_events_;
+  milliseconds bound_ = bystander_bound;
+  bool is_suspicious_ = false;
   int unwritten_ = 0;
   int turns_at_once_ = 0;
 };

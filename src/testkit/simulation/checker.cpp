@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "core/relay/crash_watch.hpp"
+
 namespace postrider::simulation {
 namespace {
 
@@ -50,14 +52,37 @@ void Checker::on_commit(std::string_view relay) {
     see_written(row->second);
 }
 
-void Checker::on_sent(std::string_view relay, std::size_t route, Seq seq) {
+void Checker::on_sent(std::string_view relay, std::size_t route, const Event& event) {
+  const auto seq = event.seq;
   history_.note("{} sends {} on {}", relay, seq.value(), setup_.routes[route].name);
   auto& seen = events_.at(seq);
+  if (event.payload != seen.event->payload)
+    history_.violate("G24", "{} is sent with another payload", seq.value());
   auto& first_send = seen.deliveries[route].confirmations_before_first_send;
   if (!first_send) first_send = confirmations_[route];
   see_lease_and_time(seen, setup_.routes[route].name);
   checks_.see(checker::Sent{seq.value(), setup_.routes[route].name, std::string(relay)});
   if (seen.event->payload == poison) on_poison_sent();
+}
+
+void Checker::on_route_paused(std::string_view relay) {
+  const auto is_held = [&](const auto& lease) { return lease.second.owner == relay; };
+  if (!owns_partition(relay) && std::ranges::none_of(tables_.routes().leases, is_held))
+    history_.violate("G9", "{} pauses a route without a lease", relay);
+}
+
+bool Checker::owns_partition(std::string_view relay) const {
+  return std::ranges::count(tables_.partitions(), relay, &testing::PartitionRow::owner) > 0;
+}
+
+// A blamed event fails without being sent, and a route that skips dead letters goes on at once.
+void Checker::on_takeover(const Suspicion& suspicion) {
+  if (suspicion.crashes < core::CrashWatch::blamed_from || !suspicion.probe_seq) return;
+  for (const auto& route : setup_.routes) {
+    if (route.on_failed != OnFailed::halt &&
+        matches(route, *events_.at(*suspicion.probe_seq).event))
+      checks_.see(checker::AttemptFailed{suspicion.probe_seq->value(), route.name});
+  }
 }
 
 void Checker::on_poison_sent() {
@@ -124,9 +149,12 @@ void Checker::see_written(const testing::EventRow& row) {
   history_.note("event {} is written: {}{}{}", event.seq.value(),
                 event.aggregate ? aggregate_key(*event.aggregate) : "no aggregate",
                 event.available_at ? ", delayed" : "", event.payload == poison ? ", poison" : "");
-  events_[event.seq] = {row.event, row.partition, std::vector<SeenDelivery>(setup_.routes.size())};
+  if (setup_.has_filters) history_.note("  its type is {}", event.type);
+  auto& seen = events_[event.seq] = {row.event, row.partition, {}};
   checker::Written written{event.seq.value(), {}, {}, row.partition.value(), event.available_at};
   for (const auto& route : setup_.routes) {
+    seen.deliveries.emplace_back().is_wanted = matches(route, event);
+    if (!seen.deliveries.back().is_wanted) continue;
     // A relay that has no route for an event sends those of other types past it.
     const bool has_place = event.type != new_type || route.order != Order::global;
     written.lanes.push_back(
@@ -177,6 +205,24 @@ void Checker::see_routed(SeenEvent& seen, std::string_view relay) {
     if (seen.deliveries[route].owed) routed.owed_to.push_back(setup_.routes[route].name);
   }
   checks_.see(routed);
+  check_job_order(seen);
+}
+
+// A worker may start a job as soon as it exists, and cannot wait for one that does not.
+void Checker::check_job_order(const SeenEvent& seen) {
+  const auto has_serial_job = [&](const SeenEvent& each) {
+    return each.event->aggregate && std::ranges::any_of(setup_.routes, [&](const Route& route) {
+             return route.job && !route.job->serial_key.empty() && matches(route, *each.event);
+           });
+  };
+  if (!has_serial_job(seen)) return;
+  for (const auto& [seq, earlier] : events_) {
+    if (seq >= seen.event->seq) return;
+    if (!earlier.routed && earlier.event->aggregate == seen.event->aggregate &&
+        has_serial_job(earlier))
+      history_.violate("G4", "the job of {} can start before that of {}", seen.event->seq.value(),
+                       seq.value());
+  }
 }
 
 void Checker::see_owed(SeenEvent& seen, std::string_view relay) {
@@ -192,7 +238,9 @@ void Checker::see_owed(SeenEvent& seen, std::string_view relay) {
     const auto is_overtaken = [&](const auto& other) {
       const SeenEvent& earlier = other.second;
       return !earlier.routed && !earlier.held && !earlier.deliveries[route].arrived &&
-             earlier.event->type == seen.event->type && ordering_key(order, *earlier.event) == key;
+             earlier.deliveries[route].is_wanted &&
+             (setup_.has_filters || earlier.event->type == seen.event->type) &&
+             ordering_key(order, *earlier.event) == key;
     };
     if (owed && key && setup_.routes[route].on_failed == OnFailed::halt &&
         std::any_of(events_.begin(), events_.find(seen.event->seq), is_overtaken))
@@ -254,6 +302,7 @@ bool Checker::is_finished(const SeenEvent& seen) const {
 // Nobody runs jobs here: the relay's part ends with their row.
 bool Checker::is_finished(const SeenEvent& seen, std::size_t route) const {
   const auto& row = seen.deliveries[route].row;
+  if (!seen.deliveries[route].is_wanted) return true;
   if (seen.deliveries[route].owed) return false;
   if (!row) return seen.deliveries[route].arrived;
   return setup_.routes[route].job || row->status == completed || row->status == discarded;

@@ -28,8 +28,12 @@ class Checker {
   /// Compares the tables with what they held before. `relay` is who has settled; empty for writers,
   /// operators and purges, which need no lease.
   void on_commit(std::string_view relay = {});
-  void on_sent(std::string_view relay, std::size_t route, Seq seq);
+  void on_sent(std::string_view relay, std::size_t route, const Event& event);
+  /// A settle has stopped or throttled a route.
+  void on_route_paused(std::string_view relay);
+  [[nodiscard]] bool owns_partition(std::string_view relay) const;
   void on_poison_sent();
+  void on_takeover(const Suspicion& suspicion);
   /// Rises whenever an event is routed, or is no longer owed to a route.
   [[nodiscard]] std::size_t progress() const { return progress_; }
   void on_arrived(std::size_t route, Seq seq);
@@ -51,6 +55,7 @@ class Checker {
  private:
   struct SeenDelivery {
     std::optional<Delivery> row;  // of the latest generation
+    bool is_wanted = true;        // by the route's filter
     bool arrived = false;
     bool owed = false;
     bool was_unavailable = false;
@@ -73,6 +78,7 @@ class Checker {
   void see_lease_and_time(const SeenEvent& seen, const std::string& route = {});
   void see_owed(SeenEvent& seen, std::string_view relay);
   [[nodiscard]] const std::string& sender_of(const SeenEvent& seen, const std::string& route) const;
+  void check_job_order(const SeenEvent& seen);
   void check_quarantine(const SeenEvent& seen);
 
   [[nodiscard]] bool owns(std::string_view relay, const SeenEvent& seen) const;

@@ -1,9 +1,12 @@
 #include "testkit/simulation/mutants.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <map>
+#include <memory>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include "base/assert.hpp"
@@ -76,6 +79,30 @@ void keep_the_same_probe(core::Input& given) {
   for (auto& [attempt, outcome] : arrived->outcomes) {
     if (outcome.kind == OutcomeKind::unavailable) outcome = Outcome::throttled({}, "");
   }
+}
+
+void ignore_stop(core::Input& given) {
+  if (std::holds_alternative<input::Stop>(given)) given = input::Tick{};
+}
+
+void cut_stored_payloads(core::Input& given) {
+  auto* const took = std::get_if<input::TookDue>(&given);
+  if (took == nullptr) return;
+  for (auto& due : took->batch.deliveries) {
+    auto cut = std::make_shared<Event>(*due.event);
+    cut->payload = cut->payload.substr(0, large_payload_bytes - 1);
+    due.event = cut;
+  }
+}
+
+void fence_only_results(SettleRequest& request, Tables& tables) {
+  const auto is_lost = [&](const Lease& lease) {
+    return lease.token != tables.partition(lease.partition).token;
+  };
+  if (request.throttles.empty() || std::ranges::none_of(request.leases, is_lost)) return;
+  auto throttles = std::move(request.throttles);
+  request = {};
+  request.throttles = std::move(throttles);
 }
 
 void never_make_room(RelayOptions& options) {
@@ -196,6 +223,11 @@ constexpr auto mutants_of_routes = std::to_array<Mutant>({
     {.name = "owed_event_purged", .purge = purge_owed_too},
 });
 
+constexpr auto mutants_of_filters = std::to_array<Mutant>({
+    {.name = "filter_ignored", .route = [](Route& route) { route.events = {"*"}; }},
+    {.name = "job_before_predecessor", .job = [](JobPolicy& job) { job.serial_key.clear(); }},
+});
+
 constexpr Mutant none{};
 
 // Each is described in docs/internals/simulator.md.
@@ -218,6 +250,10 @@ constexpr auto mutants = std::to_array<Mutant>({
     {.name = "crashes_not_counted", .input = forget_crashes},
     {.name = "lease_overrun", .input = prolong_lease},
     {.name = "commit_assumed", .input = assume_commit},
+    {.name = "stop_ignored", .input = ignore_stop},
+    {.name = "retry_cuts_payload", .input = cut_stored_payloads},
+    {.name = "leases_kept", .release = [](std::vector<Lease>& leases) { leases.clear(); }},
+    {.name = "throttle_not_fenced", .settle = fence_only_results},
     {.name = "no_fence", .settle = ignore_tokens},
     {.name = "position_ahead", .settle = mark_the_newest},
     {.name = "blind_update", .settle = skip_comparison},
@@ -237,12 +273,15 @@ std::span<const Mutant> route_mutants() {
   return mutants_of_routes;
 }
 
+std::span<const Mutant> filter_mutants() {
+  return mutants_of_filters;
+}
+
 const Mutant& mutant_named(std::string_view name) {
-  for (const auto& mutant : mutants_of_routes) {
-    if (mutant.name == name) return mutant;
-  }
-  for (const auto& mutant : mutants) {
-    if (mutant.name == name) return mutant;
+  for (const auto& of_world : {all_mutants(), route_mutants(), filter_mutants()}) {
+    for (const auto& mutant : of_world) {
+      if (mutant.name == name) return mutant;
+    }
   }
   POSTRIDER_ASSERT(name.empty());
   return none;

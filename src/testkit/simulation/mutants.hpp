@@ -7,6 +7,7 @@
 
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include <postrider/route.hpp>
 
@@ -20,12 +21,15 @@ struct Mutant {
   std::string_view name;
   /// On a relay's own copy of each publish route.
   void (*route)(Route&) = [](Route&) {};
+  /// The same for each job route.
+  void (*job)(JobPolicy&) = [](JobPolicy&) {};
   /// On a relay's own copy of its options.
   void (*options)(RelayOptions&) = [](RelayOptions&) {};
   /// Before the core is given it.
   void (*input)(core::Input&) = [](core::Input&) {};
   /// Before the database executes it.
   void (*settle)(SettleRequest&, testing::Tables&) = [](SettleRequest&, testing::Tables&) {};
+  void (*release)(std::vector<Lease>&) = [](std::vector<Lease>&) {};
   void (*owed)(OwedRequest&) = [](OwedRequest&) {};
   void (*purge)(const PurgeRequest&, testing::Tables&) = [](const PurgeRequest&, testing::Tables&) {
   };
@@ -34,6 +38,8 @@ struct Mutant {
 [[nodiscard]] std::span<const Mutant> all_mutants();
 /// Returns those that need owed events or route leases.
 [[nodiscard]] std::span<const Mutant> route_mutants();
+/// Returns those that need routes with different filters.
+[[nodiscard]] std::span<const Mutant> filter_mutants();
 
 /// Requires: `name` is that of a mutant, or empty for none.
 [[nodiscard]] const Mutant& mutant_named(std::string_view name);

@@ -89,6 +89,9 @@ void RelayWorld::describe_setup() {
     history_.note("route {}: order {}, on_failed {}, record {}, window {}, retries {}", route.name,
                   to_string(route.order), to_string(route.on_failed), to_string(route.record),
                   route.window, route.retry_delays.size());
+    for (const auto& type : route.events) {
+      if (setup_.has_filters) history_.note("  it takes {}", type);
+    }
   }
 }
 
@@ -150,6 +153,7 @@ void RelayWorld::write_events() {
   for (auto& event : events) {
     const auto aggregate = choices_.below(setup_.aggregates);
     event.type = setup_.has_new_type && aggregate == 0 ? new_type : known_type;
+    if (setup_.has_filters) event.type = filtered_types.at(choices_.below(filtered_types.size()));
     if (!choices_.chance(10)) event.aggregate = Aggregate{"order", std::to_string(aggregate)};
     if (choices_.chance(setup_.delayed_percent)) event.available_at = database_clock_.wall() + 1s;
     if (choices_.chance(70) && setup_.has_large_events)

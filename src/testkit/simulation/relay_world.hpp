@@ -65,6 +65,7 @@ class RelayWorld {
     std::vector<std::size_t> routes;                 // the setup's number for each of the core's
     std::size_t lacked_routes = 0;                   // one bit each
     bool knows_new_type = false;
+    bool knows_leases = false;  // A call that has failed may have gained some.
     bool stopping = false;
   };
   using Move = MoveOf<RelayWorld>;

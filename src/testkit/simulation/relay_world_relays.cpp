@@ -52,7 +52,7 @@ void RelayWorld::start(Process& relay) {
     relay.routes.push_back(number);
     auto& route = routes.emplace_back(setup_.routes[number]);
     if (!new_type_deployed_) route.events = {std::string(known_type)};
-    if (!route.job) mutant_.route(route);
+    route.job ? mutant_.job(*route.job) : mutant_.route(route);
   }
   relay.core =
       std::make_unique<core::RelayCore>(relay.name, options, std::move(routes), ids_, random_);
@@ -104,6 +104,8 @@ void RelayWorld::take_turn(Process& relay) {
 }
 
 void RelayWorld::step(Process& relay, core::Input input) {
+  if (std::holds_alternative<input::Leased>(input)) relay.knows_leases = true;
+  if (std::holds_alternative<input::StoreFailed>(input)) relay.knows_leases = false;
   add_stored_routes(relay, input);
   mutant_.input(input);
   if (setup_.has_large_events) track_events(relay, input);
@@ -156,7 +158,11 @@ void RelayWorld::end_pass(Process& relay) {
   if (!relay.stopping) return;
   history_.note("{} releases its leases and ends", relay.name);
   history_.reach(relay.in_flight.empty() ? Situation::clean_stop : Situation::forced_stop);
-  (void)store_->release(relay.core->leases_to_release(), no_wait_);
+  auto leases = relay.core->leases_to_release();
+  mutant_.release(leases);
+  (void)store_->release(leases, no_wait_);
+  if (relay.knows_leases && checker_.owns_partition(relay.name))
+    history_.violate("G27", "{} has stopped and still owns a partition", relay.name);
   start(relay);
 }
 
@@ -166,7 +172,7 @@ bool RelayWorld::submit(Process& relay, const action::Submit& submit) {
   const auto route = relay.routes[submit.route];
   if (relay.stopping) history_.violate("G27", "{} sends while it stops", relay.name);
   for (const auto& message : submit.messages) {
-    checker_.on_sent(relay.name, route, message.event->seq);
+    checker_.on_sent(relay.name, route, *message.event);
     const auto is_poison = [](const auto& event) { return event->payload == poison; };
     // The search for such an event waits for its route, so a lasting outage kills no relay.
     const bool is_spared = deaths_since_healing_ && down_[route];
@@ -312,12 +318,14 @@ core::Input RelayWorld::execute(const Call& call, LeaseRequest& request) {
   const auto routes = grant.routes.value_or(RouteGrant());
   for (const auto& granted : routes.leases) {
     if (!granted.gained) continue;
+    checker_.on_takeover(granted.suspicion);
     history_.note("{} gains route {}: crashes {}", call.relay, granted.lease.route,
                   granted.suspicion.crashes);
     if (granted.suspicion.crashes > 0) history_.reach(Situation::route_lease_taken_over);
   }
   for (const auto& granted : grant.leases) {
     if (!granted.gained) continue;
+    checker_.on_takeover(granted.suspicion);
     history_.note("{} gains partition {}: token {}, crashes {}", call.relay,
                   granted.lease.partition.value(), granted.lease.token.value(),
                   granted.suspicion.crashes);
@@ -365,6 +373,8 @@ core::Input RelayWorld::execute(const Call& call, SettleRequest& request) {
   } else {
     history_.note("{} settles", call.relay);
   }
+  const bool pauses = !request.stopped_routes.empty() || !request.throttles.empty();
+  if (pauses && result.lost.empty()) checker_.on_route_paused(call.relay);
   checker_.on_commit(call.relay);
   return input::Settled{std::move(result)};
 }

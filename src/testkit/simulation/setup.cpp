@@ -49,6 +49,24 @@ std::vector<Route> draw_routes(Choices& choices) {
   return routes;
 }
 
+Setup with_owed_events(Setup setup, Choices& choices) {
+  setup.owes = true;
+  if (choices.chance(70)) setup.relays = 3;
+  // A route without order completes an event while its predecessor is still undecided.
+  if (choices.chance(25) && setup.routes.size() > 1 && !setup.has_busy_aggregate)
+    setup.routes.front().order = Order::none;
+  setup.splits_partitions = choices.chance(50) && setup.partitions > 1 && setup.relays > 1 &&
+                            std::ranges::count(setup.routes, Order::global, &Route::order) == 0;
+  if (!choices.chance(60)) return setup;
+  setup.has_new_type = false;  // Stored routes are the same for all.
+  auto lacked_by_all = ~std::size_t{0};
+  for (std::size_t relay = 0; relay < setup.relays; ++relay)
+    lacked_by_all &=
+        setup.lacked_routes.emplace_back(choices.below(std::size_t{1} << setup.routes.size()));
+  setup.lacked_routes.back() &= ~lacked_by_all;
+  return setup;
+}
+
 }  // namespace
 
 Setup draw_setup(Choices& choices) {
@@ -87,22 +105,32 @@ Setup draw_setup(Choices& choices) {
 }
 
 Setup draw_setup_with_owed_events(Choices& choices) {
+  return with_owed_events(draw_setup(choices), choices);
+}
+
+Setup draw_setup_with_filters(Choices& choices) {
   auto setup = draw_setup(choices);
-  setup.owes = true;
-  if (choices.chance(70)) setup.relays = 3;
-  // A route without order completes an event while its predecessor is still undecided.
-  if (choices.chance(25) && setup.routes.size() > 1 && !setup.has_busy_aggregate)
-    setup.routes.front().order = Order::none;
-  setup.splits_partitions = choices.chance(50) && setup.partitions > 1 && setup.relays > 1 &&
-                            std::ranges::count(setup.routes, Order::global, &Route::order) == 0;
-  if (!choices.chance(60)) return setup;
-  setup.has_new_type = false;  // Stored routes are the same for all.
-  auto lacked_by_all = ~std::size_t{0};
-  for (std::size_t relay = 0; relay < setup.relays; ++relay)
-    lacked_by_all &=
-        setup.lacked_routes.emplace_back(choices.below(std::size_t{1} << setup.routes.size()));
-  setup.lacked_routes.back() &= ~lacked_by_all;
-  return setup;
+  setup.has_filters = true;
+  setup.has_new_type = false;
+  JobPolicy policy;
+  policy.job = "step";
+  policy.queue = "work";
+  policy.serial_key = "{aggregate_id}";
+  // Both job routes share their serial keys.
+  if (setup.routes.back().job) setup.routes.back().job->serial_key = policy.serial_key;
+  setup.routes.push_back(job_route("steps", {}, policy));
+  constexpr auto all_types = (std::size_t{1} << filtered_types.size()) - 1;
+  auto untaken = all_types;
+  for (auto& route : setup.routes) {
+    auto taken = all_types - choices.below(all_types);  // a bit for each type
+    if (&route == &setup.routes.back()) taken |= untaken;
+    untaken &= ~taken;
+    route.events.clear();
+    for (std::size_t type = 0; type < filtered_types.size(); ++type) {
+      if (((taken >> type) & 1U) != 0) route.events.emplace_back(filtered_types.at(type));
+    }
+  }
+  return choices.chance(70) ? with_owed_events(setup, choices) : setup;
 }
 
 }  // namespace postrider::simulation

@@ -3,6 +3,7 @@
 /// What is fixed for a run: configuration, workload, and how much goes wrong. All of it is drawn
 /// per seed, as a fault that strikes in every run hides the states that only its absence reaches.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -18,6 +19,9 @@ namespace postrider::simulation {
 inline constexpr std::string_view known_type = "known";
 /// No route matches it until relays are restarted with a newer configuration.
 inline constexpr std::string_view new_type = "new";
+/// With `Setup::has_filters`, each route takes only some of these.
+inline constexpr auto filtered_types =
+    std::to_array<std::string_view>({known_type, "second", "third"});
 /// The payload that kills whoever sends it.
 inline constexpr std::string_view poison = "poison";
 /// The payload that every destination answers with "unavailable".
@@ -29,10 +33,11 @@ struct Setup {
   std::int32_t partitions = 1;
   bool continuous = true;
   RelayOptions options;
-  std::vector<Route> routes;  ///< a job route, if there is one, is the last
+  std::vector<Route> routes;  ///< job routes come last
 
   std::size_t aggregates = 1;
   bool has_new_type = false;  ///< the events of the first aggregate are of `new_type`
+  bool has_filters = false;
   bool has_poison = false;
   bool has_late_commits = false;  ///< as on PostgreSQL; else `seq` is commit order, as on SQLite
   unsigned delayed_percent = 0;   ///< of events
@@ -57,5 +62,7 @@ struct Setup {
 [[nodiscard]] Setup draw_setup(Choices& choices);
 /// Draws the setup of the world `routes`.
 [[nodiscard]] Setup draw_setup_with_owed_events(Choices& choices);
+/// Draws the setup of the world `filters`: routes that overlap in part, and jobs with serial keys.
+[[nodiscard]] Setup draw_setup_with_filters(Choices& choices);
 
 }  // namespace postrider::simulation

@@ -17,14 +17,9 @@ struct World {
   std::vector<std::string_view> mutant_names;
 };
 
+template <Setup (*draw)(Choices&)>
 void play_relay_world(Run& run) {
-  RelayWorld(draw_setup(run.choices), run.choices, mutant_named(run.mutant), run.history).play();
-}
-
-void play_routes_world(Run& run) {
-  RelayWorld(draw_setup_with_owed_events(run.choices), run.choices, mutant_named(run.mutant),
-             run.history)
-      .play();
+  RelayWorld(draw(run.choices), run.choices, mutant_named(run.mutant), run.history).play();
 }
 
 std::vector<std::string_view> names_of_mutants(std::span<const Mutant> mutants) {
@@ -37,8 +32,11 @@ std::vector<std::string_view> names_of_mutants(std::span<const Mutant> mutants) 
 // Each mutant is described in docs/internals/simulator.md.
 const std::vector<World>& all_worlds() {
   static const std::vector<World> worlds{
-      {"relay", play_relay_world, 400, names_of_mutants(all_mutants())},
-      {"routes", play_routes_world, 400, names_of_mutants(route_mutants())},
+      {"relay", play_relay_world<draw_setup>, 400, names_of_mutants(all_mutants())},
+      {"routes", play_relay_world<draw_setup_with_owed_events>, 400,
+       names_of_mutants(route_mutants())},
+      {"filters", play_relay_world<draw_setup_with_filters>, 400,
+       names_of_mutants(filter_mutants())},
       {"worker",
        play_worker_world,
        400,
@@ -82,7 +80,10 @@ const std::vector<World>& all_worlds() {
         "skip_locked_per_row",
         "range_over_gaps",
         "range_as_watermark"}},
-      {"bystander", play_bystander_world, 0, {"slow_route_fills_memory"}},
+      {"bystander",
+       play_bystander_world,
+       0,
+       {"slow_route_fills_memory", "suspicion_serves_one_route", "small_events_not_counted"}},
       {"turns", play_turns_world, 40, {"oldest_job_first", "turns_forgotten"}},
       {"stores",
        play_stores_world,
