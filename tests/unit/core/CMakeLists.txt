@@ -27,3 +27,8 @@ postrider_test(relay_core_jobs_test
 postrider_test(core_failure_rule_test
   SOURCES batch_isolator_test.cpp ordered_sender_test.cpp
   DEPENDS core)
+
+postrider_test(relay_parts_test
+  SOURCES script.hpp relay_parts/parts.hpp relay_parts/intake_test.cpp relay_parts/knowledge_test.cpp
+    relay_parts/memory_test.cpp relay_parts/sending_test.cpp
+  DEPENDS core)
