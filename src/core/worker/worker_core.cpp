@@ -2,10 +2,11 @@
 #include "core/worker/worker_core.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_notices.hpp"
 
 namespace postrider::core {
@@ -17,31 +18,40 @@ bool ends_the_worker(const Error& error) {
   return error.disposition == Disposition::stop && error.code != ErrorCode::auth_failed;
 }
 
+WorkerAbilities with_max_slots(WorkerAbilities abilities, std::size_t slots) {
+  abilities.slots = std::min(abilities.slots, slots);
+  return abilities;
+}
+
+std::optional<AttemptEnd> end_before_start(const Task& task, Instant::duration age,
+                                           bool may_start) {
+  if (task.expired) return expired_outcome();
+  if (!may_start || task.job.cancel_requested) return Interrupted{};
+  if (age >= task.until_timeout) return TimedOut{};
+  if (task.malformed.empty()) return std::nullopt;
+  return JobOutcome{JobOutcome::Kind::fail, std::string(job_code::undecodable), task.malformed,
+                    std::nullopt};
+}
+
 }  // namespace
 
 WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abilities,
                        IdGenerator& ids, Random& random, GroupMember* member)
-    : info_(std::move(info)),
-      options_(std::move(options)),
-      slots_(std::min(abilities.slots, options_.concurrency)),
-      can_kill_(abilities.can_kill),
-      calls_overlap_(abilities.calls_overlap),
-      shares_process_(abilities.shares_process),
-      reports_starts_(abilities.reports_starts),
-      ids_(&ids),
+    : options_(std::move(options)),
+      abilities_(with_max_slots(abilities, options_.concurrency)),
       member_(member),
-      handler_(random),
-      watch_(options_, slots_, abilities.restarts_when_stuck),
-      concurrency_(options_.base_concurrency, slots_),
-      brake_(options_, slots_),
+      step_(info.name),
+      phase_(options_, abilities_.can_kill),
+      heartbeats_(step_, std::move(info), options_, abilities_.shares_process, ids, random),
+      calls_(step_, abilities_.calls_overlap, random),
+      results_(step_, phase_, options_.record_interval),
+      judge_(step_, phase_, heartbeats_.info().id, results_, options_.keep_errors,
+             abilities_.shares_process, random),
       take_plan_(options_.queues, options_.poll),
-      takes_{{least_backoff, most_store_backoff, random}},
-      records_{{least_backoff, most_store_backoff, random}},
-      source_backoff_(least_backoff, most_source_backoff, random),
-      starts_{{least_backoff, most_store_backoff, random}},
-      beat_backoff_(std::min(least_backoff, options_.heartbeat), options_.heartbeat, random) {
-  POSTRIDER_ASSERT(slots_ > 0);
-  if (shares_process_) info_.id = as_shared_process(info_.id);
+      attempts_(step_, options_, abilities_, judge_, member),
+      capacity_(step_, options_, abilities_.slots),
+      broker_(step_, random) {
+  POSTRIDER_ASSERT(abilities_.slots > 0);
 }
 
 std::vector<WorkerAction> WorkerCore::step(WorkerInput input, Instant now) {
@@ -51,247 +61,155 @@ std::vector<WorkerAction> WorkerCore::step(WorkerInput input, Instant now) {
 }
 
 std::vector<WorkerAction> WorkerCore::step(std::vector<WorkerInput> inputs, Instant now) {
-  now_ = now;
-  if (member_ != nullptr && member_->take_shared_crash()) mark_suspected();
+  step_.begin(now);
+  if (member_ != nullptr && member_->take_shared_crash()) attempts_.mark_suspected();
   for (auto& input : inputs)
     if (!done()) std::visit([&](auto& given) { on(given); }, input);
-  if (phase_ != Phase::idle && !done()) plan();
-  return std::exchange(actions_, {});
+  if (!phase_.is(WorkerPhase::idle) && !done()) plan();
+  return step_.finish();
 }
 
 void WorkerCore::on(worker_input::Begin& begin) {
-  POSTRIDER_ASSERT(phase_ == Phase::idle);
-  if (begin.source) source_ = Source::closed;
-  phase_ = Phase::running;
-  info_.state = WorkerState::running;
-  beat_at_ = now_;
-  takes_.at = records_.at = now_;
+  phase_.enter(WorkerPhase::running, step_.now());
+  if (begin.source) broker_.enable();
+  heartbeats_.announce(WorkerState::running);
+  calls_.begin();
   if (stop_early_) become_quiet();
 }
 
-void WorkerCore::on(worker_input::Tick&) {}
-
-void WorkerCore::on(worker_input::Woken&) {
-  take_plan_.wake(now_);
-}
-
 void WorkerCore::on(worker_input::Stop&) {
-  if (phase_ == Phase::idle) {
+  if (phase_.is(WorkerPhase::idle)) {
     stop_early_ = true;
-  } else if (phase_ == Phase::running) {
+  } else if (phase_.is(WorkerPhase::running)) {
     become_quiet();
-  } else if (phase_ == Phase::quiet) {
+  } else if (phase_.is(WorkerPhase::quiet)) {
     become_stopping();
   }
 }
 
-// What arrives after the stop was asked for is still run, for as long as the grace lasts: to give
-// it back would cost a dispatch.
-void WorkerCore::on(worker_input::Taken& taken) {
-  POSTRIDER_ASSERT(takes_.open);
-  taking_ = 0;
-  call_succeeded(takes_);
-  take_plan_.on_taken(taken.batch, now_);
-  if (member_ != nullptr) member_->on_fetched(taken.batch, now_);
-  more_is_due_ = taken.batch.more;
-  if (!more_is_due_) concurrency_.reset();
-  suspects_.on_fetched();
-  if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
-  const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
-  const bool start = ours && phase_ <= Phase::quiet;
-  actions_.reserve(actions_.size() + taken.batch.tasks.size() + calls_per_step);
-  for (auto& task : taken.batch.tasks)
-    take_up(std::move(task), taken.asked_at, start);
-}
+// ---- the life of a job
 
-// An end may let the next job of its serial key go, or make its own job due again.
-void WorkerCore::on(worker_input::Recorded& recorded) {
-  POSTRIDER_ASSERT(records_.open && recorded.answers.size() == recording_.size());
-  call_succeeded(records_);
-  one_by_one_ -= std::min(one_by_one_, recording_.size());
-  auto ends = std::exchange(recording_, {});
-  actions_.reserve(actions_.size() + ends.size() + calls_per_step);
-  for (std::size_t i = 0; i < ends.size(); ++i)
-    take_answer(std::move(ends[i]), recorded.answers[i]);
-  const auto is_locked = [](RecordAnswer answer) { return answer == RecordAnswer::locked; };
-  if (!std::ranges::all_of(recorded.answers, is_locked)) take_plan_.wake(now_);
+void WorkerCore::on(worker_input::Taken& taken) {
+  calls_.on_success(Call::fetch);
+  capacity_.on_fetched(taken.batch);
+  take_plan_.on_taken(taken.batch, step_.now());
+  if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());
+  attempts_.on_fetched();
+  step_.expect(taken.batch.tasks.size());
+  for (auto& task : taken.batch.tasks)
+    admit(std::move(task), taken.asked_at, Call::fetch);
 }
 
 void WorkerCore::on(worker_input::TakeFailed& failed) {
-  POSTRIDER_ASSERT(takes_.open);
-  taking_ = 0;
+  capacity_.on_fetch_failed();
   take_plan_.on_failed();
-  if (member_ != nullptr) member_->on_fetched({}, now_);
-  call_failed(takes_, failed.error);
+  if (member_ != nullptr) member_->on_fetched({}, step_.now());
+  call_failed(Call::fetch, failed.error);
+}
+
+// What arrives after the stop was asked for is still run, for as long as the grace lasts: to give
+// it back would cost a dispatch.
+void WorkerCore::admit(Task&& task, Instant asked_at, Call call) {
+  strays_.on_received(task.dispatch_id);
+  if (attempts_.contains(task.dispatch_id)) return;
+  const bool is_wanted = heartbeats_.vouch_for(calls_.caller(call)) &&
+                         (phase_.is(WorkerPhase::running) || phase_.is(WorkerPhase::quiet));
+  if (is_wanted && attempts_.suspects().turns_away(task.job))
+    return judge_.decide_not_started(task.job, notice_about(task));
+  const bool may_start = is_wanted && running() < abilities_.slots;
+  if (const auto end = end_before_start(task, step_.now() - asked_at, may_start))
+    return judge_.decide(task.job, notice_about(task), *end);
+  if (member_ != nullptr && !member_->admits(task.job.queue))
+    return judge_.decide_not_started(task.job, notice_about(task));
+  take_plan_.on_opened(task.job.queue);
+  attempts_.open(std::move(task), asked_at, call == Call::start);
+}
+
+void WorkerCore::on(worker_input::Extended& extended) {
+  if (!attempts_.contains(extended.dispatch_id)) return;
+  if (extended.locked) heartbeats_.on_update_locked();
+  attempts_.on_extended(extended);
+}
+
+void WorkerCore::on(worker_input::Ended& ended) {
+  const auto closed =
+      attempts_.close(ended.dispatch_id, std::holds_alternative<WorkerDeath>(ended.end));
+  if (!closed) return;
+  auto& attempt = closed.mapped();
+  take_plan_.on_closed(attempt.job.queue);
+  const auto end = AttemptJudge::interpret(attempt, std::move(ended.end));
+  capacity_.on_ended(attempt.job, attempt.started_at, end, attempts_.begun());
+  const bool has_company = running() > 0 || capacity_.more_is_due() || tickets_.waiting() > 0;
+  if (!judge_.on_ended(std::move(attempt), end, ended.cause, has_company))
+    tickets_.release(ended.dispatch_id);
+}
+
+void WorkerCore::on(worker_input::Recorded& recorded) {
+  const auto& answers = recorded.answers;
+  POSTRIDER_ASSERT(answers.size() == results_.recording().size());
+  calls_.on_success(Call::record);
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const auto& result = results_.recording()[i];
+    // A ticket does not wait for a locked row, because a broker sends only a few at a time.
+    if (answers[i] != RecordAnswer::cancel_requested) tickets_.release(result.update.dispatch_id);
+    if (answers[i] == RecordAnswer::stale && !result.logged_stale)
+      attempts_.on_stale_result(result.update.dispatch_id);
+  }
+  results_.on_answers(answers);
+  // A result may let the next job of its serial key go, or make its own job due again.
+  const auto is_locked = [](RecordAnswer answer) { return answer == RecordAnswer::locked; };
+  if (!std::ranges::all_of(answers, is_locked)) take_plan_.wake(step_.now());
 }
 
 void WorkerCore::on(worker_input::RecordFailed& failed) {
-  POSTRIDER_ASSERT(records_.open);
-  if (failed.error.disposition == Disposition::reject) {
-    call_succeeded(records_);
-    on_end_refused(failed.error);
-  } else {
-    on_record_failed(failed.error);
+  if (failed.error.disposition != Disposition::reject) {
+    call_failed(Call::record, failed.error);
+    return results_.on_failure();
+  }
+  calls_.on_success(Call::record);
+  if (const auto refused = results_.on_refusal(failed.error)) {
+    tickets_.release(*refused);
+    strays_.on_refused(*refused);
   }
 }
 
-// They are recorded again, whether they were applied or not: the same end twice is harmless. Once a
-// stop has no more time, their deadlines will tell.
-void WorkerCore::on_record_failed(const Error& error) {
-  call_failed(records_, error);
-  if (is_stopping() && now_ >= record_until_) {
-    report_.unrecorded += recording_.size();
-    recording_.clear();
-    return;
-  }
-  ends_.insert(ends_.begin(), std::make_move_iterator(recording_.begin()),
-               std::make_move_iterator(recording_.end()));
-  recording_.clear();
-}
-
-// One that will never be accepted must not hold up the others.
-void WorkerCore::on_end_refused(const Error& error) {
-  if (recording_.size() > 1) {
-    one_by_one_ = recording_.size();
-    ends_.insert(ends_.begin(), std::make_move_iterator(recording_.begin()),
-                 std::make_move_iterator(recording_.end()));
-  } else {
-    one_by_one_ -= std::min<std::size_t>(one_by_one_, 1);
-    ++report_.unrecorded;
-    tickets_.release(recording_.front().update.dispatch_id);
-    locked_ends_.forget(recording_.front().update.dispatch_id);
-    strays_.on_refused(recording_.front().update.dispatch_id);
-    auto notice = recording_.front().about;
-    notice.kind = NoticeKind::store_failed;
-    notice.code = to_string(error.code);
-    notice.detail =
-        "this result cannot be recorded, so the attempt will time out at its deadline: " +
-        error.message;
-    notify(std::move(notice));
-  }
-  recording_.clear();
-}
+// ---- heartbeats and failures
 
 void WorkerCore::on(worker_input::Beaten& beaten) {
-  POSTRIDER_ASSERT(beat_open_);
-  beat_open_ = false;
-  if (beat_backoff_.failing()) {
-    tell(NoticeKind::heartbeat_recovered, "worker " + info_.name);
-    // The database is back, and results have only `dead_after` to reach it.
-    records_.at = std::min(records_.at, now_);
-  }
-  beat_backoff_.reset();
-  signed_off_ = signing_off_;
-  starts_await_beat_ = false;
-  updates_wait_ = beaten.updates_wait;
-  if (brake_.on_heartbeat(now_)) tell_slowed();
-  if (!beaten.answer.known) return on_declared_dead();
-  last_beat_ = beaten.asked_at;
-  isolated_ = false;
-  for (const auto& dispatch : beaten.answer.lost)
-    if (const auto found = attempts_.find(dispatch); found != attempts_.end()) lose(found);
-  for (const auto& dispatch : beaten.answer.cancelled) {
-    const auto found = attempts_.find(dispatch);
-    if (found == attempts_.end() || found->second.job.cancel_requested) continue;
-    found->second.job.cancel_requested = true;
-    ask_to_stop(found, options_.kill_grace);
-  }
+  // The database is back, and results have only `dead_after` to reach it.
+  if (heartbeats_.failing()) calls_.retry_by(Call::record, step_.now());
+  heartbeats_.on_answer(beaten, phase_.shuts_down());
+  capacity_.on_heartbeat();
+  if (!beaten.answer.known) return attempts_.on_declared_dead();
+  attempts_.on_heartbeat(beaten.answer);
   release_strays(beaten.answer);
 }
 
 void WorkerCore::release_strays(const HeartbeatAnswer& answer) {
-  for (const auto& [job, dispatch] : answer.described) {
-    if (!strays_.take(dispatch)) continue;
-    decide(job, notice_about(job, dispatch), Interrupted{});
-    if (auto& update = ends_.back().update; update.status == DeliveryStatus::pending) {
-      update.failure_detail =
-          "stored as running although its worker did not hold it, as after a database failover";
-    }
-  }
+  for (const auto& stray : answer.described)
+    if (strays_.take(stray.dispatch_id)) judge_.decide_stray(stray);
   std::set<DispatchId> unheld;
-  for (const auto& dispatch : answer.unlisted) {
-    if (!attempts_.contains(dispatch) && !locked_ends_.contains(dispatch)) unheld.insert(dispatch);
-  }
-  const auto exclude = [&](const auto& end) { unheld.erase(*end.about.dispatch_id); };
-  std::ranges::for_each(ends_, exclude);
-  std::ranges::for_each(recording_, exclude);
-  std::ranges::for_each(signalled_, exclude);
+  for (const auto& dispatch : answer.unlisted)
+    if (!attempts_.contains(dispatch)) unheld.insert(dispatch);
+  judge_.erase_held(unheld);
+  results_.erase_held(unheld);
   strays_.on_heartbeat(unheld);
 }
 
-// Others have given away what this start was running. It goes on as another one, or not at all.
-void WorkerCore::on_declared_dead() {
-  tell(NoticeKind::worker_declared_dead,
-       std::to_string(attempts_.size()) +
-           " running jobs are released to other workers; check whether this process was frozen or "
-           "the database was unreachable for longer than dead_after");
-  for (auto attempt = attempts_.begin(); attempt != attempts_.end(); ++attempt) {
-    lose(attempt);
-    if (can_kill_ && !attempt->second.killed) kill(attempt);
-  }
-  if (is_stopping()) {
-    signed_off_ = true;
-    return;
-  }
-  const bool at_once = last_beat_.has_value();
-  last_beat_.reset();
-  isolated_ = false;
-  info_.id = WorkerId(ids_->next());
-  if (shares_process_) info_.id = as_shared_process(info_.id);
-  beat_at_ = at_once ? now_ : now_ + options_.heartbeat;
-}
-
 void WorkerCore::on(worker_input::BeatFailed& failed) {
-  POSTRIDER_ASSERT(beat_open_);
-  beat_open_ = false;
-  signed_off_ = signing_off_;  // said or not: nothing depends on it
-  if (!beat_backoff_.failing()) {
-    tell(NoticeKind::heartbeat_failed, failed.error.message, to_string(failed.error.code));
-  }
-  beat_at_ = std::min(beat_at_, now_ + beat_backoff_.next());
+  heartbeats_.on_failure(failed.error);
   if (ends_the_worker(failed.error)) give_up(failed.error);
 }
 
-void WorkerCore::on(worker_input::Extended& extended) {
-  const auto found = attempts_.find(extended.dispatch_id);
-  if (found == attempts_.end()) return;
-  auto& attempt = found->second;
-  const auto stored = extended.asked_at + extended.until_timeout;
-  updates_wait_ |= extended.locked;
-  if (extended.cancel_requested && !std::exchange(attempt.job.cancel_requested, true))
-    ask_to_stop(found, options_.kill_grace);
-  if (attempt.postponed && stored < attempt.deadline) return;
-  attempt.deadline = stored;
-  if (!attempt.overdue && attempt.job.serial) plan_hold(attempt);
-  set_timer(found);
-}
-
-// One line per change: the store fails while one of its calls does.
-void WorkerCore::call_succeeded(Calls& calls) {
-  const bool failed_before = store_fails();
-  calls.open = false;
-  calls.backoff.reset();
-  calls.at = now_;
-  calls.gathers_until = now_ + gather_time;
-  if (failed_before && !store_fails()) tell(NoticeKind::store_recovered, "worker " + info_.name);
-}
-
-void WorkerCore::call_failed(Calls& calls, const Error& error) {
-  if (!store_fails()) tell(NoticeKind::store_failed, error.message, to_string(error.code));
-  calls.open = false;
-  calls.at = now_ + calls.backoff.next();
-  if (is_stopping()) calls.at = std::min(calls.at, std::max(now_, record_until_));
+void WorkerCore::call_failed(Call call, const Error& error) {
+  calls_.on_failure(call, error, phase_.record_until());
   if (ends_the_worker(error)) give_up(error);
 }
 
-bool WorkerCore::store_fails() const noexcept {
-  return takes_.backoff.failing() || records_.backoff.failing() || starts_.backoff.failing();
-}
-
-// A person has to act: it ends as if it had been asked to.
+// An operator has to act, so the worker ends as if it had been asked to.
 void WorkerCore::give_up(const Error& error) {
   if (!error_) error_ = error;
-  if (phase_ == Phase::running) become_quiet();
+  if (phase_.is(WorkerPhase::running)) become_quiet();
 }
 
 }  // namespace postrider::core

@@ -1,348 +1,235 @@
-// What to do next: everything here looks at the state and asks for actions.
+// What to do next: everything here looks at the parts and asks for actions.
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
-#include "base/worker_version.hpp"
 #include "core/worker/worker_core.hpp"
 
 namespace postrider::core {
 
 void WorkerCore::plan() {
-  strays_.on_calls(!takes_.open && !takes_.backoff.failing(), tickets_are_settled());
-  enforce_times();
-  decide_signalled();
-  watch_isolation();
-  watch_slow_attempts();
+  const auto now = step_.now();
+  // First comes what may decide a result or change the free slots.
+  strays_.on_calls(!calls_.is_open(Call::fetch) && !calls_.failing(Call::fetch),
+                   tickets_are_settled());
+  watch_attempts();
   watch_locks();
   watch_handler();
   advance_suspect();
-  progress_stop();
-  recall_waiting();
-  brake_.advance(now_);
-  if (member_ != nullptr) member_->advance(now_, is_busy(takes_));
-  take_plan_.set_rooms([this](std::string_view queue) { return room_in_line(queue); });
-  open_source();
-  if (starts_first_) ask_starts();
-  call_store();
+  advance_shutdown();
+  attempts_.recall_waiting(phase_.shuts_down());
+  capacity_.advance();
+  if (member_ != nullptr) member_->advance(now, calls_.is_busy(Call::fetch));
+  take_plan_.set_rooms([this](std::string_view queue) { return attempts_.room(queue); });
+
+  // Then come the calls. Those that compete for slots or for the connection take turns.
+  if (connect_at() <= now) broker_.open(abilities_.slots);
+  if (calls_.start_precedes_fetch()) ask_starts();
+  if (calls_.fetch_precedes_record()) ask_fetch();
+  ask_record();
+  ask_fetch();
   ask_starts();
-  ask_beat();
-  acknowledge();
-  close_source();
-  if (signed_off_ && nothing_runs() && all_is_recorded()) finish();
+  ask_heartbeat();
+  broker_.acknowledge(tickets_.take_acknowledgements());
+
+  // The connection is closed early, so that the broker gives out again what was not started.
+  if (phase_.shuts_down() && tickets_.held() == 0 && tickets_are_settled()) broker_.close();
+  if (heartbeats_.has_signed_off() && is_finished()) {
+    phase_.enter(WorkerPhase::done, now);
+    attempts_.abandon_all();
+    step_.ask(worker_action::Done{results_.report(), error_});
+  }
   if (member_ != nullptr) inform_group();
 }
 
-void WorkerCore::inform_group() {
-  GroupMember::Wishes wishes;
-  wishes.can_fetch = may_take() && own_free_slots() > 0 && now_ >= takes_.at;
-  wishes.is_busy = is_busy(takes_);
-  wishes.is_any_due = take_plan_.next_at() <= now_;
-  wishes.is_due = [this](const std::string& queue) { return take_plan_.is_due(queue, now_); };
-  wishes.has_waiting_suspect = suspects_.waiting() != nullptr;
-  wishes.isolates = !done() && suspects_.allowance(1, 0, now_) == 0;
-  member_->publish(wishes);
+std::optional<Instant> WorkerCore::wake_at() const {
+  if (phase_.is(WorkerPhase::idle) || done()) return std::nullopt;
+  const auto now = step_.now();
+  auto wake =
+      std::min({attempts_.wake_at(), judge_.wake_at(), capacity_.wake_at(),
+                heartbeats_.wake_at(running() > 0), suspect_start_at(), record_at(), connect_at()});
+  const auto consider = [&](std::optional<Instant> at) {
+    wake = std::min(wake, at.value_or(wake));
+  };
+  consider(judge_.circuit().paused_until(now));
+  consider(results_.locked().next_at());
+  if (const auto ready = fetch_at(); ready != Instant::max()) {
+    const auto poll_at = std::max(ready, take_plan_.next_at());
+    if (poll_at < heartbeats_.fetch_until()) consider(poll_at);
+  }
+  if (startable() > 0) consider(calls_.ready_at(Call::start));
+  if (!phase_.shuts_down()) consider(tickets_.next_retry());
+  if (running() > 0 && !phase_.abandons_attempts(now)) consider(phase_.deadline());
+  if (member_ != nullptr) consider(member_->reserved_until());
+  if (member_ != nullptr && member_->is_blocked()) consider(take_plan_.next_due_after(now));
+  return wake != Instant::max() ? std::optional(wake) : std::nullopt;
 }
 
-// Without this, the slow jobs of a mixed queue would fill the slots that its quick jobs have added.
-void WorkerCore::watch_slow_attempts() {
-  const auto slow = [this](const auto& entry) { return is_slow(entry.second); };
-  if (concurrency_.is_raised() && std::ranges::any_of(attempts_, slow)) concurrency_.reset();
+void WorkerCore::watch_attempts() {
+  if (attempts_.fire_timers(take_plan_)) heartbeats_.hurry();
+  judge_.decide_signalled();
+  if (heartbeats_.take_cut_off() && attempts_.cut_off()) capacity_.on_cut_off(attempts_.begun());
+  // Otherwise the slow jobs of a mixed queue would fill the slots that its quick jobs have added.
+  if (capacity_.is_raised() && attempts_.any_runs_longer_than(AdaptiveConcurrency::quick_job))
+    capacity_.on_slow_attempt();
 }
-
-// ---- rows that another transaction has locked
 
 void WorkerCore::watch_locks() {
-  for (auto& end : locked_ends_.take_due(now_))
-    ends_.push_back(std::move(end));
-  if (!is_stopping()) tickets_.retry_locked(now_);
-  if (waits_for_lock() && !lock_reported_) beat_at_ = std::min(beat_at_, now_);
+  results_.retry_locked();
+  if (!phase_.shuts_down()) tickets_.retry_locked(step_.now());
+  heartbeats_.watch_locks(results_.locked().has_lasting_lock());
 }
 
-// A stored deadline may pass meanwhile, and a job reaper could be first when the lock ends.
-bool WorkerCore::waits_for_lock() const {
-  return updates_wait_ || locked_ends_.has_lasting_lock();
+void WorkerCore::watch_handler() {
+  attempts_.log_freeze();
+  if (phase_.shuts_down()) return;
+  const auto& handler = attempts_.handler();
+  if (const auto error = handler.reason_to_restart(running(), step_.now())) return give_up(*error);
+  const auto state = handler.is_blocked(step_.now()) ? WorkerState::quiet : WorkerState::running;
+  if (state != info().state) heartbeats_.announce(state);
 }
 
-// ---- a worker that nobody hears of: others will give its jobs away, so it ends them before
+// ---- the suspect that waits to be alone
 
-Instant WorkerCore::isolated_at() const {
-  return *last_beat_ + options_.dead_after - margin_periods * options_.heartbeat;
+void WorkerCore::advance_suspect() {
+  const auto* const suspect = attempts_.suspects().waiting();
+  if (suspect == nullptr) return;
+  // It would wait for its own database, and meanwhile keep the other stores from working.
+  const bool blocks_group = member_ != nullptr && calls_.store_fails();
+  if (blocks_group || phase_.shuts_down() || !attempts_.suspect_may_wait()) {
+    worker_input::Ended given_back{suspect->dispatch_id, Interrupted{}};
+    on(given_back);
+  } else if (suspect_start_at() <= step_.now()) {
+    attempts_.start_suspect();
+  }
 }
 
-void WorkerCore::watch_isolation() {
-  if (isolated_ || !last_beat_ || now_ < isolated_at()) return;
-  isolated_ = true;
-  const auto current = current_attempts().size();
-  if (current == 0) return;
-  brake_.on_cut_off(attempts_.size() - line_.size(), now_);
-  for (auto& [dispatch, attempt] : attempts_)
-    attempt.cut_off |= !attempt.stop_asked;
-  tell(NoticeKind::worker_isolated,
-       std::to_string(current) +
-           " running jobs are being stopped, because other workers may soon start them again; "
-           "check the connection to the database");
-  ask_all_to_stop(std::min(options_.kill_grace, options_.heartbeat));
+// A result that is not recorded yet would look like a second job in the process after a crash.
+Instant WorkerCore::suspect_start_at() const {
+  if (attempts_.suspects().waiting() == nullptr) return Instant::max();
+  if (capacity_.reserved() + tickets_.asked() + unrecorded() > 0) return Instant::max();
+  return attempts_.suspect_alone_at();
 }
 
-// ---- stopping
+// ---- the shutdown
 
 void WorkerCore::become_quiet() {
-  phase_ = Phase::quiet;
-  info_.state = WorkerState::quiet;
-  beat_at_ = now_;
-  phase_until_ = now_ + options_.grace;
-  record_until_ = phase_until_ + options_.hard_grace;
-  tell(NoticeKind::worker_quiet, std::to_string(attempts_.size()) + " running jobs");
-  stop_intake();
+  phase_.enter(WorkerPhase::quiet, step_.now());
+  heartbeats_.announce(WorkerState::quiet);
+  step_.log(NoticeKind::worker_quiet, std::to_string(running()) + " running jobs");
+  tickets_.give_back_waiting();
+  broker_.cancel();
 }
 
 void WorkerCore::become_stopping() {
-  phase_ = Phase::stopping;
-  info_.state = WorkerState::stopping;
-  beat_at_ = now_;
-  phase_until_ = now_ + options_.hard_grace;
-  record_until_ = phase_until_;
-  records_.at = std::min(records_.at, record_until_);
-  if (attempts_.empty()) return;
-  tell(NoticeKind::worker_stopping, std::to_string(attempts_.size()) + " running jobs");
-  for (auto attempt = attempts_.begin(); attempt != attempts_.end(); ++attempt)
-    ask_to_stop(attempt, options_.hard_grace);
+  phase_.enter(WorkerPhase::stopping, step_.now());
+  heartbeats_.announce(WorkerState::stopping);
+  calls_.retry_by(Call::record, phase_.record_until());
+  if (running() == 0) return;
+  step_.log(NoticeKind::worker_stopping, std::to_string(running()) + " running jobs");
+  attempts_.stop_all(options_.hard_grace);
 }
 
-void WorkerCore::progress_stop() {
-  if (attempts_.empty()) return;
-  const bool hopeless = watch_.is_hopeless(attempts_.size(), now_);
-  if (phase_ == Phase::quiet && (hopeless || now_ >= phase_until_)) become_stopping();
-  if (phase_ == Phase::stopping && (hopeless || now_ >= phase_until_)) become_killing();
-  if (kill_patience_is_over()) release_undecided();
-}
-
-// Another worker may start a job as soon as it is released, so those that are killed have to be
-// gone first; what cannot be killed is not waited for.
-void WorkerCore::become_killing() {
-  phase_ = Phase::killing;
-  phase_until_ = can_kill_ ? now_ + kill_patience : now_;
-  if (!can_kill_) return;
-  for (auto attempt = attempts_.begin(); attempt != attempts_.end(); ++attempt)
-    if (!attempt->second.killed) kill(attempt);
-}
-
-bool WorkerCore::kill_patience_is_over() const {
-  return phase_ == Phase::killing && now_ >= phase_until_;
-}
-
-void WorkerCore::release_undecided() {
-  for (auto attempt = attempts_.begin(); attempt != attempts_.end(); ++attempt) {
-    const bool current = !attempt->second.decided && !attempt->second.lost;
-    if (current) decide_running(attempt, Interrupted{});
+void WorkerCore::advance_shutdown() {
+  if (!phase_.shuts_down() || running() == 0) return;
+  const auto now = step_.now();
+  const bool hopeless = attempts_.handler().is_hopeless(running(), now);
+  if (phase_.is(WorkerPhase::quiet) && (hopeless || now >= phase_.deadline())) become_stopping();
+  if (phase_.is(WorkerPhase::stopping) && (hopeless || now >= phase_.deadline())) {
+    phase_.enter(WorkerPhase::killing, now);
+    attempts_.kill_all();
   }
+  if (phase_.abandons_attempts(now)) attempts_.release_all();
 }
 
-// ---- the store
-
-void WorkerCore::call_store() {
-  const bool take_first = take_next_ && !calls_overlap_;
-  if (take_first) ask_take();
-  ask_record();
-  ask_take();
+bool WorkerCore::is_finished() const {
+  return phase_.shuts_down() && (running() == 0 || phase_.abandons_attempts(step_.now())) &&
+         !calls_.is_open(Call::fetch) && !calls_.is_open(Call::record) &&
+         unrecorded() + results_.locked().waiting() == 0 && tickets_are_settled();
 }
 
-// While ends cannot be recorded nothing is taken. Nor while a job returns to its place, because a
-// take would pass over it.
-bool WorkerCore::records_first() const {
-  const auto returns = [](const End& end) { return end.update.keeps_place; };
-  if ((reports_starts_ || member_ != nullptr) &&
-      (std::ranges::any_of(ends_, returns) || std::ranges::any_of(recording_, returns))) {
-    return true;
-  }
-  return (records_.backoff.failing() && unrecorded() > 0) || locked_ends_.is_full();
-}
-
-bool WorkerCore::may_call(const Calls& calls) const {
-  return !is_busy(calls) && now_ >= call_at(calls);
-}
-
-Instant WorkerCore::call_at(const Calls& calls) const {
-  const bool gathers = calls_overlap_ && !attempts_.empty();
-  return gathers ? std::max(calls.at, calls.gathers_until) : calls.at;
-}
-
-bool WorkerCore::is_busy(const Calls& calls) const {
-  return calls_overlap_ ? calls.open : takes_.open || records_.open;
-}
-
-// The first result after a quiet time does not wait, and waiting results never hold up a fetch.
-Instant WorkerCore::record_at() const {
-  const bool collects = now_ < collects_until_ && !is_stopping() && !more_is_due_ &&
-                        !holds_slots_ &&
-                        ends_.size() < std::min(concurrency_.limit(), brake_.limit()) &&
-                        std::ranges::all_of(ends_, &End::may_wait);
-  return collects ? std::max(call_at(records_), collects_until_) : call_at(records_);
-}
+// ---- calls of the store
 
 void WorkerCore::ask_record() {
-  if (ends_.empty() || is_busy(records_) || now_ < record_at()) return;
-  collects_until_ = now_ + options_.record_interval;
-  records_.open = true;
-  take_next_ = true;
-  if (member_ != nullptr && !calls_overlap_) member_->on_other_call(now_);
-  const auto limit = one_by_one_ > 0 ? 1 : most_ends_per_record;
-  const auto count = static_cast<std::ptrdiff_t>(std::min(ends_.size(), limit));
-  recording_.assign(std::make_move_iterator(ends_.begin()),
-                    std::make_move_iterator(ends_.begin() + count));
-  ends_.erase(ends_.begin(), ends_.begin() + count);
-  RecordRequest request;
-  request.skip_locked = true;
-  request.updates.reserve(recording_.size());
-  for (const auto& end : recording_)
-    request.updates.push_back(end.update);
-  actions_.emplace_back(worker_action::Record{std::move(request)});
+  if (step_.now() < record_at()) return;
+  calls_.open(Call::record, info().id);
+  if (member_ != nullptr && !abilities_.calls_overlap) member_->on_other_call(step_.now());
+  results_.record();
 }
 
-void WorkerCore::ask_take() {
-  if (!may_take() || free_slots() == 0 || !may_call(takes_)) return;
+Instant WorkerCore::record_at() const {
+  if (!results_.has_waiting() || calls_.is_busy(Call::record)) return Instant::max();
+  return std::max(calls_.ready_at(Call::record, running() > 0),
+                  results_.collects_until(capacity_.result_batch()));
+}
+
+void WorkerCore::ask_fetch() {
+  if (step_.now() < fetch_at()) return;
   TakeRequest request;
-  request.limit = slots_for_takes();
-  request.queues = take_plan_.ask(request.limit, now_);
+  request.limit = slots_for_fetch();
+  request.queues = take_plan_.ask(request.limit, step_.now());
   if (request.queues.empty()) return;
-  takes_.open = true;
-  take_next_ = false;
-  taking_ = request.limit;
-  starts_first_ = true;
-  taking_as_ = info_.id;
-  request.worker = info_.id;
+  calls_.open(Call::fetch, info().id);
+  capacity_.on_fetch(request.limit);
+  request.worker = info().id;
   request.ageing = options_.ageing;
   request.max_delay = options_.poll;
   request.max_bytes = free_bytes();
-  if (member_ != nullptr) member_->on_fetch(request, now_);
-  actions_.emplace_back(worker_action::Take{std::move(request)});
+  if (member_ != nullptr) member_->on_fetch(request, step_.now());
+  step_.ask(worker_action::Take{std::move(request)});
 }
 
-// Nothing is started that others may soon believe dead.
-bool WorkerCore::may_take() const {
-  return phase_ == Phase::running && last_beat_ && now_ < takes_until() && !records_first();
+// When a queue that is due could be fetched from.
+Instant WorkerCore::fetch_at() const {
+  if (calls_.is_busy(Call::fetch) || !may_fetch() || free_slots() == 0) return Instant::max();
+  return calls_.ready_at(Call::fetch, running() > 0);
 }
 
-Instant WorkerCore::takes_until() const {
-  return std::min(*last_beat_ + silent_periods * options_.heartbeat, isolated_at());
+bool WorkerCore::may_fetch() const {
+  if (phase_.shuts_down() || step_.now() >= heartbeats_.fetch_until()) return false;
+  // A fetch would pass over a job that is returning to its place.
+  if ((abilities_.reports_starts || member_ != nullptr) && results_.returns_a_job()) return false;
+  // More jobs would only add to the results that cannot be recorded.
+  return !(calls_.failing(Call::record) && unrecorded() > 0) && !results_.locked().is_full();
 }
 
 std::size_t WorkerCore::free_slots() const {
   return member_ != nullptr ? std::min(own_free_slots(), member_->allowance()) : own_free_slots();
 }
 
+std::size_t WorkerCore::own_free_slots() const {
+  if (free_bytes() == 0 || !attempts_.handler().responsive()) return 0;
+  const auto fetching = capacity_.reserved() + tickets_.asked();
+  auto free = capacity_.free(running() + tickets_.asked(), unrecorded());
+  free = attempts_.suspects().allowance(free, fetching, step_.now());
+  return judge_.circuit().allowance(free, fetching, step_.now());
+}
+
 // The large jobs of other stores leave room for one job of this store.
 std::size_t WorkerCore::free_bytes() const {
-  const auto used = member_ != nullptr ? member_->group().bytes() : running_bytes_;
+  const auto used = member_ != nullptr ? member_->group().bytes() : attempts_.bytes();
   if (used < options_.batch_bytes) return options_.batch_bytes - used;
-  return attempts_.empty() ? 1 : 0;
+  return running() == 0 ? 1 : 0;
 }
 
-std::size_t WorkerCore::own_free_slots() const {
-  if (free_bytes() == 0 || !watch_.responsive()) return 0;
-  const auto fetching = taking_ + tickets_.asked();
-  return handler_.allowance(suspects_.allowance(empty_slots(), fetching, now_), fetching, now_);
-}
-
-std::size_t WorkerCore::empty_slots() const {
-  const auto busy = attempts_.size() + taking_ + tickets_.asked();
-  const auto held = busy + unrecorded();
-  const auto slots = std::min(concurrency_.limit(), brake_.limit());
-  if (busy >= slots || held >= 2 * slots) return 0;
-  if (!holds_slots_) return std::min(slots - busy, 2 * slots - held);
-  // An end frees its serial slot only once it is recorded; a take in its place before that would
-  // step over the key's whole backlog and find nothing. And as takers of a key queue up, a few free
-  // slots wait for many that are about to be.
-  const auto free = slots - std::min(held, slots);
-  return free >= unrecorded() ? free : 0;
-}
-
-// ---- heartbeats
-
-void WorkerCore::ask_beat() {
-  if (beat_open_ || signed_off_) return;
-  if (is_stopping() && nothing_runs() && all_is_recorded()) {
-    sign_off();
-  } else if (now_ >= beat_at_) {
-    beat();
-  }
-}
-
-// One that never was heard of need not say that it goes.
-void WorkerCore::sign_off() {
-  info_.state = WorkerState::stopped;
-  if (!last_beat_) {
-    signed_off_ = true;
-    return;
-  }
-  signing_off_ = true;
-  beat();
-}
-
-void WorkerCore::beat() {
-  beat_open_ = true;
-  beat_at_ = now_ + options_.heartbeat;
+void WorkerCore::ask_heartbeat() {
+  if (!heartbeats_.prepare(is_finished())) return;
   HeartbeatRequest request;
-  request.worker = info_;
-  lock_reported_ = waits_for_lock();
-  request.worker.version = WorkerVersion{info_.version, watch_.stuck(), lock_reported_}.text();
-  request.running = current_attempts();
+  request.worker = heartbeats_.send(attempts_.handler().stuck());
+  request.running = attempts_.current();
   request.describe = strays_.strays();
-  actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
+  step_.ask(worker_action::Beat{std::move(request), attempts_.holds()});
 }
 
-// ---- the end
-
-bool WorkerCore::nothing_runs() const {
-  return attempts_.empty() || kill_patience_is_over();
-}
-
-bool WorkerCore::all_is_recorded() const {
-  return !takes_.open && !records_.open && unrecorded() + locked_ends_.waiting() == 0 &&
-         tickets_are_settled();
-}
-
-void WorkerCore::finish() {
-  phase_ = Phase::done;
-  for (const auto& [dispatch, left] : attempts_) {
-    if (member_ != nullptr && !left.stuck) member_->on_stuck(left.job.queue);
-  }
-  actions_.emplace_back(
-      worker_action::Done{std::exchange(report_, {}), std::exchange(error_, std::nullopt)});
-}
-
-// ---- time
-
-std::optional<Instant> WorkerCore::wake_at() const {
-  if (phase_ == Phase::idle || done()) return std::nullopt;
-  std::optional<Instant> wake = store_wake_at();
-  const auto consider = [&](Instant at) { wake = std::min(at, wake.value_or(at)); };
-  if (!timers_.empty()) consider(timers_.begin()->first);
-  if (!signalled_.empty()) consider(signalled_.front().until);
-  if (const auto paused = handler_.paused_until(now_)) consider(*paused);
-  if (const auto retry = locked_ends_.next_at()) consider(*retry);
-  if (const auto recall = line_.next_recall()) consider(*recall);
-  if (const auto rise = brake_.next_rise()) consider(*rise);
-  if (const auto faults = faults_wake_at()) consider(*faults);
-  if (const auto tickets = tickets_wake_at()) consider(*tickets);
-  if (member_ != nullptr) {
-    if (const auto lapse = member_->reserved_until()) consider(*lapse);
-    const auto due = member_->is_blocked() ? take_plan_.next_due_after(now_) : Instant::max();
-    if (due != Instant::max()) consider(due);
-  }
-  if (!beat_open_ && !signed_off_) consider(beat_at_);
-  if (last_beat_ && !isolated_ && !attempts_.empty()) consider(isolated_at());
-  if (is_stopping() && !nothing_runs()) consider(phase_until_);
-  return wake;
-}
-
-std::optional<Instant> WorkerCore::store_wake_at() const {
-  std::optional<Instant> wake;
-  if (!ends_.empty() && !is_busy(records_)) wake = record_at();
-  if (is_busy(takes_) || !may_take() || free_slots() == 0) return wake;
-  const auto look_at = std::max(call_at(takes_), take_plan_.next_at());
-  return look_at < takes_until() ? std::min(look_at, wake.value_or(look_at)) : wake;
+void WorkerCore::inform_group() {
+  const auto now = step_.now();
+  GroupMember::Wishes wishes;
+  wishes.can_fetch = may_fetch() && own_free_slots() > 0 && now >= calls_.ready_at(Call::fetch);
+  wishes.is_busy = calls_.is_busy(Call::fetch);
+  wishes.is_any_due = take_plan_.next_at() <= now;
+  wishes.is_due = [this, now](const std::string& queue) { return take_plan_.is_due(queue, now); };
+  wishes.has_waiting_suspect = attempts_.suspects().waiting() != nullptr;
+  wishes.isolates = !done() && attempts_.suspects().allowance(1, 0, now) == 0;
+  member_->publish(wishes);
 }
 
 }  // namespace postrider::core

@@ -28,6 +28,16 @@
 
 namespace postrider::core {
 
+/// What the runner and the store can do.
+struct WorkerAbilities {
+  std::size_t slots = 1;             ///< attempts that the runner can run at once, at least 1
+  bool can_kill = true;              ///< the runner can end what does not stop
+  bool calls_overlap = false;        ///< a fetch and a record may be open together
+  bool shares_process = false;       ///< as in `JobRunnerTraits`
+  bool restarts_when_stuck = false;  ///< as in `JobRunnerTraits`
+  bool reports_starts = false;       ///< as in `JobRunnerTraits`
+};
+
 namespace worker_input {
 
 struct Begin {

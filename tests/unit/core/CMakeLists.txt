@@ -14,6 +14,7 @@ postrider_test(core_jobs_test
     ticket_desk_test.cpp worker_core_overlap_test.cpp worker_core_random_test.cpp
     worker_core_tickets_test.cpp worker_core_handler_test.cpp database_watch_test.cpp
     worker_core_faults_test.cpp worker_core_starts_test.cpp worker_core_strays_test.cpp
+    worker_parts_test.cpp
   DEPENDS core postrider_dep_json)
 
 postrider_test(core_schedules_test
