@@ -1,7 +1,10 @@
 #include "testkit/simulation/job_checker.hpp"
 
+#include <algorithm>
+#include <utility>
 #include <variant>
 
+#include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_isolation.hpp"
 
 namespace postrider::simulation {
@@ -14,12 +17,22 @@ bool job_is_open(DeliveryStatus status) {
 }  // namespace
 
 void JobChecker::on_enqueued(const DeliveryId& id, bool serial) {
-  jobs_.push_back({tables_.find_delivery(id), tables_.find_job(id), serial});
+  jobs_.push_back({tables_.find_delivery(id), tables_.find_job(id), serial, id});
   history_.note("job {} is enqueued", jobs_.back().row->event_seq.value());
 }
 
+void JobChecker::on_retried(const DeliveryId& id) {
+  const auto* const row = tables_.find_delivery(id);
+  auto& job = job_of(row->event_seq);
+  retried_.push_back(std::exchange(job, {row, tables_.find_job(id), job.serial, job.first_id}));
+}
+
 void JobChecker::on_commit(Timestamp now) {
+  for (const auto& job : retried_) {
+    if (job.row->status != job.status) violate("G12", job, "was final");
+  }
   for (auto& job : jobs_) {
+    job.expired |= job.columns->expires_at.value_or(Timestamp::max()) <= now;
     if (job.row->status != job.status) see_change(job, now);
     job.worker = job.columns->worker;
   }
@@ -28,9 +41,22 @@ void JobChecker::on_commit(Timestamp now) {
   }
 }
 
+void JobChecker::on_fetched(const Task& task, Timestamp now) {
+  if (now < job_of(task.job.event_seq).columns->expires_at.value_or(Timestamp::max()))
+    fetched_in_time_.insert(task.dispatch_id);
+}
+
 void JobChecker::on_started(const Task& task) {
+  const auto& job = job_of(task.job.event_seq);
+  if (task.job.id() != job.first_id) violate("G26", job, "runs under another id");
+  if (!fetched_in_time_.contains(task.dispatch_id))
+    violate("G32", job, "runs although it was fetched after it had expired");
   if (attempts_.try_emplace(task.dispatch_id).second) return;
   history_.violate("G13", "one dispatch of job {} is run twice", task.job.event_seq.value());
+}
+
+JobChecker::SeenJob& JobChecker::job_of(Seq event) {
+  return *std::ranges::find(jobs_, event, [](const SeenJob& job) { return job.row->event_seq; });
 }
 
 std::optional<Seq> JobChecker::unfinished() const {
@@ -46,9 +72,12 @@ void JobChecker::see_change(SeenJob& job, Timestamp now) {
                 row.attempts);
   if (!job_is_open(job.status)) violate("G12", job, "was final");
   if (row.status == DeliveryStatus::dispatched) {
-    check_dispatch(job);
+    check_dispatch(job, now);
   } else if (row.status != DeliveryStatus::cancelled) {
     check_end(job, now);
+  } else if (row.failure_code == job_code::expired || row.failure_code == core::expired_in_doubt) {
+    if (!job.expired) violate("G32", job, "expires before its time");
+    if (!job.columns->policy.hooks.empty()) ++hook_events_;
   } else if (job.status == DeliveryStatus::dispatched) {
     history_.reach(Situation::running_job_cancelled);
     if (!job.columns->cancel_requested_at) violate("G12", job, "is cancelled unasked");
@@ -59,16 +88,25 @@ void JobChecker::see_change(SeenJob& job, Timestamp now) {
   job.code = row.failure_code;
 }
 
-void JobChecker::check_dispatch(const SeenJob& job) {
+void JobChecker::check_dispatch(SeenJob& job, Timestamp now) {
   if (job.row->dispatch_id == job.dispatch) violate("G13", job, "has no fresh dispatch id");
   if (job.columns->cancel_requested_at) violate("G12", job, "runs again after its cancellation");
   if (job.failures > std::ssize(job.row->retry_delays)) {
     violate("G10", job, "has more retries than delays");
   }
-  for (const auto* earlier = jobs_.data(); job.serial && earlier != &job; ++earlier) {
-    if (earlier->serial && job_is_open(earlier->status)) {
-      violate("G5", job, "passes an open job of its serial key");
-    }
+  if (now < std::exchange(job.retry_at, {})) violate("G11", job, "is retried before its delay");
+  if (job.serial) check_serial_key(job);
+}
+
+// A dead letter lets later jobs go. Its retry waits for the one that runs, and precedes the others.
+void JobChecker::check_serial_key(const SeenJob& job) {
+  for (const auto& other : jobs_) {
+    if (!other.serial) continue;
+    if (&other < &job && job_is_open(other.status))
+      violate(other.row->generation > 1 ? "G26" : "G5", job,
+              "passes an open job of its serial key");
+    if (&other > &job && other.status == DeliveryStatus::dispatched)
+      violate("G26", job, "runs beside a later job of its serial key");
   }
 }
 
@@ -102,6 +140,8 @@ void JobChecker::check_end(SeenJob& job, Timestamp now) {
     ++job.failures;
     const bool retried = row.status == DeliveryStatus::pending;
     if (retried && row.available_at <= now) violate("G11", job, "is retried without a delay");
+    if (retried && job.failures <= std::ssize(row.retry_delays))
+      job.retry_at = now + row.retry_delays[static_cast<std::size_t>(job.failures - 1)];
   }
   if (row.attempts > job.failures) violate("G10", job, "has used an attempt without failing");
 }

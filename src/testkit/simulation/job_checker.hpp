@@ -25,8 +25,11 @@ class JobChecker {
 
   /// Jobs that are `serial` share one key. Requires: the row is never deleted.
   void on_enqueued(const DeliveryId& id, bool serial);
+  /// An operator has retried a dead letter, and this is its new row.
+  void on_retried(const DeliveryId& id);
   /// Compares the rows with what they held before. `now` is the database's time.
   void on_commit(Timestamp now);
+  void on_fetched(const Task& task, Timestamp now);
   void on_started(const Task& task);
   /// The handler has reported, or has died without its worker's doing.
   void on_ended(const DispatchId& dispatch, const AttemptEnd& end) { attempts_[dispatch] = end; }
@@ -41,6 +44,7 @@ class JobChecker {
     const Delivery* row = nullptr;
     const testing::JobColumns* columns = nullptr;
     bool serial = false;
+    DeliveryId first_id;
     DeliveryStatus status = DeliveryStatus::pending;
     std::optional<DispatchId> dispatch = {};
     std::optional<WorkerId> worker = {};
@@ -48,11 +52,15 @@ class JobChecker {
     int deaths = 0;
     int releases = 0;  // by a handler that has lost the database
     Timestamp due_at = {};
-    std::string code = {};  // with which it was dispatched
+    Timestamp retry_at = {};  // while it waits after a failure
+    bool expired = false;     // It stays so if the clock jumps back.
+    std::string code = {};    // with which it was dispatched
   };
 
+  [[nodiscard]] SeenJob& job_of(Seq event);
   void see_change(SeenJob& job, Timestamp now);
-  void check_dispatch(const SeenJob& job);
+  void check_dispatch(SeenJob& job, Timestamp now);
+  void check_serial_key(const SeenJob& job);
   void check_end(SeenJob& job, Timestamp now);
   void check_release(SeenJob& job, Timestamp now);
   void check_death(SeenJob& job, bool handler_died);
@@ -61,7 +69,9 @@ class JobChecker {
   const testing::Tables& tables_;
   History& history_;
   std::vector<SeenJob> jobs_;
+  std::vector<SeenJob> retried_;  // the rows that an operator's retry has replaced
   std::map<DispatchId, std::optional<AttemptEnd>> attempts_;  // that were started
+  std::set<DispatchId> fetched_in_time_;
   std::set<DispatchId> shared_crashes_;
   std::size_t hook_events_ = 0;
 };

@@ -96,6 +96,8 @@ void WorkerWorld::play() {
       {&WorkerWorld::extend_deadline, 6, false},
       {&WorkerWorld::cut_broker_connection, 6, false},
       {&WorkerWorld::take_database_down, 2, false},
+      {&WorkerWorld::enqueue_expiring, 3, false},
+      {&WorkerWorld::retry_dead_letter, 10, false},
   });
   for (auto& actor : actors_)
     std::visit([&](auto& process) { start(process); }, actor);
@@ -115,6 +117,9 @@ std::vector<RecordAnswer> WorkerWorld::record(RecordRequest request) {
     if (run_.planted("attempts_not_counted")) update.attempts = 0;
     if (run_.planted("releases_not_counted")) update.snoozes = 0;
     if (run_.planted("hook_not_written")) update.events.clear();
+    if (run_.planted("job_retried_early") && update.keeps_failure) update.available_in /= 2;
+    if (run_.planted("database_outage_charged") && update.failure_code == job_code::database_failed)
+      ++update.attempts;
     if (run_.planted("stale_result_accepted")) {
       update.dispatch_id =
           tables().find_delivery(update.delivery_id)->dispatch_id.value_or(update.dispatch_id);
@@ -170,8 +175,14 @@ void WorkerWorld::pass_time() {
   run_.advance(choices_.one_of({10ms, 100ms, 300ms, 500ms}));
 }
 
+void WorkerWorld::enqueue_expiring() {
+  const auto after = choices_.one_of({300ms, 2000ms});
+  add_job(database_time() + after);
+  history_.note("  it expires in {}ms", after.count());
+}
+
 // Routing is the relay world's subject: here a job begins as its row.
-void WorkerWorld::enqueue() {
+void WorkerWorld::add_job(std::optional<Timestamp> expires_at) {
   Event event;
   event.id = EventId(ids_.next());
   event.type = "work";
@@ -186,6 +197,7 @@ void WorkerWorld::enqueue() {
   row.available_at = database_time();
   testing::JobColumns job;
   job.policy = *route_.job;
+  job.expires_at = expires_at;
   if (choices_.chance(broker_percent_) && broker_percent_ > 0) job.transport = JobTransport::broker;
   const bool serial = choices_.chance(serial_percent_);
   if (serial && !run_.planted("serial_key_ignored")) job.policy.serial_key = "key";
@@ -248,6 +260,33 @@ void WorkerWorld::cancel_job() {
       ->cancel(id, {"simulator", "simulation"}, database_time(), no_wait_)
       .value();
   checker_.on_commit(database_time());
+}
+
+void WorkerWorld::retry_dead_letter() {
+  if (jobs_.empty() || database_is_down()) return;
+  auto& [seq, id] = jobs_[choices_.below(jobs_.size())];
+  if (tables().find_delivery(id)->status != DeliveryStatus::failed) return;
+  history_.note("an operator retries job {}", seq.value());
+  const auto dead = id;
+  const auto failures = [&] {
+    return testing::make_memory_job_operations(database_)->job(dead, no_wait_).value()->failures;
+  };
+  const auto before = failures();
+  DeadFilter filter;
+  filter.ids = {dead};
+  id = testing::make_memory_operations(database_)
+           ->dead_retry(filter, {"simulator", "simulation"}, database_time(), no_wait_)
+           .value()
+           .at(0);
+  if (run_.planted("retry_loses_place")) {
+    auto job = *tables().find_job(id);
+    job.policy.serial_key.clear();
+    tables().write_job_quietly(*tables().find_delivery(id), std::move(job));
+  }
+  if (run_.planted("retry_erases_history"))
+    tables().write_job_quietly(*tables().find_delivery(dead), *tables().find_job(id));
+  if (failures() != before) history_.violate("G26", "job {} loses its history", seq.value());
+  checker_.on_retried(id);
 }
 
 void WorkerWorld::extend_deadline() {

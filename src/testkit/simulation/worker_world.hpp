@@ -95,7 +95,9 @@ class WorkerWorld {
 
   void run_actor();
   void pass_time();
-  void enqueue();
+  void enqueue() { add_job(std::nullopt); }
+  void enqueue_expiring();
+  void add_job(std::optional<Timestamp> expires_at);
   void end_some_attempt();
   void execute_late_call();
   void kill_actor();
@@ -104,6 +106,7 @@ class WorkerWorld {
   void jump_database_clock();
   void take_database_down();
   void cancel_job();
+  void retry_dead_letter();
   void extend_deadline();
   void cut_broker_connection();
 
@@ -132,6 +135,7 @@ class WorkerWorld {
   [[nodiscard]] AttemptEnd draw_end(const Attempt& attempt);
   void serve(WorkerProcess& worker, const WorkerCall& call);
   [[nodiscard]] core::WorkerInput execute(const WorkerCall& call);
+  void on_fetched(Task& task);
   [[nodiscard]] StartAnswer start_ticket(const StartRequest& request);
   [[nodiscard]] bool gets_ticket(const WorkerProcess& worker) const;
   void offer_ticket(WorkerProcess& worker);

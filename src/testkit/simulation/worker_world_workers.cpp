@@ -140,6 +140,10 @@ void WorkerWorld::distort(core::WorkerInput& input) const {
   auto* const beaten = std::get_if<worker_input::Beaten>(&input);
   if (beaten != nullptr && run_.planted("isolation_unnoticed")) beaten->asked_at += time_to_recover;
   auto* const ended = std::get_if<worker_input::Ended>(&input);
+  if (ended != nullptr && ended->cause == EndCause::handler_unavailable &&
+      run_.planted("handler_outage_charged")) {
+    ended->cause = EndCause::job;
+  }
   auto* const death = ended != nullptr ? std::get_if<WorkerDeath>(&ended->end) : nullptr;
   if (death == nullptr) return;
   if (run_.planted("own_kill_is_death") && death->signal == SIGKILL) death->signal = SIGSEGV;
@@ -262,8 +266,12 @@ void WorkerWorld::serve(WorkerProcess& worker, const WorkerCall& call) {
 }
 
 core::WorkerInput WorkerWorld::execute(const WorkerCall& call) {
-  if (const auto* take = std::get_if<worker_action::Take>(&call.action))
-    return worker_input::Taken{ask(&JobStore::take, take->request), call.asked_at};
+  if (const auto* take = std::get_if<worker_action::Take>(&call.action)) {
+    auto batch = ask(&JobStore::take, take->request);
+    for (auto& task : batch.tasks)
+      on_fetched(task);
+    return worker_input::Taken{std::move(batch), call.asked_at};
+  }
   if (const auto* ends = std::get_if<worker_action::Record>(&call.action))
     return worker_input::Recorded{record(ends->request)};
   if (const auto* beat = std::get_if<worker_action::Beat>(&call.action)) {
@@ -276,7 +284,15 @@ core::WorkerInput WorkerWorld::execute(const WorkerCall& call) {
     for (const auto& request : tickets->requests)
       started.answers.push_back({start_ticket(request), call.asked_at});
   }
+  for (auto& answer : started.answers)
+    if (answer.start.task) on_fetched(*answer.start.task);
   return started;
+}
+
+void WorkerWorld::on_fetched(Task& task) {
+  checker_.on_fetched(task, database_time());
+  if (run_.planted("expiry_ignored")) task.expired = false;
+  if (run_.planted("retry_changes_id")) task.job.first_id.reset();
 }
 
 StartAnswer WorkerWorld::start_ticket(const StartRequest& request) {
