@@ -34,12 +34,18 @@ AnswerKind SagaParticipants::run_action(Service& service, const NewEvent& comman
   if (service.effects > 0 && !run_.planted("no_barrier")) return AnswerKind::ok;
   if (service.undone || round <= service.refused_round) return AnswerKind::refused;
   const auto kind = command.type == ask ? AnswerKind::refused : run_handler();
-  if (kind == AnswerKind::ok) ++service.effects;
+  if (kind == AnswerKind::ok) {
+    ++service.effects;
+    service.late = turned_back_;
+  }
   if (kind == AnswerKind::refused) service.refused_round = round;
   return kind;
 }
 
 AnswerKind SagaParticipants::run_undo(Service& service) {
+  // In any other step, this defect would break the order of G19 first.
+  if (run_.planted("late_success_kept") && service.late && &service == &services_.front())
+    return AnswerKind::ok;
   if (service.effects > 0) {
     if (const auto kind = run_handler(); kind != AnswerKind::ok) return kind;
     --service.effects;
@@ -92,6 +98,8 @@ void SagaParticipants::check(const SagaInstance& instance) {
   const bool forward = instance.state == SagaState::completed;
   for (std::size_t step = 0; step < services_.size(); ++step) {
     if (!(forward ? lacks_effect(step) : needs_undo(step))) continue;
+    if (!forward && services_[step].late)
+      run_.history.violate("G20", "step {} has succeeded late, and is not undone", step);
     run_.history.violate(forward ? "G18" : "G19", "the saga is {}, but step {} is {}",
                          to_string(instance.state), step, forward ? "not done" : "in effect");
   }

@@ -34,6 +34,7 @@ class SagaParticipants {
  private:
   struct Service {
     int effects = 0;
+    bool late = false;  // It took effect after the saga had turned back.
     bool undone = false;
     std::int64_t refused_round = -1;
     bool undo_sent = false;

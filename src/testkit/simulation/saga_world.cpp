@@ -105,6 +105,7 @@ class SagaWorld {
   Channel& replies_ = channels_[1];
   Channel& due_timers_ = channels_[2];
   Channel timers_;
+  Channel resent_;  // by a mutant
   bool deployed_ = true;
   int ends_announced_ = 0;
 };
@@ -241,6 +242,7 @@ void SagaWorld::commit(core::SagaChange change) {
   for (auto& event : change.events)
     publish(std::move(event));
   participants_.check(row_);
+  if (row_.progress.turned_back && !resent_.empty()) publish(resent_.back());
   if (any_step(StepState::undo_failed)) history_.reach(Situation::undo_given_up);
   if (any_step(StepState::undecided)) history_.reach(Situation::pivot_undecided);
 }
@@ -250,6 +252,8 @@ void SagaWorld::publish(NewEvent event) {
     (event.available_at > run_.clock.wall() ? timers_ : due_timers_).push_back(std::move(event));
   } else if (!event.type.starts_with("saga.")) {
     participants_.on_sent(event);
+    if (run_.planted("action_resent_in_undo") && event.type == SagaParticipants::act)
+      resent_ = {event};
     commands_.push_back(std::move(event));
   } else if (event.type == saga_event_type(graph_.name, to_string(row_.state))) {
     ++ends_announced_;
