@@ -13,10 +13,11 @@ namespace postrider::core {
 bool DeliveryReader::has_room() const {
   if (!deliveries_.has_rows()) return true;
   if (!pass_.is_loop()) return false;
-  const auto is_empty = [&](const KnownRoute& own) {
-    return !own.job && deliveries_.rows(own.index) == 0;
-  };
-  return std::ranges::any_of(routes_.own(), is_empty);
+  return std::ranges::any_of(senders_, [&](const RouteSender& sender) {
+    if (sender.route().job || deliveries_.rows(sender.index()) > 0) return false;
+    // After crashes, sending waits for a poll that is wanted, so that poll has to be possible.
+    return !leases_.crashes().alone() || (sender.may_send() && leases_.may_serve(sender.index()));
+  });
 }
 
 bool DeliveryReader::wants_poll() const {

@@ -53,6 +53,14 @@ TEST(DeliveryReader, G6_the_rows_of_one_route_do_not_keep_another_from_being_pol
   }
 }
 
+TEST(DeliveryReader, After_crashes_no_poll_is_wanted_for_a_route_that_cannot_send) {
+  Parts relay({route_named("a"), route_named("b")}, 2);
+  std::vector rows{relay.stored(1, "x")};
+  relay.router.add_stored(rows);
+  relay.senders[1].set_blocked(true);
+  EXPECT_FALSE(relay.delivery_reader.wants_poll());
+}
+
 TEST(OwedReader, The_routes_that_are_behind_take_turns) {
   Parts relay({route_named("a"), route_named("b"), route_named("c")});
   EXPECT_FALSE(relay.owed_reader.ask());
