@@ -28,10 +28,11 @@ class UpgradeRule:
         self.environment["POSTRIDER_RELAY_LEASE_RENEWAL"] = "200ms"
         self.cli("migrate")
         self.cli("emit", "--type=order.placed", "--payload=1")
+        self.cli("migrate", "--down-to=28")
         self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
+        self.cli("migrate")
         relay = self.start("relay", "--loop")
         eventually(lambda: relay.get("/readyz").status == 200)
-        self.cli("migrate")
         self.assertEqual(self.upgrade(), {"version": "0.5.0", "state": "waits_for_processes",
                                           "older_processes": [{"kind": "relay", "name": "old"}]})
         self.assertIn("The relay old is older than 0.5.0", self.cli("status"))
@@ -46,10 +47,10 @@ class UpgradeRule:
         self.assertEqual(self.record_of(-28), ["create_stored_routes >=0.3.0"])
         self.assertEqual(self.older_relay_takes_the_leases().returncode, 0)
 
-    def test_migrate_completes_it_in_a_store_that_never_had_a_relay(self):
+    def test_migrate_completes_it_in_an_older_store_that_never_had_a_relay(self):
         self.cli("migrate")
-        self.assertEqual(self.upgrade()["state"], "ready")
-        self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")
+        self.cli("migrate", "--down-to=28")
+        self.cli("migrate")
         self.assert_complete()
 
     def test_a_store_that_another_tool_has_migrated_owes_events_from_its_first_pass(self):

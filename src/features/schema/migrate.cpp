@@ -259,7 +259,7 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
     if (const auto held = join_many_stores(session); !held)
       return console.fail("migrate", held.error());
   }
-  if (schema_of(steps) > 0) shut_out_older_daemons(session, console);
+  if (*applied && schema_of(steps) > 0) shut_out_older_daemons(session, console);
   console.print(!*applied ? "The tables are up to date.\n"
                           : "The tables are ready. Next: write events, then postrider relay\n");
   return ExitCode::ok;

@@ -92,7 +92,6 @@ class Grants:
         self.assertNotIn("denied", relay.log.read_text())
 
     def test_a_relay_completes_the_upgrade_without_the_privilege_to_change_a_step(self):
-        self.sql("UPDATE outbox_partitions SET oldest_version = NULL")
         self.sql(f"REVOKE UPDATE (number, name) ON postrider_schema FROM {self.name}_relay")
         self.act_as(self.login("relay"))
         self.emit()
@@ -101,7 +100,6 @@ class Grants:
         self.assertEqual(self.sql("SELECT DISTINCT oldest_version FROM outbox_partitions"), [(500,)])
 
     def test_a_relay_changes_nothing_until_it_may_use_the_tables_of_routes(self):
-        self.sql("UPDATE outbox_partitions SET oldest_version = NULL")
         for table in "outbox_stored_routes", "outbox_owed":
             self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
         as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
