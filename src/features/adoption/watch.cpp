@@ -356,6 +356,14 @@ class TableWatch {
                        shell_word(name_),
                        adopt_command(name_, " --map sent= --with-rows --since TIME"))});
     }
+    if (table.is_partitioned()) {
+      health_.other_findings.push_back(
+          {"adoption_partitioned", FindingSeverity::warning, name_,
+           "the table is partitioned, and has no forwarding trigger.",
+           "Dropping or detaching a partition loses the rows that the relay has not copied yet.",
+           "Remove a partition only when it has no unsent rows. If rows never move between "
+           "partitions, you can adopt the table with a trigger instead (--map sent=)."});
+    }
     if (const auto problem = order_problem(table); problem && !table.scattering_column().empty()) {
       health_.other_findings.push_back(
           {"adoption_order_unknown", FindingSeverity::warning, name_,

@@ -35,6 +35,20 @@ Result<void> check_contradictions(Session& session, std::vector<Finding>& findin
   return {};
 }
 
+Result<void> check_partitioning(Session& session, std::vector<Finding>& findings) {
+  auto rows = session.named("schema_partitioned");
+  while (rows.next()) {
+    findings.push_back(
+        {"table_partitioned", FindingSeverity::warning, rows.text(0), "the table is partitioned.",
+         "A unique index that has gained the partition's column no longer refuses a repeated id, "
+         "key or version, and statements that need the original index fail. Foreign keys may be "
+         "lost, and a dropped partition takes unsent events and open work along.",
+         "Move the rows back into the table that `postrider migrate --print` shows. To drop events "
+         "by time, partition a table of your own, and adopt it with a trigger."});
+  }
+  return rows.result();
+}
+
 Result<void> OtherTables::check(Session& session, std::vector<Finding>& findings) {
   std::vector<std::string> qualifiers;
   auto rows = session.named("schema_other_sets");

@@ -20,6 +20,9 @@ Result<void> check_clocks(Session& session, const Clock& clock, const Examinatio
 /// Looks for deliveries that contradict their events. It reads the whole table of deliveries.
 Result<void> check_contradictions(Session& session, std::vector<Finding>& findings);
 
+/// Reports tables of ours that an operator has partitioned. Requires: a database server.
+Result<void> check_partitioning(Session& session, std::vector<Finding>& findings);
+
 /// Looks for further sets of Postrider's tables, under another schema or prefix, in which work
 /// waits that nobody serves. It must outlive the session, which keeps its statements.
 class OtherTables {

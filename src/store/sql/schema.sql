@@ -117,6 +117,30 @@ WHERE table_schema = database()
   AND table_name <> '{prefix}postrider_schema'
 ORDER BY table_name;
 
+-- piece: growing_tables
+('{prefix}outbox_events', '{prefix}outbox_deliveries', '{prefix}outbox_keys', '{prefix}outbox_owed',
+  '{prefix}outbox_job_results', '{prefix}inbox_receipts', '{prefix}inbox_messages',
+  '{prefix}inbox_versions', '{prefix}saga_instances', '{prefix}saga_history', '{prefix}saga_keys',
+  '{prefix}saga_barrier')
+
+-- name: schema_partitioned_postgres
+-- Those of our tables with work or its proof that have partitions or heirs. The catalog.
+SELECT c.relname::text
+FROM pg_class AS c
+WHERE c.relname IN {{growing_tables}}
+  AND c.oid = to_regclass('{schema}' || quote_ident(c.relname))
+  AND (c.relkind = 'p' OR EXISTS (SELECT FROM pg_inherits AS i WHERE i.inhparent = c.oid))
+ORDER BY 1;
+
+-- name: schema_partitioned_mariadb
+-- The same.
+SELECT DISTINCT t.table_name
+FROM information_schema.partitions AS t
+WHERE t.table_schema = database()
+  AND t.table_name IN {{growing_tables}}
+  AND t.partition_name IS NOT NULL
+ORDER BY 1;
+
 -- name: schema_unseen_work
 -- Whether jobs wait without a live worker, and events without a relay. It runs on another set's
 -- tables. Indexes: outbox_jobs_take, outbox_events_unrouted.

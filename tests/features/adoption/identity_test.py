@@ -230,7 +230,7 @@ class OnServer(Identity):
         ids = [f"{ID[:-2]}{number}" for number in range(40, 10, -1)]
         self.sql("INSERT INTO app_outbox (event_id, aggregate_id, type, payload) VALUES " +
                  ", ".join(f"('{each}', '7', 'order.a', '1')" for each in ids))
-        self.assertEqual((self.relay("id"), self.findings()), (ids, {}))
+        self.assertEqual((self.relay("id"), list(self.findings())), (ids, ["adoption_partitioned"]))
 
 
 class OnSqlite(Identity, application.Sqlite):
@@ -254,11 +254,11 @@ class OnPostgres(OnServer, application.Postgres):
                     SELECT gen_random_uuid(), 'order.a', now() FROM generate_series(1, 10000)""")
         self.adopt("--yes")
         findings = self.findings()
-        self.assertCountEqual(findings, ["adoption_order_unknown", "adoption_index_missing"])
+        self.assertCountEqual(findings, ["adoption_partitioned", "adoption_order_unknown", "adoption_index_missing"])
         for statement in findings["adoption_index_missing"]["fix"].split("; "):
             self.sql(statement)
         self.assertEqual(self.sql("SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%sent_at IS NULL%'"), [(4,)])
-        self.assertEqual(list(self.findings()), ["adoption_order_unknown"])
+        self.assertCountEqual(self.findings(), ["adoption_partitioned", "adoption_order_unknown"])
 
     def test_partitions_by_the_aggregate_need_no_counter(self):
         self.sql("""CREATE TABLE app_outbox (id uuid NOT NULL, aggregate_id text, type text, payload text,

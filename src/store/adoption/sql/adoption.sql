@@ -150,7 +150,12 @@ SELECT
       AND (
         (o.index_name = s.index_name AND o.seq_in_index = 2)
         OR (o.index_name = 'PRIMARY' AND o.seq_in_index = 1))),
-  CASE WHEN t.create_options LIKE '%partitioned%' THEN 'partitioned' END
+  (
+    SELECT max('partitioned')
+    FROM information_schema.partitions AS p
+    WHERE p.table_schema = database()
+      AND p.table_name = :table
+      AND p.partition_name IS NOT NULL)
 FROM information_schema.columns AS c
   CROSS JOIN information_schema.tables AS t
 WHERE c.table_schema = database()

@@ -183,6 +183,7 @@ class MariadbDoctor final : public Doctor {
                           "Follow the instructions in the message first."});
       return {};
     }
+    if (auto done = check_partitioning(connection_, findings); !done) return done;
     if (connection_.mysql()) return {};
     auto rows = connection_.query(statements::doctor_triggers);
     const auto missing = texts_of(rows);

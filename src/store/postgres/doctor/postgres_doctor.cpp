@@ -166,6 +166,7 @@ class PostgresDoctor final : public Doctor {
       if (!rows) return rows.error();
       check(*rows, findings);
     }
+    if (auto done = check_partitioning(shared_, findings); !done) return done;
     const auto commits = ask({"doctor_commits"}, deadline);
     // A table that is missing has been told.
     if (!commits) return or_not_examined("synchronous_commit", commits.error(), findings);
