@@ -18,11 +18,12 @@ WHERE r.consumer = $1::text
 -- name: inbox_purge_postgres
 -- Deletes the oldest, and skips those that another purge has locked. Index: inbox_receipts_age_idx.
 -- The rows are then found by their place, which costs half as much as the primary key.
-DELETE FROM {schema}{prefix}inbox_receipts
-WHERE ctid = ANY (ARRAY(
-  SELECT o.ctid
+WITH chosen AS MATERIALIZED (
+  SELECT o.tableoid AS relation, o.ctid AS place
   FROM {schema}{prefix}inbox_receipts AS o
   WHERE o.received_at <= :before
   ORDER BY o.received_at
   LIMIT :limit
-  FOR UPDATE SKIP LOCKED));
+  FOR UPDATE SKIP LOCKED)
+DELETE FROM {schema}{prefix}inbox_receipts AS r
+WHERE {{is_chosen}};

@@ -73,7 +73,8 @@ ORDER BY h.serial_key, h.event_seq, h.id OFFSET k.serial_limit - 1 LIMIT 1
 -- name: jobs_take_simple_postgres
 -- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
 -- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
--- once, and returns to them by their addresses. The caller sorts the wide rows by `place`.
+-- once, and returns to them by their addresses. These include the table, which may be a partition;
+-- comparing it with `=` would offer the planner a join. The caller sorts the wide rows by `place`.
 -- Only here: no other database updates and reads in one statement.
 WITH RECURSIVE {{lanes}},
 clock AS MATERIALIZED (SELECT {fetch_time} AS now),
@@ -88,7 +89,8 @@ asked AS MATERIALIZED (
   WHERE q.paused_at IS NULL AND n.lanes > 0
   ORDER BY a.place),
 picked AS MATERIALIZED (
-  SELECT p.job_row, e.ctid AS event_row, p.now, row_number() OVER so_far AS place,
+  SELECT p.job_table, p.job_row, e.tableoid AS event_table, e.ctid AS event_row, p.now,
+    row_number() OVER so_far AS place,
     :max_bytes = 0 OR sum(e.bytes) OVER so_far - coalesce(e.bytes, 0) < :max_bytes IS NOT FALSE AS fits
   FROM (
     SELECT t.*, a.now
@@ -104,7 +106,7 @@ picked AS MATERIALIZED (
         ORDER BY l.priority - coalesce(
           floor(date_part('epoch', a.now - h.due_at) * 1000 / :ageing_ms), 0), h.due_at, l.priority
       ) AS l, LATERAL (
-        SELECT d.ctid AS job_row, d.event_seq, d.event_id,
+        SELECT d.tableoid AS job_table, d.ctid AS job_row, d.event_seq, d.event_id,
           coalesce(octet_length(d.checkpoint), 0) AS bytes
         {{pending_in_lane}} AND d.available_at <= a.now AND d.serial_key IS NULL
           {{from_start_of_lane}} LIMIT a.at_most
@@ -113,7 +115,7 @@ picked AS MATERIALIZED (
     WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple) AND {{worker_lives}}
     LIMIT :max_jobs) AS p
     LEFT JOIN LATERAL (
-      SELECT e.ctid, p.bytes + {{event_bytes}} AS bytes
+      SELECT e.tableoid, e.ctid, p.bytes + {{event_bytes}} AS bytes
       FROM {schema}{prefix}outbox_events AS e
       WHERE e.seq = p.event_seq AND e.id IS NOT DISTINCT FROM p.event_id
       OFFSET 0) AS e ON true
@@ -122,15 +124,17 @@ picked AS MATERIALIZED (
 taken AS (
   {{begin_attempt}}
   FROM picked AS p
-  WHERE d.ctid = p.job_row AND p.fits
-  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place, p.event_row)
+  WHERE d.ctid = p.job_row AND d.tableoid IS NOT DISTINCT FROM p.job_table AND p.fits
+  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place,
+    p.event_table, p.event_row)
 SELECT {{task_columns}},
   EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, a.*, d.place
 FROM (
   SELECT coalesce(bool_and(a.simple), true) AS simple, min(a.now) AS now, min(a.next_at) AS next_at
   FROM asked AS a) AS a
   LEFT JOIN taken AS d ON true
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.ctid = d.event_row;
+  LEFT JOIN {schema}{prefix}outbox_events AS e
+    ON e.ctid = d.event_row AND e.tableoid IS NOT DISTINCT FROM d.event_table;
 
 -- name: jobs_peek_postgres
 -- The rows of fetch_peek for all lanes. The lanes' index.

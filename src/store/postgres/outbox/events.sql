@@ -235,7 +235,7 @@ slice AS MATERIALIZED (
   ORDER BY e.seq
   LIMIT $4::bigint),
 old AS MATERIALIZED (
-  SELECT e.ctid AS event_row, d.rows, d.may_be_locked
+  SELECT e.ctid AS event_row, e.seq, d.rows, d.may_be_locked
   FROM {schema}{prefix}outbox_events AS e
     CROSS JOIN LATERAL (
       SELECT array_agg(d.ctid) AS rows,
@@ -265,13 +265,22 @@ free AS MATERIALIZED (
       SELECT
       FROM {schema}{prefix}outbox_deliveries AS l
       WHERE l.ctid = ANY (o.rows)
+        AND l.event_seq IS NOT DISTINCT FROM o.seq
       FOR UPDATE SKIP LOCKED) AS locked)),
+layout AS MATERIALIZED (
+  -- A row's place repeats between partitions. Only such tables pay for comparing the numbers too.
+  SELECT NOT bool_or(c.relhassubclass) AS is_plain
+  FROM pg_class AS c
+  WHERE c.oid IN (
+    '{schema}{prefix}outbox_events'::regclass, '{schema}{prefix}outbox_deliveries'::regclass)),
 deliveries AS (
   DELETE FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.ctid = ANY (ARRAY(SELECT unnest(o.rows) FROM free AS o))),
+  WHERE d.ctid = ANY (ARRAY(SELECT unnest(o.rows) FROM free AS o))
+    AND ((SELECT l.is_plain FROM layout AS l) OR d.event_seq IN (SELECT o.seq FROM free AS o))),
 events AS (
   DELETE FROM {schema}{prefix}outbox_events AS e
   WHERE e.ctid = ANY (ARRAY(SELECT o.event_row FROM free AS o))
+    AND ((SELECT l.is_plain FROM layout AS l) OR e.seq IN (SELECT o.seq FROM free AS o))
   RETURNING e.seq),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
