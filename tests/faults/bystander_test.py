@@ -83,6 +83,25 @@ class SlowRoute(Deployment):
 
         self.assertEqual(sorted(map(int, self.crm.accepted), key=aggregate), sorted(range(BACKLOG), key=aggregate))
 
+    def test_a_job_does_not_pass_its_predecessor_that_waits_for_a_slow_route(self):
+        self.deploy("""settle_timeout = "1m"
+            [[routes]]
+            name = "stock"
+            job = "update_stock"
+            queue = "stock"
+            serial_key = "{aggregate_id}"
+            """)
+        answered = threading.Event()
+        self.crm.answer = lambda _: (answered.wait(60), 200)[1]
+        self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) VALUES "
+                     "('order', 'a', 'crm', '1'), ('order', 'a', 'cancelled', '2'), ('order', 'b', 'cancelled', '3')")
+        self.start_relay("relay")
+
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE serial_key = 'b'"))
+        self.assertEqual(self.sql.count("outbox_deliveries WHERE serial_key = 'a'"), 0)
+        answered.set()
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE serial_key = 'a'") == 2)
+
 
 class SlowStatement(Deployment):
     @classmethod
