@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <utility>
 #include <variant>
 
 #include "base/assert.hpp"
@@ -95,14 +94,13 @@ void cut_stored_payloads(core::Input& given) {
   }
 }
 
-void fence_only_results(SettleRequest& request, Tables& tables) {
+void pause_after_takeover(SettleRequest& request, Tables& tables) {
   const auto is_lost = [&](const Lease& lease) {
     return lease.token != tables.partition(lease.partition).token;
   };
-  if (request.throttles.empty() || std::ranges::none_of(request.leases, is_lost)) return;
-  auto throttles = std::move(request.throttles);
+  if (std::ranges::none_of(request.leases, is_lost)) return;
   request = {};
-  request.throttles = std::move(throttles);
+  request.throttles = {{"a", milliseconds(1)}};
 }
 
 void never_make_room(RelayOptions& options) {
@@ -253,7 +251,7 @@ constexpr auto mutants = std::to_array<Mutant>({
     {.name = "stop_ignored", .input = ignore_stop},
     {.name = "retry_cuts_payload", .input = cut_stored_payloads},
     {.name = "leases_kept", .release = [](std::vector<Lease>& leases) { leases.clear(); }},
-    {.name = "throttle_not_fenced", .settle = fence_only_results},
+    {.name = "former_owner_pauses_route", .settle = pause_after_takeover},
     {.name = "no_fence", .settle = ignore_tokens},
     {.name = "position_ahead", .settle = mark_the_newest},
     {.name = "blind_update", .settle = skip_comparison},
