@@ -17,8 +17,8 @@
 
 namespace postrider {
 
-/// Neighbouring ids share a page of pointers, which is found without hashing. Pages and the cells of
-/// the values are reused, so a stream of ids allocates nothing.
+/// Neighbouring ids share a page of pointers, which is found without hashing. Pages and the cells
+/// of the values are reused, so a stream of ids allocates nothing.
 ///
 /// `Id` is `std::uint64_t` or a `Named` one. A value stays at its address until it is erased.
 /// Memory: however far apart the ids are, a value takes its own size and at worst one page of about

@@ -3,7 +3,8 @@
 /// Lets an event into a commit only with or after the earlier ones of its ordering key.
 ///
 /// An earlier event may still be undecided on another route. If its successor were committed first,
-/// a worker would start the successor's job first, and a route that is owed both would send it first.
+/// a worker would start the successor's job first, and a route that is owed both would send it
+/// first.
 
 #include <algorithm>
 #include <deque>

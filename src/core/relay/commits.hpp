@@ -3,9 +3,9 @@
 /// The results that are not durable yet: those that the store has been given, and those that the
 /// next call of `Store::settle` will commit.
 ///
-/// Invariant: every change is fenced by a lease, and is dropped with it. A commit is repeated until it is answered or given up, and nothing is committed
-/// behind one that was given up. What follows from a result, such as its log line, waits for its
-/// commit.
+/// Invariant: every change is fenced by a lease, and is dropped with it. A commit is repeated until
+/// it is answered or given up, and nothing is committed behind one that was given up. What follows
+/// from a result, such as its log line, waits for its commit.
 
 #include <cstddef>
 #include <optional>

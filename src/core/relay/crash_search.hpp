@@ -2,9 +2,10 @@
 /// \file
 /// Finds the event that crashes relays, or that there is none. `CrashWatch` has the counts.
 ///
-/// Invariant: after repeated crashes, a message leaves only when its event is named in the database,
-/// all earlier results are committed, and nothing else is in flight. The next crash is then nobody
-/// else's. The suspicion ends only after a round: all that the last owner can have been sending.
+/// Invariant: after repeated crashes, a message leaves only when its event is named in the
+/// database, all earlier results are committed, and nothing else is in flight. The next crash is
+/// then nobody else's. The suspicion ends only after a round: all that the last owner can have been
+/// sending.
 ///
 /// Meanwhile the routes share the time equally, so a slow one cannot stop the others.
 

@@ -1,6 +1,7 @@
 #pragma once
 /// \file
-/// Decides which routes the relay polls for stored deliveries that are due. `DuePlan` keeps the time.
+/// Decides which routes the relay polls for stored deliveries that are due. `DuePlan` keeps the
+/// time.
 ///
 /// Invariant: a row is not accepted while it is in memory or its update waits for a commit, and
 /// neither are the rows behind it. The database still shows these as due.

@@ -131,7 +131,8 @@ bool Parking::store(EntryId id, bool unanswered_too) {
   return true;
 }
 
-// Makes rows of the event's deliveries, or else of the heads that they wait for. A head without a row came before whatever stands behind it, on every route, so this ends.
+// Makes rows of the event's deliveries, or else of the heads that they wait for. A head without a
+// row came before whatever stands behind it, on every route, so this ends.
 bool Parking::store_with_heads(EntryId id) {
   if (store(id, true)) return true;
   const auto undecided = events_.at(id).undecided;

@@ -4,8 +4,8 @@
 /// time and returns actions, so the daemon and the simulator run the same object code.
 ///
 /// This class has no state but its parts. It hands each input to those that it concerns, and then
-/// lets them act. A part borrows only parts that are listed above it, and changes only those that it
-/// does not borrow as `const`. An event passes through them like this:
+/// lets them act. A part borrows only parts that are listed above it, and changes only those that
+/// it does not borrow as `const`. An event passes through them like this:
 ///
 ///   EventReader ─▶ EventRouter ─▶ RouteSender ─▶ DeliveryResults ─▶ Commits
 ///      reads       makes its      sends each,    makes the rows,    marks it

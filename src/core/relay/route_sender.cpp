@@ -53,7 +53,8 @@ void RouteSender::follow_throttle(const std::vector<Throttle>& stored, bool is_b
   }
 }
 
-// Without a lease there are no probes, so the route would stay down in this relay's health for ever.
+// Without a lease there are no probes, so the route would stay down in this relay's health for
+// ever.
 void RouteSender::stand_by() {
   if (!circuit_.down() && !circuit_.suspect()) return;
   auto notice = change_notice(route_, circuit_, circuit_.on_confirmed(), {}, pass_.now());
