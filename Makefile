@@ -54,7 +54,7 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 	@echo 'Next, run `make dist`. It builds the postrider program and its packages, in about 15 minutes on'
 	@echo 'two cores. "Install" in README.md goes on from there.'
 
-dist: dist-native ## Build the tarball, .deb, image, wheels, npm packages and jars: build/dist; ARCH=arm64 adds arm64
+dist: dist-native ## Build the tarball, .deb, image and the clients' packages: build/dist; ARCH=arm64 adds arm64
 ifdef cross
 	scripts/install-deps $(cross)
 	scripts/fetch-sysroot $(cross)

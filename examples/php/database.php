@@ -4,10 +4,13 @@
 
 declare(strict_types=1);
 
-/** @return array{driver: string, host: string, port: int, database: string, username: string, password: string} */
+/** @return array{driver: string, database: string, host?: string, port?: int, username?: string, password?: string} */
 function databaseSettings(): array
 {
     $url = parse_url(getenv('LEDGER_DATABASE') ?: throw new RuntimeException('Set LEDGER_DATABASE to a URL.'));
+    if ($url['scheme'] === 'sqlite') {
+        return ['driver' => 'sqlite', 'database' => $url['path']];
+    }
     $isPostgres = str_starts_with($url['scheme'], 'postgres');
     return [
         'driver' => $isPostgres ? 'pgsql' : 'mysql',
@@ -22,6 +25,9 @@ function databaseSettings(): array
 function connect(): PDO
 {
     $db = databaseSettings();
+    if ($db['driver'] === 'sqlite') {
+        return new PDO("sqlite:$db[database]");
+    }
     $dsn = "$db[driver]:host=$db[host];port=$db[port];dbname=$db[database]";
     return new PDO($db['driver'] === 'mysql' ? "$dsn;charset=utf8mb4" : $dsn, $db['username'], $db['password']);
 }

@@ -4,7 +4,7 @@
 
 declare(strict_types=1);
 
-require __DIR__ . '/Postrider.php';
+require __DIR__ . '/vendor/autoload.php';
 require __DIR__ . '/database.php';
 
 $payment = ['id' => (int) $argv[1], 'account' => $argv[2], 'cents' => (int) $argv[3]];

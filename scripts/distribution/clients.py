@@ -1,4 +1,4 @@
-"""The wheels and npm packages: one of each with the program, and one without it, for any platform."""
+"""The Composer package, and the wheels and npm packages: one of each with the program, and one without it."""
 
 import base64
 import hashlib
@@ -48,6 +48,19 @@ def write_wheels(tree: Tree, work: Path, out: Path, portable: Path) -> None:
     (info / "entry_points.txt").write_text("[console_scripts]\npostrider = postrider._program:main\n")
     # The program brings its own C library, so it runs wherever pip accepts either kind of wheel.
     pack_wheel(root, name, [f"{kind}_{tree.target.machine}" for kind in ("manylinux_2_17", "musllinux_1_1")], out)
+
+
+def write_composer_package(version: str, work: Path, out: Path) -> None:
+    """Composer reads every archive in the folder of an artifact repository, so `out` is a new one."""
+    root = work / "composer/postrider"
+    shutil.copytree(SOURCE / "clients/php", root, ignore=shutil.ignore_patterns("vendor", "composer.lock"))
+    copy(SOURCE / "LICENSE", root / "LICENSE")
+    for steps in (SOURCE / "clients/python/postrider/_schema").glob("*.json"):
+        copy(steps, root / "schema" / steps.name)
+    manifest = json.loads((root / "composer.json").read_text()) | {"version": version}
+    (root / "composer.json").write_text(json.dumps(manifest, indent=4) + "\n")
+    out.mkdir()
+    archive(root.parent, out / f"postrider-php-{version}.tar.gz", root.name)
 
 
 def write_npm_packages(tree: Tree, work: Path, out: Path, portable: Path) -> None:

@@ -36,6 +36,7 @@ DIALECT = "mysql" if KIND == "mariadb" else KIND
 WORK = BUILD / "tests/clients/work"
 ACTOR = {"python": [sys.executable, "-B", HERE / "python/actor.py"], "typescript": ["node", WORK / "actor.mjs"],
          "go": [WORK / "actor"], "java": [HERE / "java/actor", WORK / "java"],
+         "php": ["php", HERE / "php/actor.php"],
          "cpp": [BUILD / "tests/clients/cpp/cpp-actor"]}[LANGUAGE]
 DRIVERS = {
     "python": {"postgres": ["psycopg", "psycopg_async", "sqlalchemy", "sqlalchemy_async", "django"],
@@ -44,9 +45,10 @@ DRIVERS = {
                    "sqlite": ["better_sqlite3", "query_function"]},
     "go": {"postgres": ["pgx", "sql", "gorm"], "mysql": ["sql", "gorm"], "sqlite": ["sql", "gorm"]},
     "java": {"postgres": ["pgjdbc", "pgjdbc_simple"], "mysql": ["connector_j", "connector_j_tuned", "mariadb"]},
+    "php": {DIALECT: ["pdo", "pdo_tuned"]},
     "cpp": {"postgres": ["pqxx", "native"], "mysql": ["native", "sql_driver"], "sqlite": ["native", "sql_driver"]},
 }[LANGUAGE][DIALECT]
-if (DIALECT == "mysql" or LANGUAGE == "java") and not os.environ.get("POSTRIDER_TEST_FULL"):
+if (DIALECT == "mysql" or LANGUAGE in ("java", "php")) and not os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS = DRIVERS[:1]
 if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS += ["psycopg2", "asyncpg"]
@@ -64,11 +66,13 @@ AWKWARD = {"text": "c4n4ry '\"\\ %s ? $1 :p0 @ <é😀>"}
 THROWN, PARTLY_COMMITTED = ("http_500", "http_422") if LANGUAGE == "java" else ("exception", "partly_committed")
 if LANGUAGE == "cpp":
     THROWN = "handler_error"
+if LANGUAGE == "php":
+    THROWN = "exit_75"
 
 
 def except_in_java(test):
-    """The Java client only writes and has an inbox. It has no worker, no sagas and no operations on stored jobs."""
-    return None if LANGUAGE == "java" else test
+    """Java and PHP only write and have an inbox. They have no worker, no sagas and no operations on stored jobs."""
+    return None if LANGUAGE in ("java", "php") else test
 
 
 def except_in_cpp(test):
@@ -393,6 +397,8 @@ class Contract(Fixture):
         self.assertEqual(self.effects(), ["once"])
         [(headers,)] = self.events("headers", "type = 'effect.done'")
         self.assertEqual(json.loads(headers), {"traceparent": TRACE})
+        if LANGUAGE == "php":  # A command's output is stored with its job, and is not logged.
+            self.log = str(db.sql("SELECT stack FROM @outbox_job_errors"))
         self.assertIn("thrown on purpose", self.log)
 
     @except_in_java

@@ -70,22 +70,22 @@ class Transactions(WithActor):
             "resumed": (["resume", "checkpoint", "progress", "once retry"], completed, [""]),
             "discarded": (["rollback"], failed, []),
         }
-        if self.driver == "sql" or LANGUAGE in ("java", "cpp"):  # Their transactions are not wrapped.
+        if self.driver == "sql" or LANGUAGE in ("java", "php", "cpp"):  # Their transactions are not wrapped.
             cases["committed"] = (["commit"], *refused_commit)
         else:
             cases["twice"] = (["commit", "write b", "commit"], completed, ["", "b"])
             cases["halfway"] = (["commit", "once retry", "write b"], completed, ["", "b"])
-        if LANGUAGE not in ("go", "java", "cpp") and self.driver != "django":
+        if LANGUAGE not in ("go", "java", "php", "cpp") and self.driver != "django":
             cases["recovered"] = (["commit", "begin", "write b", "ignore SELECT * FROM missing", "rollback", "write c"],
                                   completed, ["", "c"])
         if self.driver == "asyncpg":  # It has no methods that commit or roll back.
             cases = {name: cases[name] for name in ("hidden", "resumed")}
         if DIALECT == "mysql":
             cases["ddl"] = (["sql DROP TABLE IF EXISTS missing", "write b"], *refused_commit)
-            if self.driver == "query_function":  # Its connection is in autocommit mode.
+            if self.driver == "query_function" or LANGUAGE == "php":  # Its connection is in autocommit mode.
                 cases["ddl"] = (cases["ddl"][0], "partly_committed", ["", "b"])
         wrappers = ("effect", "action")
-        if LANGUAGE in ("java", "cpp"):
+        if LANGUAGE in ("java", "php", "cpp"):
             wrappers = ("effect",)
             del cases["resumed"]
         with self.actor.transaction():
@@ -137,7 +137,7 @@ class Transactions(WithActor):
             db.sql(f"ALTER FUNCTION @{old} RENAME TO {prefix}{new}" if DIALECT == "postgres"
                    else f"ALTER TABLE @{old} RENAME TO {prefix}{new}")
 
-        function = "postrider_enqueue_jobs" if LANGUAGE in ("java", "cpp") else "postrider_enqueue"
+        function = "postrider_enqueue_jobs" if LANGUAGE in ("java", "php", "cpp") else "postrider_enqueue"
         name = function if DIALECT == "postgres" else "outbox_keys"
         rename(name, "absent")
         self.addCleanup(rename, "absent", name)

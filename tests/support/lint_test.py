@@ -23,6 +23,7 @@ FAULTY_ELSEWHERE = {
     "go/go.mod": ("module example\n\ngo 1.19\n", ""),
     "go/a.go": ('package a\n\nimport "fmt"\n\nfunc A() { fmt.Printf("%d", "1") }\n', "wrong type string"),
     "go/b.go": ("package a\nfunc  B() {}\n", "gofmt"),
+    "php/a.php": ("<?php\n\necho 1 +;\n", "Generic.PHP.Syntax"),
 }
 
 

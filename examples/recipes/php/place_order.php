@@ -1,4 +1,5 @@
 <?php
+
 // Writes an order and its event in one transaction. Run `postrider migrate` first.
 declare(strict_types=1);
 

@@ -109,6 +109,6 @@ class Schema(unittest.TestCase):
     def test_each_migrator_has_the_version_of_the_program(self):
         version = re.search(r"project\(postrider VERSION (\S+)", (SOURCE / "CMakeLists.txt").read_text())[1]
         for path in ("python/postrider/_schema/__init__.py", "typescript/src/schema.ts", "go/postridertest/tables.go",
-                     "java/core/src/main/java/io/postrider/Migrator.java"):
+                     "java/core/src/main/java/io/postrider/Migrator.java", "php/src/Internal/Schema.php"):
             text = (SOURCE / "clients" / path).read_text()
-            self.assertEqual(re.findall(r'(?i)version += "(.*)"', text), [version], path)
+            self.assertEqual(re.findall(r"""(?i)version += ["'](.*)["']""", text), [version], path)

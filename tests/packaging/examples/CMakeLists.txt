@@ -1,12 +1,13 @@
 # What a newcomer runs and copies first. The programs are built by examples/.
 postrider_test_folder()
 
+postrider_database_test(php_test.OnSqlite PART php FIXTURES dist)
 if(POSTRIDER_HAS_POSTGRES)
-  postrider_database_test(php_test.OnPostgres PART php)
+  postrider_database_test(php_test.OnPostgres PART php FIXTURES dist)
 endif()
 if(POSTRIDER_HAS_MARIADB)
-  postrider_database_test(php_test.OnMysql PART php)
-  postrider_database_test(php_test.OnMariadb PART php)
+  postrider_database_test(php_test.OnMysql PART php FIXTURES dist)
+  postrider_database_test(php_test.OnMariadb PART php FIXTURES dist)
 endif()
 
 if(NOT TARGET example_demo)

@@ -1,6 +1,7 @@
-"""Runs examples/php with the commands of docs/integrations/php.md, and its files for PHP-FPM and nginx."""
+"""Runs examples/php outside the checkout, with the package of `make dist` and the commands of its guide."""
 
 import contextlib
+import datetime
 import getpass
 import grp
 import hashlib
@@ -10,12 +11,13 @@ import shutil
 import subprocess
 
 import application
-from harness import BUILD, PATIENCE, SOURCE, Client, eventually, need
+from harness import BUILD, DIST, PATIENCE, SOURCE, Client, eventually, need
 from own_servers import free_port
 from pages import shown
 
 GUIDE = "docs/integrations/php.md"
-PRELUDE = "require 'Postrider.php'; require 'database.php'; $pdo = connect(); $postrider = new Postrider($pdo);"
+RELEASE_OF_THE_CLASS = "2883c26d"
+PRELUDE = "require 'vendor/autoload.php'; require 'database.php'; $pdo = connect(); $postrider = new Postrider($pdo);"
 WRITES = ["$postrider->emit('payment.received', 1, ['account', 1]);", "$postrider->enqueue('book', 1);"]
 MESSAGE = "['receipt' => ['book', 'queue:ledger', '1'], 'hash' => hash('sha256', '%s')]"
 # Each ends a handler after its insert and before its commit.
@@ -25,6 +27,9 @@ FAILURES = {
     "shown": "ini_set('display_errors', '1'); ini_set('memory_limit', '8M'); str_repeat('x', 1 << 25);",
     "exception": "throw new Exception('no');",
     "die": "die('no');",
+    "redirect": "header('Location: /login'); exit;",
+    "error_page": "set_exception_handler(fn () => header('HTTP/1.1 200 OK')); throw new Exception('no');",
+    "finished": "http_response_code(200); PHP_SAPI === 'cli' || fastcgi_finish_request(); exit;",
 }
 CRASH_ONCE = """if (json_decode($message['body'])->id %% 4 === %d && @mkdir("crash-{$message['hash']}")) {
     posix_kill(getpid(), 9);
@@ -35,14 +40,23 @@ class Php:
     EVENTS = 'events = ["payment.*"]'
 
     def setUp(self):
-        need("php")
+        need("composer")
         super().setUp()
-        shutil.copytree(SOURCE / "examples/php", self.folder, dirs_exist_ok=True)
+        shutil.copytree(SOURCE / "examples/php", self.folder, dirs_exist_ok=True,
+                        ignore=shutil.ignore_patterns("vendor", "composer.lock"))
         for statement in (self.folder / "schema.sql").read_text().split(";")[:-1]:
             self.sql(statement)
+        self.environment.setdefault("POSTRIDER_STORE", f"sqlite:{self.folder}/app.db")
         self.environment |= {"LEDGER_DATABASE": self.environment["POSTRIDER_STORE"], "JOB_TOKEN": "c4n4ry",
                              "PATH": f"{BUILD}/bin:{self.environment['PATH']}:/usr/sbin"}
         self.web = f"127.0.0.1:{self.enterContext(free_port())}"
+        self.install()
+
+    def install(self) -> None:
+        self.environment |= {"COMPOSER_HOME": f"{self.folder}/composer", "COMPOSER_NO_INTERACTION": "1",
+                             "COMPOSER_CACHE_DIR": f"{self.folder}/composer/cache", "COMPOSER_NO_AUDIT": "1"}
+        self.edit("composer.json", {"{": '{"repositories": {"packagist": false},'})
+        self.run_program("sh", "-ec", shown(GUIDE, "composer").replace("/path/to/build/dist", str(DIST)))
 
     def php(self, script, code=0):
         return self.run_program("php", "-r", PRELUDE + script, code=code)
@@ -125,13 +139,17 @@ class Php:
     def fail_in_every_way(self, over_http):
         """The jobs have a timeout of an hour, so only a reported failure ends their attempts."""
         cases = "".join(f"case '{name}': {code}\nbreak;" for name, code in FAILURES.items())
+        cases += "default: throw new Postrider\\Exception\\PermanentFailure('no');"
         self.around_the_commit(f"switch (json_decode($message['body'])->way) {{ {cases} }}")
         ids = {name: self.php(f"""$pdo->beginTransaction();
             echo $postrider->enqueue('book', ['id' => 1, 'cents' => 1, 'way' => '{name}'], 'ledger',
                 timeout: 3600, retryDelays: [1]);
-            $pdo->commit();""") for name in FAILURES}
+            $pdo->commit();""") for name in [*FAILURES, "permanent"]}
         self.start_worker(over_http)
         eventually(lambda: not self.count("outbox_deliveries WHERE status IN ('pending', 'dispatched')"))
+        self.assertEqual(
+            self.sql("SELECT status, attempts, failure_code FROM outbox_deliveries WHERE id = ?", ids.pop("permanent")),
+            [("failed", 1, "http_422" if over_http else "permanent_failure")])
         for name, job in ids.items():
             [(*state, code)] = self.sql(
                 "SELECT status, attempts, failure_code FROM outbox_deliveries WHERE id = ?", job)
@@ -200,7 +218,31 @@ class Php:
         self.assertEqual((event["payload"], event["headers"]), ("1.0", {"tenant": "zoë"}))
         [(created, due)] = self.sql("""SELECT e.created_at, d.available_at
             FROM pr_outbox_deliveries AS d JOIN pr_outbox_events AS e ON e.seq = d.event_seq WHERE d.job = 'book'""")
+        created, due = (datetime.datetime.fromisoformat(str(time)) for time in (created, due))
         self.assertAlmostEqual((due - created).total_seconds(), 3600, delta=PATIENCE)
+
+    def test_laravel_and_doctrine_create_the_tables_also_after_migrate_fresh(self) -> None:
+        shutil.copy(self.folder / "pay_laravel.php", self.folder / "fresh.php")
+        self.edit("fresh.php", {"foreach": "DB::schema()->dropAllTables(); exit; foreach",
+                                "['charset'": "['schema' => 'public', 'charset'"})
+        for writer in ("pay_laravel.php", "pay_doctrine.php"):
+            self.run_program("php", "fresh.php", "0", "", "0")
+            self.sql("CREATE TABLE payments (id integer, account text, cents integer)")
+            self.run_program("php", writer, "1", writer, "1")
+            self.assertEqual(self.relay("aggregate_id"), [writer])
+
+
+class OnSqlite(Php, application.Sqlite):
+    MISTAKES = {}
+
+
+class PhpOnServer(Php):
+    def test_the_ledger_of_the_released_class_runs_with_the_package(self) -> None:
+        self.run_program("git", "-C", SOURCE, "archive", f"--output={self.folder}/released.tar",
+                         f"{RELEASE_OF_THE_CLASS}:examples/php")
+        self.run_program("tar", "-xf", "released.tar")
+        (self.folder / "Postrider.php").write_text("<?php require __DIR__ . '/vendor/autoload.php';")
+        self.run_ledger(over_http=False)
 
     def test_writers_of_one_aggregate_wait_for_each_other(self):
         self.assertRegex(self.php(f"""$pdo->beginTransaction(); {WRITES[0]}
@@ -209,13 +251,13 @@ class Php:
             $other->beginTransaction(); {WRITES[0]}""", code=255), "(?i)lock (wait )?timeout")
 
 
-class OnPostgres(Php, application.Postgres):
+class OnPostgres(PhpOnServer, application.Postgres):
     MISTAKES = {f"""$postrider->once({MESSAGE}, function () use ($pdo) {{
         try {{ $pdo->exec('SELECT 1 / 0'); }} catch (PDOException) {{}}
     }});""": "transaction is aborted"}
 
 
-class PhpOnMysql(Php):
+class PhpOnMysql(PhpOnServer):
     MISTAKES = {"$pdo->exec('SET NAMES latin1');" + WRITES[0]: "charset=utf8mb4"}
 
     def setUp(self):

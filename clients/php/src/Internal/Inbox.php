@@ -1,0 +1,86 @@
+<?php
+
+declare(strict_types=1);
+
+namespace Postrider\Internal;
+
+use Postrider\Exception\ContentConflict;
+use Postrider\Exception\NoTransaction;
+use Postrider\Exception\PartlyCommitted;
+
+/** Stores a receipt, and keeps a handler from committing it as finished before the work is. */
+final class Inbox
+{
+    private const KEY = 'WHERE consumer = ? AND source = ? AND message_id = ?';
+    private const UNFINISHED = '0000000000000000000000000000000000000000000000000000000000000000';
+    private const MYSQL_DENIED = [1142, 1143];
+
+    /** @var array<string, string> The trace context of the message whose handler runs. */
+    public static array $trace = [];
+    private static int $guards = 0;
+
+    public function __construct(private readonly Sql $sql)
+    {
+    }
+
+    /** @param array{receipt: list<string>, hash: string, event?: array<string, mixed>} $message */
+    public function once(array $message, callable $work): bool
+    {
+        Values::check(isset($message['receipt'][2], $message['hash']), 'Pass the result of Postrider::read().');
+        $key = array_map(fn ($part) => Values::name('A consumer, source or id', $part ?? ''), $message['receipt']);
+        $hash = $this->sql->hash($message['hash']);
+        $isMarked = $this->mayMarkUnfinished();
+        $insert = 'INSERT INTO @inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, '
+            . ($isMarked ? $this->sql->hash(self::UNFINISHED) : $hash) . ')';
+        if (!$this->sql->insertIfAbsent($insert, $key)) {
+            [$stored] = $this->sql->existing('SELECT content_hash FROM @inbox_receipts ' . self::KEY, $key);
+            return match (bin2hex($stored)) {
+                $message['hash'] => false,
+                self::UNFINISHED => throw new PartlyCommitted('An earlier attempt committed in the middle of its'
+                    . ' handler. Check its work, delete its row in inbox_receipts, and retry.'),
+                default => throw new ContentConflict('A message with this id but other content was already processed.'),
+            };
+        }
+        $outer = self::$trace;
+        self::$trace = array_intersect_key($message['event']['headers'] ?? [], ['traceparent' => 0, 'tracestate' => 0]);
+        try {
+            $this->guard($work);
+        } finally {
+            self::$trace = $outer;
+        }
+        if ($isMarked) {
+            $this->sql->run("UPDATE @inbox_receipts SET content_hash = $hash " . self::KEY, $key);
+        }
+        return true;
+    }
+
+    /** Only PostgreSQL can refuse a handler's commit. A MySQL user may lack the privilege to remove the mark. */
+    private function mayMarkUnfinished(): bool
+    {
+        try {
+            if ($this->sql->isMysql) {
+                $this->sql->run('UPDATE @inbox_receipts SET content_hash = content_hash WHERE false LIMIT 1');
+            }
+            return !$this->sql->isPostgres;
+        } catch (\PDOException $error) {
+            return in_array($error->errorInfo[1] ?? null, self::MYSQL_DENIED, true) ? false : throw $error;
+        }
+    }
+
+    /** Throws if the transaction has ended during $work, because PDO's commit() could then succeed in vain. */
+    private function guard(callable $work): void
+    {
+        $name = 'postrider_inbox_' . ++self::$guards;
+        // PostgreSQL runs the query of a held cursor at COMMIT, and this query fails.
+        $this->sql->pdo->exec(!$this->sql->isPostgres ? "SAVEPOINT $name" : "DECLARE $name CURSOR WITH HOLD FOR
+            SELECT current_setting('A handler must not commit the transaction that Postrider has given it')");
+        $work();
+        $this->sql->requireExceptions();
+        try {
+            $this->sql->pdo->exec($this->sql->isPostgres ? "CLOSE $name" : "RELEASE SAVEPOINT $name");
+        } catch (\PDOException $error) {
+            $advice = 'The transaction has ended inside the handler. Let database errors propagate, and do not commit.';
+            throw str_contains($error->getMessage(), $name) ? new NoTransaction($advice, 0, $error) : $error;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+<?php
+
+declare(strict_types=1);
+
+namespace Postrider\Internal;
+
+/** Writes jobs as the SQL contracts define. Its rows are those of EventWriter, with the job's options. */
+final class JobWriter
+{
+    private const OPEN = "status IN ('pending', 'dispatched')";
+    /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
+    private const FIRST_ID = 'SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r
+        JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route
+        WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ';
+
+    public function __construct(private readonly Sql $sql, private readonly EventWriter $events)
+    {
+    }
+
+    /**
+     * @param list<array<string, mixed>> $rows
+     * @return list<string> The ids. For a job that was skipped, it is that of the open job with its unique key.
+     */
+    public function write(array $rows): array
+    {
+        $ids = [];
+        foreach (EventWriter::chunks($rows) as $chunk) {
+            $options = $chunk[0]['options'];
+            if ($this->sql->isPostgres) {
+                $jobs = array_map(fn (array $row): array => ['id' => $row['id'], 'payload' => $row['body']]
+                    + ($row['headers'] ? ['headers' => json_decode($row['headers'])] : []), $chunk);
+                $values = [Values::json($jobs), Values::json(array_filter($options, fn ($value) => isset($value)))];
+                $ids[] = array_column($this->sql->rows('SELECT id FROM @postrider_enqueue_jobs(?, ?)', $values), 0);
+            } elseif (isset($options['unique_key'])) {
+                $ids[] = [$options['replace'] ? $this->replace($chunk[0]) : $this->insertUnlessOpen($chunk[0])];
+            } else {
+                $this->events->insert($chunk, ofJobs: true);
+                $this->insert(array_column($chunk, 'id'), $options);
+                $ids[] = array_column($chunk, 'id');
+            }
+        }
+        return array_merge(...$ids);
+    }
+
+    /** Another client may have given the job an id that differs from that of its event. */
+    public function idOf(string $event): string
+    {
+        return $this->sql->value('SELECT d.id FROM @outbox_deliveries AS d
+            JOIN @outbox_events AS e ON e.seq = d.event_seq WHERE e.id = ? ORDER BY d.generation', [$event]) ?? $event;
+    }
+
+    /** @param array<string, mixed> $row */
+    private function insertUnlessOpen(array $row): string
+    {
+        $key = [$row['type'], $row['options']['unique_key']];
+        // On MySQL, an insert that meets the key would block the writers of other jobs.
+        $query = self::FIRST_ID . $this->hasKey(inSnapshot: true) . ' LOCK IN SHARE MODE';
+        if ($this->sql->isMysql && $open = $this->sql->value($query, $key)) {
+            return $open;
+        }
+        $isNew = $this->sql->atomically(function () use ($row): bool {
+            $this->events->insert([$row], ofJobs: true);
+            return $this->insert([$row['id']], $row['options']);
+        });
+        return $isNew ? $row['id'] : $this->sql->existing(self::FIRST_ID . $this->hasKey(inSnapshot: false), $key)[0];
+    }
+
+    /** @param array<string, mixed> $row */
+    private function replace(array $row): string
+    {
+        $options = ['serial_limit' => 1] + $row['options'];
+        $key = [$row['type'], $options['unique_key']];
+        $options['serial_key'] ??= 'replace:' . EventWriter::lockHash(implode(' ', $key));
+        $this->events->lock([implode(' ', $key)]);
+        $this->events->insert([$row], ofJobs: true);
+        for ($tries = 0; $tries < 10; $tries++) {
+            $query = 'SELECT id, status FROM @outbox_deliveries WHERE ' . $this->hasKey(inSnapshot: $tries === 0);
+            foreach ($this->sql->rows($query . $this->sql->onMysql(' FOR UPDATE'), $key) as [$id, $status]) {
+                $this->releaseKey($id, $status, $options['serial_key']);
+            }
+            if ($this->insert([$row['id']], $options)) {
+                return $row['id'];
+            }
+        }
+        throw new \RuntimeException('Other writers keep taking the unique key. Roll back and repeat.');
+    }
+
+    /** Cancels a job that waits. One that runs gets the serial key for which its successor waits. */
+    private function releaseKey(string $id, string $status, string $serialKey): void
+    {
+        if ($status === 'pending') {
+            $this->sql->run("UPDATE @outbox_deliveries SET finished_at = {$this->sql->time()},
+                failure_code = 'replaced', failure_detail = '', status = 'cancelled' WHERE id = ?", [$id]);
+            return;
+        }
+        $ignore = $this->sql->isMysql ? 'IGNORE' : 'OR IGNORE';
+        $this->sql->run('UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?', [$id]);
+        $this->sql->run("UPDATE $ignore @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0
+            WHERE id = ? AND serial_key IS NULL", [$serialKey, $id]);
+    }
+
+    /** Returns the condition for the open job with a name and a key. A search in MySQL's snapshot locks no gap. */
+    private function hasKey(bool $inSnapshot): string
+    {
+        $hasKey = 'job = ? AND ' . ($this->sql->isMysql ? 'open_unique_key = ?' : 'unique_key = ? AND ' . self::OPEN);
+        return $inSnapshot ? "id = (SELECT id FROM @outbox_deliveries WHERE $hasKey) AND " . self::OPEN : $hasKey;
+    }
+
+    /**
+     * Gives each event a job. Returns false if an open job has the unique key.
+     *
+     * @param list<string> $ids
+     * @param array<string, mixed> $options
+     */
+    private function insert(array $ids, array $options): bool
+    {
+        ['run_at' => $at, 'delay_ms' => $delayMs, 'expires_after_ms' => $expiryMs] = $options;
+        unset($options['run_at'], $options['delay_ms'], $options['expires_after_ms'], $options['replace']);
+        $columns = implode(', ', array_keys($options));
+        $values = [...array_map(fn (mixed $each) => is_array($each) ? Values::json($each) : $each, $options), ...$ids];
+        $marks = fn (array $list): string => implode(', ', array_fill(0, count($list), '?'));
+        $expiry = $expiryMs ? $this->sql->time($at, ($delayMs ?? 0) + $expiryMs) : 'NULL';
+        $index = $this->sql->onMysql("FORCE INDEX ({$this->sql->prefix}outbox_events_id_key)"); // A scan would lock.
+        $insert = "INSERT INTO @outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed,
+              available_at, expires_at, $columns)
+            SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip',
+              {$this->sql->time($at, $delayMs ?? 0)}, $expiry, {$marks($options)}
+            FROM @outbox_events $index WHERE id IN ({$marks($ids)})";
+        return isset($options['unique_key']) ? $this->sql->insertIfAbsent($insert, $values)
+            : $this->sql->run($insert, $values)->rowCount() > 0;
+    }
+}

@@ -1,0 +1,167 @@
+<?php
+
+declare(strict_types=1);
+
+namespace Postrider\Internal;
+
+use Postrider\Exception\NoTransaction;
+use Postrider\Exception\SchemaOutdated;
+
+/** Runs statements, in which @ before a name stands for the schema and the prefix. */
+final class Sql
+{
+    private const MYSQL_DUPLICATE_KEY = 1062;
+    private const MISSING_OBJECT = ['42P01', '42883', '3F000', '42S02'];
+
+    public readonly bool $isPostgres;
+    public readonly bool $isMysql;
+    public readonly string $schema;
+    public readonly string $prefix;
+    private int $savepoints = 0;
+
+    public function __construct(public readonly \PDO $pdo, string $prefix)
+    {
+        $driver = $pdo->getAttribute(\PDO::ATTR_DRIVER_NAME);
+        Values::check(in_array($driver, ['pgsql', 'mysql', 'sqlite']), "Use pgsql, mysql or sqlite, not $driver.");
+        [$this->isPostgres, $this->isMysql] = [$driver === 'pgsql', $driver === 'mysql'];
+        $isValid = preg_match('/^(?:(\w+)\.)?(\w*)$/D', $this->isPostgres ? strtolower($prefix) : $prefix, $parts);
+        Values::check($isValid === 1, 'Write the prefix as "schema." or "prefix_".');
+        [, $this->schema, $this->prefix] = $parts;
+    }
+
+    public function requireExceptions(): void
+    {
+        $throws = $this->pdo->getAttribute(\PDO::ATTR_ERRMODE) === \PDO::ERRMODE_EXCEPTION;
+        Values::check($throws, 'Set PDO::ATTR_ERRMODE to PDO::ERRMODE_EXCEPTION, or a failed write goes unnoticed.');
+    }
+
+    public function requireTransaction(): void
+    {
+        $this->requireExceptions();
+        if ($this->isMysql) {
+            // This query also updates inTransaction(), which does not notice that a deadlock has rolled back.
+            $charset = $this->value('SELECT @@character_set_client');
+            Values::check(str_starts_with($charset, 'utf8'), 'Connect to MySQL with charset=utf8mb4.');
+        }
+        if (!($this->isPostgres || $this->isMysql ? $this->pdo->inTransaction() : $this->inSqliteTransaction())) {
+            throw new NoTransaction('No transaction is open. Call Postrider in the one that changes your data.');
+        }
+    }
+
+    /** @param array<string|int|null|array{bytes: string}> $values */
+    public function run(string $sql, array $values = []): \PDOStatement
+    {
+        $schema = $this->schema === '' ? '' : ($this->isMysql ? "`$this->schema`." : "\"$this->schema\".");
+        try {
+            $statement = $this->pdo->prepare(preg_replace('/(?<=\s)@(?=\w)/', $schema . $this->prefix, $sql));
+            foreach (array_values($values) as $index => $value) {
+                $type = is_array($value) ? \PDO::PARAM_LOB : (is_int($value) ? \PDO::PARAM_INT : \PDO::PARAM_STR);
+                $statement->bindValue($index + 1, is_array($value) ? $value['bytes'] : $value, $type);
+            }
+            $statement->execute();
+            return $statement;
+        } catch (\PDOException $error) {
+            $isMissing = in_array($error->getCode(), self::MISSING_OBJECT, true)
+                || str_starts_with($error->errorInfo[2] ?? '', 'no such table');
+            throw $isMissing ? new SchemaOutdated($error) : $error;
+        }
+    }
+
+    /**
+     * @param list<string|int|null> $values
+     * @return list<list<mixed>>
+     */
+    public function rows(string $sql, array $values = []): array
+    {
+        $plain = fn (mixed $value): mixed => is_resource($value) ? stream_get_contents($value) : $value;
+        $rows = $this->run($sql, $values)->fetchAll(\PDO::FETCH_NUM);
+        return array_map(fn (array $row): array => array_map($plain, $row), $rows);
+    }
+
+    /** @param list<string|int|null> $values */
+    public function value(string $sql, array $values = []): mixed
+    {
+        return $this->rows($sql, $values)[0][0] ?? null;
+    }
+
+    /**
+     * Reads the row that an insert has met, even if it is newer than MySQL's snapshot.
+     *
+     * @param list<string> $values
+     * @return list<mixed>
+     */
+    public function existing(string $sql, array $values): array
+    {
+        return $this->rows($sql . $this->onMysql(' LOCK IN SHARE MODE'), $values)[0]
+            ?? throw new \RuntimeException('Another transaction has just released the key. Roll back and repeat.');
+    }
+
+    /** @param array<string|int|null> $values */
+    public function insertIfAbsent(string $insert, array $values): bool
+    {
+        try {
+            return $this->run($insert . ($this->isMysql ? '' : ' ON CONFLICT DO NOTHING'), $values)->rowCount() > 0;
+        } catch (\PDOException $error) {
+            return ($error->errorInfo[1] ?? null) === self::MYSQL_DUPLICATE_KEY ? false : throw $error;
+        }
+    }
+
+    /** Rolls $write back if it throws or returns false. On PostgreSQL, an error fails the whole transaction instead. */
+    public function atomically(\Closure $write): mixed
+    {
+        if ($this->isPostgres) {
+            return $write();
+        }
+        $savepoint = 'SAVEPOINT postrider_write_' . ++$this->savepoints;
+        $this->pdo->exec($savepoint);
+        try {
+            $result = $write();
+        } catch (\Throwable $error) {
+            try {
+                $this->pdo->exec("ROLLBACK TO $savepoint");
+            } catch (\PDOException) {
+                // The first error, such as a deadlock, has rolled back the whole transaction.
+            }
+            throw $error;
+        }
+        if ($result === false) {
+            $this->pdo->exec("ROLLBACK TO $savepoint");
+        }
+        $this->pdo->exec("RELEASE $savepoint");
+        return $result;
+    }
+
+    public function onMysql(string $clause): string
+    {
+        return $this->isMysql ? $clause : '';
+    }
+
+    /** Returns the expression for a hash that is given in hexadecimal. */
+    public function hash(string $hex): string
+    {
+        Values::check(preg_match('/^[\da-f]+$/D', $hex) === 1, 'The hash must be hexadecimal, in lower case.');
+        return $this->isPostgres ? "decode('$hex', 'hex')" : "x'$hex'";
+    }
+
+    /** Returns MySQL's or SQLite's expression for a time after $at, which Event has formatted, or after now. */
+    public function time(?string $at = null, int $laterMs = 0): string
+    {
+        if ($this->isMysql) {
+            $start = $at ? "CAST('" . rtrim($at, 'Z') . "' AS DATETIME(6))" : 'utc_timestamp(6)';
+            return "$start + INTERVAL {$laterMs}000 MICROSECOND";
+        }
+        return $at && !$laterMs ? "'$at'"
+            : "strftime('%Y-%m-%dT%H:%M:%f', '" . ($at ?? 'now') . "', ($laterMs / 1000.0) || ' seconds') || '000Z'";
+    }
+
+    /** PDO's own answer misses both BEGIN IMMEDIATE and a rollback that an error has caused. */
+    private function inSqliteTransaction(): bool
+    {
+        try {
+            $this->pdo->exec('BEGIN; COMMIT');
+            return false;
+        } catch (\PDOException $error) {
+            return str_contains($error->getMessage(), 'within a transaction') ?: throw $error;
+        }
+    }
+}
