@@ -9,17 +9,17 @@ SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END;
 {owed_totals};
 
 -- name: owed_in_slice
--- The events that a purge must leave. It reads none if nothing is owed. Primary key; index on
--- first_seq.
+-- The events that a purge must leave. The test for any owed event is outside of the slice, or else
+-- SQLite would try it on every later event. Primary key; index on first_seq.
 SELECT e.seq
 FROM (
   SELECT seq
   FROM {schema}{prefix}outbox_events {by_seq}
   WHERE seq > :after
-    AND (SELECT max(first_seq) FROM {schema}{prefix}outbox_owed) + 59 > :after
   ORDER BY seq
   LIMIT :limit) AS e
-WHERE {rows_keeping_event} > 0
+WHERE (SELECT max(first_seq) FROM {schema}{prefix}outbox_owed) + 59 > :after
+  AND {rows_keeping_event} > 0
 ORDER BY e.seq;
 
 -- name: owed_list_starts
