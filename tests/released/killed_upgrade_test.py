@@ -177,7 +177,8 @@ class WithTheRelease(Rolling):
             daemon.process.send_signal(signal.SIGCONT)
         self.await_progress()
         self.assertEqual(relay.stop(), 0)
-        self.run_program(RELEASED, "purge", "--events", "--older-than=0s")
+        # PostgreSQL refuses a purge that reaches an event just as it becomes owed.
+        self.run_program(RELEASED, "purge", "--events", "--older-than=5s")
         self.run_program(*self.client(MIGRATOR, self.folder))
         self.check_ledger()
 
