@@ -22,6 +22,11 @@ void Health::call_finished(bool succeeded) {
   last_call_succeeded_ = succeeded;
 }
 
+void Health::set_storing_routes(bool is_storing) {
+  const MutexLock lock(mutex_);
+  is_storing_routes_ = is_storing;
+}
+
 void Health::notice(const Notice& notice) {
   const MutexLock lock(mutex_);
   if (notice.kind == NoticeKind::store_failed) store_failing_ = true;
@@ -52,6 +57,7 @@ std::optional<std::string_view> Health::not_ready() const {
   if (!last_call_succeeded_.has_value()) return "starting";
   if (!*last_call_succeeded_ || store_failing_) return "database unavailable";
   if (source_failing_) return "source unavailable";
+  if (is_storing_routes_) return "starting";
   return std::nullopt;
 }
 

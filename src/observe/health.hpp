@@ -38,6 +38,9 @@ class Health final : public Probes {
   /// its predecessor.
   void expect_calls(milliseconds period);
   void call_finished(bool succeeded);
+  /// A relay stores its routes before its first lease. Until then, other relays pass a new route
+  /// over, so the process is not ready, whatever its worker or its last relay has done.
+  void set_storing_routes(bool is_storing);
   void notice(const Notice& notice);
   /// A receiver that cannot read from its broker is not ready.
   void set_source_failing(bool failing);
@@ -58,6 +61,7 @@ class Health final : public Probes {
   // Outlasts single successes: a database with a full disk still grants leases.
   bool store_failing_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool source_failing_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  bool is_storing_routes_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool stopping_ POSTRIDER_GUARDED_BY(mutex_) = false;
   std::map<std::string, std::string> open_circuits_ POSTRIDER_GUARDED_BY(mutex_);
 };

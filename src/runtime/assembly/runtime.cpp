@@ -61,8 +61,9 @@ Runtime::~Runtime() = default;
 
 void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sampler& sampler) {
   add_service(backlog_watch_service(session_.settings(), sampler, telemetry_));
-  if (destinations.bindings.empty()) return;
   const auto& [log, metrics, health] = monitoring_;
+  health.set_storing_routes(!destinations.bindings.empty());
+  if (destinations.bindings.empty()) return;
   const auto& options = session_.settings().relay;
   health.expect_calls(options.lease_renewal + options.store_timeout);
   for (auto& [route, publisher] : destinations.bindings) {
