@@ -112,7 +112,7 @@ TEST(RouteLag, A_quick_batch_ends_parking_unless_a_pause_has_emptied_memory) {
 }
 
 TEST(DuePlan, Each_backlog_has_a_poll_of_its_own_and_the_earliest_due_time_holds) {
-  DuePlan plan;
+  DuePlan plan(3);
   plan.begin_round({"a", "b"}, {"c"}, lag_start + 1s);
 
   EXPECT_THAT(plan.next_poll(), ElementsAre("a", "b"));
@@ -125,7 +125,7 @@ TEST(DuePlan, Each_backlog_has_a_poll_of_its_own_and_the_earliest_due_time_holds
 }
 
 TEST(DuePlan, A_cut_poll_is_repeated_at_once_only_if_it_brought_something) {
-  DuePlan plan;
+  DuePlan plan(3);
   const DueBatch cut{{}, true, std::nullopt};
 
   plan.on_answer(cut, true, lag_start);
