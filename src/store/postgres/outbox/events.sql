@@ -276,11 +276,13 @@ layout AS MATERIALIZED (
 deliveries AS (
   DELETE FROM {schema}{prefix}outbox_deliveries AS d
   WHERE d.ctid = ANY (ARRAY(SELECT unnest(o.rows) FROM free AS o))
-    AND ((SELECT l.is_plain FROM layout AS l) OR d.event_seq IN (SELECT o.seq FROM free AS o))),
+    AND ((SELECT l.is_plain FROM layout AS l)
+      OR d.event_seq = ANY (ARRAY(SELECT o.seq FROM free AS o)))),
 events AS (
   DELETE FROM {schema}{prefix}outbox_events AS e
   WHERE e.ctid = ANY (ARRAY(SELECT o.event_row FROM free AS o))
-    AND ((SELECT l.is_plain FROM layout AS l) OR e.seq IN (SELECT o.seq FROM free AS o))
+    AND ((SELECT l.is_plain FROM layout AS l)
+      OR e.seq = ANY (ARRAY(SELECT o.seq FROM free AS o)))
   RETURNING e.seq),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
