@@ -36,12 +36,14 @@ bool CrashSearch::is_sendable(ItemId id) const {
 }
 
 // What the last owner had named goes first, so that nothing comes between its two chances. Then
-// comes the route that has used the least time, and among equals the oldest event.
+// comes the route that has used the fewest slices of time, and among equals the oldest event.
+// Quick routes thus stay with one event until all of them have sent it.
 std::optional<ItemId> CrashSearch::choose() {
   auto first = ready_suspect();
   if (first) return first;
+  static constexpr milliseconds slice{100};
   const auto place = [&](ItemId id) {
-    return std::pair(time_used_[deliveries_.at(id).route], seq_of(id));
+    return std::pair(time_used_[deliveries_.at(id).route] / slice, seq_of(id));
   };
   for (auto& sender : senders_) {
     if (!sender.has_ready() || !sender.may_send()) continue;
