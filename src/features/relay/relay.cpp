@@ -9,6 +9,7 @@
 #include <postrider/relay.hpp>
 
 #include <functional>
+#include "base/allocator.hpp"
 #include "base/stop_source.hpp"
 #include "cli/every_store.hpp"
 #include "cli/identity_holder.hpp"
@@ -131,6 +132,7 @@ class RelayRun {
   /// Until a stop, or a reload; after a reload `successor` is set.
   ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
     shown_ = destinations.shown;
+    keep_freed_memory(session_.settings().relay.batch_bytes);
     auto& monitor = daemon.monitor();
     runtime::Runtime work(session_, {log_, monitor.metrics(), monitor.health()});
     work.add_relay(std::move(store), std::move(destinations), monitor.sampler());
