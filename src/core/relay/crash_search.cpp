@@ -35,21 +35,34 @@ bool CrashSearch::is_sendable(ItemId id) const {
          senders_[item->route].may_send();
 }
 
-// What the last owner had named goes first, so that nothing comes between its two chances. Then
-// comes the route that has used the fewest slices of time, and among equals the oldest event.
+// The route that has used the fewest slices of time comes first, and among equals the oldest event.
 // Quick routes thus stay with one event until all of them have sent it.
-std::optional<ItemId> CrashSearch::choose() {
-  auto first = ready_suspect();
-  if (first) return first;
+bool CrashSearch::precedes(ItemId one, ItemId other) const {
   static constexpr milliseconds slice{100};
   const auto place = [&](ItemId id) {
     return std::pair(time_used_[deliveries_.at(id).route] / slice, seq_of(id));
   };
+  return place(one) < place(other);
+}
+
+// A waiting probe keeps its route from being parked. Then nothing would be committed before the
+// event that crashes relays.
+bool CrashSearch::would_wait(ItemId probe) const {
+  return crashes_.alone() && std::ranges::any_of(senders_, [&](const RouteSender& other) {
+           return other.may_send() && other.has_ready() &&
+                  precedes(deliveries_.queue(other.index()).next_ready(), probe);
+         });
+}
+
+// What the last owner had named goes first, so that nothing comes between its two chances.
+std::optional<ItemId> CrashSearch::choose() {
+  auto first = ready_suspect();
+  if (first) return first;
   for (auto& sender : senders_) {
     if (!sender.has_ready() || !sender.may_send()) continue;
     sender.turn_to_another_probe();
     const auto id = deliveries_.queue(sender.index()).next_ready();
-    if (!first || place(id) < place(*first)) first = id;
+    if (!first || precedes(id, *first)) first = id;
   }
   return first;
 }

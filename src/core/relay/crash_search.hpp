@@ -33,6 +33,8 @@ class CrashSearch {
   /// Takes the next step towards sending one message. Requires: nothing is in flight, and all that
   /// can be read is in memory, so that the event which the last owner has named is found.
   void send_next();
+  /// Tells whether a paused route's probe would have to wait for another route.
+  [[nodiscard]] bool would_wait(ItemId probe) const;
   /// Nothing is in flight any more.
   void end_turn();
 
@@ -50,6 +52,7 @@ class CrashSearch {
   };
 
   void begin_turn(std::size_t route);
+  [[nodiscard]] bool precedes(ItemId one, ItemId other) const;
   void store_unsendable();
   [[nodiscard]] bool is_sendable(ItemId id) const;
   [[nodiscard]] std::optional<ItemId> ready_suspect() const;

@@ -53,7 +53,8 @@ std::optional<Instant> RelayCore::wake_at() const {
 
 void RelayCore::send() {
   if (!leases_.may_send()) return;
-  std::ranges::for_each(senders_, &RouteSender::probe_early);
+  for (auto& sender : senders_)
+    sender.probe_early([this](ItemId probe) { return crash_search_.would_wait(probe); });
   if (leases_.crashes().alone()) {
     if (in_flight_.empty() && !wants_to_read()) crash_search_.send_next();
     return;

@@ -183,7 +183,7 @@ ItemId RouteSender::best_probe() const {
   return *std::ranges::min_element(queue_.ready(), {}, [&](ItemId id) { return rank_of(id); });
 }
 
-void RouteSender::probe_early() {
+void RouteSender::probe_early(const std::function<bool(ItemId)>& would_wait) {
   if (in_flight() > 0 || !has_ready()) return;
   const bool suspect = circuit_.holds_back(pass_.now());
   const auto is_deserved = [&](MessageBlame::Rank rank) {
@@ -192,6 +192,7 @@ void RouteSender::probe_early() {
   if (!suspect && !is_deserved(MessageBlame::Rank::untried_type)) return;
   const auto probe = best_probe();
   if (suspect ? !is_free_to_try(probe) : !is_deserved(rank_of(probe))) return;
+  if (would_wait(probe)) return;
   if (!suspect) blame_.on_early_probe();
   circuit_.probe_now(pass_.now());
   queue_.move_to_front(probe);

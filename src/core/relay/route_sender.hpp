@@ -76,7 +76,7 @@ class RouteSender {
   [[nodiscard]] MessageBlame::Rank rank_of(ItemId id) const;
   [[nodiscard]] bool is_free_to_try(ItemId id) const;
   /// Ends the wait for the next probe, if the failures so far say little of a ready delivery.
-  void probe_early();
+  void probe_early(const std::function<bool(ItemId)>& would_wait);
   void turn_to_another_probe();
 
   // Judging.
