@@ -102,6 +102,9 @@ struct Route {
   /// Sends the waiting events of a busy aggregate together, if the publisher `takes_runs`. A
   /// publisher that wraps another one has to treat `Message::followers` like the message itself.
   bool pipeline = false;
+  /// The route's former name, whose place, backlog, dead letters and pause it takes over. An `App`
+  /// and the program honour it. A bare `Relay` stores no routes, and ignores it.
+  std::string renamed_from = {};
 
   friend bool operator==(const Route&, const Route&) = default;
 };

@@ -133,6 +133,13 @@ struct LeaseGrant {
   /// A store sets this if it keeps owed events and route leases. Otherwise the relay uses neither,
   /// and stores a delivery for each event of a route that is behind.
   std::optional<RouteGrant> routes = std::nullopt;
+  /// The job routes of `shared_routes` that are owed their events for now, and make no jobs.
+  std::vector<std::string> owed_job_routes = {};
+  /// The relay's own routes that it has to treat as if it lacked them. This list and the previous
+  /// one are read only together with `shared_routes`.
+  std::vector<std::string> suspended_routes = {};
+  /// The store has work that it continues in its next lease call, so that call should come soon.
+  bool has_more = false;
 };
 
 struct ClaimRequest {

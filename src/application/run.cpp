@@ -162,6 +162,10 @@ void add_app_relay(State& state, const runtime::Session& session, runtime::Runti
   if (!state.options.relay) return;
   auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
   throw_faults(destinations.problems);
+  std::vector<Route> routes;
+  std::ranges::transform(destinations.bindings, std::back_inserter(routes), &RouteBinding::route);
+  if (const auto fault = fault_of_names(routes, session.settings().retired_routes); !fault.empty())
+    throw Exception(runtime::config_error(fault));
   destinations.owner = state.relay_owner();
   work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);
 }

@@ -47,12 +47,20 @@ bool have_common_type(const std::vector<Route>& routes, const std::vector<Route>
   });
 }
 
+std::optional<bool> wishes_to_replace(const State& state) {
+  const auto& key = *config::find_key("receive", "replaces_unnamed");
+  if (state.options.replaces_unnamed ||
+      config::find_value(state.session.loaded(), key, -1) == nullptr)
+    return state.options.replaces_unnamed;
+  return state.session.settings().replaces_unnamed;
+}
+
 /// Whether a named app is the next version of the unnamed one, and not a second service.
 Result<bool> is_unnamed_successor(const State& state, const StoredRoutes& all) {
   const auto found = all.find(unnamed_app);
   if (found == all.end() || all.contains(state.subscriptions.name())) return false;
   const auto& unnamed = found->second;
-  const auto& wish = state.options.replaces_unnamed;
+  const auto wish = wishes_to_replace(state);
   if (wish == true && !unnamed.app_name.empty() && unnamed.app_name != state.name()) {
     return runtime::config_error(
         fmt::format("the app '{}' has already replaced the unnamed one. Use that name, or remove "
@@ -63,12 +71,14 @@ Result<bool> is_unnamed_successor(const State& state, const StoredRoutes& all) {
   if (!unnamed.app_name.empty()) return unnamed.app_name == state.name();
   if (!have_common_type(handler_routes(state), unnamed.routes) || state.has_unnamed_neighbour())
     return false;
-  if (unnamed.program == executable_name()) return true;
-  if (!state.is_named_in_code) return false;  // That is how 0.4.0 declares a second service.
+  // Its configuration can make one executable several services, as 0.4.0 has advised.
+  const bool is_same_program = unnamed.program == executable_name();
+  if (is_same_program && state.is_named_in_code) return true;
+  if (!is_same_program && !state.is_named_in_code) return false;
   return runtime::config_error(fmt::format(
       "an app without a name, in the program '{}', handles some of the same events as '{}'. Set "
-      "AppOptions::replaces_unnamed to true if this is its next version, or to false if this is "
-      "another service.",
+      "AppOptions::replaces_unnamed, or the key receive.replaces_unnamed, to true if this is its "
+      "next version, or to false if this is another service.",
       unnamed.program, state.name()));
 }
 

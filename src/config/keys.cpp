@@ -69,6 +69,10 @@ std::vector<Key> relay_keys() {
       choice(relay("unrouted", "What happens to an event that matches no route."),
              std::vector{Unrouted::hold, Unrouted::discard, Unrouted::fail}, parse_unrouted,
              MEMBER(settings->relay.unrouted)),
+      key(relay("retired_routes",
+                "Routes to forget once no process has them. The events that came after their last "
+                "process are dropped."),
+          K::texts, 0, 1000, MEMBER(settings->retired_routes)),
       key(relay("max_passes",
                 "The maximum number of passes of `relay --drain`. By default there is no limit."),
           K::integer, 1, 1'000'000, MEMBER(settings->max_passes)),
@@ -180,7 +184,8 @@ std::vector<Key> retention_keys() {
       kept("workers", "How long a stopped or crashed worker stays in the list of workers.",
            MEMBER(settings->relay.retention.workers)),
       kept("removed_routes",
-           "How long a route that no running process has any more still collects events and jobs.",
+           "How long a route may be without a process before it counts as one of "
+           "`relay.retired_routes`.",
            MEMBER(settings->removed_routes)),
       key({"retention", "archive_file",
            "A file to which events are appended before they are deleted."},
@@ -283,6 +288,9 @@ std::vector<Key> route_keys() {
       required(
           key(routes("name", "The name that is used in the database, in logs and in commands."),
               K::text, 1, 64, MEMBER(route->route.name))),
+      key(routes("renamed_from",
+                 "The route's former name, whose backlog, dead letters and pause it takes over."),
+          K::text, 1, 64, MEMBER(route->route.renamed_from)),
       key(routes("events",
                  "The event types of this route: an exact type, a prefix such as order.*, or * for "
                  "all."),

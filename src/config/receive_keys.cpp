@@ -23,6 +23,10 @@ std::vector<Key> receive_keys() {
               "How long it takes until another receiver takes over the messages of a crashed one. "
               "It applies to Kafka, Redis and SQS. 0s means 15s for Kafka and 30s for the others."),
           K::duration, 0, 5 * minute, MEMBER(settings->receive.takeover_after)),
+      key(receive("replaces_unnamed",
+                  "Whether a named C++ app is the next version of the database's unnamed app. It "
+                  "is needed only if the app asks for it."),
+          K::boolean, 0, 0, MEMBER(settings->replaces_unnamed)),
       key(receive("ca_file", "CA certificates for TLS to the broker."), K::text, 1, 4096,
           MEMBER(settings->receive.ca_file)),
       key(receive(

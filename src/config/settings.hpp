@@ -181,9 +181,11 @@ struct Settings {
   LogFormat log_format = LogFormat::automatic;
   Severity log_level = Severity::info;
   std::size_t log_burst = 200;
-  /// How long a route that has left the configuration keeps its place. Zero means forever.
-  milliseconds removed_routes = std::chrono::days(3);
-  std::string archive_file;  ///< empty: events are purged without a copy
+  /// How long a route may be absent before it counts as retired. Zero means forever.
+  milliseconds removed_routes{0};
+  std::vector<std::string> retired_routes;
+  bool replaces_unnamed = false;  ///< It counts only if the key is set.
+  std::string archive_file;       ///< empty: events are purged without a copy
   AlertSettings alerts;
   TracingSettings tracing;
   SecuritySettings security;

@@ -6,6 +6,7 @@
 
 #include "config/duration.hpp"
 #include "config/warnings.hpp"
+#include "values/stored_routes.hpp"
 
 namespace postrider::config {
 namespace {
@@ -94,6 +95,7 @@ void check_routes(const LoadRequest& request, const std::map<std::size_t, std::s
                   Loaded& loaded) {
   const auto& routes = loaded.settings.routes;
   std::set<std::string> names;
+  std::vector<Route> checked;
   for (const auto& [number, origin] : origins) {
     const auto& route = routes[number].route;
     for (const auto& fault : validate(route))
@@ -108,7 +110,10 @@ void check_routes(const LoadRequest& request, const std::map<std::size_t, std::s
     }
     for (auto earlier = origins.begin(); earlier->first < number; ++earlier)
       check_conflict(routes[earlier->first].route, route, origin, loaded);
+    checked.push_back(route);
   }
+  if (auto fault = fault_of_names(checked, loaded.settings.retired_routes); !fault.empty())
+    loaded.problems.push_back({request.path.value_or("routes"), std::move(fault)});
 }
 
 }  // namespace postrider::config

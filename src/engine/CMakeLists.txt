@@ -13,6 +13,8 @@ postrider_library(engine
     receiver.cpp
     relay.cpp
     relay_engine.hpp relay_engine.cpp
+    route_member.hpp route_member.cpp
+    route_registry_store.hpp
     runner_lane.hpp runner_lane.cpp
     serial_observer.hpp
     shared_runner.hpp shared_runner.cpp

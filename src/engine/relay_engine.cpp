@@ -68,6 +68,7 @@ Result<void> share_stored_routes(Store& store, LeaseGrant& grant, std::vector<Le
     for (const auto& [owner, group] : stored) {
       for (const auto& some : {group.routes, versions_in_force(group)})
         routes.insert(routes.end(), some.begin(), some.end());
+      std::ranges::copy(group.owed_jobs, std::back_inserter(grant.owed_job_routes));
     }
   }
   if (text) known = std::move(leases);

@@ -17,6 +17,7 @@ postrider_embed_sql(tables
     receiver/receiver_reports.sql
     replay/replay.sql
     retention/archive.sql
+    routes/registry.sql
     routes/route_places.sql
     routes/routes.sql
     stores/open_work.sql

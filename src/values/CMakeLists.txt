@@ -48,6 +48,7 @@ postrider_library(values
     schedule.cpp
     server_full.hpp
     stderr_observer.cpp
+    route_registry.hpp route_registry.cpp
     stored_routes.hpp stored_routes.cpp
     target_state.cpp
     trace_scope.cpp

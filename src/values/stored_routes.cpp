@@ -51,28 +51,11 @@ void visit_optional_fields(Group& group, const Visit& visit) {
   visit("app_name", group.app_name);
   visit("destinations", group.destinations);
   visit("never_lapse", group.never_lapse);
+  visit("owed_jobs", group.owed_jobs);
   visit("precedes_relay", group.precedes_relay);
   visit("backfill_routes", group.backfill.routes);
   visit("backfill_after_seq", group.backfill.after_seq);
   visit("backfill_last_seq", group.backfill.last_seq);
-}
-
-std::string stored_text(const nlohmann::json& document) {
-  return document.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
-}
-
-nlohmann::json route_entry(const Route& route) {
-  nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
-  visit_stored_fields(route, [&](const char* key, const auto& value) { entry[key] = value; });
-  return entry;
-}
-
-Route route_of_entry(const nlohmann::json& entry, const std::string& owner) {
-  Route route;
-  if (entry.contains("job")) route.job.emplace();
-  if (entry.at("sends").get<bool>()) route.destination = owner;
-  visit_stored_fields(route, [&](const char* key, auto& value) { entry.at(key).get_to(value); });
-  return route;
 }
 
 std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
@@ -103,12 +86,57 @@ std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
 
 }  // namespace
 
+std::string stored_text(const nlohmann::json& document) {
+  return document.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+}
+
+nlohmann::json route_entry(const Route& route) {
+  nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
+  visit_stored_fields(route, [&](const char* key, const auto& value) { entry[key] = value; });
+  return entry;
+}
+
+Route route_of_entry(const nlohmann::json& entry, const std::string& owner) {
+  Route route;
+  if (entry.contains("job")) route.job.emplace();
+  if (entry.at("sends").get<bool>()) route.destination = owner;
+  visit_stored_fields(route, [&](const char* key, auto& value) { entry.at(key).get_to(value); });
+  return route;
+}
+
 bool has_route(const std::vector<Route>& routes, const std::string& name) {
   return std::ranges::count(routes, name, &Route::name) > 0;
 }
 
 bool are_stored_alike(const Route& one, const Route& other) {
   return stored_text(route_entry(one)) == stored_text(route_entry(other));
+}
+
+bool have_same_filter(const Route& one, const Route& other) {
+  return std::ranges::is_permutation(one.events, other.events) &&
+         std::ranges::is_permutation(one.aggregate_types, other.aggregate_types) &&
+         std::ranges::is_permutation(one.match_headers, other.match_headers);
+}
+
+std::string fault_of_names(const std::vector<Route>& routes,
+                           const std::vector<std::string>& retired) {
+  for (const auto& route : routes) {
+    const auto& former = route.renamed_from;
+    if (std::ranges::count(retired, route.name) > 0) {
+      return "the route " + route.name +
+             " is configured, and also in relay.retired_routes. Remove it from one of them.";
+    }
+    if (former.empty()) continue;
+    if (has_route(routes, former)) {
+      return "the route " + route.name + " is renamed from " + former +
+             ", which is still configured. Remove that route, or remove renamed_from.";
+    }
+    if (std::ranges::count(routes, former, &Route::renamed_from) > 1) {
+      return "two routes are renamed from " + former +
+             ", but only one can take its place. Remove renamed_from from the other.";
+    }
+  }
+  return {};
 }
 
 std::vector<Route> versions_in_force(const RouteGroup& group) {
@@ -141,6 +169,7 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
       visit_optional_fields(group,
                             [&](const char* key, const auto& value) { fields[key] = value; });
     }
+    document[owner]["owed_jobs"] = group.owed_jobs;
     for (const auto& route : group.routes)
       document[owner]["routes"].push_back(route_entry(route));
     for (const auto& version : group.versions) {
@@ -156,6 +185,10 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
 Result<StoredRoutes> decode_stored_routes(const std::string& text) {
   if (text.empty()) return StoredRoutes();
   if (auto stored = parse_stored_routes(text)) return *std::move(stored);
+  return unreadable_stored_routes();
+}
+
+Error unreadable_stored_routes() {
   return Error{ErrorCode::config_invalid, Disposition::stop,
                "the stored routes cannot be read. Stop the relays and apps, delete the row of "
                "outbox_stored_routes, and start them again.",

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
 #include <postrider/route.hpp>
 
 namespace postrider {
@@ -31,7 +32,8 @@ struct RouteGroup {
   /// A digest of each route's destination, by the route's name. Version 0.4.0 stores none.
   std::map<std::string, std::string> destinations;
   std::vector<RouteVersion> versions;
-  std::set<std::string> never_lapse;  ///< Their processes have `removed_routes = "off"`.
+  std::set<std::string> never_lapse;  ///< Version 0.5.0 lets all other routes lapse.
+  std::set<std::string> owed_jobs;    ///< These job routes are owed their events, and make no jobs.
   std::string program;                ///< the executable that has the handlers; empty for a relay
   std::string app_name;         ///< The named app that has taken over the unnamed app's group.
   bool precedes_relay = false;  ///< So far, only apps have routed the events of this database.
@@ -46,11 +48,18 @@ using StoredRoutes = std::map<std::string, RouteGroup>;
 /// All relays of the program count as one owner.
 inline constexpr const char* program_relays = "postrider relay";
 
+/// Events that only one of a name's destinations asks for wait in a *side place* while another is
+/// in force. Its name is the route's, this character, and that destination's digest or job.
+inline constexpr char side_place_mark = '@';
+
 [[nodiscard]] bool has_route(const std::vector<Route>& routes, const std::string& name);
 /// Compares what is stored of two routes.
 [[nodiscard]] bool are_stored_alike(const Route& one, const Route& other);
-/// Returns the versions that take events beside the group's routes. One of another kind than its
-/// route does not, because a job route cannot be owed events.
+[[nodiscard]] bool have_same_filter(const Route& one, const Route& other);
+/// Returns what is wrong with the former and the retired names of a process, or an empty text.
+[[nodiscard]] std::string fault_of_names(const std::vector<Route>& routes,
+                                         const std::vector<std::string>& retired);
+/// Returns the versions that take events beside the group's routes, and are of their kind.
 [[nodiscard]] std::vector<Route> versions_in_force(const RouteGroup& group);
 
 [[nodiscard]] bool precedes_relay(const StoredRoutes& stored);
@@ -62,5 +71,11 @@ inline constexpr const char* program_relays = "postrider relay";
                                                bool only_routes = false);
 /// An empty text has no routes.
 [[nodiscard]] Result<StoredRoutes> decode_stored_routes(const std::string& text);
+
+/// These two convert one route, without its destination. The second throws as nlohmann::json does.
+[[nodiscard]] nlohmann::json route_entry(const Route& route);
+[[nodiscard]] Route route_of_entry(const nlohmann::json& entry, const std::string& owner);
+[[nodiscard]] std::string stored_text(const nlohmann::json& document);
+[[nodiscard]] Error unreadable_stored_routes();
 
 }  // namespace postrider

@@ -39,6 +39,7 @@ void EventRouter::route_event(RelayEntry& entry, const ClaimedEvent& claimed,
   const bool owes = leases_.store_owes();
   const ItemId first = deliveries_.newest() + 1;
   for (const auto& own : routes_.own()) {
+    if (own.is_suspended) continue;
     if (!own.takes(claimed) && !(owes && routes_.stored_version_takes(own, claimed))) continue;
     if (own.job) {
       add_job(entry, *own.job, claimed);
@@ -49,6 +50,7 @@ void EventRouter::route_event(RelayEntry& entry, const ClaimedEvent& claimed,
     }
   }
   for (const auto& stored : routes_.stored()) {
+    if (stored.beside && routes_.name_takes(*stored.beside, claimed)) continue;
     if (stored.takes(claimed)) add_for_other_process(entry, stored, claimed);
   }
   if (entry.undecided.empty() && !entry.is_awaited()) add_unrouted(entry);
@@ -84,6 +86,8 @@ void EventRouter::add_for_other_process(RelayEntry& entry, const KnownRoute& sto
   if (std::ranges::any_of(entry.undecided, is_sent) || std::ranges::any_of(entry.rows, is_stored))
     return;
   if (stored.job && std::ranges::count(entry.owed_to, stored.index) > 0) return;
+  if (stored.job && stored.is_suspended && leases_.store_owes())
+    return events_.owe(entry, stored.index, Order::aggregate);
   if (stored.job) return add_job(entry, *stored.job, claimed);
   if (leases_.store_owes()) return events_.owe(entry, stored.index, route.order);
   RelayItem item;

@@ -108,7 +108,13 @@ void RelayCore::on(input::Leased& leased) {
   pass_.end_call(StoreCall::lease);
   const auto& grant = leased.grant;
   const bool has_owed_list = leases_.awaits_owed_list();
-  follow_route_rules(grant.routes);
+  bool lacked_changed = false;
+  bool own_changed = false;
+  if (grant.shared_routes) {
+    lacked_changed = routes_.set_stored(*grant.shared_routes);
+    own_changed = routes_.suspend(grant.suspended_routes, grant.owed_job_routes);
+  }
+  follow_route_rules(grant.routes, own_changed);
   follow_leases(grant);
   if (grant.routes) {
     if (has_owed_list) follow_owed_list(grant.routes->owed);
@@ -117,8 +123,7 @@ void RelayCore::on(input::Leased& leased) {
   }
   leases_.on_renewed(leased);
   // The next request names the routes that this relay lacks, which lets other processes send.
-  if (grant.shared_routes && routes_.set_stored(*grant.shared_routes) && leases_.store_owes())
-    leases_.renew_now();
+  if ((lacked_changed || own_changed) && leases_.store_owes()) leases_.renew_now();
   if (leased.membership) {
     for (const auto partition : leases_.follow_group(*leased.membership))
       reading_.lose(partition);  // Later marks say nothing about its rows.
@@ -130,8 +135,8 @@ void RelayCore::on(input::Leased& leased) {
 }
 
 // Events in memory are read again if they were taken under rules that no longer hold.
-void RelayCore::follow_route_rules(const std::optional<RouteGrant>& grant) {
-  bool starts_over = leases_.store_owes() != grant.has_value();
+void RelayCore::follow_route_rules(const std::optional<RouteGrant>& grant, bool starts_over) {
+  starts_over = starts_over || leases_.store_owes() != grant.has_value();
   for (const auto route : leases_.follow_route_rules(grant)) {
     starts_over = starts_over || leases_.is_leased(route);
     grant && !leases_.is_leased(route) ? owed_reader_.start_over(route)

@@ -83,7 +83,7 @@ class RelayCore {
   void on(input::Abandon&);
   void on(input::Released&);
   void on(input::PublisherFailed& failed);
-  void follow_route_rules(const std::optional<RouteGrant>& grant);
+  void follow_route_rules(const std::optional<RouteGrant>& grant, bool starts_over);
   void follow_leases(const LeaseGrant& grant);
   void follow_owed_list(const std::vector<std::string>& owed);
   void follow_pauses(const LeaseGrant& grant);

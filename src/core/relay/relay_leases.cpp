@@ -71,6 +71,7 @@ bool RelayLeases::any_is_leased() const {
 }
 
 bool RelayLeases::may_serve(std::size_t route) const {
+  if (routes_.own()[route].is_suspended) return false;
   const auto number = route_leases_[route].number;
   return is_leased(route) ? holds(number) && !is_leaving(number) : owns_partitions();
 }
@@ -134,7 +135,8 @@ std::vector<std::size_t> RelayLeases::follow_route_rules(const std::optional<Rou
   if (grant) partition_count_ = grant->partitions;
   std::vector<std::size_t> changed;
   for (const auto& own : routes_.own()) {
-    const bool needed = grant && !own.job && std::ranges::count(grant->leased, own.route.name) > 0;
+    const bool needed = grant && !own.job &&
+                        (own.is_suspended || std::ranges::count(grant->leased, own.route.name) > 0);
     if (std::exchange(route_leases_[own.index].is_needed, needed) != needed)
       changed.push_back(own.index);
   }
@@ -183,6 +185,7 @@ Instant RelayLeases::next_renewal(const input::Leased& leased) const {
   auto pause = pass_.options().lease_renewal;
   // What others own may become free at any time.
   if (has_foreign_partitions_ || !holds_any()) pause = std::min(pause, pass_.options().sleep);
+  if (leased.grant.has_more) pause = min_lease_wait;
   // A standby whose call had to wait gives the owner time to renew, as that may have waited too.
   auto at = (holds_any() ? leased.asked_at : now) + pause;
   for (const auto& lease : leased.grant.foreign)

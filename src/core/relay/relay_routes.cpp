@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "values/stored_routes.hpp"
+
 namespace postrider::core {
 
 KnownRoute::KnownRoute(Route definition, std::size_t number)
@@ -42,20 +44,46 @@ bool RelayRoutes::set_stored(const std::vector<Route>& routes) {
     if (index == names_.size()) names_.push_back(route.name);
     stored_.emplace_back(route, index);
   }
+  for (auto& known : stored_) {
+    const auto& name = known.route.name;
+    if (const auto mark = name.find(side_place_mark); mark != std::string::npos)
+      known.beside = index_of(name.substr(0, mark));
+  }
   return lacked() != lacked_before;
+}
+
+bool RelayRoutes::suspend(const std::vector<std::string>& own,
+                          const std::vector<std::string>& stored_jobs) {
+  for (auto& known : stored_)
+    known.is_suspended = known.beside || std::ranges::count(stored_jobs, known.route.name) > 0;
+  bool has_changed = false;
+  for (auto& known : own_) {
+    const bool is_listed = std::ranges::count(own, known.route.name) > 0;
+    has_changed = std::exchange(known.is_suspended, is_listed) != is_listed || has_changed;
+  }
+  return has_changed;
 }
 
 std::vector<std::string> RelayRoutes::lacked() const {
   std::set<std::string> names;
   for (const auto& known : stored_) {
-    if (!known.job && known.index >= own_.size()) names.insert(known.route.name);
+    const bool is_own = known.index < own_.size() && !own_[known.index].is_suspended;
+    if (!known.job && !known.beside && !is_own) names.insert(known.route.name);
   }
   return {names.begin(), names.end()};
 }
 
 bool RelayRoutes::any_takes(const ClaimedEvent& claimed) const {
   const auto takes = [&](const KnownRoute& known) { return known.takes(claimed); };
-  return std::ranges::any_of(own_, takes) || std::ranges::any_of(stored_, takes);
+  const auto own_takes = [&](const KnownRoute& own) { return !own.is_suspended && takes(own); };
+  return std::ranges::any_of(own_, own_takes) || std::ranges::any_of(stored_, takes);
+}
+
+bool RelayRoutes::name_takes(std::size_t index, const ClaimedEvent& claimed) const {
+  if (index < own_.size() && !own_[index].is_suspended && own_[index].takes(claimed)) return true;
+  return std::ranges::any_of(stored_, [&](const KnownRoute& known) {
+    return known.index == index && known.takes(claimed);
+  });
 }
 
 bool RelayRoutes::stored_version_takes(const KnownRoute& own, const ClaimedEvent& claimed) const {

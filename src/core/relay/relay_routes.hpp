@@ -21,6 +21,9 @@ struct KnownRoute {
   Route route;
   std::optional<JobRoute> job;  ///< If this is set, nothing of the route is ever queued or sent.
   std::size_t index;
+  bool is_suspended = false;  ///< An own route takes no events, and a stored one makes no jobs.
+  /// A side place takes only the events that the route with this index does not.
+  std::optional<std::size_t> beside;
 };
 
 class RelayRoutes {
@@ -35,10 +38,14 @@ class RelayRoutes {
 
   /// Returns whether that has changed `lacked()`.
   bool set_stored(const std::vector<Route>& routes);
+  /// Follows the two lists of `LeaseGrant`. Returns whether that has changed an own route.
+  bool suspend(const std::vector<std::string>& own, const std::vector<std::string>& stored_jobs);
   /// Returns the stored routes whose destinations this relay does not have.
   [[nodiscard]] std::vector<std::string> lacked() const;
 
   [[nodiscard]] bool any_takes(const ClaimedEvent& claimed) const;
+  /// Tells whether any definition of the route with this index takes the event.
+  [[nodiscard]] bool name_takes(std::size_t index, const ClaimedEvent& claimed) const;
   /// During a deployment, another process may have the same route with a wider filter.
   [[nodiscard]] bool stored_version_takes(const KnownRoute& own, const ClaimedEvent& claimed) const;
 

@@ -8,8 +8,11 @@
 
 #include "cli/session.hpp"
 #include "config/store_url.hpp"
+#include "core/routes/places.hpp"
 #include "features/config/commands.hpp"
 #include "registry/registry.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -118,6 +121,26 @@ void warn_of_unused_database_url(const InitOptions& init, Console& console) {
                   in_quotes(init.store)));
 }
 
+// A database that does not exist yet, or does not answer at once, has nothing to warn of.
+void warn_of_taken_name(const std::string& path, Console& console) {
+  DatabaseOptions database;
+  database.config = path;
+  Transcript unheard;
+  Console quiet(unheard);
+  Session session(database);
+  if (session.load(Needs::store_and_routes, quiet)) return;
+  if (session.open_loaded(Needs::store_and_routes, quiet)) return;
+  const auto registry = runtime::registry_store_of(session, program_relays)
+                            ->read(Deadline::after(std::chrono::seconds(2)));
+  const auto own = runtime::own_routes(session, program_relays, true).at(0);
+  const auto stored = registry ? core::find_in_force(*registry, own.route.name) : std::nullopt;
+  if (!stored || core::has_target_of(own, *stored)) return;
+  console.note(fmt::format(
+      "postrider: warning: the database already has a route \"{}\" with another destination. "
+      "Unless this one replaces it, give it another name in {}.\n",
+      own.route.name, path));
+}
+
 }  // namespace
 
 ExitCode run_init(const Call<InitOptions>& options, Console& console) {
@@ -141,6 +164,7 @@ ExitCode run_init(const Call<InitOptions>& options, Console& console) {
   }
   console.print(fmt::format("Wrote {}. Next: postrider migrate\n", path));
   warn_of_unused_database_url(init, console);
+  warn_of_taken_name(path, console);
   return ExitCode::ok;
 }
 

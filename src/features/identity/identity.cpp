@@ -215,7 +215,7 @@ ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
     console.print(
         fmt::format("{} the open work: {}.\n", discards ? "Discarded" : "Kept", work->text()));
   console.print(wanted.json ? identity_json(*report, *work) : identity_text(*report));
-  return ExitCode::ok;
+  return wanted.open_work == "hold" ? ExitCode::config : ExitCode::ok;
 }
 
 }  // namespace postrider::cli

@@ -11,6 +11,7 @@
 #include "features/relay/relay_loop.hpp"
 #include "runtime/assembly/runtime.hpp"
 #include "runtime/monitoring/logging.hpp"
+#include "runtime/routes/own_routes.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -64,6 +65,14 @@ class RelayOfStores {
     return problems.empty();
   }
 
+  static bool accepts_routes(const Session& all, const std::string& name, Console& console) {
+    Session session(all.options());
+    if (session.open_store(all, name, Needs::store_and_routes, console)) return false;
+    const auto allowed = runtime::check_routes_may_start(session);
+    if (!allowed) console.complain("store " + name, allowed.error().message);
+    return allowed.ok();
+  }
+
   /// A mistake that all stores share ends the process, as it does with one store.
   bool has_usable_store(const Session& all, Console& console) const {
     const auto listed = config::listed_stores(all.settings().stores);
@@ -89,7 +98,7 @@ class RelayOfStores {
           std::ranges::count(after, name) > 0 ||
           (!next.settings().stores.query.empty() && std::ranges::count(before, name) == 0);
       if (next.has_many_stores() && stays && store->failure().empty() &&
-          !is_usable_store(next, name, console))
+          !(is_usable_store(next, name, console) && accepts_routes(next, name, console)))
         return ExitCode::config;
     }
     return daemon_.reload(next, console);

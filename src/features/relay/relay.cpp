@@ -29,6 +29,7 @@
 #include "runtime/monitoring/logging.hpp"
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
+#include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/routes/trial_pass.hpp"
 #include "runtime/stores/identity_claims.hpp"
@@ -118,7 +119,7 @@ class RelayRun {
     signals_.on_stop([&relay] { relay.request_stop(); });
     const auto moved = runtime::move_adopted_rows(
         session_, std::bind_front(&StopSignals::wait_for, &signals_), log_);
-    const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
+    const auto code = close(assembled, options_.drain ? drain(relay) : pass(relay));
     return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
   }
 
@@ -127,6 +128,14 @@ class RelayRun {
     const auto reached = start.finish(session_, log_, daemon.monitor().health(), signals_);
     if (!reached) return console_.fail("relay", reached.error());
     return *reached ? std::nullopt : std::optional(ExitCode::ok);
+  }
+
+  /// If the database fails here, the registry still keeps `--to` from taking over a route.
+  void set_trial_aside(Setup& setup) {
+    const auto notice = runtime::set_trial_aside(setup.session, true);
+    if (!notice || notice->empty()) return;
+    log_.write(Severity::warning, "route_set_aside", {{"detail", *notice}});
+    setup.destinations = runtime::open_destinations(setup.session, options_.stdout_is_taken);
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
@@ -178,7 +187,12 @@ class RelayRun {
       failed = open_destinations(next.session, needs_route, options_.stdout_is_taken, console,
                                  next.destinations);
     }
+    if (const auto allowed =
+            failed ? Result<void>() : runtime::check_routes_may_start(next.session);
+        !allowed)
+      failed = console.fail("routes", allowed.error());
     if (!failed) failed = daemon.reload(console);
+    next.destinations.is_reloaded = true;
     if (!failed) successor_ = std::move(next);
     return failed;
   }
@@ -264,6 +278,7 @@ ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, Relay
   while (true) {
     RelayRun run(options, setup.session, console, signals);
     if (const auto ended = run.await_database(setup.start, daemon)) return *ended;
+    run.set_trial_aside(setup);
     const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
     setup = std::move(*run.successor());
@@ -283,10 +298,10 @@ std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& co
   if (const auto usable = flags.loop ? setup.start.begin(session, check) : check(session); !usable)
     return console.fail("relay", usable.error());
   if (const auto own = check_chosen_store(session); !own) return console.fail("relay", own.error());
-  if (runtime::is_trial_pass(session, flags.loop)) {
-    const auto notice = runtime::set_trial_aside(session, *store.store);
+  if (!flags.loop) {
+    const auto notice = runtime::set_trial_aside(session, false);
     if (!notice) return console.fail("relay", notice.error());
-    console.note(*notice);
+    if (!notice->empty()) console.note(*notice + "\n");
   }
   return open_destinations(session, !flags.loop, flags.stdout_is_taken, console,
                            setup.destinations);

@@ -8,6 +8,7 @@ postrider_feature(routes
     route.cpp
     route_backlogs.cpp
     route_forgetting.cpp
+    route_plan.cpp
     route_probe.hpp route_probe.cpp
     route_testing.cpp
     target.cpp)

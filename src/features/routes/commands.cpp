@@ -56,6 +56,22 @@ void add_route_test_command(Command route) {
               "Destination URL to test; no configuration file is needed");
 }
 
+void add_route_plan_command(Command route) {
+  auto plan = route.command(
+      "plan", "Show what deploying this configuration would do to the stored routes",
+      "  postrider route plan --config next.toml\n\n"
+      "Nothing is changed. The exit code is 1 if a route would be left without a process, or\n"
+      "a retired one with a backlog. It is 78 if a relay would refuse to start.");
+  plan.runs(run_route_plan);
+  auto& chosen = route.flags<RouteOptions>();
+  plan.option("--allow-absent", "NAME", chosen.allowed_absent,
+              "A route that another configuration has; may be repeated")
+      .repeatable();
+  plan.option("--app", "NAME", chosen.app, "The C++ app that this configuration is for");
+  plan.add_format(chosen.json);
+  plan.add_database();
+}
+
 void add_route(Command app) {
   auto route = app.command("route", "List, test, pause and resume routes",
                            "  postrider route list\n"
@@ -86,6 +102,9 @@ void add_route(Command app) {
                             "Remove only this event type from the route");
   forget.flag("--discard", chosen.discard, "Also discard the events that the route is still owed")
       .excludes(type);
+  forget.flag("--dry-run", chosen.dry_run, "Only say what would happen").excludes(type);
+  forget.flag("--yes", chosen.yes, "Do not ask for confirmation");
+  add_route_plan_command(route);
   add_route_test_command(route);
 }
 

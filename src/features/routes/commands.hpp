@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
@@ -18,6 +19,10 @@ struct RouteOptions {
   std::string reason;
   std::string operator_name;
   bool discard = false;
+  bool dry_run = false;
+  bool yes = false;
+  std::vector<std::string> allowed_absent;
+  std::string app;
   // These belong to `route test`.
   bool send = false;
   std::string timeout = "10s";
@@ -41,6 +46,7 @@ ExitCode run_target_revive(const Call<TargetOptions>& options, Console& console)
 ExitCode run_route_test(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_list(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_plan(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console);
 

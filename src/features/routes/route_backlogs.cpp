@@ -1,17 +1,17 @@
 // Reports the routes that are owed events, or that no process has any more.
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "cli/table.hpp"
+#include "base/timestamp_text.hpp"
+#include "core/routes/places.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/routes/commands.hpp"
-#include "runtime/routes/namesakes.hpp"
-#include "runtime/routes/route_places.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -20,15 +20,37 @@ void add_route_trouble(observe::Backlog& backlog, const std::string& sentence) {
   backlog.last_failure += (backlog.last_failure.empty() ? "" : " ") + sentence;
 }
 
-/// `absence` is how long relays have run without the route.
-void note_absence(observe::Backlog& backlog, std::optional<milliseconds> absence,
-                  milliseconds limit) {
-  add_route_trouble(backlog, "No running process has this route.");
-  if (absence && limit > *absence)
-    add_route_trouble(backlog,
-                      fmt::format("It keeps its place for {} more.", age_text(limit - *absence)));
-  backlog.advice = fmt::format(
-      "Start a process that has it, or run `postrider route forget {} --discard`.", backlog.name);
+/// While no relay runs at all, as between two passes, that is what `check` reports.
+bool lacks_process(const RouteRegistry& registry, const std::string& place) {
+  const auto lease = registry.route_leases.find(place);
+  if (lease != registry.route_leases.end() && lease->second.empty() &&
+      core::holders_of(registry, place).empty())
+    return true;
+  if (!registry.knows_processes || !core::is_absent(registry, place)) return false;
+  return !registry.readers.empty() || registry.absences.contains(place) ||
+         !is_stored_route(registry.stored, place);
+}
+
+/// Says why nothing takes the events of a place, and what to do about it.
+void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
+  const auto& name = backlog.name;
+  const auto discard = fmt::format("run `postrider route forget {} --discard`.", name);
+  backlog.unattended = !backlog.paused;
+  if (name == held_place) {
+    add_route_trouble(backlog, "Only retired routes have matched these events, so they are held.");
+    backlog.advice = "Add a route that matches them, or " + discard;
+  } else if (const auto mark = name.find(side_place_mark); mark != std::string::npos) {
+    add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
+                                           "these events.",
+                                           name.substr(0, mark)));
+    backlog.advice = "Give that destination a route with a name of its own, or " + discard;
+  } else if (is_stored_route(registry.stored, name) || registry.stored.empty()) {
+    add_route_trouble(backlog, "No running process has this route.");
+    backlog.advice = runtime::absence_advice(name);
+  } else {
+    add_route_trouble(backlog, "No running process has this route, which is retired.");
+    backlog.advice = "Configure it again until it has sent its backlog, or " + discard;
+  }
 }
 
 observe::Backlog owed_backlog(const std::string& route, std::int64_t events, milliseconds age,
@@ -47,13 +69,29 @@ observe::Backlog owed_backlog(const std::string& route, std::int64_t events, mil
   return backlog;
 }
 
-observe::Backlog conflict_backlog(const runtime::NameConflict& conflict) {
+observe::Backlog destinations_backlog(const core::NameConflict& conflict) {
+  const bool take_turns = conflict.kind == core::NameConflict::Kind::taking_turns;
+  return {.feature = "route_name",
+          .name = conflict.route,
+          .blocked = true,
+          .last_failure = fmt::format("Processes with different destinations {} this name, and "
+                                      "each event goes to only one of them.",
+                                      take_turns ? "keep taking turns under" : "are running with"),
+          .advice = fmt::format(
+              "Finish the deployment, or give one route a new name, without renamed_from. Then run "
+              "`postrider replay --route NAME --since {}` for each route that has missed events.",
+              timestamp_text(std::chrono::floor<std::chrono::seconds>(conflict.since)))};
+}
+
+observe::Backlog conflict_backlog(const core::NameConflict& conflict) {
+  if (conflict.owner.empty()) return destinations_backlog(conflict);
+  const bool is_of_filters = conflict.kind == core::NameConflict::Kind::owners_filters;
   return {.feature = "route_name",
           .name = fmt::format("{} of '{}'", conflict.route, conflict.owner),
           .blocked = true,
           .last_failure = fmt::format(
               "'{}' has a route of this name with another {}, so one of them misses events.",
-              conflict.other_owner, conflict.difference),
+              conflict.other_owner, is_of_filters ? "filter" : "destination"),
           .advice = fmt::format(
               "Rename one, and replay what it has missed. If both mean the same route, keep it in "
               "only one of them. If one is retired, run `postrider route forget {}`.",
@@ -65,7 +103,7 @@ observe::Backlog conflict_backlog(const runtime::NameConflict& conflict) {
 Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   auto& tables = source.tables;
   const auto& settings = source.settings;
-  const auto stored = runtime::read_stored_routes(tables);
+  auto registry = runtime::read_registry(tables);
   const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("places_granted"));
   if (granted == 0) {
     return Backlogs{
@@ -78,38 +116,20 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   }
   // These share a round trip.
   const auto owed = tables.select<std::string, std::int64_t, Timestamp>("places_owed");
-  const auto absent = tables.select<std::string, milliseconds>("absences_list");
   const auto paused = tables.values<std::string>("routes_paused");
-  const auto unserved = POSTRIDER_TRY(tables.values<std::string>("places_unserved"));
-  if (!stored) return stored.error();
+  if (!registry) return registry.error();
   if (!owed) return owed.error();
-  if (!absent) return absent.error();
   if (!paused) return paused.error();
 
-  std::map<std::string, std::optional<milliseconds>> absences;
-  for (const auto& [route, length] : *absent)
-    absences[route] = length;
-  const auto limit_of = [&](const std::string& route) {
-    return runtime::never_lapses(*stored, route) ? milliseconds(0) : settings.removed_routes;
-  };
+  core::reconcile(*registry, {});  // No relay may have noticed a crash yet.
   Backlogs backlogs;
   for (const auto& [route, events, oldest] : *owed) {
     auto& backlog = backlogs.emplace_back(
         owed_backlog(route, events, source.age_of(oldest), settings.relay.retention.events));
     backlog.paused = std::ranges::count(*paused, route) > 0;
-    if (std::ranges::count(unserved, route) > 0) {
-      backlog.unattended = !backlog.paused;
-      note_absence(backlog, absences[route], limit_of(route));
-    }
-    absences.erase(route);
+    if (lacks_process(*registry, route)) note_absence(backlog, *registry);
   }
-  // A job route has no lease, so only time shows that nobody has it.
-  for (const auto& [route, length] : absences) {
-    if (length <= 2 * runtime::absence_check_interval(settings)) continue;
-    backlogs.push_back({.feature = "route", .name = route});
-    note_absence(backlogs.back(), length, limit_of(route));
-  }
-  for (const auto& conflict : runtime::name_conflicts(*stored))
+  for (const auto& conflict : core::name_conflicts(*registry, 2 * settings.relay.lease_time))
     backlogs.push_back(conflict_backlog(conflict));
   return backlogs;
 }

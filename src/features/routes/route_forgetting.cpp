@@ -6,75 +6,186 @@
 
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "core/routes/places.hpp"
 #include "features/routes/commands.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
 
 namespace postrider::cli {
 namespace {
 
-/// Returns whether there was anything to remove. An empty `type` means all.
-bool forget_route(StoredRoutes& stored, const std::string& name, const std::string& type) {
+/// Returns whether there was anything to remove.
+bool forget_type(StoredRoutes& stored, const std::string& name, const std::string& type) {
   std::size_t removed = 0;
-  const auto is_meant = [&](const std::string& each) { return type.empty() || each == type; };
   for (auto& [owner, group] : stored) {
     for (auto& route : group.routes) {
-      if (route.name == name) removed += std::erase_if(route.events, is_meant);
+      if (route.name == name) removed += std::erase(route.events, type);
     }
     std::erase_if(group.routes, [](const Route& route) { return route.events.empty(); });
   }
   return removed > 0;
 }
 
-/// The holder of the route's lease would store it again, but only after the reader had passed over
-/// some events. A reader that has the route itself loses only what is discarded.
-Result<bool> is_in_use(Tables& tables, const StoredRoutes& stored, const RouteOptions& flags) {
-  const auto leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
-  if (std::ranges::count(leased, flags.name) > 0) return true;
-  if (!flags.discard || !is_stored_route(stored, flags.name)) return false;
-  if (!POSTRIDER_TRY(runtime::is_owed_events(tables, flags.name))) return false;
-  return runtime::may_have_process(tables, flags.name);
-}
+class RouteForgetting {
+ public:
+  RouteForgetting(const Session& session, const RouteOptions& flags)
+      : session_(session), flags_(flags) {}
 
-Error route_in_use(const std::string& name) {
-  return Error{ErrorCode::busy, Disposition::reject,
-               fmt::format("a running process still has the route \"{}\". Remove it from that "
-                           "process's configuration, or stop the process, and try again.",
-                           harmless(name)),
-               "cli", ""};
+  /// Fails as `run` would, and otherwise returns what the route is owed.
+  [[nodiscard]] Result<runtime::OwedExtent> preview() const {
+    auto tables = tables_of(session_);
+    const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
+    POSTRIDER_TRY(check(registry));
+    return runtime::owed_extent(tables, flags_.name, 0);
+  }
+
+  /// Returns what to tell the user.
+  Result<std::string> run() {
+    POSTRIDER_TRY(change(&RouteForgetting::forget));
+    while (progress_.retirement)
+      POSTRIDER_TRY(change(&RouteForgetting::discard_page));
+    auto text =
+        flags_.discard
+            ? fmt::format(
+                  "Forgot {}, and discarded {} that it was owed. Its jobs, retries "
+                  "and dead letters remain.\n",
+                  subject(), counted(progress_.discarded, "event"))
+            : fmt::format("Forgot {}. Its waiting jobs and deliveries remain.\n", subject());
+    if (progress_.untaken > 0) {
+      text += fmt::format(
+          "No route has taken {} that came after its last process. `postrider "
+          "status` shows them, as relay.unrouted is \"{}\".\n",
+          counted(progress_.untaken, "event"), to_string(unrouted_));
+    }
+    if (progress_.comes_back) text += "A running process still has it, and stores it again.\n";
+    return text;
+  }
+
+  [[nodiscard]] std::string subject() const {
+    const auto& type = flags_.event.type;
+    return fmt::format("{}route \"{}\"",
+                       type.empty() ? "" : fmt::format("type \"{}\" of ", harmless(type)),
+                       harmless(flags_.name));
+  }
+
+ private:
+  struct Progress {
+    std::optional<Transfer> retirement;
+    std::int64_t discarded = 0;
+    std::int64_t untaken = 0;
+    bool comes_back = false;
+  };
+  using Step = Result<void> (RouteForgetting::*)(Tables&, RouteRegistry&);
+
+  Result<void> change(Step step) {
+    const auto before = progress_;
+    return transact(session_, [&](Tables& tables) {
+      progress_ = before;
+      return runtime::change_registry(tables, who_, [&](RouteRegistry& registry, auto& /*open*/) {
+        return (this->*step)(tables, registry);
+      });
+    });
+  }
+
+  [[nodiscard]] Error not_stored() const {
+    return {ErrorCode::invalid_argument, Disposition::reject,
+            subject() + " is not stored. `postrider route list` shows what is.", "cli", ""};
+  }
+
+  [[nodiscard]] Error in_use() const {
+    return {ErrorCode::busy, Disposition::reject,
+            fmt::format("a running process still has the {}. Remove it from that process's "
+                        "configuration, or stop the process, and try again.",
+                        subject()),
+            "cli", ""};
+  }
+
+  [[nodiscard]] Result<void> check(const RouteRegistry& registry) const {
+    const auto& name = flags_.name;
+    const bool is_stored = is_stored_route(registry.stored, name);
+    const bool discards = flags_.discard && registry.owed.contains(name);
+    const auto lease = registry.route_leases.find(name);
+    const bool has_process = !core::holders_of(registry, name).empty() ||
+                             (is_stored && core::has_older_sender(registry, name));
+    if (lease != registry.route_leases.end() && !lease->second.empty()) return in_use();
+    if (discards && has_process) return in_use();
+    if (core::is_in_transfer(registry, name) && !registry.transfers.empty()) {
+      return Error{ErrorCode::busy, Disposition::reject,
+                   fmt::format("the work of {} is being moved. Let a relay finish that, and try "
+                               "again.",
+                               subject()),
+                   "cli", ""};
+    }
+    return is_stored || discards ? Result<void>() : not_stored();
+  }
+
+  Result<void> forget(Tables& tables, RouteRegistry& registry) {
+    const auto& name = flags_.name;
+    if (const auto& type = flags_.event.type; !type.empty()) {
+      if (!forget_type(registry.stored, name, type)) return not_stored();
+      return tables.audit(who_, "route_forget", name, type);
+    }
+    POSTRIDER_TRY(check(registry));
+    progress_.comes_back =
+        core::find_in_force(registry, name) && !core::holders_of(registry, name).empty();
+    if (flags_.discard) progress_.retirement = core::retirement_of(registry, name, unrouted_);
+    core::forget_route(registry, name);
+    if (flags_.discard) POSTRIDER_TRY(discard_page(tables, registry));
+    return tables.audit(who_, "route_forget", name, "");
+  }
+
+  // The pages only set aside what no route has taken. The last one discards all the rest.
+  Result<void> discard_page(Tables& tables, RouteRegistry& registry) {
+    if (is_stored_route(registry.stored, flags_.name)) return in_use();
+    auto& retirement = progress_.retirement.value();
+    auto page = POSTRIDER_TRY(runtime::read_waiting_events(tables, retirement));
+    const auto step = core::advance(registry, retirement, std::move(page));
+    POSTRIDER_TRY(runtime::move_waiting_events(tables, step));
+    progress_.untaken += std::ssize(step.moves);
+    if (!step.is_last) return {};
+    progress_.retirement.reset();
+    progress_.discarded = POSTRIDER_TRY(runtime::discard_owed(tables, flags_.name, 0, who_));
+    return {};
+  }
+
+  const Session& session_;
+  const RouteOptions& flags_;
+  const Operator who_{operator_name(flags_.operator_name), flags_.reason};
+  const Unrouted unrouted_ = session_.settings().relay.unrouted;
+  Progress progress_;
+};
+
+std::string owed_sentence(const std::string& subject, const runtime::OwedExtent& owed) {
+  if (owed.events == 0) return fmt::format("The {} is owed no events.", subject);
+  return fmt::format("The {} is owed {}, from seq {} to {}.", subject,
+                     counted(owed.events, "event"), owed.first_seq, owed.last_seq);
 }
 
 }  // namespace
 
 ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
   const auto& flags = options.flags;
-  const auto& type = flags.event.type;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto subject = fmt::format(
-      "{}route \"{}\"", type.empty() ? "" : fmt::format("type \"{}\" of ", harmless(type)),
-      harmless(flags.name));
-  const Operator who{operator_name(flags.operator_name), flags.reason};
-  std::int64_t discarded = 0;
-  const auto changed = transact(session, [&](Tables& tables) {
-    return runtime::change_stored_routes(tables, [&](auto& stored) -> Result<void> {
-      if (type.empty()) {
-        if (POSTRIDER_TRY(is_in_use(tables, stored, flags))) return route_in_use(flags.name);
-        POSTRIDER_TRY(tables.execute("absences_delete", {{":route", flags.name}}));
-        if (flags.discard)
-          discarded = POSTRIDER_TRY(runtime::discard_owed(tables, flags.name, who));
-      }
-      if (!forget_route(stored, flags.name, type) && discarded == 0)
-        return Error{ErrorCode::invalid_argument, Disposition::reject,
-                     subject + " is not stored. `postrider route list` shows what is.", "cli", ""};
-      return tables.audit(who, "route_forget", flags.name, type);
-    });
-  });
-  if (!changed) return console.fail("route forget", changed.error());
-  console.print(flags.discard
-                    ? fmt::format("Forgot {}, and discarded {} that it was owed. Its jobs, retries "
-                                  "and dead letters remain.\n",
-                                  subject, counted(discarded, "event"))
-                    : fmt::format("Forgot {}. Its waiting jobs and deliveries remain.\n", subject));
+  RouteForgetting forgetting(session, flags);
+  if (flags.dry_run || (flags.discard && !flags.yes)) {
+    const auto owed = forgetting.preview();
+    if (!owed) return console.fail("route forget", owed.error());
+    const auto fact = owed_sentence(forgetting.subject(), *owed);
+    if (flags.dry_run) {
+      console.print(fmt::format("{} It would be forgotten, and its events would {}.\n", fact,
+                                flags.discard ? "be discarded" : "keep waiting"));
+      return ExitCode::ok;
+    }
+    // Scripts have run this command without --yes, so only a terminal is asked.
+    if (owed->events > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
+      console.print("Nothing was changed.\n");
+      return ExitCode::ok;
+    }
+  }
+  const auto done = forgetting.run();
+  if (!done) return console.fail("route forget", done.error());
+  console.print(*done);
   return ExitCode::ok;
 }
 

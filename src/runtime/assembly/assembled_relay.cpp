@@ -7,9 +7,6 @@
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/retention/purger.hpp"
 #include "runtime/routes/destinations.hpp"
-#include "runtime/routes/route_places.hpp"
-#include "runtime/routes/sharing_store.hpp"
-#include "runtime/routes/trial_pass.hpp"
 
 namespace postrider::runtime {
 
@@ -44,13 +41,8 @@ inspect::RouteRecorderOptions recorder_options(const RelayContext& context,
   const auto log_unavailable = [&log = context.log](const Error& error) {
     log.write(Severity::warning, "route_health_not_stored", {{"detail", error.message}});
   };
-  std::function<milliseconds()> absences =
-      AbsenceWatch(context.session, destinations.owner, context.loops, context.log);
-  if (is_trial_pass(context.session, context.loops)) absences = nullptr;
-  // A lapse locks the partitions, and a single pass that meets those locks gets no lease.
-  if (absences && !context.loops) std::exchange(absences, nullptr)();
   return {context.session.settings().relay.name, destinations.recorded,
-          context.session.backend().saga_store, log_unavailable, std::move(absences)};
+          context.session.backend().saga_store, log_unavailable};
 }
 
 std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,
@@ -123,18 +115,24 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   }
   const auto& session = context.session;
   const auto& backend = session.backend();
-  store.store = sharing_routes(std::move(store.store), session,
-                               {destinations.owner, context.loops, &context.log,
-                                std::bind_front(&inspect::RouteRecorder::note_grant, recorder_)});
+  auto shared =
+      sharing_routes(std::move(store.store), session,
+                     {destinations.owner, context.loops, destinations.is_reloaded, context.log,
+                      std::bind_front(&inspect::RouteRecorder::note_grant, recorder_)});
+  store_ = shared.get();
   std::unique_ptr<Purger> purger;
   if (context.loops) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
                                 session.failures());
   }
-  relay_.emplace(std::move(store.store), std::move(destinations.bindings), relay_options(session),
+  relay_.emplace(std::move(shared), std::move(destinations.bindings), relay_options(session),
                  system_clock(), *random_, *recorder_, std::move(purger),
                  recovers_jobs ? backend.job_store() : nullptr, relay_schedules(session),
                  RelayScaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr});
+}
+
+Result<void> AssembledRelay::close() {
+  return store_->close([this] { return relay().close(); });
 }
 
 }  // namespace postrider::runtime

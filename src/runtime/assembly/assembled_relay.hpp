@@ -11,6 +11,7 @@
 #include <vector>
 #include "runtime/monitoring/telemetry.hpp"
 #include "runtime/routes/route_recorder.hpp"
+#include "runtime/routes/sharing_store.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "runtime/session/session.hpp"
 
@@ -24,6 +25,7 @@ struct Destinations {
   inspect::RecordedRoutes recorded;
   std::string owner = program_relays;     ///< under which other relays find these routes
   bool standard_output = false;           ///< A route writes there, so nothing else should.
+  bool is_reloaded = false;               ///< See `RouteSharing`.
   std::vector<config::Problem> problems;  ///< With any of these, the rest cannot be used.
 };
 
@@ -51,11 +53,14 @@ class AssembledRelay {
                  service::Services& services);
 
   [[nodiscard]] Relay& relay() { return *relay_; }
+  /// Closes the relay, and records that this process no longer has its routes.
+  Result<void> close();
 
  private:
   const std::unique_ptr<Random> random_ = system_random();
   const std::shared_ptr<inspect::RouteRecorder> recorder_;
   std::optional<Relay> relay_;
+  SharingStore* store_ = nullptr;  ///< The relay owns it.
 };
 
 }  // namespace postrider::runtime

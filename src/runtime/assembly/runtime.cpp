@@ -161,7 +161,7 @@ void Runtime::begin_stop() noexcept {
 }
 
 Result<void> Runtime::close() {
-  return relay_ ? relay_->relay().close() : Result<void>();
+  return relay_ ? relay_->close() : Result<void>();
 }
 
 core::ProcessKind Runtime::kind() const {

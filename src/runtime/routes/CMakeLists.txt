@@ -5,13 +5,15 @@ postrider_subject(routes
     backfill.hpp backfill.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
-    namesakes.hpp namesakes.cpp
+    own_routes.hpp own_routes.cpp
+    place_moves.cpp
+    registry_tables.hpp registry_tables.cpp
     removed_routes.hpp removed_routes.cpp
     report_fence.hpp report_fence.cpp
     route_history.hpp route_history.cpp
+    route_log.hpp route_log.cpp
     route_places.hpp route_places.cpp
     route_recorder.hpp route_recorder.cpp
-    route_versions.hpp route_versions.cpp
     sharing_store.hpp sharing_store.cpp
     stored_routes.hpp stored_routes.cpp
     trial_pass.hpp trial_pass.cpp)

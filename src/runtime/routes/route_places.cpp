@@ -1,34 +1,95 @@
+// Reads the places, and discards from them. place_moves.cpp has the other changes.
 #include "runtime/routes/route_places.hpp"
 
-#include <algorithm>
 #include <bit>
-#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "config/duration.hpp"
+#include "store/common/event_row.hpp"
+#include "values/owed_deliveries.hpp"
 
 namespace postrider::runtime {
 namespace {
 
-/// A pause in which no relay ran counts only this much, so that no route lapses after a long outage
-/// or a restore merely because another relay starts first.
-constexpr milliseconds max_counted_pause = std::chrono::hours(1);
-/// How long two versions of a service are expected to run beside each other at most.
-constexpr milliseconds max_deployment_time = std::chrono::hours(1);
-/// It bounds how long a stop waits for a silent database.
-constexpr milliseconds absence_read_timeout{1000};
+/// The statements that list a page have this limit too.
+constexpr std::size_t max_page_events = 500;
 
-/// Returns the number of discarded events. A route that has moved to another owner keeps them.
-Result<std::int64_t> lapse_route(Tables& tables, StoredRoutes& stored, const std::string& owner,
-                                 const std::string& name, const config::Settings& settings) {
-  std::erase_if(stored[owner].routes, [&](const Route& route) { return route.name == name; });
-  const Operator who{settings.relay.name, "no process has had the route for " +
-                                              config::duration_text(settings.removed_routes)};
-  POSTRIDER_TRY(tables.audit(who, "route_lapse", name, ""));
-  if (is_stored_route(stored, name)) return std::int64_t{0};
-  return discard_owed(tables, name, who);
+/// Names the owed events above a number: the row of the next one, and its bits from there on.
+struct OwedAfter {
+  explicit OwedAfter(std::int64_t after_seq)
+      : first_seq(after_seq + 1 - (after_seq + 1) % seqs_per_owed_row),
+        earlier_bits((std::uint64_t{1} << static_cast<unsigned>(after_seq + 1 - first_seq)) - 1) {}
+
+  [[nodiscard]] std::uint64_t of(std::int64_t row, std::uint64_t bits) const {
+    return row == first_seq ? bits & ~earlier_bits : bits;
+  }
+
+  std::int64_t first_seq;
+  std::uint64_t earlier_bits;
+};
+
+std::int64_t last_seq_in(std::int64_t first_seq, std::uint64_t bits) {
+  return first_seq + 63 - std::countl_zero(bits);
+}
+
+auto read_owed_rows(Tables& tables, const std::string& place, const OwedAfter& after) {
+  return tables.select<std::int64_t, std::uint64_t>(
+      "places_rows", {{":route", place}, {":first_seq", after.first_seq}});
+}
+
+Result<core::TransferPage> list_waiting(Tables& tables, const Transfer& transfer) {
+  core::TransferPage page;
+  if (transfer.reads_deliveries) {
+    const auto rows = POSTRIDER_TRY(tables.select<std::int64_t, std::string>(
+        "places_deliveries", {{":route", transfer.from}, {":after", transfer.after_seq}}));
+    for (const auto& [seq, kind] : rows)
+      page.events.push_back({.seq = seq, .event = nullptr, .is_job = kind == "job"});
+    page.has_more = rows.size() == max_page_events;
+    return page;
+  }
+  const OwedAfter after(transfer.after_seq);
+  const auto rows = POSTRIDER_TRY(read_owed_rows(tables, transfer.from, after));
+  for (const auto& [first_seq, bits] : rows) {
+    if (page.events.size() >= max_page_events) break;
+    for (auto left = after.of(first_seq, bits); left != 0; left &= left - 1)
+      page.events.push_back({first_seq + std::countr_zero(left), nullptr});
+  }
+  page.has_more = rows.size() == max_page_events || page.events.size() >= max_page_events;
+  return page;
+}
+
+std::vector<SqlParameters> seqs_of_page(const core::TransferPage& page) {
+  std::vector<SqlParameters> each;
+  each.reserve(page.events.size());
+  for (const auto& waiting : page.events)
+    each.push_back({{":seq", waiting.seq}});
+  return each;
+}
+
+Result<void> cut_page_by_bytes(Tables& tables, core::TransferPage& page) {
+  const auto sizes =
+      POSTRIDER_TRY(tables.run_each("places_event_size", seqs_of_page(page), {SqlType::integer}));
+  std::size_t bytes = 0;
+  std::size_t kept = 0;
+  for (; kept < sizes.size() && bytes < max_page_bytes; ++kept) {
+    for (const auto& row : sizes[kept].rows)
+      bytes += static_cast<std::size_t>(std::get<std::int64_t>(row.at(0)));
+  }
+  page.has_more = page.has_more || kept < sizes.size();
+  page.events.resize(kept);
+  return {};
+}
+
+struct WaitingRow {
+  store::EventRow event;
+  std::string owed_to;
+};
+
+auto waiting_columns(WaitingRow& row) {
+  auto& event = row.event;
+  return std::tie(event.seq, event.id, event.aggregate_type, event.aggregate_id, event.type,
+                  event.headers, event.created_at, event.available_at, row.owed_to);
 }
 
 }  // namespace
@@ -39,166 +100,66 @@ Result<std::vector<std::string>> unserved_routes(Tables& tables) {
   return tables.values<std::string>("places_unserved");
 }
 
-Result<bool> may_have_process(Tables& tables, const std::string& route) {
-  const auto unserved = POSTRIDER_TRY(tables.values<std::string>("places_unserved"));
-  if (std::ranges::count(unserved, route) > 0) return false;
-  return POSTRIDER_TRY(tables.first<std::int64_t>("places_have_owner")).has_value();
+Result<std::map<std::string, std::int64_t>> last_owed_events(Tables& tables) {
+  const auto rows =
+      POSTRIDER_TRY(tables.select<std::string, std::int64_t, std::uint64_t>("places_last_rows"));
+  std::map<std::string, std::int64_t> last;
+  for (const auto& [place, first_seq, bits] : rows)
+    last[place] = last_seq_in(first_seq, bits);
+  return last;
 }
 
-Result<bool> is_owed_events(Tables& tables, const std::string& route) {
-  return POSTRIDER_TRY(tables.first<std::int64_t>("places_is_owed", {{":route", route}}))
-      .has_value();
+Result<OwedExtent> owed_extent(Tables& tables, const std::string& place, std::int64_t after_seq) {
+  OwedExtent extent;
+  for (OwedAfter after(after_seq);; after = OwedAfter(extent.last_seq)) {
+    const auto rows = POSTRIDER_TRY(read_owed_rows(tables, place, after));
+    for (const auto& [first_seq, all_bits] : rows) {
+      const auto bits = after.of(first_seq, all_bits);
+      if (bits == 0) continue;
+      if (extent.events == 0) extent.first_seq = first_seq + std::countr_zero(bits);
+      extent.events += std::popcount(bits);
+      extent.last_seq = last_seq_in(first_seq, bits);
+    }
+    if (rows.size() < max_page_events) return extent;
+  }
 }
 
-Result<void> refuse_if_owed(Tables& tables, const std::string& route) {
-  if (!POSTRIDER_TRY(is_owed_events(tables, route))) return {};
-  return config_error(fmt::format(
-      "the route \"{0}\" is still owed events, which a job route cannot send. Give the job route "
-      "another name, or let \"{0}\" catch up with its former destination first. To give those "
-      "events up, run `postrider route forget {0} --discard`.",
-      route));
-}
-
-bool never_lapses(const StoredRoutes& stored, const std::string& route) {
-  return std::ranges::any_of(
-      stored, [&](const auto& each) { return each.second.never_lapse.contains(route); });
-}
-
-Result<std::int64_t> discard_owed(Tables& tables, const std::string& route, const Operator& who) {
-  const SqlParameter name{":route", route};
-  const auto extent = POSTRIDER_TRY(
-      tables.select<std::int64_t, std::int64_t, std::uint64_t, std::int64_t, std::uint64_t>(
-          "places_extent", {name}));
-  if (extent.empty()) return std::int64_t{0};
-  const auto [events, low, low_bits, high, high_bits] = extent.front();
-  const std::int64_t first = low + std::countr_zero(low_bits);
-  const std::int64_t last = high + 63 - std::countl_zero(high_bits);
-  POSTRIDER_TRY(tables.execute("places_delete", {name}));
+Result<std::int64_t> discard_owed(Tables& tables, const std::string& place, std::int64_t after_seq,
+                                  const Operator& who) {
+  const auto [events, first, last] = POSTRIDER_TRY(owed_extent(tables, place, after_seq));
+  if (events == 0) return std::int64_t{0};
+  const OwedAfter after(after_seq);
+  const SqlParameter name{":route", place};
+  const SqlParameter row{":first_seq", after.first_seq};
+  const SqlParameter kept{":kept", static_cast<std::int64_t>(after.earlier_bits)};
+  POSTRIDER_TRY(tables.execute_queued("places_clear", {name, row, kept}));
+  POSTRIDER_TRY(tables.execute_queued("places_delete_empty", {name, row}));
+  POSTRIDER_TRY(tables.execute_queued("places_delete_later", {name, row}));
   POSTRIDER_TRY(
       tables.execute("places_note_gap", {name, {":first_seq", first}, {":last_seq", last}}));
   POSTRIDER_TRY(tables.execute("partitions_bump"));
-  POSTRIDER_TRY(tables.audit(who, "route_discard", route,
+  POSTRIDER_TRY(tables.audit(who, "route_discard", place,
                              fmt::format("{} events, from seq {} to {}", events, first, last)));
   return std::int64_t{events};
 }
 
-milliseconds absence_check_interval(const config::Settings& settings) {
-  constexpr milliseconds longest = std::chrono::minutes(5);
-  return settings.removed_routes.count() == 0 ? longest
-                                              : std::min(longest, settings.removed_routes / 4);
-}
-
-AbsenceWatch::AbsenceWatch(const Session& session, std::string owner, bool loops, observe::Log& log)
-    : session_(&session),
-      owner_(std::move(owner)),
-      loops_(loops),
-      log_(&log),
-      deployed_at_(Deadline::after(max_deployment_time)) {
-  for (const auto& each : session.settings().routes)
-    own_.insert(each.route.name);
-}
-
-milliseconds AbsenceWatch::operator()() {
-  const auto checked = check();
-  if (!checked && checked.error().code == ErrorCode::permission_denied)
-    log_->write(Severity::warning, "routes_not_shared", {{"detail", checked.error().message}});
-  return absence_check_interval(session_->settings());
-}
-
-Result<AbsenceWatch::Absences> AbsenceWatch::read_absences(Tables& tables) {
-  const auto rows =
-      POSTRIDER_TRY(tables.select<std::string, milliseconds, Timestamp>("absences_list"));
-  Absences absences;
-  for (const auto& [route, length, counted_at] : rows)
-    absences[route] = {length, counted_at};
-  return absences;
-}
-
-Result<void> AbsenceWatch::check() {
-  {
-    Tables tables(session_->backend().table_reader(), absence_read_timeout);
-    const auto stored = POSTRIDER_TRY(read_stored_routes(tables));
-    const auto absences = POSTRIDER_TRY(read_absences(tables));
-    if (absences.empty() && lacked_in(stored).empty()) return {};
+Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer) {
+  auto page = POSTRIDER_TRY(list_waiting(tables, transfer));
+  if (page.events.empty()) return page;
+  POSTRIDER_TRY(cut_page_by_bytes(tables, page));
+  auto rows =
+      POSTRIDER_TRY(tables.select_each("places_event", seqs_of_page(page), waiting_columns));
+  auto waiting = page.events.begin();
+  for (auto& row : rows) {
+    auto read = store::read_event(std::move(row.event));
+    while (waiting->seq != read.event->seq.value())
+      ++waiting;
+    if (!row.owed_to.empty()) waiting->owed_to.insert(row.owed_to);
+    if (!transfer.reads_deliveries && row.owed_to != transfer.from) continue;
+    waiting->event = std::move(read.event);
+    waiting->malformed = std::move(read.malformed);
   }
-  const auto any_is_due = transact(*session_, [&](Tables& tables) { return count(tables); });
-  if (!any_is_due) return any_is_due.error();
-  if (!*any_is_due) return {};
-  Lapsed lapsed;
-  const auto work = [&](Tables& tables) {
-    lapsed.clear();
-    return change_stored_routes(tables,
-                                [&](auto& stored) { return lapse(tables, stored, lapsed); });
-  };
-  POSTRIDER_TRY(transact(*session_, work));
-  for (const auto& [route, events] : lapsed) {
-    log_->write(Severity::warning, "route_lapsed",
-                {{"route", route},
-                 {"discarded", events},
-                 {"detail",
-                  "no process has had this route for retention.removed_routes, so it gets no more "
-                  "events. If you still need it, configure it again and run `postrider replay`."}});
-  }
-  return {};
-}
-
-std::vector<std::string> AbsenceWatch::lacked_in(const StoredRoutes& stored) const {
-  std::vector<std::string> lacked;
-  const auto group = stored.find(owner_);
-  if (group == stored.end()) return lacked;
-  for (const auto& route : group->second.routes) {
-    if (!own_.contains(route.name) && !of_neighbours_.contains(route.name))
-      lacked.push_back(route.name);
-  }
-  return lacked;
-}
-
-Result<bool> AbsenceWatch::count(Tables& tables) {
-  const auto stored = POSTRIDER_TRY(read_stored_routes(tables));
-  const auto limit = session_->settings().removed_routes;
-  const auto now = POSTRIDER_TRY(tables.now());
-  const auto leased = POSTRIDER_TRY(tables.values<std::string>("places_leased"));
-  auto absences = POSTRIDER_TRY(read_absences(tables));
-  bool any_is_due = false;
-  auto present = own_;
-  present.insert(leased.begin(), leased.end());
-  for (const auto& route : lacked_in(stored)) {
-    const bool is_first_count = counted_.insert(route).second;
-    const bool was_seen = present.contains(route) || (!is_first_count && !absences.contains(route));
-    // A relay that has long run beside another is not its successor, and leaves its routes alone.
-    if (was_seen && deployed_at_.passed()) of_neighbours_.insert(route);
-    if (present.contains(route) || of_neighbours_.contains(route)) continue;
-    if (is_first_count) {
-      log_->write(loops_ ? Severity::warning : Severity::info, "route_absent",
-                  {{"route", route},
-                   {"detail",
-                    "this relay lacks a stored route, which still gets events or jobs. If it is "
-                    "retired, run `postrider route forget` with --discard."}});
-    }
-    auto& absence = absences.try_emplace(route, Absence{{}, now}).first->second;
-    absence.length += std::clamp(std::chrono::floor<milliseconds>(now - absence.counted_at),
-                                 milliseconds(0), max_counted_pause);
-    POSTRIDER_TRY(tables.execute(
-        "absences_set",
-        {{":route", route}, {":absent_ms", std::int64_t{absence.length.count()}}, {":now", now}}));
-    any_is_due |= limit.count() > 0 && absence.length >= limit && !never_lapses(stored, route);
-  }
-  for (const auto& [route, absence] : absences) {
-    if (present.contains(route) || !is_stored_route(stored, route))
-      POSTRIDER_TRY(tables.execute("absences_delete", {{":route", route}}));
-  }
-  return any_is_due;
-}
-
-Result<void> AbsenceWatch::lapse(Tables& tables, StoredRoutes& stored, Lapsed& lapsed) const {
-  auto absences = POSTRIDER_TRY(read_absences(tables));
-  for (const auto& route : lacked_in(stored)) {
-    if (absences[route].length < session_->settings().removed_routes || never_lapses(stored, route))
-      continue;
-    lapsed[route] = POSTRIDER_TRY(lapse_route(tables, stored, owner_, route, session_->settings()));
-    POSTRIDER_TRY(tables.execute("absences_delete", {{":route", route}}));
-  }
-  return {};
+  return page;
 }
 
 }  // namespace postrider::runtime

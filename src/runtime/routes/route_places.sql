@@ -1,4 +1,4 @@
--- The places that routes keep: what they are owed, who serves them, and when they lapse.
+-- The places that routes keep: what they are owed, who serves them, and how their work moves.
 
 -- name: places_granted
 -- 0 without the grant. The catalog.
@@ -23,52 +23,104 @@ FROM {schema}{prefix}outbox_route_leases
 WHERE leased_until > {now}
 ORDER BY route;
 
--- name: places_have_owner
--- A row if any relay holds a lease. It reads the partitions and the routes' leases.
-SELECT 1
-WHERE EXISTS (SELECT 1 FROM {schema}{prefix}outbox_partitions WHERE leased_until > {now})
-  OR EXISTS (SELECT 1 FROM {schema}{prefix}outbox_route_leases WHERE leased_until > {now});
+-- name: places_last_rows
+-- The last row of each place. Primary key.
+SELECT o.route, o.first_seq, o.bits
+FROM (
+    SELECT route, max(first_seq) AS high
+    FROM {schema}{prefix}outbox_owed
+    WHERE bits <> 0
+    GROUP BY route) AS t
+  INNER JOIN {schema}{prefix}outbox_owed AS o ON o.route = t.route AND o.first_seq = t.high;
 
--- name: places_is_owed
+-- name: places_rows
 -- Primary key.
-SELECT 1
+SELECT first_seq, bits
 FROM {schema}{prefix}outbox_owed
 WHERE route = :route
+  AND first_seq >= :first_seq
   AND bits <> 0
-LIMIT 1;
+ORDER BY route, first_seq
+LIMIT 500;
 
--- name: absences_list
--- The same.
-SELECT route, absent_ms, counted_at
-FROM {schema}{prefix}outbox_route_absences
-ORDER BY route;
+-- name: places_deliveries
+-- The index on (event_seq, route, generation). Jobs have no index by route.
+SELECT d.event_seq, d.kind
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.route = :route
+  AND d.event_seq > :after
+  AND d.current = {true}
+  AND d.status IN ('pending', 'dispatched', 'failed')
+ORDER BY d.event_seq
+LIMIT 500;
 
--- name: absences_set
+-- name: places_event_size
+-- Each place that is owed the event repeats it in places_event. Primary key.
+SELECT CAST({headers_size} * (1 + {routes_owed_event}) AS {integer})
+FROM {schema}{prefix}outbox_events AS e {by_seq}
+WHERE e.seq = :seq;
+
+-- name: places_event
+-- An event with each place that is owed it. One that is newer than the row has only reused its
+-- number. Primary key, and the index on first_seq.
+SELECT e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type,
+  e.headers, e.created_at, {event_available_at}, o.route
+FROM {schema}{prefix}outbox_events AS e {by_seq}
+  LEFT JOIN {schema}{prefix}outbox_owed AS o
+    ON {owes_event} AND (e.created_at <= o.newest_at OR e.created_at > {now})
+WHERE e.seq = :seq;
+
+-- name: places_clear
 -- Primary key.
-INSERT INTO {schema}{prefix}outbox_route_absences (route, absent_ms, counted_at)
-VALUES (:route, :absent_ms, :now)
-{or_update route} absent_ms = :absent_ms, counted_at = :now;
+UPDATE {schema}{prefix}outbox_owed
+SET bits = bits & :kept
+WHERE route = :route
+  AND first_seq = :first_seq;
 
--- name: absences_delete
--- Primary key.
-DELETE FROM {schema}{prefix}outbox_route_absences
-WHERE route = :route;
-
--- name: places_extent
--- The number of events that a route is owed, with its first and its last row. Primary key.
-SELECT t.events, a.first_seq, a.bits, z.first_seq, z.bits
-FROM (
-    SELECT CAST(sum(events) AS {integer}) AS events, min(first_seq) AS low, max(first_seq) AS high
-    FROM {schema}{prefix}outbox_owed
-    WHERE route = :route
-      AND bits <> 0) AS t
-  INNER JOIN {schema}{prefix}outbox_owed AS a ON a.route = :route AND a.first_seq = t.low
-  INNER JOIN {schema}{prefix}outbox_owed AS z ON z.route = :route AND z.first_seq = t.high;
-
--- name: places_delete
+-- name: places_delete_empty
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_owed
-WHERE route = :route;
+WHERE route = :route
+  AND first_seq = :first_seq
+  AND bits = 0;
+
+-- name: places_delete_later
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_owed
+WHERE route = :route
+  AND first_seq > :first_seq;
+
+-- name: places_has_delivery
+-- The index on (event_seq, route, generation).
+SELECT 1
+FROM {schema}{prefix}outbox_deliveries
+WHERE event_seq = :seq
+  AND route = :route;
+
+-- name: places_move_delivery
+-- It takes the earlier generations along. The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET route = :route
+WHERE event_seq = :seq
+  AND route = :former;
+
+-- name: places_delete_delivery
+-- A job stays, because its queue does not need the route. The same index.
+DELETE FROM {schema}{prefix}outbox_deliveries
+WHERE event_seq = :seq
+  AND route = :former
+  AND kind = 'publish';
+
+-- name: places_add_dead_letter
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_deliveries (
+  id, event_seq, event_id, route, ordering_key, status, on_failed, available_at, finished_at,
+  failure_code, failure_detail, retry_delays, timeout_ms{and_slot slot})
+SELECT {id}, e.seq, e.id, :route, :ordering_key, 'failed', 'skip', {now}, {now},
+  :failure_code, :failure_detail, :retry_delays, :timeout_ms{and_event_slot}
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq = :seq
+{or_keep route};
 
 -- name: partitions_bump
 -- Makes the relays read their stored deliveries again. All rows.
@@ -79,11 +131,6 @@ SET generation = generation + 1;
 -- Primary key.
 INSERT INTO {schema}{prefix}outbox_route_gaps (route, first_seq, last_seq, discarded_at)
 VALUES (:route, :first_seq, :last_seq, {now});
-
--- name: backfill_last_seq
--- Primary key.
-SELECT max(seq)
-FROM {schema}{prefix}outbox_events;
 
 -- name: backfill_events
 -- The next events, each with whether an app has routed it without the route. Primary key; per event
@@ -109,14 +156,14 @@ WHERE e.seq > :after
 ORDER BY e.seq
 LIMIT 2000;
 
--- name: backfill_owe
+-- name: places_owe
 -- Primary key.
 INSERT INTO {schema}{prefix}outbox_owed (route, first_seq, bits, newest_at)
 VALUES (:route, :first_seq, :bits, :newest_at)
 {or_update route, first_seq} bits = {prefix}outbox_owed.bits | :bits,
   newest_at = {greatest}({prefix}outbox_owed.newest_at, :newest_at);
 
--- name: backfill_job
+-- name: places_add_job
 -- A job whose unique key is taken is left out. Primary key.
 INSERT INTO {schema}{prefix}outbox_deliveries (
   id, event_seq, event_id, route, status, kind, transport, on_failed, job, queue, priority,

@@ -152,9 +152,8 @@ void RouteRecorder::note_outage(const Notice& notice) {
 }
 
 Result<service::Next> RouteRecorder::step(const service::Context& context) {
-  if (check_at_ <= context.now()) check_at_ = context.now() + options_.check_absences();
   const auto due = write_due_at().value_or(Instant::max());
-  if (due > context.now()) return service::Next::at(std::min(due, check_at_));
+  if (due > context.now()) return service::Next::at(due);
   write_changes(false);
   return service::Next::at_once();
 }

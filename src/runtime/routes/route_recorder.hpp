@@ -26,8 +26,6 @@ struct RouteRecorderOptions {
   std::function<std::unique_ptr<Database>()> connect;
   /// Called once, from the recorder's thread, if the tables are missing or not granted.
   std::function<void(const Error&)> on_unavailable;
-  /// Rare work that shares the thread. It returns the time until its next turn.
-  std::function<milliseconds()> check_absences = {};
 };
 
 /// Passes every notice on to `next`. It borrows that and the clock. `finish` writes what is left,
@@ -90,7 +88,6 @@ class RouteRecorder final : public Observer, public service::Service {
   Observer& next_;
   const Clock& clock_;
   Instant earliest_write_;
-  Instant check_at_ = options_.check_absences ? Instant::min() : Instant::max();
   bool has_failed_ = false;
   bool has_reported_ = false;
   Mutex mutex_;

@@ -120,5 +120,4 @@ ORDER BY p.partition
 -- tells housekeeping that no relay has ever run. All rows.
 UPDATE {schema}{prefix}outbox_partitions
 SET signed_token = signed_token + 1, token = token + 1
-WHERE token > 0
-  AND (owner IS NULL OR owner <> :owner);
+WHERE token > 0;

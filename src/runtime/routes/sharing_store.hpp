@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Makes a relay follow the stored routes, and stores its own for the others.
+/// Connects a relay's store with the registry of routes.
 
 #include <functional>
 #include <memory>
@@ -14,20 +14,24 @@ namespace postrider::runtime {
 
 struct RouteSharing {
   std::string owner;  ///< under which the session's routes are stored
-  bool loops = true;  ///< A single pass only adds routes, because it may have just a few of them.
-  observe::Log* log = nullptr;
+  bool loops = true;
+  bool is_reloaded = false;  ///< The routes have been accepted while the relay ran with others.
+  observe::Log& log;
   /// Called with the owner of the leases and each grant, before the relay gets it.
   std::function<void(const std::string&, const LeaseGrant&)> on_grant;
 };
 
-/// Returns `store` with leases that carry `LeaseGrant::shared_routes`, in place of its
-/// `stored_routes`. Before the first lease, it completes the store's upgrade.
-///
-/// Cost: two queries when the leases or their owners change, and every few minutes. A process
-/// without partitions repeats them after two lease times, and any process more often during a
-/// deployment that changes a route.
+/// Its leases carry the routes in force, in place of `stored_routes`. Before the first lease, it
+/// completes the store's upgrade.
+class SharingStore : public Store {
+ public:
+  /// Calls `close_relay`, and ends the process's entry in the registry before its leases.
+  virtual Result<void> close(const std::function<Result<void>()>& close_relay) = 0;
+};
+
 /// Ownership: borrows `session` and the log.
-[[nodiscard]] std::unique_ptr<Store> sharing_routes(std::unique_ptr<Store> store,
-                                                    const Session& session, RouteSharing sharing);
+[[nodiscard]] std::unique_ptr<SharingStore> sharing_routes(std::unique_ptr<Store> store,
+                                                           const Session& session,
+                                                           RouteSharing sharing);
 
 }  // namespace postrider::runtime

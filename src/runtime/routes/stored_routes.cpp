@@ -25,9 +25,8 @@ Result<StoredRoutes> select_stored_routes(Tables& tables) {
   return decode_stored_routes(text.value_or(""));
 }
 
-Result<StoredRoutes> rewrite_stored_routes(Tables& tables,
-                                           const std::function<Result<void>(StoredRoutes&)>& change,
-                                           const std::string& lease_owner) {
+Result<StoredRoutes> rewrite_stored_routes(
+    Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change) {
   const auto tokens = POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
   auto stored = POSTRIDER_TRY(select_stored_routes(tables));
   const auto before = encode_stored_routes(stored, true);
@@ -37,7 +36,7 @@ Result<StoredRoutes> rewrite_stored_routes(Tables& tables,
   for (auto& [owner, group] : stored)
     group.precedes_relay = had_no_relay && !stored.contains(program_relays);
   if (encode_stored_routes(stored, true) != before)
-    POSTRIDER_TRY(tables.execute("stored_routes_fence", {{":owner", lease_owner}}));
+    POSTRIDER_TRY(tables.execute("stored_routes_fence"));
   const auto text = encode_stored_routes(stored);
   POSTRIDER_TRY(tables.execute("stored_routes_set", {{":routes", text}}));
   return decode_stored_routes(text);  // What no relay could read is not committed.
@@ -51,10 +50,9 @@ Result<StoredRoutes> read_stored_routes(Tables& tables) {
   return stored;
 }
 
-Result<StoredRoutes> change_stored_routes(Tables& tables,
-                                          const std::function<Result<void>(StoredRoutes&)>& change,
-                                          const std::string& lease_owner) {
-  auto stored = rewrite_stored_routes(tables, change, lease_owner);
+Result<StoredRoutes> change_stored_routes(
+    Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change) {
+  auto stored = rewrite_stored_routes(tables, change);
   if (!stored && stored.error().code == ErrorCode::permission_denied)
     return stored_routes_unavailable(ErrorCode::permission_denied);
   return stored;

@@ -5,42 +5,52 @@
 
 #include <fmt/format.h>
 
-#include "base/try.hpp"
-#include "runtime/routes/destinations.hpp"
-#include "values/stored_routes.hpp"
+#include "core/routes/places.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
 
 namespace postrider::runtime {
 namespace {
 
 constexpr const char* trial_route_name = "all.trial";
 
+bool is_name_taken(RouteRegistry registry, const Session& session, bool loops) {
+  core::reconcile(registry, {});
+  const auto own = own_routes(session, program_relays, true).at(0);
+  const auto& name = own.route.name;
+  const auto current = core::find_in_force(registry, name);
+  if (!current) {
+    return std::ranges::any_of(
+        registry.states, [&](const auto& each) { return each.second.former_names.contains(name); });
+  }
+  return !core::has_target_of(own, *current) && !(loops && core::may_replace(registry, own, name));
+}
+
 }  // namespace
 
-bool is_trial_pass(const Session& session, bool loops) {
-  return !loops &&
-         std::ranges::count(session.loaded().values, "--to", &config::SetValue::origin) > 0;
+bool has_route_from_flag(const Session& session) {
+  return std::ranges::count(session.loaded().values, "--to", &config::SetValue::origin) > 0;
 }
 
-Result<std::string> set_trial_aside(Session& session, Store& store) {
-  const auto text = POSTRIDER_TRY(store.stored_routes(session.deadline()));
-  const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+Result<std::string> set_trial_aside(Session& session, bool loops) {
+  if (!has_route_from_flag(session)) return std::string();
+  auto registry =
+      POSTRIDER_TRY(registry_store_of(session, program_relays)->read(session.deadline()));
+  if (!is_name_taken(std::move(registry), session, loops)) return std::string();
   auto loaded = session.loaded();
-  auto& own = loaded.settings.routes.at(0);
-  const auto sends_elsewhere = [&](const auto& each) {
-    const auto digest = each.second.destinations.find(own.route.name);
-    return digest != each.second.destinations.end() && digest->second != destination_digest(own);
-  };
-  if (std::ranges::none_of(stored, sends_elsewhere)) return std::string();
-  const auto name = std::exchange(own.route.name, trial_route_name);
+  const auto name = std::exchange(loaded.settings.routes.at(0).route.name, trial_route_name);
   session.use(std::move(loaded), session.path());
   return fmt::format(
-      "The route \"{}\" is stored with another destination, so its events wait for it. This pass "
-      "sends new events on the route \"{}\".\n",
-      name, trial_route_name);
+      "The route \"{}\" is stored with another destination, so its events wait for it. This {} "
+      "sends new events on the route \"{}\".",
+      name, loops ? "relay" : "pass", trial_route_name);
 }
 
-bool is_set_aside(const std::vector<Route>& routes) {
-  return has_route(routes, trial_route_name);
+bool should_store_trial(const RouteRegistry& registry, const std::string& route) {
+  const bool has_app = registry.stored.size() > registry.stored.count(program_relays);
+  const auto state = registry.states.find(route);
+  return has_app && route != trial_route_name &&
+         (state == registry.states.end() || state->second.is_from_flag);
 }
 
 }  // namespace postrider::runtime

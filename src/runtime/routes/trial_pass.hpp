@@ -1,24 +1,22 @@
 #pragma once
 /// \file
-/// A single pass with `--to` tries a destination out. It must not leave a route behind, take the
-/// events of a stored route, or let one lapse.
+/// `--to` tries a destination out. It must not take the events of a route that a file has declared,
+/// and a single pass with it must not leave a route behind.
 
 #include <string>
-#include <vector>
-
-#include <postrider/store.hpp>
 
 #include "runtime/session/session.hpp"
+#include "values/route_registry.hpp"
 
 namespace postrider::runtime {
 
-[[nodiscard]] bool is_trial_pass(const Session& session, bool loops);
+[[nodiscard]] bool has_route_from_flag(const Session& session);
 
-/// Gives the pass's route another name if a route with another destination is stored under its own.
-/// Returns a line that tells the user so, or an empty text.
-[[nodiscard]] Result<std::string> set_trial_aside(Session& session, Store& store);
+/// Gives the route of `--to` another name if its own means another destination. Returns a sentence
+/// that tells the user so, or an empty text.
+[[nodiscard]] Result<std::string> set_trial_aside(Session& session, bool loops);
 
-/// Whether these routes of a trial pass have got that other name.
-[[nodiscard]] bool is_set_aside(const std::vector<Route>& routes);
+/// Beside an app, even a single pass stores its route, or the app would pass over its events.
+[[nodiscard]] bool should_store_trial(const RouteRegistry& registry, const std::string& route);
 
 }  // namespace postrider::runtime

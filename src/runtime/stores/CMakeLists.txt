@@ -1,6 +1,6 @@
 # Finds the [stores] of a process, and keeps its work running for each of them.
 postrider_subject(stores
-  USES adoption monitoring session
+  USES adoption monitoring routes session
   SOURCES
     identity_claims.hpp identity_claims.cpp
     identity_gate.hpp identity_gate.cpp

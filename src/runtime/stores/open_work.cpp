@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/routes/registry_tables.hpp"
+#include "runtime/routes/stored_routes.hpp"
 #include "store/adoption/plan.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
@@ -41,6 +43,20 @@ auto open_work_columns(OpenWork& row) {
   return std::tie(row.events, row.jobs, row.sagas, row.messages, row.replays);
 }
 
+/// The original's processes do not run here, so their routes would collect events for ever.
+Result<void> forget_original_routes(Tables& tables) {
+  const auto stored = POSTRIDER_TRY(read_stored_routes(tables));
+  if (stored.empty()) return {};
+  return change_registry(tables, {}, [](RouteRegistry& registry, auto& /*open*/) -> Result<void> {
+    registry.stored.clear();
+    registry.states.clear();
+    registry.transfers.clear();
+    registry.holders.clear();
+    registry.absences.clear();
+    return {};
+  });
+}
+
 }  // namespace
 
 std::string OpenWork::text() const {
@@ -74,7 +90,7 @@ Result<void> discard_open_work(Tables& tables) {
   const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
   for (const auto& rows : adopted)
     POSTRIDER_TRY(adoption::run_built(tables.session(), "adopted_discard", rows.discard));
-  return {};
+  return forget_original_routes(tables);
 }
 
 }  // namespace postrider::runtime

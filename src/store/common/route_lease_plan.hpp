@@ -53,6 +53,10 @@ class RouteLeasePlanner {
     if (!partitions_.leases.empty()) announce_lacked(rows, plan);
     for (auto& [route, row] : rows) {
       if (row.lacked_by.empty()) continue;
+      if (row.lacked_by == request_.owner && std::ranges::count(routes_.served, route) > 0) {
+        row.lacked_by = no_relay;  // The route was only suspended there.
+        plan.changed.push_back(route);
+      }
       const bool is_free = is_free_at(row, now);
       const bool is_needed = owns_partitions(row.lacked_by);
       if (is_free && !is_needed) {
@@ -81,6 +85,8 @@ class RouteLeasePlanner {
   }
 
  private:
+  static constexpr const char* no_relay = "-";
+
   void announce_lacked(RouteLeaseRows& rows, RouteLeasePlan& plan) const {
     for (const auto& route : routes_.lacked) {
       auto& row = rows[route];

@@ -1,0 +1,155 @@
+#include "core/routes/deployment.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "core/routes/places.hpp"
+
+namespace postrider::core {
+namespace {
+
+/// A rollback and a second deployment go back to a known destination twice.
+constexpr std::size_t most_returns = 2;
+/// These two cover relays that run once a day.
+constexpr std::chrono::days turns_remembered_for{7};
+constexpr std::chrono::hours turns_reported_for{25};
+
+std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry, const RouteHolder& own) {
+  using enum RouteRefusal::Kind;
+  const auto& name = own.route.name;
+  if (!registry.knows_processes && find_in_force(registry, own.route.renamed_from))
+    return RouteRefusal{needs_migration, own.route.renamed_from};
+  const auto place = place_of(registry, own);
+  const auto current = find_in_force(registry, place);
+  if (!current) return std::nullopt;
+  // Events that waited for a process are no reason, if one with the job route runs already.
+  if (own.route.job && !current->route.job && registry.owed.contains(place) &&
+      std::ranges::none_of(holders_of(registry, place),
+                           [](const RouteHolder* each) { return each->route.job.has_value(); }))
+    return RouteRefusal{still_owed, place};
+  const auto group = registry.stored.find(own.owner);
+  const bool is_new = group == registry.stored.end() || !has_route(group->second.routes, name);
+  if (is_new && place == name && !have_same_filter(own.route, current->route))
+    return RouteRefusal{other_filter, name, current->owner};
+  return std::nullopt;
+}
+
+std::set<std::string> predecessors_of(const RouteRegistry& registry,
+                                      const std::vector<RouteHolder>& own,
+                                      const RoutePolicy& policy) {
+  std::set<std::string> places(policy.retired.begin(), policy.retired.end());
+  for (const auto& each : own)
+    places.insert({place_of(registry, each), each.route.renamed_from});
+  std::set<std::string> related;
+  std::set<std::string> all;
+  for (const auto& each : registry.holders) {
+    if (each.owner != policy.owner) continue;
+    all.insert(each.process);
+    if (places.contains(place_of(registry, each))) related.insert(each.process);
+  }
+  return related.empty() ? all : related;
+}
+
+std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored, const std::string& name) {
+  using enum NameConflict::Kind;
+  std::optional<RouteInForce> first;
+  for (const auto& [owner, group] : stored) {
+    const auto route = std::ranges::find(group.routes, name, &Route::name);
+    if (route == group.routes.end()) continue;
+    const auto target = target_of(group, *route);
+    if (!first) first = {*route, owner, target};
+    if (!have_same_filter(first->route, *route))
+      return NameConflict{owners_filters, name, owner, first->owner};
+    if (!target.empty() && !first->target.empty() && target != first->target)
+      return NameConflict{owners_destinations, name, owner, first->owner};
+  }
+  return std::nullopt;
+}
+
+std::optional<Timestamp> together_since(const RouteRegistry& registry, const RouteInForce& current) {
+  std::optional<Timestamp> in_force;
+  std::optional<Timestamp> other;
+  for (const auto* const each : holders_of(registry, current.route.name))
+    (has_target_of(*each, current) ? in_force : other) = each->started_at;
+  return other ? std::max(in_force, other) : std::nullopt;
+}
+
+std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
+                                            const RouteInForce& current) {
+  auto turns = registry.states.at(current.route.name).turns;
+  std::erase_if(turns, [&](const auto& each) { return each.at < registry.now - turns_remembered_for; });
+  if (turns.empty() || turns.back().at < registry.now - turns_reported_for) return std::nullopt;
+  std::set<std::string> targets{current.target};
+  for (const auto& each : turns)
+    targets.insert(each.target);
+  const auto returns = turns.size() + 1 - targets.size();
+  return returns > most_returns ? std::optional(turns.front().at) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<RouteRefusal> refusal_of(const RouteRegistry& registry,
+                                       const std::vector<RouteHolder>& own,
+                                       const RoutePolicy& policy) {
+  for (const auto& each : own) {
+    if (auto refusal = refusal_of_route(registry, each)) return refusal;
+  }
+  for (const auto& name : policy.retired) {
+    if (!registry.knows_processes && find_in_force(registry, name))
+      return RouteRefusal{RouteRefusal::Kind::needs_migration, name};
+  }
+  return std::nullopt;
+}
+
+RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> own,
+                             RoutePolicy policy) {
+  std::erase_if(registry.holders, [&](const auto& each) { return !is_running(registry, each); });
+  const auto predecessors = predecessors_of(registry, own, policy);
+  std::erase_if(registry.holders,
+                [&](const auto& each) { return predecessors.contains(each.process); });
+  for (auto& each : own) {
+    each.started_at = registry.now;
+    registry.holders.push_back(std::move(each));
+  }
+  for (auto& each : registry.holders)
+    each.expires_at = registry.now + policy.term;
+  for (auto& [owner, group] : registry.stored)
+    group.versions.clear();
+  registry.readers.clear();
+  registry.route_leases.clear();
+  registry.transfers.clear();
+  registry.knows_processes = true;
+  policy.counts_absences = false;
+
+  auto changes = reconcile(registry, policy);
+  std::erase_if(changes, [&](const RouteChange& each) {
+    return each.kind == RouteChange::Kind::absent ||
+           (each.kind == RouteChange::Kind::returned && !registry.owed.contains(each.route));
+  });
+  for (const auto& [name, state] : registry.states) {
+    if (state.is_absent && has_route(registry.stored[policy.owner].routes, name))
+      changes.push_back({RouteChange::Kind::absent, name});
+  }
+  return changes;
+}
+
+std::vector<NameConflict> name_conflicts(const RouteRegistry& registry, milliseconds grace) {
+  using enum NameConflict::Kind;
+  std::vector<NameConflict> conflicts;
+  for (const auto& name : route_names(registry.stored)) {
+    const auto current = find_in_force(registry, name).value();
+    const auto together = together_since(registry, current);
+    if (auto of_owners = conflict_of_owners(registry.stored, name)) {
+      conflicts.push_back(*std::move(of_owners));
+    } else if (together && *together + grace <= registry.now) {
+      conflicts.push_back({.kind = running_together, .route = name, .since = *together});
+    } else if (const auto since = taking_turns_since(registry, current)) {
+      conflicts.push_back({.kind = taking_turns, .route = name, .since = *since});
+    }
+  }
+  return conflicts;
+}
+
+}  // namespace postrider::core

@@ -1,0 +1,320 @@
+#include "core/routes/reconcile.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include "core/routes/places.hpp"
+#include "core/routes/succession.hpp"
+
+namespace postrider::core {
+namespace {
+
+/// A pause in which no relay ran counts only this much, so that no route lapses after a long outage
+/// or a restore merely because another relay starts first.
+constexpr milliseconds max_counted_pause = std::chrono::hours(1);
+/// A process of 0.5.0 deletes the absences of its routes at least this often.
+constexpr milliseconds longest_route_interval = std::chrono::minutes(5);
+constexpr milliseconds older_process_term = 3 * longest_route_interval;
+/// A version that ends later than this was written before the clock was set back.
+constexpr milliseconds longest_version_term = std::chrono::hours(2);
+
+class Reconciler {
+ public:
+  Reconciler(RouteRegistry& registry, const RoutePolicy& policy)
+      : registry_(registry), policy_(policy), before_(definitions_in_force(registry.stored)) {}
+
+  RouteChanges run() {
+    follow_stored_routes();
+    end_holders();
+    add_routes();
+    for (const auto& name : names()) {
+      leave_former_owners(name);
+      if (is_held(name)) Succession(registry_, name, changes_).follow_holders(policy_.term);
+    }
+    for (const auto& name : names())
+      follow_presence(name);
+    if (registry_.knows_processes) {
+      for (const auto& name : names()) {
+        if (is_stored_route(registry_.stored, name) && is_held(name))
+          Succession(registry_, name, changes_).take_former_places(policy_.unrouted);
+      }
+      offer_untaken_events();
+      for (const auto& name : names())
+        retire_if_asked(name);
+    } else {
+      registry_.transfers.clear();  // No other process would know of them.
+    }
+    for (const auto& name : names())
+      publish(name);
+    return std::move(changes_);
+  }
+
+ private:
+  [[nodiscard]] std::set<std::string> names() const { return route_names(registry_.stored); }
+  [[nodiscard]] bool is_held(const std::string& name) const {
+    return !holders_of(registry_, name).empty();
+  }
+
+  // A process of 0.5.0 stores and forgets routes without their states.
+  void follow_stored_routes() {
+    const auto stored = names();
+    const auto is_forgotten = [&](const auto& each) { return !stored.contains(each.first); };
+    std::erase_if(registry_.states, is_forgotten);
+    std::erase_if(registry_.absences, is_forgotten);
+    for (const auto& name : stored) {
+      if (registry_.states.contains(name)) continue;
+      const auto current = find_in_force(registry_, name).value();
+      auto& state = add_state(name, current.owner);
+      state.never_lapses = registry_.stored.at(current.owner).never_lapse.contains(name);
+      state.filters = {current.route};
+      state.is_from_flag = std::ranges::any_of(holders_of(registry_, name), [&](const auto* each) {
+        return each->is_from_flag && has_target_of(*each, current);
+      });
+    }
+  }
+
+  RouteState& add_state(const std::string& name, const std::string& owner) {
+    // A rollback has brought the route back, so it keeps what has not been dropped yet.
+    std::erase_if(registry_.transfers, [&](const Transfer& each) {
+      return each.kind == Transfer::Kind::retire && each.from == name;
+    });
+    auto& state = registry_.states[name];
+    state.owner = owner;
+    state.missed_up_to = registry_.owed;
+    return state;
+  }
+
+  void end_holders() {
+    const auto now_ms = std::chrono::floor<milliseconds>(registry_.now.time_since_epoch()).count();
+    for (auto& [owner, group] : registry_.stored) {
+      std::erase_if(group.versions, [&](const RouteVersion& version) {
+        if (version.until_ms > now_ms + longest_version_term.count()) return true;
+        if (has_holder_of(version.route, true)) return false;
+        return version.until_ms <= now_ms || has_holder_of(version.route, false);
+      });
+    }
+    // While its leases last, a process without rows would be taken for one of 0.5.0.
+    std::erase_if(registry_.holders, [&](const RouteHolder& each) {
+      return !is_running(registry_, each) && !holds_lease(registry_, each.process);
+    });
+  }
+
+  [[nodiscard]] bool has_holder_of(Route version, bool that_runs) const {
+    const auto current = find_in_force(registry_, version.name);
+    return current && std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
+             version.name = each.route.name;
+             return is_running(registry_, each) == that_runs && has_target_of(each, *current) &&
+                    place_of(registry_, each) == current->route.name &&
+                    are_stored_alike(each.route, version);
+           });
+  }
+
+  void add_routes() {
+    const bool follows_apps = precedes_relay(registry_.stored) &&
+                              !registry_.stored.contains(program_relays);
+    // Of two versions that start together, the one with the former name comes first.
+    for (const bool is_renamed : {false, true}) {
+      for (const auto& holder : registry_.holders) {
+        if (holder.route.renamed_from.empty() != is_renamed && is_running(registry_, holder) &&
+            !is_stored_route(registry_.stored, place_of(registry_, holder)))
+          add_route(holder, follows_apps && holder.owner == program_relays);
+      }
+    }
+  }
+
+  void add_route(const RouteHolder& holder, bool needs_backfill) {
+    const auto& name = holder.route.name;
+    const auto target = target_of(holder);
+    // A service that has taken turns under another's name now has its own.
+    for (auto& [other, state] : registry_.states) {
+      if (std::ranges::count(state.turns, target, &DestinationTurn::target) > 0) state.turns.clear();
+    }
+    auto& group = registry_.stored[holder.owner];
+    store_route(group, holder.route, holder.destination);
+    add_state(name, holder.owner).is_from_flag = holder.is_from_flag;
+    collect_side_places(registry_, name, target);
+    if (needs_backfill) {
+      group.backfill.routes.push_back(name);
+      group.backfill.last_seq = registry_.last_seq;
+    }
+    changes_.push_back({RouteChange::Kind::added, name});
+  }
+
+  // A route that has moved to another service keeps its place there.
+  void leave_former_owners(const std::string& name) {
+    const auto holders = holders_of(registry_, name);
+    const auto has_it = [&](const auto& each) { return has_route(each.second.routes, name); };
+    for (auto& each : registry_.stored) {
+      const auto is_service = [&](const RouteHolder& holder) {
+        return holder.owner == each.first && holder.loops && is_running(registry_, holder);
+      };
+      if (std::ranges::count_if(registry_.stored, has_it) > 1 &&
+          std::ranges::any_of(registry_.holders, is_service) &&
+          std::ranges::count(holders, each.first, &RouteHolder::owner) == 0)
+        erase_route(each.second, name);
+    }
+  }
+
+  void follow_presence(const std::string& name) {
+    auto& state = registry_.states.at(name);
+    const auto current = find_in_force(registry_, name).value();
+    auto holders = holders_of(registry_, name);
+    if (holders.empty()) state.side_routes.clear();
+    std::erase_if(holders, [&](const RouteHolder* each) {
+      return !has_target_of(*each, current) && !may_replace(registry_, *each, name);
+    });
+    if (!holders.empty()) {
+      state.never_lapses = holders.front()->never_lapses;
+      state.is_from_flag =
+          state.is_from_flag && std::ranges::all_of(holders, &RouteHolder::is_from_flag);
+      state.older_process_until = {};
+    } else if (state.is_counted && !registry_.absences.contains(name)) {
+      state.older_process_until = registry_.now + older_process_term;
+      state.is_counted = false;
+    }
+    // Only a lease says that an older sender has the route, which is too little to make jobs again.
+    const bool has_older =
+        has_older_sender(registry_, name) && !(state.is_absent && current.route.job);
+    const bool has_process = !holders.empty() || has_older;
+    const bool absent = registry_.knows_processes && !has_process &&
+                        !(current.route.job && state.older_process_until > registry_.now);
+    if (std::exchange(state.is_absent, absent) != absent) {
+      if (absent) state.absent_after_seq = registry_.last_seq;
+      changes_.push_back({absent ? RouteChange::Kind::absent : RouteChange::Kind::returned, name});
+    }
+    if (has_process) {
+      if (!holders.empty() || registry_.knows_processes) registry_.absences.erase(name);
+      state.is_counted = false;
+    } else if (policy_.counts_absences && registry_.knows_processes &&
+               (current.owner == policy_.owner || current.route.job)) {
+      count_absence(name);
+      state.is_counted = true;
+    }
+  }
+
+  void count_absence(const std::string& name) {
+    auto& absence = registry_.absences.try_emplace(name, Absence{{}, registry_.now}).first->second;
+    const auto pause = std::chrono::floor<milliseconds>(registry_.now - absence.counted_at);
+    if (std::chrono::abs(pause) < policy_.interval() / 2) return;
+    absence = {absence.length + std::clamp(pause, milliseconds(0), max_counted_pause),
+               registry_.now};
+  }
+
+  /// Tells whether the route has had this filter when the call began, under any name.
+  [[nodiscard]] bool was_in_force(const Route& route) const {
+    const auto& state = registry_.states.at(route.name);
+    return !state.filters.empty() && std::ranges::any_of(before_, [&](const Route& each) {
+      return (each.name == route.name || state.former_names.contains(each.name)) &&
+             have_same_filter(each, route);
+    });
+  }
+
+  void offer_untaken_events() {
+    Transfer offer{Transfer::Kind::offer, ""};
+    for (const auto& route : definitions_in_force(registry_.stored)) {
+      if (!registry_.states.contains(route.name)) continue;
+      auto& state = registry_.states.at(route.name);
+      if (!was_in_force(route) && !state.is_from_flag &&
+          std::ranges::count(offer.to, route.name) == 0) {
+        offer.to.push_back(route.name);
+        for (const auto& filter : state.filters)
+          offer.former_filters.emplace_back(filter).name = route.name;
+      }
+      remember_filter(state, route);
+    }
+    if (offer.to.empty()) return;
+    for (const auto& [place, last_seq] : registry_.owed) {
+      if (!is_absent(registry_, place)) continue;
+      offer.from = place;
+      offer.boundary_seq = last_seq;
+      if (place != held_place) registry_.transfers.push_back(offer);
+    }
+    // A retirement that is under way may still add to the held events, so they come last.
+    const auto retiring =
+        std::ranges::count(registry_.transfers, Transfer::Kind::retire, &Transfer::kind);
+    if (registry_.owed.contains(held_place) || retiring > 0)
+      registry_.transfers.push_back({Transfer::Kind::offer, held_place, offer.to});
+  }
+
+  void retire_if_asked(const std::string& name) {
+    const auto& state = registry_.states.at(name);
+    if (!state.is_absent || is_in_transfer(registry_, name)) return;
+    const auto is_wanted = [&](const RouteHolder& each) {
+      return is_running(registry_, each) &&
+             (each.route.name == name || each.route.renamed_from == name);
+    };
+    if (std::ranges::any_of(registry_.holders, is_wanted)) return;
+    const auto absence = registry_.absences.find(name);
+    const bool is_listed = std::ranges::count(policy_.retired, name) > 0;
+    const bool lapses = policy_.lapse_after.count() > 0 && !state.never_lapses &&
+                        state.owner == policy_.owner && absence != registry_.absences.end() &&
+                        absence->second.length >= policy_.lapse_after;
+    if (!is_listed && !lapses) return;
+    if (registry_.owed.contains(name))
+      registry_.transfers.push_back(retirement_of(registry_, name, policy_.unrouted));
+    forget_route(registry_, name);
+    changes_.push_back({is_listed ? RouteChange::Kind::retired : RouteChange::Kind::lapsed, name});
+  }
+
+  /// Writes what readers and older processes need to know into the stored routes.
+  void publish(const std::string& name) {
+    auto& state = registry_.states.at(name);
+    const auto holders = holders_of(registry_, name);
+    if (!registry_.knows_processes) state.side_routes.clear();
+    if (!registry_.knows_processes && holders.empty()) return;
+    // A single pass makes the jobs that are owed, and so need not interrupt the readers twice.
+    const bool has_only_passes = registry_.knows_processes && !holders.empty() &&
+                                 std::ranges::none_of(holders, &RouteHolder::loops);
+    const bool is_owed = state.is_absent || has_only_passes || registry_.owed.contains(name) ||
+                         is_in_transfer(registry_, name);
+    for (auto& [owner, group] : registry_.stored) {
+      const auto copy = std::ranges::find(group.routes, name, &Route::name);
+      if (copy == group.routes.end()) continue;
+      group.owed_jobs.erase(name);
+      group.never_lapse.erase(name);
+      if (copy->job && is_owed) group.owed_jobs.insert(name);
+      if (registry_.knows_processes || state.never_lapses) group.never_lapse.insert(name);
+    }
+  }
+
+  RouteRegistry& registry_;
+  const RoutePolicy& policy_;
+  const std::vector<Route> before_;
+  RouteChanges changes_;
+};
+
+}  // namespace
+
+milliseconds RoutePolicy::interval() const {
+  return lapse_after.count() == 0 ? longest_route_interval
+                                  : std::min(longest_route_interval, lapse_after / 4);
+}
+
+RouteChanges reconcile(RouteRegistry& registry, const RoutePolicy& policy) {
+  return Reconciler(registry, policy).run();
+}
+
+void forget_route(RouteRegistry& registry, const std::string& name) {
+  for (auto& [owner, group] : registry.stored)
+    erase_route(group, name);
+  registry.states.erase(name);
+  registry.absences.erase(name);
+  for (auto& transfer : registry.transfers) {
+    if (transfer.kind == Transfer::Kind::offer) std::erase(transfer.to, name);
+  }
+}
+
+Transfer retirement_of(const RouteRegistry& registry, const std::string& name, Unrouted unrouted) {
+  const auto state = registry.states.find(name);
+  const bool is_known = state != registry.states.end() && state->second.is_absent;
+  const auto boundary = is_known ? state->second.absent_after_seq : registry.last_seq;
+  return {.kind = Transfer::Kind::retire,
+          .from = name,
+          .boundary_seq = boundary,
+          .unrouted = unrouted,
+          .after_seq = boundary};
+}
+
+}  // namespace postrider::core

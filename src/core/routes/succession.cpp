@@ -1,0 +1,230 @@
+#include "core/routes/succession.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace postrider::core {
+namespace {
+
+constexpr std::size_t max_remembered_filters = 16;
+constexpr std::size_t max_remembered_turns = 8;
+
+Route named(Route route, std::string name) {
+  route.name = std::move(name);
+  return route;
+}
+
+bool has_alike(const std::vector<Route>& routes, const Route& route) {
+  return std::ranges::any_of(routes, [&](const Route& each) { return are_stored_alike(each, route); });
+}
+
+void erase_versions(RouteGroup& group, const std::string& name) {
+  std::erase_if(group.versions, [&](const RouteVersion& each) { return each.route.name == name; });
+}
+
+/// Adds the version, or renews it if a third of its term has passed.
+void keep_version(RouteGroup& group, const Route& route, Timestamp now, milliseconds term) {
+  const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
+  auto version = std::ranges::find_if(
+      group.versions, [&](const RouteVersion& each) { return are_stored_alike(each.route, route); });
+  if (version == group.versions.end()) version = group.versions.insert(version, {route, 0});
+  if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
+}
+
+}  // namespace
+
+void store_route(RouteGroup& group, const Route& route, const std::string& destination) {
+  std::erase_if(group.routes, [&](const Route& each) { return each.name == route.name; });
+  group.routes.push_back(route);
+  std::ranges::sort(group.routes, {}, &Route::name);
+  if (!destination.empty()) group.destinations[route.name] = destination;
+}
+
+void erase_route(RouteGroup& group, const std::string& name) {
+  std::erase_if(group.routes, [&](const Route& each) { return each.name == name; });
+  erase_versions(group, name);
+  group.destinations.erase(name);
+  group.never_lapse.erase(name);
+  group.owed_jobs.erase(name);
+  std::erase(group.backfill.routes, name);
+}
+
+void remember_filter(RouteState& state, const Route& route) {
+  const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
+  if (std::ranges::any_of(state.filters, is_it)) return;
+  if (state.filters.size() >= max_remembered_filters) state.filters.erase(state.filters.begin());
+  state.filters.push_back(route);
+}
+
+void collect_side_places(RouteRegistry& registry, const std::string& name,
+                         const std::string& target) {
+  for (const auto& [place, last_seq] : registry.owed) {
+    if (place != held_place && place.ends_with(side_place("", target)))
+      registry.transfers.push_back({Transfer::Kind::collect, place, {name}});
+  }
+}
+
+void Succession::follow_holders(milliseconds term) {
+  if (const auto* const next = successor()) {
+    if (next->route.name != name()) rename_to(next->route.name);
+    if (!has_target_of(*next, current_)) redirect_to(*next);
+  }
+  unite_filters(term);
+  follow_owners();
+  set_side_routes();
+}
+
+const RouteHolder* Succession::successor() const {
+  if (is_in_transfer(registry_, name()) || has_older_sender(registry_, name())) return nullptr;
+  const auto senders = senders_of(registry_, name());
+  const auto sends = [&](const RouteHolder* each) { return senders.contains(each->process); };
+  const auto keeps_target = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
+  RouteHolders incumbents;
+  RouteHolders others;
+  for (const auto* const each : holders_) {
+    if (each->route.name == name() && keeps_target(each)) {
+      incumbents.push_back(each);
+    } else if (may_replace(registry_, *each, name())) {
+      others.push_back(each);
+    }
+  }
+  if (std::ranges::any_of(incumbents, sends)) return nullptr;
+  // Among destinations that ask for the same events, the one that is being sent to is in force.
+  if (!incumbents.empty()) {
+    std::erase_if(others,
+                  [&](const RouteHolder* each) { return !sends(each) || !may_serve(registry_, *each); });
+  }
+  const auto rank = [&](const RouteHolder* each) { return std::pair(keeps_target(each), sends(each)); };
+  return others.empty() ? nullptr : std::ranges::max(others, {}, rank);
+}
+
+void Succession::rename_to(const std::string& next) {
+  const auto former = std::exchange(current_.route.name, next);
+  auto moved = registry_.states.at(former);
+  const auto destination = current_.route.job ? std::string() : current_.target;
+  forget_route(registry_, former);
+  store_route(registry_.stored[current_.owner], current_.route, destination);
+  moved.former_names.erase(next);
+  moved.former_names[former] = current_.target;
+  moved.is_counted = false;
+  registry_.states[next] = std::move(moved);
+  registry_.transfers.push_back({Transfer::Kind::hand_over, former, {next}});
+  changes_.push_back({RouteChange::Kind::renamed, next, former});
+}
+
+void Succession::redirect_to(const RouteHolder& next) {
+  const auto former = current_.target;
+  const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
+  if (auto& turns = state().turns; std::ranges::none_of(holders_, has_former)) {
+    if (turns.size() >= max_remembered_turns) turns.erase(turns.begin());
+    turns.push_back({former, registry_.now});
+  }
+  for (auto& [owner, group] : registry_.stored)
+    erase_versions(group, name());
+  registry_.stored[next.owner].destinations.erase(name());
+  store_route(registry_.stored[next.owner], next.route, next.destination);
+  current_.target = target_of(next);
+  put_in_force(next.route, next.owner);
+  sort_backlog(former);
+  changes_.push_back({RouteChange::Kind::redirected, name()});
+}
+
+// The backlog was chosen by earlier filters, which the present destination may not share.
+void Succession::sort_backlog(const std::string& former_target) {
+  const auto is_current = [&](const Route& each) { return have_same_filter(each, current_.route); };
+  if (!std::ranges::all_of(state().filters, is_current)) {
+    auto& transfers = registry_.transfers;
+    transfers.push_back({Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
+    // It may have deliveries, which the registry does not see.
+    if (const auto own = side_place(name(), current_.target); !registry_.owed.contains(own))
+      transfers.push_back({Transfer::Kind::collect, own, {name()}});
+  }
+  collect_side_places(registry_, name(), current_.target);
+}
+
+// The versions are stored with a term, because processes of 0.5.0 keep and read them so.
+void Succession::unite_filters(milliseconds term) {
+  std::vector<Route> held;
+  for (const auto* const each : holders_) {
+    auto route = named(each->route, name());
+    if (has_target_of(*each, current_) && !has_alike(held, route)) held.push_back(std::move(route));
+  }
+  if (held.empty()) return;
+  auto& group = registry_.stored[current_.owner];
+  auto versions = versions_in_force(group);
+  std::erase_if(versions, [&](const Route& each) { return each.name != name(); });
+  if (!has_alike(held, current_.route) && !has_alike(versions, current_.route)) {
+    if (versions.empty() && has_older_sender(registry_, name()))
+      keep_version(group, versions.emplace_back(current_.route), registry_.now, term);
+    put_in_force(held.front(), current_.owner);
+    changes_.push_back({RouteChange::Kind::changed, name()});
+  }
+  const auto agrees = [&](const Route& each) { return are_stored_alike(each, current_.route); };
+  if (std::ranges::all_of(held, agrees) && std::ranges::all_of(versions, agrees))
+    return erase_versions(group, name());
+  for (const auto& route : held)
+    keep_version(group, route, registry_.now, term);
+}
+
+// Only 0.4.0 let owners store different filters for one destination. Those both stay.
+void Succession::put_in_force(const Route& route, const std::string& owner) {
+  for (auto& [each_owner, group] : registry_.stored) {
+    const auto copy = std::ranges::find(group.routes, name(), &Route::name);
+    if (copy == group.routes.end()) continue;
+    if (have_same_filter(*copy, current_.route) || target_of(group, *copy) != current_.target)
+      *copy = route;
+  }
+  current_.route = route;
+  state().owner = current_.owner = owner;
+}
+
+// Each service that sends on the route has a copy, by which `check` sees that two disagree.
+void Succession::follow_owners() {
+  std::set<std::string> owners;
+  for (const auto* const each : holders_) {
+    if (!may_serve(registry_, *each)) continue;
+    const bool is_in_force = has_target_of(*each, current_);
+    if ((each->owner == current_.owner && !is_in_force) || !owners.insert(each->owner).second)
+      continue;
+    store_route(registry_.stored[each->owner], current_.route, each->destination);
+  }
+  current_ = find_in_force(registry_, name()).value();
+}
+
+void Succession::set_side_routes() {
+  std::vector<Route> sides;
+  for (const auto* const each : holders_) {
+    if (has_target_of(*each, current_) || have_same_filter(each->route, current_.route)) continue;
+    auto route = named(each->route, side_place(name(), target_of(*each)));
+    if (!has_alike(sides, route)) sides.push_back(std::move(route));
+  }
+  if (!std::ranges::is_permutation(sides, state().side_routes, are_stored_alike))
+    state().side_routes = std::move(sides);
+}
+
+void Succession::take_former_places(Unrouted unrouted) {
+  for (const auto* const each : holders_) {
+    const auto& former = each->route.renamed_from;
+    if (former.empty() || each->route.name != name() || !may_serve(registry_, *each)) continue;
+    if (!is_absent(registry_, former) || is_in_transfer(registry_, former)) continue;
+    if (is_in_transfer(registry_, name())) return;
+    const auto old = find_in_force(registry_, former);
+    const auto target = old ? old->target : current_.target;
+    // A name that has been handed over once may since belong to another route.
+    const auto [known, is_new] = state().former_names.try_emplace(former, target);
+    if (!is_new && (!old || known->second != target)) continue;
+
+    const auto missed = state().missed_up_to.extract(former);
+    registry_.transfers.push_back(
+        {Transfer::Kind::hand_over, former, {name()}, missed ? missed.mapped() : 0, unrouted});
+    if (old || registry_.owed.contains(former))
+      changes_.push_back({RouteChange::Kind::renamed, name(), former});
+    if (!old) continue;
+    for (const auto& filter : registry_.states.at(former).filters)
+      remember_filter(state(), filter);
+    forget_route(registry_, former);
+    if (target != current_.target) sort_backlog(target);
+  }
+}
+
+}  // namespace postrider::core

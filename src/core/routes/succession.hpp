@@ -1,0 +1,55 @@
+#pragma once
+/// \file
+/// Decides which name, destination and filters one route has while processes come and go.
+///
+/// Invariant: the name and the target in force stay for as long as a process has them. Only filters
+/// of that target are united. What another target asks for besides waits in its side place.
+
+#include <string>
+
+#include "core/routes/places.hpp"
+#include "core/routes/reconcile.hpp"
+
+namespace postrider::core {
+
+class Succession {
+ public:
+  /// Requires: the route is stored, has a state, and has a running holder.
+  Succession(RouteRegistry& registry, const std::string& name, RouteChanges& changes)
+      : registry_(registry),
+        changes_(changes),
+        holders_(holders_of(registry, name)),
+        current_(find_in_force(registry, name).value()) {}
+
+  void follow_holders(milliseconds term);
+  /// Takes over the places of former names that the route has been stored beside.
+  void take_former_places(Unrouted unrouted);
+
+ private:
+  [[nodiscard]] const std::string& name() const { return current_.route.name; }
+  [[nodiscard]] RouteState& state() { return registry_.states.at(name()); }
+  [[nodiscard]] const RouteHolder* successor() const;
+  void rename_to(const std::string& next);
+  void redirect_to(const RouteHolder& next);
+  void sort_backlog(const std::string& former_target);
+  void unite_filters(milliseconds term);
+  void put_in_force(const Route& route, const std::string& owner);
+  void follow_owners();
+  void set_side_routes();
+
+  RouteRegistry& registry_;
+  RouteChanges& changes_;
+  const RouteHolders holders_;
+  RouteInForce current_;
+};
+
+/// Stores the holder's route for its owner, in place of one with that name.
+void store_route(RouteGroup& group, const Route& route, const std::string& destination);
+void erase_route(RouteGroup& group, const std::string& name);
+/// Adds a filter to those that the route has had.
+void remember_filter(RouteState& state, const Route& route);
+/// Lets the route collect what waits for its target in side places of any name.
+void collect_side_places(RouteRegistry& registry, const std::string& name,
+                         const std::string& target);
+
+}  // namespace postrider::core

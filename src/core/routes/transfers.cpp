@@ -1,0 +1,145 @@
+#include "core/routes/transfers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/routes/places.hpp"
+
+namespace postrider::core {
+namespace {
+
+// As in the relay, an event whose headers cannot be read fails on every route of its type.
+bool asks_for(const Route& route, const WaitingEvent& waiting) {
+  if (!waiting.event) return false;
+  return waiting.malformed.empty() ? matches(route, *waiting.event)
+                                   : matches(route, waiting.event->type);
+}
+
+bool name_asks_for(const std::vector<Route>& routes, const std::string& name,
+                   const WaitingEvent& waiting) {
+  return std::ranges::any_of(
+      routes, [&](const Route& each) { return each.name == name && asks_for(each, waiting); });
+}
+
+class PageRules {
+ public:
+  PageRules(RouteRegistry& registry, const Transfer& transfer)
+      : registry_(registry), transfer_(transfer), routes_(definitions_in_force(registry.stored)) {}
+
+  void decide(EventMove& move) {
+    const auto& waiting = move.waiting;
+    switch (transfer_.kind) {
+      case Transfer::Kind::hand_over:
+        if (transfer_.reads_deliveries || waiting.seq <= transfer_.boundary_seq) return send(move);
+        move.leaves = true;
+        return keep_if_untaken(move);
+      case Transfer::Kind::set_aside:
+        if (waiting.is_job || name_asks_for(routes_, transfer_.from, waiting)) return;
+        return send(move);
+      case Transfer::Kind::collect:
+        if (name_asks_for(routes_, transfer_.to.front(), waiting)) send(move);
+        return;
+      case Transfer::Kind::offer:
+        return offer(move);
+      case Transfer::Kind::retire:
+        return keep_if_untaken(move);
+      case Transfer::Kind::make_jobs:
+        move.leaves = true;
+        return;
+    }
+  }
+
+  /// An offer finds out how much of a backlog each new route has really missed.
+  void note_missed(const std::string& name, std::int64_t seq) {
+    const auto state = registry_.states.find(name);
+    if (state != registry_.states.end() && !has_route(transfer_.former_filters, name))
+      state->second.missed_up_to[transfer_.from] = seq;
+  }
+
+ private:
+  void send(EventMove& move) const {
+    move.to = transfer_.to;
+    move.leaves = true;
+  }
+
+  void keep_if_untaken(EventMove& move) const {
+    const auto& waiting = move.waiting;
+    const auto takes = [&](const Route& each) { return asks_for(each, waiting); };
+    if (!waiting.event || waiting.owed_to.size() > 1 || std::ranges::any_of(routes_, takes)) return;
+    if (transfer_.unrouted == Unrouted::discard) return;
+    move.leaves = true;
+    move.fails = transfer_.unrouted == Unrouted::fail;
+    if (!move.fails) move.to = {held_place};
+  }
+
+  [[nodiscard]] bool is_untaken(const WaitingEvent& waiting) const {
+    if (transfer_.from == held_place) return true;
+    const auto has_had = [&](const Route& former) { return asks_for(former, waiting); };
+    const auto has_taken = [&](const Route& each) {
+      return std::ranges::count(transfer_.to, each.name) == 0 && asks_for(each, waiting) &&
+             !(is_absent(registry_, each.name) && waiting.owed_to.contains(each.name));
+    };
+    return std::ranges::none_of(transfer_.former_filters, has_had) &&
+           std::ranges::none_of(routes_, has_taken);
+  }
+
+  void offer(EventMove& move) {
+    const auto& waiting = move.waiting;
+    if (waiting.seq > transfer_.boundary_seq) return;
+    const bool untaken = is_untaken(waiting);
+    for (const auto& name : transfer_.to) {
+      if (untaken && name_asks_for(routes_, name, waiting)) {
+        move.to.push_back(name);
+      } else if (!waiting.owed_to.contains(name)) {
+        note_missed(name, waiting.seq);
+      }
+    }
+    move.leaves = transfer_.from == held_place && !move.to.empty();
+  }
+
+  RouteRegistry& registry_;
+  const Transfer& transfer_;
+  const std::vector<Route> routes_;
+};
+
+}  // namespace
+
+std::optional<Transfer> next_transfer(const RouteRegistry& registry) {
+  if (!registry.transfers.empty()) return registry.transfers.front();
+  for (const auto& [place, last_seq] : registry.owed) {
+    const auto current = find_in_force(registry, place);
+    if (!current || !current->route.job || is_in_transfer(registry, place)) continue;
+    if (registry.knows_processes ? !is_absent(registry, place)
+                                 : !holders_of(registry, place).empty())
+      return Transfer{Transfer::Kind::make_jobs, place};
+  }
+  return std::nullopt;
+}
+
+TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page) {
+  using enum Transfer::Kind;
+  TransferStep step{transfer.from, transfer.reads_deliveries};
+  if (transfer.kind == make_jobs) step.job_route = find_in_force(registry, transfer.from)->route;
+  PageRules rules(registry, transfer);
+  if (transfer.kind == offer && transfer.after_seq == 0) {
+    for (const auto& name : transfer.to)
+      rules.note_missed(name, 0);
+  }
+  for (auto& waiting : page.events) {
+    transfer.after_seq = waiting.seq;
+    EventMove move{std::move(waiting)};
+    rules.decide(move);
+    if (move.leaves || !move.to.empty()) step.moves.push_back(std::move(move));
+  }
+  if (page.has_more && (transfer.kind != offer || transfer.after_seq < transfer.boundary_seq))
+    return step;
+  const bool has_deliveries =
+      transfer.kind == hand_over || transfer.kind == set_aside || transfer.kind == collect;
+  step.is_last = !has_deliveries || transfer.reads_deliveries;
+  if (transfer.kind == retire) step.discards_after = transfer.boundary_seq;
+  transfer.reads_deliveries = true;
+  transfer.after_seq = 0;
+  return step;
+}
+
+}  // namespace postrider::core

@@ -1,0 +1,57 @@
+#pragma once
+/// \file
+/// Decides what a transfer does with each event of a page.
+///
+/// Invariant: an event leaves a place only for another place, as a job, because its route has
+/// already got it under another name, or because the route is retired.
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <postrider/event.hpp>
+
+#include "values/route_registry.hpp"
+
+namespace postrider::core {
+
+/// An event that a place is owed, or for which it has an open or failed delivery.
+struct WaitingEvent {
+  std::int64_t seq = 0;
+  std::shared_ptr<const Event> event;  ///< It has no payload, and is null if it has been deleted.
+  std::string malformed = {};
+  std::set<std::string> owed_to = {};
+  bool is_job = false;  ///< It is a delivery, and that is a job.
+};
+
+struct TransferPage {
+  std::vector<WaitingEvent> events;  ///< in ascending order
+  bool has_more = false;
+};
+
+struct EventMove {
+  WaitingEvent waiting;
+  std::vector<std::string> to = {};  ///< A delivery goes to one place, and always leaves.
+  bool leaves = false;
+  bool fails = false;  ///< It becomes a dead letter of `unrouted_route`.
+};
+
+struct TransferStep {
+  std::string from;
+  bool moves_deliveries = false;
+  std::vector<EventMove> moves = {};
+  std::optional<Route> job_route = {};  ///< The events that leave become its jobs.
+  /// After the moves, the place's owed events above this number are discarded.
+  std::optional<std::int64_t> discards_after = {};
+  bool is_last = false;
+};
+
+/// Returns the first stored transfer, or else one for a job route that has returned.
+[[nodiscard]] std::optional<Transfer> next_transfer(const RouteRegistry& registry);
+
+/// Decides one page, and moves the position of `transfer` past it.
+[[nodiscard]] TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page);
+
+}  // namespace postrider::core

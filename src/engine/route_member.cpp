@@ -1,0 +1,188 @@
+#include "engine/route_member.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/try.hpp"
+#include "core/routes/places.hpp"
+
+namespace postrider::engine {
+namespace {
+
+/// Transfers without much to move all finish in the transaction that starts them.
+constexpr int max_pages_per_transaction = 8;
+/// Rows of ended processes are deleted with the next change, or when there are this many.
+constexpr std::size_t max_ended_holders = 200;
+
+}  // namespace
+
+RouteMember::KnownLeases::KnownLeases(const LeaseGrant& grant) {
+  std::ranges::transform(grant.leases, std::back_inserter(own), &GrantedLease::lease);
+  if (grant.routes)
+    std::ranges::transform(grant.routes->leases, std::back_inserter(own), &GrantedLease::lease);
+  for (const auto& each : grant.foreign)
+    others.insert(each.owner);
+}
+
+// The registry is read after the lease, so any later change has outdated its tokens.
+Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing& take,
+                                      Deadline deadline) {
+  process_ = request.owner;
+  if (!view_) POSTRIDER_TRY(look(deadline));
+  for (bool is_repeated = false;; is_repeated = true) {
+    auto limited = request;
+    if (limited.routes) view_->limit(*limited.routes);
+    auto grant = POSTRIDER_TRY(take(limited));
+    const KnownLeases leases(grant);
+    POSTRIDER_TRY(renew_rows(!leases.own.empty(), deadline));
+    if (leases == known_ && clock_.steady() < look_at_) return grant;
+
+    known_.reset();
+    const bool is_outdated = POSTRIDER_TRY(look(deadline));
+    if (is_outdated && !is_repeated && !leases.own.empty()) continue;
+    known_ = leases;
+    view_->add_to(grant);
+    grant.has_more = view_->has_work && clock_.steady() >= move_at_;
+    return grant;
+  }
+}
+
+Result<void> RouteMember::leave(Deadline deadline) {
+  if (std::exchange(has_left_, true) || !view_ || !options_.stores_routes) return {};
+  // A process that stops has no say about the routes that it lacks.
+  options_.policy = {options_.policy.owner, options_.policy.term};
+  options_.work_time = std::min(options_.work_time, deadline.remaining() / 2);
+  if (has_rows_) POSTRIDER_TRY(store_.end(process_, deadline));
+  POSTRIDER_TRY(look(deadline));
+  return {};
+}
+
+// The rows of a process with a lease expire at once, so that its crash shows with the lease's end.
+Result<void> RouteMember::renew_rows(bool has_lease, Deadline deadline) {
+  const auto now = clock_.steady();
+  if (!has_rows_ || (has_lease ? !renew_at_ : renew_at_ > now)) return {};
+  const auto term = has_lease ? milliseconds(0) : options_.policy.term;
+  if (!POSTRIDER_TRY(store_.renew(process_, term, deadline))) known_.reset();
+  renew_at_ = has_lease ? std::nullopt : std::optional(now + term / 2);
+  return {};
+}
+
+Result<bool> RouteMember::look(Deadline deadline) {
+  const auto before = POSTRIDER_TRY(store_.read(deadline));
+  POSTRIDER_TRY(announce_if_missing(before, deadline));
+  auto registry = before;
+  decide(registry);
+  bool is_outdated = false;
+  core::RouteChanges changes;
+  const auto pause_at = clock_.steady() + std::min(options_.work_time, deadline.remaining() / 3);
+  const auto may_move = [&] {
+    return core::has_registry_work(registry) && clock_.steady() >= move_at_;
+  };
+  bool must_store = may_move() || !core::are_stored_equally(before, registry) ||
+                    before.holders.size() > registry.holders.size() + max_ended_holders;
+  for (; must_store; must_store = may_move() && clock_.steady() < pause_at)
+    is_outdated = POSTRIDER_TRY(store_changes(registry, changes, deadline)) || is_outdated;
+  view_ = core::view_of(registry, options_.own, options_.policy);
+  look_at_ = clock_.steady() + view_->valid_for;
+  if (options_.on_look) options_.on_look(registry, changes);
+  return is_outdated;
+}
+
+Result<void> RouteMember::announce_if_missing(const RouteRegistry& registry, Deadline deadline) {
+  started_at_ = started_at_.value_or(registry.now);
+  for (auto& each : options_.own) {
+    each.process = process_;
+    each.started_at = *started_at_;
+    each.expires_at = registry.now + options_.policy.term;
+    each.has_ended = has_left_;
+  }
+  has_rows_ = std::ranges::any_of(registry.holders, [&](const RouteHolder& each) {
+    return each.process == process_ && core::is_running(registry, each);
+  });
+  if (has_rows_ || has_left_ || !options_.stores_routes || !registry.knows_processes) return {};
+  POSTRIDER_TRY(store_.announce(options_.own, deadline));
+  has_rows_ = true;
+  renew_at_ = clock_.steady() + options_.policy.term / 2;
+  return {};
+}
+
+// A process knows of itself even if it has no rows, or if they are newer than the registry.
+core::RouteChanges RouteMember::decide(RouteRegistry& registry) const {
+  std::erase_if(registry.holders, [&](const RouteHolder& each) { return each.process == process_; });
+  if (options_.stores_routes) {
+    std::ranges::copy(options_.own, std::back_inserter(registry.holders));
+  } else {
+    registry.readers.erase(process_);
+  }
+  return options_.reconcile(registry, options_.policy);
+}
+
+Result<bool> RouteMember::store_changes(RouteRegistry& result, core::RouteChanges& changes,
+                                        Deadline deadline) {
+  bool moves = clock_.steady() >= move_at_;
+  bool is_outdated = false;
+  core::RouteChanges made;
+  const auto work = [&](RouteRegistry& registry, RegistryTransaction& transaction) -> Result<void> {
+    made.clear();
+    is_outdated = POSTRIDER_TRY(decide_and_move(registry, transaction, made, moves));
+    if (is_outdated) POSTRIDER_TRY(transaction.fence_readers());
+    result = registry;
+    return {};
+  };
+  const bool has_work = core::has_registry_work(result);
+  auto stored = store_.change(work, deadline);
+  if (!stored && moves && has_work) {
+    if (options_.on_transfer_failed) options_.on_transfer_failed(stored.error());
+    move_at_ = clock_.steady() + options_.policy.term / 6;
+    moves = false;
+    stored = store_.change(work, deadline);
+  }
+  if (!stored) return stored.error();
+  std::ranges::move(made, std::back_inserter(changes));
+  return is_outdated;
+}
+
+/// Returns whether the readers have to start over.
+Result<bool> RouteMember::decide_and_move(RouteRegistry& registry, RegistryTransaction& transaction,
+                                          core::RouteChanges& changes, bool moves) const {
+  const auto routing = core::routing_of(registry);
+  bool is_outdated = false;
+  for (int pages = 0;; ++pages) {
+    const auto before = registry;
+    for (auto& change : decide(registry)) {
+      POSTRIDER_TRY(transaction.record(change));
+      changes.push_back(std::move(change));
+    }
+    for (const auto& name : core::route_names(registry.stored)) {
+      if (!core::is_in_transfer(registry, name) || core::is_in_transfer(before, name)) continue;
+      POSTRIDER_TRY(transaction.revoke_lease(name));
+      is_outdated = true;
+    }
+    if (!moves || pages == max_pages_per_transaction || !core::has_registry_work(registry)) break;
+    moves = !POSTRIDER_TRY(move_page(registry, transaction));
+  }
+  return is_outdated || core::routing_of(registry) != routing;
+}
+
+/// Returns whether the page was full.
+Result<bool> RouteMember::move_page(RouteRegistry& registry,
+                                    RegistryTransaction& transaction) const {
+  for (auto& [owner, group] : registry.stored) {
+    if (group.backfill.routes.empty()) continue;
+    POSTRIDER_TRY(transaction.advance_backfill(group, registry));
+    return !group.backfill.routes.empty();
+  }
+  auto transfer = core::next_transfer(registry).value();
+  auto page = POSTRIDER_TRY(transaction.read_page(transfer));
+  const bool is_full = page.has_more;
+  const auto step = options_.advance(registry, transfer, std::move(page));
+  POSTRIDER_TRY(transaction.apply(step, registry));
+  if (auto& stored = registry.transfers; !stored.empty()) {
+    stored.front() = std::move(transfer);
+    if (step.is_last) stored.erase(stored.begin());
+  }
+  return bool{is_full};
+}
+
+}  // namespace postrider::engine

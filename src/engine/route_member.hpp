@@ -1,0 +1,86 @@
+#pragma once
+/// \file
+/// One relay's part in the registry of routes. It records that the relay has its routes, lets
+/// `core/routes` decide, and gives the result to the relay with its leases.
+///
+/// Cost: five queries when the leases or their owners change, and every five minutes. A relay
+/// without a lease renews its rows twice in each term. Deployments make it look more often.
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <postrider/store_values.hpp>
+
+#include "core/routes/route_view.hpp"
+#include "engine/route_registry_store.hpp"
+
+namespace postrider::engine {
+
+struct RouteMemberOptions {
+  std::vector<RouteHolder> own;  ///< The member fills in the process and the times.
+  core::RoutePolicy policy;
+  bool stores_routes = true;  ///< A pass that only tries a destination out does not.
+  /// For how long one call goes on with transfers. It always makes one step.
+  milliseconds work_time{100};
+  /// Called after each look, with the changes that this process has stored.
+  std::function<void(const RouteRegistry&, const core::RouteChanges&)> on_look = {};
+  /// A transfer has failed for good, or for now. The other routes go on.
+  std::function<void(const Error&)> on_transfer_failed = {};
+  /// The simulator's mutants replace these two.
+  std::function<core::RouteChanges(RouteRegistry&, const core::RoutePolicy&)> reconcile =
+      core::reconcile;
+  std::function<core::TransferStep(RouteRegistry&, Transfer&, core::TransferPage)> advance =
+      core::advance;
+};
+
+/// Ownership: borrows the store and the clock. Thread safety: one thread at a time.
+class RouteMember {
+ public:
+  using Leasing = std::function<Result<LeaseGrant>(const LeaseRequest&)>;
+
+  RouteMember(RouteRegistryStore& store, const Clock& clock, RouteMemberOptions options)
+      : store_(store), clock_(clock), options_(std::move(options)) {}
+
+  /// The first call stores the routes before it takes any lease.
+  Result<LeaseGrant> lease(const LeaseRequest& request, const Leasing& take, Deadline deadline);
+  /// Ends the process's rows. Call it before the leases are released, so that the next owner finds
+  /// the routes as they will stay, and is not interrupted.
+  Result<void> leave(Deadline deadline);
+
+ private:
+  /// While these stay the same, so does the routing.
+  struct KnownLeases {
+    std::vector<Lease> own;
+    std::set<std::string> others;
+    explicit KnownLeases(const LeaseGrant& grant);
+    bool operator==(const KnownLeases&) const = default;
+  };
+
+  Result<void> renew_rows(bool has_lease, Deadline deadline);
+  /// These two return whether they have outdated the relay's tokens.
+  Result<bool> look(Deadline deadline);
+  Result<bool> store_changes(RouteRegistry& result, core::RouteChanges& changes, Deadline deadline);
+  Result<void> announce_if_missing(const RouteRegistry& registry, Deadline deadline);
+  core::RouteChanges decide(RouteRegistry& registry) const;
+  Result<bool> decide_and_move(RouteRegistry& registry, RegistryTransaction& transaction,
+                               core::RouteChanges& changes, bool moves) const;
+  Result<bool> move_page(RouteRegistry& registry, RegistryTransaction& transaction) const;
+
+  RouteRegistryStore& store_;
+  const Clock& clock_;
+  RouteMemberOptions options_;
+  std::string process_;
+  std::optional<Timestamp> started_at_;
+  std::optional<core::RouteView> view_;
+  std::optional<KnownLeases> known_;
+  Instant look_at_;
+  Instant move_at_;  ///< A transfer that has failed waits until then.
+  bool has_rows_ = false;
+  std::optional<Instant> renew_at_;  ///< It is empty while a lease shows that the process runs.
+  bool has_left_ = false;
+};
+
+}  // namespace postrider::engine

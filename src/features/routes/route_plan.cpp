@@ -1,0 +1,122 @@
+// `route plan`.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/every_store.hpp"
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+#include "core/routes/places.hpp"
+#include "features/routes/commands.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
+#include "runtime/routes/route_places.hpp"
+
+namespace postrider::cli {
+namespace {
+
+struct PlannedChange {
+  core::RouteChange change;
+  std::string detail;
+  std::int64_t waiting = 0;
+  std::int64_t failed = 0;
+  bool needs_attention = false;
+};
+
+using RoutePlan = std::vector<PlannedChange>;
+
+/// A retirement leaves the events from before the route's last process.
+Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
+                                PlannedChange& planned) {
+  const auto& name = planned.change.route;
+  const auto boundary = core::retirement_of(registry, name, Unrouted::hold).boundary_seq;
+  const auto all = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
+  const auto dropped = POSTRIDER_TRY(runtime::owed_extent(tables, name, boundary));
+  if (all.events == dropped.events) return {};
+  planned.needs_attention = true;
+  planned.detail += fmt::format(
+      " An older backlog of {} would keep waiting. Let the route catch up first, or run `postrider "
+      "route forget {} --discard` afterwards.",
+      counted(all.events - dropped.events, "event"), name);
+  return {};
+}
+
+Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags) {
+  using enum core::RouteChange::Kind;
+  const auto status =
+      POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
+  POSTRIDER_TRY(session.backend().store()->stored_routes(session.deadline()));  // It needs a grant.
+  auto tables = tables_of(session);
+  const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
+  const auto owner = flags.app.empty() ? program_relays : "relay of " + flags.app;
+  const auto own = runtime::own_routes(session, owner, true);
+  const auto policy = runtime::route_policy(session.settings(), owner);
+  if (const auto refusal = core::refusal_of(registry, own, policy))
+    return runtime::refusal_error(*refusal);
+
+  RoutePlan plan;
+  for (const auto& change : core::plan_deployment(registry, own, policy)) {
+    PlannedChange planned{change, runtime::change_text(change)};
+    for (const auto& counts : status.routes) {
+      if (counts.route != change.route && counts.route != change.former_name) continue;
+      planned.waiting += counts.due + counts.delayed;
+      planned.failed += counts.failed;
+    }
+    planned.needs_attention =
+        change.kind == absent && std::ranges::count(flags.allowed_absent, change.route) == 0;
+    if (change.kind == retired || change.kind == lapsed)
+      POSTRIDER_TRY(note_older_backlog(tables, registry, planned));
+    plan.push_back(std::move(planned));
+  }
+  return plan;
+}
+
+std::string route_plan_text(const RoutePlan& plan, const Console& console) {
+  if (plan.empty()) return "The stored routes would not change.\n";
+  Table table({{"route"}, {"change"}, {"waiting", true}, {"failed", true}});
+  std::string details = "\n";
+  for (const auto& each : plan) {
+    table.add({{each.change.route},
+               {std::string(runtime::change_name(each.change.kind)),
+                each.needs_attention ? Style::red : Style::green},
+               {std::to_string(each.waiting)},
+               {std::to_string(each.failed)}});
+    details += fmt::format("{}: {}\n", harmless(each.change.route), harmless(each.detail));
+  }
+  return table.text(console) + details;
+}
+
+std::string route_plan_json(const RoutePlan& plan, bool is_ok) {
+  nlohmann::ordered_json json{{"ok", is_ok}, {"changes", nlohmann::ordered_json::array()}};
+  for (const auto& each : plan) {
+    const auto& former = each.change.former_name;
+    json["changes"].push_back({{"route", each.change.route},
+                               {"change", runtime::change_name(each.change.kind)},
+                               {"renamed_from", former.empty() ? nlohmann::ordered_json()
+                                                               : nlohmann::ordered_json(former)},
+                               {"waiting", each.waiting},
+                               {"failed", each.failed},
+                               {"needs_attention", each.needs_attention},
+                               {"detail", each.detail}});
+  }
+  return printed(json);
+}
+
+}  // namespace
+
+ExitCode run_route_plan(const Call<RouteOptions>& options, Console& console) {
+  const auto& flags = options.flags;
+  const auto work = [&](const Session& session, Console& own) {
+    const auto plan = plan_routes(session, flags);
+    if (!plan) return own.fail("route plan", plan.error());
+    const bool is_ok = std::ranges::none_of(*plan, &PlannedChange::needs_attention);
+    own.print(flags.json ? route_plan_json(*plan, is_ok) : route_plan_text(*plan, own));
+    return is_ok ? ExitCode::ok : ExitCode::exceeded;
+  };
+  const EveryStore how{.needs = Needs::store_and_routes, .json = flags.json};
+  return for_every_store(options.database, how, console, if_usable(work));
+}
+
+}  // namespace postrider::cli

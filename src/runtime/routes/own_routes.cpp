@@ -1,0 +1,105 @@
+#include "runtime/routes/own_routes.hpp"
+
+#include <array>
+
+#include <fmt/format.h>
+
+#include "runtime/routes/destinations.hpp"
+#include "runtime/routes/registry_tables.hpp"
+#include "runtime/routes/trial_pass.hpp"
+
+namespace postrider::runtime {
+
+std::vector<RouteHolder> own_routes(const Session& session, const std::string& owner, bool loops) {
+  const auto& period = *config::find_key("retention", "removed_routes");
+  const bool is_stated = config::find_value(session.loaded(), period, -1) != nullptr;
+  std::vector<RouteHolder> own;
+  for (const auto& each : session.settings().routes) {
+    auto& holder = own.emplace_back();
+    holder.owner = owner;
+    holder.route = each.route;
+    holder.loops = loops;
+    holder.is_from_flag = has_route_from_flag(session);
+    holder.never_lapses = is_stated && session.settings().removed_routes.count() == 0;
+    // The destination that a pass only tries out must not bind the name.
+    if (loops || !holder.is_from_flag) holder.destination = destination_digest(each);
+  }
+  return own;
+}
+
+core::RoutePolicy route_policy(const config::Settings& settings, const std::string& owner) {
+  return {.owner = owner,
+          .term = 6 * settings.relay.lease_time,
+          .counts_absences = true,
+          .retired = settings.retired_routes,
+          .lapse_after = settings.removed_routes,
+          .unrouted = settings.relay.unrouted};
+}
+
+Error refusal_error(const core::RouteRefusal& refusal) {
+  if (refusal.kind == core::RouteRefusal::Kind::other_filter) {
+    return config_error(
+        fmt::format("'{0}' has stored the route \"{1}\" with another filter, so one of the two "
+                    "would miss events. Rename this route, or give it the same filter. If the "
+                    "other one is retired, run `postrider route forget {1}`.",
+                    refusal.other_owner, refusal.route));
+  }
+  if (refusal.kind == core::RouteRefusal::Kind::still_owed) {
+    return config_error(fmt::format(
+        "the route \"{0}\" is still owed events, which a job route cannot send. Give the job route "
+        "another name, or let \"{0}\" catch up with its former destination first. To give those "
+        "events up, run `postrider route forget {0} --discard`.",
+        refusal.route));
+  }
+  return config_error(fmt::format(
+      "the route \"{}\" cannot be renamed or retired without the table outbox_route_holders. Run "
+      "`postrider migrate`, and `postrider migrate --grants` if you use roles.",
+      refusal.route));
+}
+
+Result<void> check_routes_may_start(const Session& session) {
+  if (has_route_from_flag(session)) return {};  // It gets another name if its own is taken.
+  const auto registry = registry_store_of(session, program_relays)->read(session.deadline());
+  if (!registry) return {};
+  const auto refusal = core::refusal_of(*registry, own_routes(session, program_relays, true),
+                                        route_policy(session.settings(), program_relays));
+  return refusal ? refusal_error(*refusal) : Result<void>();
+}
+
+std::string_view change_name(core::RouteChange::Kind kind) {
+  constexpr std::array names{"added",  "changed",  "redirected", "renamed",
+                             "absent", "returned", "retired",    "lapsed"};
+  return names.at(static_cast<std::size_t>(kind));
+}
+
+std::string change_text(const core::RouteChange& change) {
+  using enum core::RouteChange::Kind;
+  switch (change.kind) {
+    case added:
+      return "It gets new events, and those that no route has taken.";
+    case changed:
+      return "It has another filter, or other options.";
+    case redirected:
+      return "It has another destination or job, which also gets the backlog that it asks for.";
+    case renamed:
+      return fmt::format("It takes over the place of \"{}\".", change.former_name);
+    case absent:
+      return "Its events wait while no process has it. " + absence_advice(change.route);
+    case returned:
+      return "It gets the events that have waited for it.";
+    case retired:
+    case lapsed:
+      break;
+  }
+  return "It gets no more events, and drops those that came after its last process.";
+}
+
+std::string absence_advice(const std::string& route) {
+  return fmt::format(
+      "Start a process that has it. If it was renamed, add `renamed_from = \"{0}\"` to its "
+      "successor. If it is retired, add `retired_routes = [\"{0}\"]` under [relay], or run "
+      "`postrider route forget {0} --discard`.",
+      route);
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,29 @@
+#pragma once
+/// \file
+/// A configuration's routes as the registry sees them, and the sentences that tell users what
+/// becomes of them.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/routes/deployment.hpp"
+#include "runtime/session/session.hpp"
+
+namespace postrider::runtime {
+
+[[nodiscard]] std::vector<RouteHolder> own_routes(const Session& session, const std::string& owner,
+                                                  bool loops);
+[[nodiscard]] core::RoutePolicy route_policy(const config::Settings& settings,
+                                             const std::string& owner);
+
+[[nodiscard]] Error refusal_error(const core::RouteRefusal& refusal);
+/// Fails only if a relay with this configuration would refuse to start, and not in an outage.
+[[nodiscard]] Result<void> check_routes_may_start(const Session& session);
+
+[[nodiscard]] std::string_view change_name(core::RouteChange::Kind kind);
+/// Returns a sentence whose subject is the route.
+[[nodiscard]] std::string change_text(const core::RouteChange& change);
+[[nodiscard]] std::string absence_advice(const std::string& route);
+
+}  // namespace postrider::runtime

@@ -1,0 +1,121 @@
+-- The registry of routes. See docs/internals/deployments.md.
+
+-- name: registry_granted
+-- No row before the migration, and 0 without its grants. The catalog.
+SELECT CASE WHEN {may_read outbox_route_holders} AND {may_read outbox_stored_routes}
+  THEN 1 ELSE 0 END
+WHERE {has_step 'create_route_holders'};
+
+-- name: registry_head
+-- Primary keys.
+SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events),
+  (SELECT routes FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
+  (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1);
+
+-- name: registry_head_before_holders
+-- Primary key.
+SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events), '', '';
+
+-- name: registry_set_states
+-- Primary key.
+UPDATE {schema}{prefix}outbox_stored_routes
+SET states = :states
+WHERE id = 1;
+
+-- name: registry_leases
+-- The owners of partitions, whose route is empty, and the routes that one of them lacks. It reads
+-- both tables, which are small.
+SELECT '', p.owner
+FROM {schema}{prefix}outbox_partitions AS p
+WHERE p.leased_until > {now}
+  AND p.owner IS NOT NULL
+GROUP BY p.owner
+UNION ALL
+SELECT l.route, CASE WHEN l.leased_until > {now} THEN l.owner END
+FROM {schema}{prefix}outbox_route_leases AS l
+WHERE l.lacked_by IS NOT NULL;
+
+-- name: registry_revoke_lease
+-- Primary key.
+UPDATE {schema}{prefix}outbox_route_leases
+SET owner = NULL, leased_until = NULL, token = token + 1
+WHERE route = :route;
+
+-- name: registry_end_lease
+-- Primary key.
+UPDATE {schema}{prefix}outbox_route_leases
+SET lacked_by = NULL, owner = NULL, leased_until = NULL, token = token + 1
+WHERE route = :route;
+
+-- name: registry_add_pause
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_routes (route, kind, paused_by, reason, paused_at)
+VALUES (:route, :kind, :paused_by, :reason, :paused_at);
+
+-- name: registry_end_pause
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_routes
+WHERE route = :route;
+
+-- name: registry_rename_replays
+-- Reads the table, which is small.
+UPDATE {schema}{prefix}outbox_replays
+SET route = :route, token = token + 1
+WHERE route = :former
+  AND state = 'running';
+
+-- name: registry_first_unrouted
+-- The index of unrouted events.
+SELECT min(seq)
+FROM {unrouted_events};
+
+-- name: holders_list
+-- The table has a row for each route of each running process.
+SELECT process, destination, definition, started_at, expires_at,
+  CASE WHEN ended_at IS NULL THEN 0 ELSE 1 END
+FROM {schema}{prefix}outbox_route_holders
+ORDER BY started_at, process, route;
+
+-- name: holders_set
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_route_holders (
+  process, route, destination, definition, started_at, last_seen_at, expires_at)
+VALUES (:process, :route, :destination, :definition, :started_at, {now}, :expires_at)
+{or_update process, route} last_seen_at = {now}, expires_at = :expires_at;
+
+-- name: holders_renew
+-- Primary key.
+UPDATE {schema}{prefix}outbox_route_holders
+SET last_seen_at = {now}, expires_at = {now_plus_ms :term_ms}
+WHERE process = :process
+  AND expires_at > {now};
+
+-- name: holders_end
+-- Primary key.
+UPDATE {schema}{prefix}outbox_route_holders
+SET last_seen_at = {now}, ended_at = {now}
+WHERE process = :process;
+
+-- name: holders_delete
+-- A row that has been renewed since it was read stays. Primary key.
+DELETE FROM {schema}{prefix}outbox_route_holders
+WHERE process = :process
+  AND route = :route
+  AND expires_at <= :expires_at;
+
+-- name: absences_list
+-- The table has a row for each route at most.
+SELECT route, absent_ms, counted_at
+FROM {schema}{prefix}outbox_route_absences
+ORDER BY route;
+
+-- name: absences_set
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_route_absences (route, absent_ms, counted_at)
+VALUES (:route, :absent_ms, :now)
+{or_update route} absent_ms = :absent_ms, counted_at = :now;
+
+-- name: absences_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_route_absences
+WHERE route = :route;

@@ -1,0 +1,283 @@
+#include "runtime/routes/registry_tables.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/routes/backfill.hpp"
+#include "runtime/routes/route_places.hpp"
+#include "runtime/routes/stored_routes.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+Result<bool> may_know_processes(Tables& tables) {
+  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("registry_granted"));
+  return granted == 1;
+}
+
+Result<void> read_registry_head(Tables& tables, RouteRegistry& registry) {
+  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string>(
+      registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
+  const auto& [now, last_seq, routes, states] = rows.at(0);
+  registry.now = now;
+  registry.last_seq = last_seq;
+  registry.stored = POSTRIDER_TRY(registry.knows_processes ? decode_stored_routes(routes)
+                                                           : read_stored_routes(tables));
+  return decode_route_states(states, registry);
+}
+
+Result<void> read_registry_leases(Tables& tables, RouteRegistry& registry) {
+  const auto rows = POSTRIDER_TRY(tables.select<std::string, std::string>("registry_leases"));
+  for (const auto& [route, process] : rows) {
+    if (route.empty()) {
+      registry.readers.insert(process);
+    } else {
+      registry.route_leases[route] = process;
+    }
+  }
+  return {};
+}
+
+Result<void> read_holders(Tables& tables, RouteRegistry& registry) {
+  if (!registry.knows_processes) return {};
+  const auto rows = POSTRIDER_TRY(
+      tables.select<std::string, std::string, std::string, Timestamp, Timestamp, bool>(
+          "holders_list"));
+  for (const auto& row : rows) {
+    auto& holder = registry.holders.emplace_back();
+    std::string definition;
+    std::tie(holder.process, holder.destination, definition, holder.started_at, holder.expires_at,
+             holder.has_ended) = row;
+    POSTRIDER_TRY(decode_definition(definition, holder));
+  }
+  return {};
+}
+
+Result<void> read_absences(Tables& tables, RouteRegistry& registry) {
+  const auto rows =
+      POSTRIDER_TRY(tables.select<std::string, milliseconds, Timestamp>("absences_list"));
+  for (const auto& [route, length, counted_at] : rows)
+    registry.absences[route] = {length, counted_at};
+  return {};
+}
+
+Result<void> read_owed_places(Tables& tables, RouteRegistry& registry) {
+  registry.owed = POSTRIDER_TRY(last_owed_events(tables));
+  return {};
+}
+
+// A process has its holders before it takes a lease, so the leases are read first.
+constexpr std::array registry_parts{read_registry_head, read_registry_leases, read_holders,
+                                    read_absences, read_owed_places};
+
+Result<RouteRegistry> read_registry_parts(Tables& tables, bool knows_processes) {
+  RouteRegistry registry;
+  registry.knows_processes = knows_processes;
+  for (const auto read : registry_parts)
+    POSTRIDER_TRY(read(tables, registry));
+  return registry;
+}
+
+Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
+                                 const RouteRegistry& after) {
+  for (const auto& each : before.holders) {
+    if (std::ranges::count(after.holders, each.process, &RouteHolder::process) > 0) continue;
+    const SqlParameters row{
+        {":process", each.process}, {":route", each.route.name}, {":expires_at", each.expires_at}};
+    POSTRIDER_TRY(tables.execute_queued("holders_delete", row));
+  }
+  for (const auto& [route, absence] : before.absences) {
+    if (!after.absences.contains(route))
+      POSTRIDER_TRY(tables.execute_queued("absences_delete", {{":route", route}}));
+  }
+  for (const auto& [route, absence] : after.absences) {
+    if (before.absences.contains(route) && before.absences.at(route) == absence) continue;
+    const SqlParameters row{{":route", route},
+                            {":absent_ms", std::int64_t{absence.length.count()}},
+                            {":now", absence.counted_at}};
+    POSTRIDER_TRY(tables.execute_queued("absences_set", row));
+  }
+  if (!after.knows_processes) return {};
+  return tables.execute_queued("registry_set_states", {{":states", encode_route_states(after)}});
+}
+
+class SqlRegistryTransaction final : public engine::RegistryTransaction {
+ public:
+  SqlRegistryTransaction(Tables& tables, const Operator& who, std::int64_t last_seq)
+      : tables_(tables), who_(who), last_seq_(last_seq) {}
+
+  Result<core::TransferPage> read_page(const Transfer& transfer) override {
+    return read_waiting_events(tables_, transfer);
+  }
+
+  Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) override {
+    POSTRIDER_TRY(move_waiting_events(tables_, step));
+    if (step.discards_after)
+      POSTRIDER_TRY(discard_owed(tables_, step.from, *step.discards_after, who_));
+    return read_owed_places(tables_, registry);
+  }
+
+  Result<void> advance_backfill(RouteGroup& group, RouteRegistry& registry) override {
+    POSTRIDER_TRY(runtime::advance_backfill(tables_, group));
+    return read_owed_places(tables_, registry);
+  }
+
+  Result<void> record(const core::RouteChange& change) override {
+    using enum core::RouteChange::Kind;
+    if (change.kind == renamed) return rename(change.former_name, change.route);
+    if (change.kind == redirected) return audit_new_destination(change.route);
+    if (change.kind != retired && change.kind != lapsed) return {};
+    POSTRIDER_TRY(tables_.execute_queued("registry_end_lease", {{":route", change.route}}));
+    const Operator who{who_.name, change.kind == retired
+                                      ? "it is in relay.retired_routes"
+                                      : "no process has had it for retention.removed_routes"};
+    return tables_.audit(who, change.kind == retired ? "route_forget" : "route_lapse", change.route,
+                         "");
+  }
+
+  Result<void> revoke_lease(const std::string& route) override {
+    return tables_.execute_queued("registry_revoke_lease", {{":route", route}});
+  }
+
+  Result<void> fence_readers() override { return tables_.execute_queued("stored_routes_fence"); }
+
+ private:
+  Result<void> rename(const std::string& former, const std::string& name) {
+    const auto pauses =
+        POSTRIDER_TRY(tables_.select<std::string, std::string, std::string, std::string, Timestamp>(
+            "routes_paused"));
+    for (const auto& [route, kind, paused_by, reason, paused_at] : pauses) {
+      if (route != former) continue;
+      for (const auto& each : {former, name})
+        POSTRIDER_TRY(tables_.execute_queued("registry_end_pause", {{":route", each}}));
+      const SqlParameters row{{":route", name},
+                              {":kind", kind},
+                              {":paused_by", paused_by},
+                              {":reason", reason},
+                              {":paused_at", paused_at}};
+      POSTRIDER_TRY(tables_.execute_queued("registry_add_pause", row));
+    }
+    POSTRIDER_TRY(tables_.execute_queued("registry_end_lease", {{":route", former}}));
+    const SqlParameters names{{":route", name}, {":former", former}};
+    POSTRIDER_TRY(tables_.execute_queued("registry_rename_replays", names));
+    return tables_.audit(who_, "route_rename", name, "was " + former);
+  }
+
+  Result<void> audit_new_destination(const std::string& route) {
+    const auto unrouted = POSTRIDER_TRY(tables_.first<std::int64_t>("registry_first_unrouted"));
+    const auto owed = POSTRIDER_TRY(owed_extent(tables_, route, 0));
+    auto detail = fmt::format("the new destination gets the events from seq {} on",
+                              unrouted.value_or(last_seq_ + 1));
+    if (owed.events > 0)
+      detail += fmt::format(", and a backlog from seq {} to {}", owed.first_seq, owed.last_seq);
+    return tables_.audit(who_, "route_redirect", route, detail);
+  }
+
+  Tables& tables_;
+  const Operator& who_;
+  std::int64_t last_seq_;
+};
+
+class SqlRegistryStore final : public engine::RouteRegistryStore {
+ public:
+  SqlRegistryStore(const Session& session, std::string owner)
+      : session_(session), owner_(std::move(owner)) {}
+
+  // The migration can be applied, or rolled back, while the process runs.
+  Result<RouteRegistry> read(Deadline deadline) override {
+    Tables tables(session_.backend().table_reader(), deadline.remaining());
+    if (knows_processes_) {
+      auto registry = read_registry_parts(tables, true);
+      if (registry || !is_table_unavailable(registry.error())) return registry;
+    }
+    knows_processes_ = POSTRIDER_TRY(may_know_processes(tables));
+    return read_registry_parts(tables, knows_processes_);
+  }
+
+  Result<void> change(const Work& work, Deadline deadline) override {
+    return write(deadline, [&](Tables& tables) {
+      const auto after_last_relay = [&](RouteRegistry& registry, auto& open) -> Result<void> {
+        if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry.stored));
+        return work(registry, open);
+      };
+      return change_registry(tables, {session_.settings().relay.name, ""}, after_last_relay);
+    });
+  }
+
+  Result<void> announce(const std::vector<RouteHolder>& holders, Deadline deadline) override {
+    return write(deadline, [&](Tables& tables) -> Result<void> {
+      for (const auto& each : holders) {
+        const SqlParameters row{
+            {":process", each.process},         {":route", each.route.name},
+            {":destination", each.destination}, {":definition", encode_definition(each)},
+            {":started_at", each.started_at},   {":expires_at", each.expires_at}};
+        POSTRIDER_TRY(tables.execute_queued("holders_set", row));
+      }
+      return {};
+    });
+  }
+
+  Result<bool> renew(const std::string& process, milliseconds term, Deadline deadline) override {
+    std::int64_t rows = 0;
+    const auto renewed = write(deadline, [&](Tables& tables) -> Result<void> {
+      rows = POSTRIDER_TRY(tables.execute(
+          "holders_renew", {{":process", process}, {":term_ms", std::int64_t{term.count()}}}));
+      return {};
+    });
+    if (!renewed && !is_table_unavailable(renewed.error())) return renewed.error();
+    return rows > 0;
+  }
+
+  Result<void> end(const std::string& process, Deadline deadline) override {
+    return write(deadline, [&](Tables& tables) {
+      return tables.execute_queued("holders_end", {{":process", process}});
+    });
+  }
+
+ private:
+  Result<void> write(Deadline deadline, const std::function<Result<void>(Tables&)>& work) const {
+    return transact(*session_.backend().saga_store(), deadline, work);
+  }
+
+  const Session& session_;
+  const std::string owner_;
+  bool knows_processes_ = false;
+};
+
+}  // namespace
+
+// Each part is tried even if another has failed, so that `gather_reads` sends them together.
+Result<RouteRegistry> read_registry(Tables& tables) {
+  RouteRegistry registry;
+  registry.knows_processes = POSTRIDER_TRY(may_know_processes(tables));
+  Result<void> all;
+  for (const auto read : registry_parts) {
+    if (auto part = read(tables, registry); all) all = std::move(part);
+  }
+  if (!all) return all.error();
+  return registry;
+}
+
+Result<void> change_registry(Tables& tables, const Operator& who,
+                             const engine::RouteRegistryStore::Work& work) {
+  RouteRegistry before;
+  RouteRegistry after;
+  POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
+    const bool knows_processes = POSTRIDER_TRY(may_know_processes(tables));
+    after = before = POSTRIDER_TRY(read_registry_parts(tables, knows_processes));
+    SqlRegistryTransaction transaction(tables, who, before.last_seq);
+    POSTRIDER_TRY(work(after, transaction));
+    stored = after.stored;
+    return {};
+  }));
+  return write_registry_rows(tables, before, after);
+}
+
+std::unique_ptr<engine::RouteRegistryStore> registry_store_of(const Session& session,
+                                                              std::string owner) {
+  return std::make_unique<SqlRegistryStore>(session, std::move(owner));
+}
+
+}  // namespace postrider::runtime
