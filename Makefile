@@ -177,7 +177,8 @@ soak: ## Run relays and workers under random faults, then check the guarantees; 
 	$(configure_tests)
 	$(build_targets) postrider chaos-proxy postgres-supervisor
 	cd tests/faults && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
-	  PYTHONPATH=../support/python POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest chaos_test
+	  PYTHONPATH=../support/python POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest \
+	  chaos_test redeployment_test.OnPostgres
 
 # Runs tests in the mode in which they write what they otherwise compare.
 regenerate = CI=true POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(daily) --output-on-failure -R

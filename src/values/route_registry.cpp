@@ -72,6 +72,7 @@ void visit_route_state(auto& state, const auto& visit) {
   visit("absent_after_seq", state.absent_after_seq);
   visit("is_counted", state.is_counted);
   visit("older_process_until", state.older_process_until);
+  visit("unheld_since", state.unheld_since);
   visit("former_names", state.former_names);
   visit("missed_up_to", state.missed_up_to);
   visit("filters", state.filters);

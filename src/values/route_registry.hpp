@@ -51,6 +51,7 @@ struct RouteState {
   std::int64_t absent_after_seq = 0;  ///< Later events came after the route's last process.
   bool is_counted = false;            ///< The route has been given a row in `absences`.
   Timestamp older_process_until;      ///< So long, a process of 0.5.0 may have the route.
+  Timestamp unheld_since;             ///< It is zero while the route has a holder.
   std::map<std::string, std::string> former_names;  ///< each with its last target
   /// For each place that had a backlog when the route was added, the last event of that backlog
   /// which the route has not got. A late rename hands over only up to there.
@@ -102,6 +103,7 @@ struct RouteRegistry {
   bool knows_processes = true;
   Timestamp now;
   std::int64_t last_seq = 0;
+  bool has_older_relay = false;   ///< One of 0.5.0 runs, with routes that nobody else knows.
   std::set<std::string> readers;  ///< the processes that own partitions
   /// The routes that a reader lacks, each with the process that holds its lease, if any.
   std::map<std::string, std::string> route_leases;

@@ -121,6 +121,7 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   registry.route_leases.clear();
   registry.transfers.clear();
   registry.knows_processes = true;
+  registry.has_older_relay = false;
   policy.counts_absences = false;
 
   auto changes = reconcile(registry, policy);

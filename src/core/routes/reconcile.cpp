@@ -178,8 +178,10 @@ class Reconciler {
     const bool has_older =
         has_older_sender(registry_, name) && !(state.is_absent && current.route.job);
     const bool has_process = !holders.empty() || has_older;
+    if (has_process || state.unheld_since == Timestamp())
+      state.unheld_since = has_process ? Timestamp() : registry_.now;
     const bool absent = registry_.knows_processes && !has_process &&
-                        !(current.route.job && state.older_process_until > registry_.now);
+                        !(current.route.job && may_have_older_standby(state));
     if (std::exchange(state.is_absent, absent) != absent) {
       if (absent) state.absent_after_seq = registry_.last_seq;
       changes_.push_back({absent ? RouteChange::Kind::absent : RouteChange::Kind::returned, name});
@@ -192,6 +194,12 @@ class Reconciler {
       count_absence(name);
       state.is_counted = true;
     }
+  }
+
+  // A relay of 0.5.0 shows that it has a job route only every few minutes, and makes no owed jobs.
+  [[nodiscard]] bool may_have_older_standby(const RouteState& state) const {
+    return state.older_process_until > registry_.now ||
+           (registry_.has_older_relay && state.unheld_since + older_process_term > registry_.now);
   }
 
   void count_absence(const std::string& name) {

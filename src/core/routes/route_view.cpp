@@ -29,7 +29,7 @@ milliseconds validity_of(const RouteRegistry& registry, const std::vector<Route>
                                   std::ranges::count(served, route.name, &Route::renamed_from) > 0;
       if (awaits_its_end || !state->second.side_routes.empty()) valid = std::min(valid, soon);
       if (has_older_sender(registry, route.name) || (route.job && !has_route(served, route.name)))
-        valid = std::min(valid, policy.term / 2);
+        valid = std::min(valid, registry.has_older_relay ? soon : policy.term / 2);
     }
   }
   return valid;

@@ -18,9 +18,11 @@ Result<bool> may_know_processes(Tables& tables) {
 }
 
 Result<void> read_registry_head(Tables& tables, RouteRegistry& registry) {
-  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string>(
-      registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
-  const auto& [now, last_seq, routes, states] = rows.at(0);
+  const auto rows =
+      POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string, bool>(
+          registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
+  const auto& [now, last_seq, routes, states, has_older_relay] = rows.at(0);
+  registry.has_older_relay = has_older_relay;
   registry.now = now;
   registry.last_seq = last_seq;
   registry.stored = POSTRIDER_TRY(registry.knows_processes ? decode_stored_routes(routes)

@@ -637,6 +637,21 @@ TEST_F(AppOnSqlite, Another_program_says_whether_it_replaces_the_unnamed_app) {
       "receive.consumer is 'e'");
 }
 
+TEST_F(AppOnSqlite, A_name_from_the_configuration_does_not_say_whose_successor_an_app_is) {
+  open().message(note).subscribe();
+  const auto route_of = [&](std::map<std::string, std::string> settings) {
+    auto app = open(std::move(settings));
+    app.message(note).subscribe();
+    return app.routes().at(0).name;
+  };
+  expect_thrown([&] { route_of({{"receive.consumer", "a"}}); }, "receive.replaces_unnamed");
+  EXPECT_EQ(route_of({{"receive.consumer", "a"}, {"receive.replaces_unnamed", "false"}}),
+            "app.a.message");
+  EXPECT_EQ(route_of({{"receive.consumer", "b"}, {"receive.replaces_unnamed", "true"}}),
+            "app.message");
+  EXPECT_EQ(route_of({{"receive.consumer", "b"}}), "app.message");
+}
+
 TEST_F(AppOnSqlite, A_named_app_does_not_replace_an_unnamed_one_in_its_own_process) {
   auto unnamed = open();
   unnamed.message(note).subscribe();

@@ -91,7 +91,7 @@ class Files(Stores):
         self.create_a_with_event()
         shutil.copy(self.folder / "a.db", self.folder / "b.db")
         self.assert_b_is_refused()
-        self.cli("identity", "renew", "--store", "b")
+        self.cli("identity", "renew", "--store", "b", code=78)
         self.assertIn("--open-work", self.cli("relay", "--store", "b", code=78))
         self.assertIn("header saga-step", self.cli("identity", "renew", "--store", "b", "--open-work=keep"))
         self.cli("relay", "--store", "b")

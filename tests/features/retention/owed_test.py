@@ -110,19 +110,21 @@ class Owed(administered.Administered):
         long_ago = "2020-01-01T00:00:00.000000" + ("Z" if "sqlite" in self.database.url() else "")
         self.sql.run(f"UPDATE outbox_route_absences SET counted_at = '{long_ago}'")
         self.cli("relay")
-        self.assertEqual(self.due(), {"search": EVENTS})
+        self.write(EVENTS)
+        self.cli("relay")
+        self.assertEqual(self.due(), {"search": EVENTS + 1})
 
         self.routes('[retention]\nremoved_routes = "1h"')
         relay = self.start("relay", "--loop")
         eventually(lambda: "route_lapsed" in relay.log())
-        self.write(EVENTS)
-        eventually(lambda: EVENTS in self.delivered())
+        self.write(EVENTS + 1)
+        eventually(lambda: EVENTS + 1 in self.delivered())
         self.stop(relay)
-        self.assertEqual(self.due(), {})
-        self.assertEqual(self.states(1), {"all": "delivered", "search": "discarded"})
+        self.assertEqual(self.due(), {"search": EVENTS})  # They are older than the route's last process.
+        self.assertEqual(self.states(72), {"all": "delivered", "search": "discarded"})
         self.assertEqual(
             self.sql.run("SELECT action, detail FROM postrider_audit WHERE object = 'search' ORDER BY id")[1:],
-            [("route_lapse", ""), ("route_discard", "70 events, from seq 1 to 70")],
+            [("route_lapse", ""), ("route_discard", "1 events, from seq 72 to 72")],
         )
 
     def test_forgetting_a_route_discards_its_events_only_on_request(self) -> None:

@@ -42,7 +42,7 @@ class EveryDatabase:
 
         before = self.cli("identity")
         renewal = self.start("identity", "renew")
-        self.assertEqual(renewal.wait(PATIENCE), 0)
+        self.assertEqual(renewal.wait(PATIENCE), 78)
         self.assertIn("4 events, 2 jobs, 1 saga", renewal.log())
         self.assertNotEqual(self.cli("identity"), before)
         self.assert_refused("--open-work")
@@ -53,7 +53,7 @@ class EveryDatabase:
         self.assertNotIn("open work", self.cli("identity", "renew"))
         for number, answer in ((4, ["claim"]), (5, ["renew", "--open-work=keep"])):
             self.write(number)
-            self.cli("identity", "renew")
+            self.cli("identity", "renew", code=78)
             self.cli("relay", code=78)
             self.cli("identity", *answer)
             self.cli("relay", "--drain")

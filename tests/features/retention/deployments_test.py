@@ -1,0 +1,238 @@
+"""Deployments that add, remove, rename, redirect and retire routes, and their rollbacks."""
+
+import json
+import signal
+
+import administered
+from deployed import Deployed, job_route, renamed_from, retired, route
+from own_servers import eventually
+
+AUDIT = route("audit", events="*")
+BILLING = route("billing")
+INVOICES = route("invoices", "billing", more=renamed_from("billing"))
+FEE = job_route("fee", more='serial_key = "{aggregate_id}"')
+MANY = 600  # It takes two pages to move them.
+
+
+class Deployments(Deployed):
+    def audited(self, action):
+        return self.sql.run(f"SELECT object, detail FROM postrider_audit WHERE action = '{action}' ORDER BY id")
+
+    def leave_backlog(self, routes, name, *numbers):
+        self.cli("route", "pause", name, self.config(routes))
+        self.write(*numbers)
+        self.drain(routes, code=75)
+
+    def test_a_job_route_makes_no_jobs_while_it_is_absent_and_all_when_it_returns(self):
+        self.relay(AUDIT)
+        eventually(lambda: self.sql.count("outbox_partitions WHERE owner IS NOT NULL"))
+        self.stop(self.relay(AUDIT + FEE))
+        self.write(*range(MANY))
+        eventually(lambda: self.counts("due") == {"fee": MANY}, 0.1)
+        self.assertEqual(self.jobs(), [])
+        self.assertIn('retired_routes = ["fee"]', self.cli("status"))
+        self.relay(AUDIT + FEE)
+        self.write(MANY)
+        eventually(lambda: len(self.jobs()) > MANY, 0.1)
+        self.assert_once_and_in_order(self.jobs(), MANY + 1)
+
+    def test_a_rename_and_its_rollback_move_the_backlog_the_dead_letters_and_the_pause(self):
+        self.emit("a.b", MANY)
+        self.drain(AUDIT + BILLING + 'record = "all"')
+        self.sql.run("CREATE TABLE letters AS SELECT * FROM outbox_deliveries")
+        self.sql.run("DELETE FROM outbox_deliveries")
+        columns = "id, event_seq, event_id, route, retry_delays, timeout_ms, on_failed, available_at, finished_at"
+        columns += "" if "sqlite" in self.database.url() else ", slot"
+        self.sql.run(
+            f"INSERT INTO outbox_deliveries ({columns}, status, failure_code) "
+            f"SELECT {columns}, 'failed', 'rejected' FROM letters"
+        )
+        self.leave_backlog(AUDIT + BILLING, "billing", *range(MANY))
+        for name, version in ("invoices", INVOICES), ("billing", BILLING), ("invoices", INVOICES):
+            self.drain(AUDIT + version, code=75)
+            self.assertEqual((self.counts("due"), self.counts("failed")), ({name: MANY}, {name: 1}))
+            self.assertEqual(self.sql.run("SELECT route FROM outbox_routes"), [(name,)])
+        self.cli("route", "resume", "invoices")
+        self.drain(AUDIT + route("invoices", "billing"))
+        self.assert_once_and_in_order(self.sent("billing")[1:], MANY)
+        self.assertEqual(self.audited("route_rename")[0], ("invoices", "was billing"))
+        self.cli("verify")
+
+    def test_a_rolling_rename_and_its_rollback_send_nothing_twice(self):
+        versions = BILLING + job_route("fee"), INVOICES + job_route("charges", more=renamed_from("fee"))
+        running = [self.relay(versions[0]), self.relay(versions[0])]
+        with self.writing():
+            for version in 1, 1, 0, 0:
+                running.append(self.relay(versions[version]))
+                self.stop(running.pop(0))
+                eventually(lambda goal=self.written: goal in self.sent("billing"))
+        eventually(lambda: len(self.jobs()) >= self.written <= len(set(self.sent("billing"))))
+        self.assert_once_and_in_order(self.sent("billing"), self.written)
+        self.assert_once_and_in_order(self.jobs(), self.written)
+
+    def test_a_new_destination_gets_only_the_backlog_that_it_asks_for(self):
+        internal = AUDIT + route("feed", "internal", "*")
+        self.emit("user.reset", 9)
+        self.leave_backlog(internal, "feed", 0, 1)
+        self.cli("route", "resume", "feed")
+        self.drain(AUDIT + route("feed", "partner"))
+        self.assertEqual(sorted(self.sent("partner")), [0, 1])
+        self.assertIn("Only another destination of the route feed", self.cli("status"))
+        self.assertRegex(self.audited("route_redirect")[0][1], "from seq 4 on, and a backlog from seq 1 to 3")
+        self.drain(internal)
+        self.assertEqual((self.sent("internal"), self.counts("due")), ([9], {}))
+
+    def test_a_retired_route_drops_only_what_came_after_its_last_process(self):
+        others = route("others", events="a.b")
+        self.leave_backlog(others + BILLING, "billing", 0)
+        self.write(1)
+        self.emit("a.lone", 2)
+        self.drain(others)
+        self.drain('unrouted = "fail"\n' + retired("billing") + others)
+        self.assertEqual((self.counts("due"), self.counts("failed")), ({"billing": 1}, {"unrouted": 1}))
+        self.assertIn("1 event, from seq 1 to 1", self.cli("route", "forget", "billing", "--discard", "--dry-run"))
+        self.assertIn("discarded 1 event", self.cli("route", "forget", "billing", "--discard"))
+        self.cli("verify")
+
+
+class OnSqlite(Deployments, administered.OnSqlite):
+    def test_a_rename_can_be_declared_afterwards(self):
+        self.leave_backlog(AUDIT + BILLING, "billing", 0)
+        self.cli("route", "resume", "billing")
+        self.write(1)
+        self.drain(AUDIT + route("invoices", "billing"))
+        self.assertIn('renamed_from = "billing"', self.cli("status"))
+        self.drain(AUDIT + INVOICES)
+        self.assertEqual((self.sent("billing"), self.counts("due")), ([1, 0], {}))
+
+    def test_events_that_only_an_absent_route_matches_go_to_a_new_one_once(self):
+        users = route("users", events="user.*")
+        self.drain(users + BILLING)
+        self.write(0)
+        for version in "", route("invoices", "billing"), INVOICES:
+            self.drain(users + version)
+        self.assertEqual((self.sent("billing"), self.counts("due")), ([0], {}))
+
+    def test_they_are_held_when_that_route_is_retired(self):
+        users = route("users", events="user.*")
+        self.drain(users + BILLING)
+        self.write(0)
+        self.drain(users)
+        self.assertIn("No route has taken 1 event", self.cli("route", "forget", "billing", "--discard"))
+        self.assertEqual(json.loads(self.cli("events", "--format=json"))["events"][0]["delivery"], "waiting")
+        self.drain(route("users", events="*") + FEE)
+        self.assertEqual((self.sent("users"), self.jobs(), self.sql.count("outbox_owed")), ([0], [0], 0))
+
+    def test_a_route_is_not_retired_while_a_standby_has_it_but_after_its_crash(self):
+        self.LEASE_TIME = "600ms"
+        reader = self.relay(retired("fee") + AUDIT)
+        eventually(lambda: "lease_gained" in reader.log())
+        standby = self.relay(AUDIT + FEE)
+        eventually(lambda: "fee" in self.cli("route", "list"))
+        self.write(0)
+        eventually(self.jobs)
+        standby.kill()
+        eventually(lambda: self.audited("route_forget"), 0.1)
+        self.write(1)
+        eventually(lambda: not self.sql.count("outbox_events WHERE routed_at IS NULL"))
+        self.assertEqual((self.jobs(), self.sql.count("outbox_owed")), ([0], 0))
+
+    def test_a_pass_from_cron_makes_its_jobs_beside_a_looping_relay(self):
+        self.LEASE_TIME = "2s"
+        self.drain(FEE)
+        self.relay(AUDIT)
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_owed"))
+        self.drain(FEE, code=75)
+        self.assertEqual(self.jobs(), [0])
+
+    def test_a_second_service_with_the_same_name_gets_its_events_under_a_new_one(self):
+        first = self.relay(route("all", "orders"))
+        eventually(lambda: "lease_gained" in first.log())
+        second = self.relay(route("all", "users", "user.*"))
+        eventually(lambda: "route_redefined" in second.log())
+        self.emit("user.new", 1)
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_owed") and self.sent("orders"))
+        self.sql.run("UPDATE outbox_route_holders SET started_at = '2020-01-01T00:00:00.000000Z'")
+        self.assertIn("replay --route NAME --since 2020-01-01", self.cli("check", code=1))
+        self.stop(second)
+        self.relay(route("users", events="user.*"))
+        eventually(lambda: self.sent("users"))
+        self.assertEqual((set(self.sent("orders")), self.sent("users")), ({0}, [1]))
+        self.cli("check")
+
+    def test_check_tells_a_rollback_from_services_that_take_turns(self):
+        for file in "abab":
+            self.drain(route("all", file))
+        self.cli("check")
+        self.drain(route("all", "a"))
+        self.assertIn("keep taking turns", self.cli("check", code=1))
+        self.drain(route("search", "b"))
+        self.cli("check")
+
+    def test_neither_the_flag_nor_init_takes_the_route_of_a_file(self):
+        self.cli("relay")
+        self.write(0)
+        self.relay("", "--to=file:trial.jsonl")
+        eventually(lambda: self.sent("trial") and self.counts("due") == {"all": 1})
+        init = self.start("init", "--config=new.toml", f"--store={self.database.url()}", "--to=file:other.jsonl")
+        self.assertEqual(init.wait(), 0)
+        self.assertIn('already has a route "all"', init.log())
+
+    def test_the_plan_lists_each_change_and_fails_for_a_route_that_is_left_absent(self):
+        def plan(text, *flags, code=0):
+            found = json.loads(self.cli("route", "plan", "--format=json", self.config(text), *flags, code=code))
+            return {each["route"]: (each["change"], each["waiting"]) for each in found["changes"]}
+
+        before = AUDIT + BILLING + route("feed") + route("old")
+        self.leave_backlog(before, "billing", 0, 1)
+        running = self.relay(before)
+        eventually(lambda: "lease_gained" in running.log())
+        self.assertEqual(plan(before), {})
+        after = route("audit") + INVOICES + route("feed", "partner") + FEE
+        expected = {"audit": ("changed", 0), "invoices": ("renamed", 2), "feed": ("redirected", 0), "fee": ("added", 0)}
+        self.assertEqual(plan(after, code=1), expected | {"old": ("absent", 0)})
+        plan(after, "--allow-absent=old")
+        self.assertEqual(plan(retired("old") + after), expected | {"old": ("retired", 0)})
+        plan(retired("billing", "feed", "old") + AUDIT, code=1)
+        self.assertIn("still owed", self.cli("route", "plan", self.config(job_route("billing")), code=78))
+        self.assertRegex(self.relay(after).log(), r'route_planned.*"invoices"')
+
+    def test_a_reload_that_cannot_be_applied_is_refused(self):
+        self.leave_backlog(AUDIT + BILLING, "billing", 0)
+        relay = self.relay(AUDIT + BILLING)
+        file = self.folder / relay.args[-1].removeprefix("--config=")
+        file.write_text(file.read_text().replace(BILLING, job_route("billing")))
+        relay.send_signal(signal.SIGHUP)
+        eventually(lambda: "reload_refused" in relay.log())
+        self.write(1)
+        eventually(lambda: 1 in self.sent("audit"))
+
+    def test_contradicting_names_are_refused(self):
+        twin = route("twin", more=renamed_from("billing"))
+        for text in BILLING + INVOICES, INVOICES + twin, retired("billing") + BILLING:
+            self.assertIn("Remove", self.drain(text, code=78))
+        self.drain(BILLING)
+        self.cli("migrate", "--down-to=34")
+        self.assertIn("postrider migrate", self.drain(INVOICES, code=78))
+
+    def test_a_copy_that_discards_its_work_forgets_the_routes_of_its_original(self):
+        original = self.relay(AUDIT + FEE)
+        eventually(lambda: "lease_gained" in original.log())
+        original.kill()
+        self.cli("identity", "renew", "--open-work=discard")
+        self.assertEqual(self.sql.count("outbox_route_holders"), 0)
+        self.assertNotIn("fee", self.cli("route", "plan", self.config(AUDIT)))
+
+
+class OnPostgres(Deployments, administered.OnPostgres):
+    pass
+
+
+class OnMariadb(Deployments, administered.OnMariadb):
+    pass
+
+
+class OnMysql(Deployments, administered.OnMysql):
+    pass
