@@ -29,13 +29,19 @@ RouteMember::KnownLeases::KnownLeases(const LeaseGrant& grant) {
 Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing& take,
                                       Deadline deadline) {
   process_ = request.owner;
+  // A lease that has run out can be renewed with its token, but the rows may have gone meanwhile.
+  const auto asked_at = clock_.steady();
+  if (renew_at_ == std::nullopt && has_rows_ && asked_at >= leased_until_) known_.reset();
   if (!view_) POSTRIDER_TRY(look(deadline));
   for (bool is_repeated = false;; is_repeated = true) {
     auto limited = request;
     if (limited.routes) view_->limit(*limited.routes);
     auto grant = POSTRIDER_TRY(take(limited));
     const KnownLeases leases(grant);
-    POSTRIDER_TRY(renew_rows(!leases.own.empty(), deadline));
+    leased_until_ = asked_at + request.lease_time;
+    // A route's lease can be revoked at any time, and partitions above the share are handed over.
+    const bool hands_over = request.at_most == 0 && request.routes && request.routes->takes_more;
+    POSTRIDER_TRY(renew_rows(!grant.leases.empty() && !hands_over, deadline));
     if (leases == known_ && clock_.steady() < look_at_) return grant;
 
     known_.reset();
@@ -49,7 +55,7 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
 }
 
 Result<void> RouteMember::leave(Deadline deadline) {
-  if (std::exchange(has_left_, true) || !view_ || !options_.stores_routes) return {};
+  if (std::exchange(has_left_, true) || !started_at_ || !options_.stores_routes) return {};
   // A process that stops has no say about the routes that it lacks.
   options_.policy = {options_.policy.owner, options_.policy.term};
   options_.work_time = std::min(options_.work_time, deadline.remaining() / 2);
@@ -58,13 +64,14 @@ Result<void> RouteMember::leave(Deadline deadline) {
   return {};
 }
 
-// The rows of a process with a lease expire at once, so that its crash shows with the lease's end.
-Result<void> RouteMember::renew_rows(bool has_lease, Deadline deadline) {
+// The rows of a reader expire at once, so that its crash shows with the end of its lease.
+Result<void> RouteMember::renew_rows(bool is_reader, Deadline deadline) {
   const auto now = clock_.steady();
-  if (!has_rows_ || (has_lease ? !renew_at_ : renew_at_ > now)) return {};
-  const auto term = has_lease ? milliseconds(0) : options_.policy.term;
+  if (!has_rows_ || (is_reader ? !renew_at_ : renew_at_ > now)) return {};
+  const auto term = is_reader ? milliseconds(0) : options_.policy.term;
+  renew_at_ = now;  // A call that fails may have been applied.
   if (!POSTRIDER_TRY(store_.renew(process_, term, deadline))) known_.reset();
-  renew_at_ = has_lease ? std::nullopt : std::optional(now + term / 2);
+  renew_at_ = is_reader ? std::nullopt : std::optional(now + term / 2);
   return {};
 }
 
@@ -79,10 +86,11 @@ Result<bool> RouteMember::look(Deadline deadline) {
   const auto may_move = [&] {
     return core::has_registry_work(registry) && clock_.steady() >= move_at_;
   };
-  bool must_store = may_move() || !core::are_stored_equally(before, registry) ||
+  bool must_store = has_new_rows_ || may_move() || !core::are_stored_equally(before, registry) ||
                     before.holders.size() > registry.holders.size() + max_ended_holders;
   for (; must_store; must_store = may_move() && clock_.steady() < pause_at)
     is_outdated = POSTRIDER_TRY(store_changes(registry, changes, deadline)) || is_outdated;
+  has_new_rows_ = false;
   view_ = core::view_of(registry, options_.own, options_.policy);
   look_at_ = clock_.steady() + view_->valid_for;
   if (options_.on_look) options_.on_look(registry, changes);
@@ -97,19 +105,23 @@ Result<void> RouteMember::announce_if_missing(const RouteRegistry& registry, Dea
     each.expires_at = registry.now + options_.policy.term;
     each.has_ended = has_left_;
   }
-  has_rows_ = std::ranges::any_of(registry.holders, [&](const RouteHolder& each) {
-    return each.process == process_ && core::is_running(registry, each);
-  });
-  if (has_rows_ || has_left_ || !options_.stores_routes || !registry.knows_processes) return {};
+  has_rows_ = options_.stores_routes && registry.knows_processes;
+  const auto is_current = [&](const RouteHolder& each) {
+    return each.process == process_ && core::is_running(registry, each) &&
+           (!renew_at_ || each.expires_at > registry.now);
+  };
+  if (!has_rows_ || has_left_ || std::ranges::any_of(registry.holders, is_current)) return {};
+  has_new_rows_ = true;
+  renew_at_ = clock_.steady();
   POSTRIDER_TRY(store_.announce(options_.own, deadline));
-  has_rows_ = true;
   renew_at_ = clock_.steady() + options_.policy.term / 2;
   return {};
 }
 
 // A process knows of itself even if it has no rows, or if they are newer than the registry.
 core::RouteChanges RouteMember::decide(RouteRegistry& registry) const {
-  std::erase_if(registry.holders, [&](const RouteHolder& each) { return each.process == process_; });
+  std::erase_if(registry.holders,
+                [&](const RouteHolder& each) { return each.process == process_; });
   if (options_.stores_routes) {
     std::ranges::copy(options_.own, std::back_inserter(registry.holders));
   } else {

@@ -4,7 +4,7 @@
 /// `core/routes` decide, and gives the result to the relay with its leases.
 ///
 /// Cost: five queries when the leases or their owners change, and every five minutes. A relay
-/// without a lease renews its rows twice in each term. Deployments make it look more often.
+/// without a partition renews its rows twice in each term. Deployments make it look more often.
 
 #include <functional>
 #include <optional>
@@ -59,7 +59,7 @@ class RouteMember {
     bool operator==(const KnownLeases&) const = default;
   };
 
-  Result<void> renew_rows(bool has_lease, Deadline deadline);
+  Result<void> renew_rows(bool is_reader, Deadline deadline);
   /// These two return whether they have outdated the relay's tokens.
   Result<bool> look(Deadline deadline);
   Result<bool> store_changes(RouteRegistry& result, core::RouteChanges& changes, Deadline deadline);
@@ -78,7 +78,10 @@ class RouteMember {
   std::optional<KnownLeases> known_;
   Instant look_at_;
   Instant move_at_;  ///< A transfer that has failed waits until then.
-  bool has_rows_ = false;
+  Instant leased_until_;
+  bool has_rows_ = false;  ///< It is also set if the call that writes them has failed.
+  /// Another process may be deciding without them, so the next decision has to wait for the lock.
+  bool has_new_rows_ = false;
   std::optional<Instant> renew_at_;  ///< It is empty while a lease shows that the process runs.
   bool has_left_ = false;
 };
