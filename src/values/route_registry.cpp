@@ -89,6 +89,12 @@ void visit_transfer(auto& transfer, const auto& visit) {
   visit("former_filters", transfer.former_filters);
   visit("reads_deliveries", transfer.reads_deliveries);
   visit("after_seq", transfer.after_seq);
+  visit("wanted_up_to", transfer.wanted_up_to);
+}
+
+void visit_left_work(auto& registry, const auto& visit) {
+  visit("sides_with_deliveries", registry.sides_with_deliveries);
+  visit("forgotten_filters", registry.forgotten_filters);
 }
 
 void visit_definition(auto& holder, const auto& visit) {
@@ -109,6 +115,7 @@ std::string encode_route_states(const RouteRegistry& registry) {
     visit_route_state(state, field_writer(document["routes"][name]));
   for (const auto& transfer : registry.transfers)
     visit_transfer(transfer, field_writer(document["transfers"].emplace_back()));
+  visit_left_work(registry, field_writer(document));
   return stored_text(document);
 }
 
@@ -120,6 +127,7 @@ Result<void> decode_route_states(const std::string& text, RouteRegistry& registr
       visit_route_state(registry.states[item.key()], field_reader(item.value()));
     for (const auto& element : document.at("transfers"))
       visit_transfer(registry.transfers.emplace_back(), field_reader(element));
+    visit_left_work(registry, field_reader(document));
     return {};
   } catch (const nlohmann::json::exception&) {
     return unreadable_stored_routes();

@@ -79,9 +79,10 @@ struct Transfer {
   std::vector<std::string> to = {};
   std::int64_t boundary_seq = all_events;
   Unrouted unrouted = Unrouted::hold;
-  std::vector<Route> former_filters = {};  ///< The routes of an offer have had these events.
+  std::vector<Route> former_filters = {};  ///< The routes of `to` have had these filters.
   bool reads_deliveries = false;           ///< The owed events come first.
   std::int64_t after_seq = 0;
+  std::int64_t wanted_up_to = 0;  ///< In a late rename, the former name had a process until here.
 };
 
 /// For how long relays have run without a route. This is a row of `outbox_route_absences`.
@@ -95,6 +96,9 @@ struct RouteRegistry {
   StoredRoutes stored;
   std::map<std::string, RouteState> states;
   std::vector<Transfer> transfers;  ///< They run in this order.
+  std::set<std::string> sides_with_deliveries;
+  /// The filters that chose the backlogs of forgotten routes. Each is named as its side place.
+  std::vector<Route> forgotten_filters;
   std::vector<RouteHolder> holders;
   std::map<std::string, Absence> absences;
 
@@ -110,7 +114,7 @@ struct RouteRegistry {
   std::map<std::string, std::int64_t> owed;  ///< the last event that each place is owed
 };
 
-/// These two convert `states` and `transfers`. An empty text has none.
+/// These two convert the fields from `states` to `forgotten_filters`. An empty text has none.
 [[nodiscard]] std::string encode_route_states(const RouteRegistry& registry);
 [[nodiscard]] Result<void> decode_route_states(const std::string& text, RouteRegistry& registry);
 

@@ -16,7 +16,8 @@ constexpr std::size_t most_returns = 2;
 constexpr std::chrono::days turns_remembered_for{7};
 constexpr std::chrono::hours turns_reported_for{25};
 
-std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry, const RouteHolder& own) {
+std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry,
+                                             const RouteHolder& own) {
   using enum RouteRefusal::Kind;
   const auto& name = own.route.name;
   if (!registry.knows_processes && find_in_force(registry, own.route.renamed_from))
@@ -52,7 +53,8 @@ std::set<std::string> predecessors_of(const RouteRegistry& registry,
   return related.empty() ? all : related;
 }
 
-std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored, const std::string& name) {
+std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored,
+                                               const std::string& name) {
   using enum NameConflict::Kind;
   std::optional<RouteInForce> first;
   for (const auto& [owner, group] : stored) {
@@ -68,7 +70,8 @@ std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored, const
   return std::nullopt;
 }
 
-std::optional<Timestamp> together_since(const RouteRegistry& registry, const RouteInForce& current) {
+std::optional<Timestamp> together_since(const RouteRegistry& registry,
+                                        const RouteInForce& current) {
   std::optional<Timestamp> in_force;
   std::optional<Timestamp> other;
   for (const auto* const each : holders_of(registry, current.route.name))
@@ -79,7 +82,8 @@ std::optional<Timestamp> together_since(const RouteRegistry& registry, const Rou
 std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
                                             const RouteInForce& current) {
   auto turns = registry.states.at(current.route.name).turns;
-  std::erase_if(turns, [&](const auto& each) { return each.at < registry.now - turns_remembered_for; });
+  std::erase_if(turns,
+                [&](const auto& each) { return each.at < registry.now - turns_remembered_for; });
   if (turns.empty() || turns.back().at < registry.now - turns_reported_for) return std::nullopt;
   std::set<std::string> targets{current.target};
   for (const auto& each : turns)

@@ -118,6 +118,12 @@ std::string place_of(const RouteRegistry& registry, const RouteHolder& holder) {
   const auto& route = holder.route;
   if (is_stored_route(registry.stored, route.name)) return route.name;
   if (find_in_force(registry, route.renamed_from)) return route.renamed_from;
+  // A name is not free before its work has left, or a new route's events would leave with it.
+  for (const auto& each : registry.transfers) {
+    if (each.kind == Transfer::Kind::hand_over && each.from == route.name &&
+        registry.states.contains(each.to.front()))
+      return each.to.front();
+  }
   for (const auto& [name, state] : registry.states) {
     if (is_former_version(registry, holder, name, state)) return name;
   }
@@ -154,6 +160,10 @@ bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
   if (has_target_of(holder, *current)) return true;
   if (holder.route.job || current->route.job || !may_replace(registry, holder, name)) return false;
   const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
+  // The backlog may have been chosen by an earlier filter.
+  const auto state = registry.states.find(name);
+  if (state != registry.states.end() && !std::ranges::all_of(state->second.filters, agrees))
+    return false;
   return std::ranges::all_of(holders_of(registry, name), agrees, &RouteHolder::route) &&
          std::ranges::all_of(definitions_in_force(registry.stored),
                              [&](const Route& each) { return each.name != name || agrees(each); });

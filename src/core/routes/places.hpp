@@ -53,7 +53,7 @@ using RouteHolders = std::vector<const RouteHolder*>;
 [[nodiscard]] bool may_replace(const RouteRegistry& registry, const RouteHolder& holder,
                                const std::string& name);
 /// Tells whether the holder's definition may send the route's events. Another destination may do
-/// so only while all definitions ask for the same events.
+/// so only while all definitions, past and present, ask for the same events.
 [[nodiscard]] bool may_serve(const RouteRegistry& registry, const RouteHolder& holder);
 [[nodiscard]] bool is_in_transfer(const RouteRegistry& registry, const std::string& name);
 /// A place that is no stored route counts as absent too.

@@ -19,6 +19,7 @@ constexpr milliseconds longest_route_interval = std::chrono::minutes(5);
 constexpr milliseconds older_process_term = 3 * longest_route_interval;
 /// A version that ends later than this was written before the clock was set back.
 constexpr milliseconds longest_version_term = std::chrono::hours(2);
+constexpr std::size_t max_forgotten_filters = 64;
 
 class Reconciler {
  public:
@@ -36,11 +37,11 @@ class Reconciler {
     for (const auto& name : names())
       follow_presence(name);
     if (registry_.knows_processes) {
+      offer_untaken_events();  // It comes first, because the next two steps drop events.
       for (const auto& name : names()) {
         if (is_stored_route(registry_.stored, name) && is_held(name))
           Succession(registry_, name, changes_).take_former_places(policy_.unrouted);
       }
-      offer_untaken_events();
       for (const auto& name : names())
         retire_if_asked(name);
     } else {
@@ -68,7 +69,7 @@ class Reconciler {
       const auto current = find_in_force(registry_, name).value();
       auto& state = add_state(name, current.owner);
       state.never_lapses = registry_.stored.at(current.owner).never_lapse.contains(name);
-      state.filters = {current.route};
+      remember_filter(state, current.route);
       state.is_from_flag = std::ranges::any_of(holders_of(registry_, name), [&](const auto* each) {
         return each->is_from_flag && has_target_of(*each, current);
       });
@@ -76,13 +77,10 @@ class Reconciler {
   }
 
   RouteState& add_state(const std::string& name, const std::string& owner) {
-    // A rollback has brought the route back, so it keeps what has not been dropped yet.
-    std::erase_if(registry_.transfers, [&](const Transfer& each) {
-      return each.kind == Transfer::Kind::retire && each.from == name;
-    });
     auto& state = registry_.states[name];
     state.owner = owner;
     state.missed_up_to = registry_.owed;
+    inherit_backlog(registry_, name, name);
     return state;
   }
 
@@ -112,8 +110,8 @@ class Reconciler {
   }
 
   void add_routes() {
-    const bool follows_apps = precedes_relay(registry_.stored) &&
-                              !registry_.stored.contains(program_relays);
+    const bool follows_apps =
+        precedes_relay(registry_.stored) && !registry_.stored.contains(program_relays);
     // Of two versions that start together, the one with the former name comes first.
     for (const bool is_renamed : {false, true}) {
       for (const auto& holder : registry_.holders) {
@@ -129,7 +127,8 @@ class Reconciler {
     const auto target = target_of(holder);
     // A service that has taken turns under another's name now has its own.
     for (auto& [other, state] : registry_.states) {
-      if (std::ranges::count(state.turns, target, &DestinationTurn::target) > 0) state.turns.clear();
+      if (std::ranges::count(state.turns, target, &DestinationTurn::target) > 0)
+        state.turns.clear();
     }
     auto& group = registry_.stored[holder.owner];
     store_route(group, holder.route, holder.destination);
@@ -219,6 +218,10 @@ class Reconciler {
     });
   }
 
+  [[nodiscard]] bool is_new(const std::string& name) const {
+    return std::ranges::count(changes_, RouteChange{RouteChange::Kind::added, name}) > 0;
+  }
+
   void offer_untaken_events() {
     Transfer offer{Transfer::Kind::offer, ""};
     for (const auto& route : definitions_in_force(registry_.stored)) {
@@ -227,8 +230,11 @@ class Reconciler {
       if (!was_in_force(route) && !state.is_from_flag &&
           std::ranges::count(offer.to, route.name) == 0) {
         offer.to.push_back(route.name);
-        for (const auto& filter : state.filters)
-          offer.former_filters.emplace_back(filter).name = route.name;
+        for (const auto& filter : state.filters) {
+          if (!is_new(route.name)) offer.former_filters.emplace_back(filter).name = route.name;
+        }
+        if (!is_new(route.name))
+          collect_side_places(registry_, route.name, find_in_force(registry_, route.name)->target);
       }
       remember_filter(state, route);
     }
@@ -305,13 +311,15 @@ RouteChanges reconcile(RouteRegistry& registry, const RoutePolicy& policy) {
 }
 
 void forget_route(RouteRegistry& registry, const std::string& name) {
-  for (auto& [owner, group] : registry.stored)
-    erase_route(group, name);
-  registry.states.erase(name);
-  registry.absences.erase(name);
-  for (auto& transfer : registry.transfers) {
-    if (transfer.kind == Transfer::Kind::offer) std::erase(transfer.to, name);
+  const auto current = find_in_force(registry, name);
+  if (current && registry.states.contains(name)) {
+    auto& forgotten = registry.forgotten_filters;
+    for (const auto& filter : registry.states.at(name).filters) {
+      if (forgotten.size() >= max_forgotten_filters) forgotten.erase(forgotten.begin());
+      forgotten.emplace_back(filter).name = side_place(name, current->target);
+    }
   }
+  erase_route(registry, name);
 }
 
 Transfer retirement_of(const RouteRegistry& registry, const std::string& name, Unrouted unrouted) {

@@ -1,6 +1,7 @@
 #include "core/routes/succession.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace postrider::core {
@@ -15,7 +16,8 @@ Route named(Route route, std::string name) {
 }
 
 bool has_alike(const std::vector<Route>& routes, const Route& route) {
-  return std::ranges::any_of(routes, [&](const Route& each) { return are_stored_alike(each, route); });
+  return std::ranges::any_of(routes,
+                             [&](const Route& each) { return are_stored_alike(each, route); });
 }
 
 void erase_versions(RouteGroup& group, const std::string& name) {
@@ -25,8 +27,9 @@ void erase_versions(RouteGroup& group, const std::string& name) {
 /// Adds the version, or renews it if a third of its term has passed.
 void keep_version(RouteGroup& group, const Route& route, Timestamp now, milliseconds term) {
   const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
-  auto version = std::ranges::find_if(
-      group.versions, [&](const RouteVersion& each) { return are_stored_alike(each.route, route); });
+  auto version = std::ranges::find_if(group.versions, [&](const RouteVersion& each) {
+    return are_stored_alike(each.route, route);
+  });
   if (version == group.versions.end()) version = group.versions.insert(version, {route, 0});
   if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
 }
@@ -49,6 +52,32 @@ void erase_route(RouteGroup& group, const std::string& name) {
   std::erase(group.backfill.routes, name);
 }
 
+void erase_route(RouteRegistry& registry, const std::string& name) {
+  for (auto& [owner, group] : registry.stored)
+    erase_route(group, name);
+  registry.states.erase(name);
+  registry.absences.erase(name);
+  for (auto& transfer : registry.transfers) {
+    if (transfer.kind == Transfer::Kind::offer) std::erase(transfer.to, name);
+  }
+}
+
+void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place) {
+  // A rollback has brought the route back, so it keeps what has not been dropped yet.
+  std::erase_if(registry.transfers, [&](const Transfer& each) {
+    return each.kind == Transfer::Kind::retire && each.from == place;
+  });
+  const auto own = side_place(place, find_in_force(registry, name).value().target);
+  auto side = own;
+  std::erase_if(registry.forgotten_filters, [&](const Route& each) {
+    if (!each.name.starts_with(side_place(place, ""))) return false;
+    side = each.name;
+    remember_filter(registry.states.at(name), each);
+    return true;
+  });
+  if (side != own) registry.transfers.push_back({Transfer::Kind::set_aside, name, {side}});
+}
+
 void remember_filter(RouteState& state, const Route& route) {
   const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
   if (std::ranges::any_of(state.filters, is_it)) return;
@@ -58,7 +87,13 @@ void remember_filter(RouteState& state, const Route& route) {
 
 void collect_side_places(RouteRegistry& registry, const std::string& name,
                          const std::string& target) {
-  for (const auto& [place, last_seq] : registry.owed) {
+  auto places = registry.sides_with_deliveries;
+  for (const auto& [place, last_seq] : registry.owed)
+    places.insert(place);
+  for (const auto& each : registry.transfers) {
+    if (each.kind == Transfer::Kind::set_aside) places.insert(each.to.front());
+  }
+  for (const auto& place : places) {
     if (place != held_place && place.ends_with(side_place("", target)))
       registry.transfers.push_back({Transfer::Kind::collect, place, {name}});
   }
@@ -91,10 +126,13 @@ const RouteHolder* Succession::successor() const {
   if (std::ranges::any_of(incumbents, sends)) return nullptr;
   // Among destinations that ask for the same events, the one that is being sent to is in force.
   if (!incumbents.empty()) {
-    std::erase_if(others,
-                  [&](const RouteHolder* each) { return !sends(each) || !may_serve(registry_, *each); });
+    std::erase_if(others, [&](const RouteHolder* each) {
+      return !sends(each) || !may_serve(registry_, *each);
+    });
   }
-  const auto rank = [&](const RouteHolder* each) { return std::pair(keeps_target(each), sends(each)); };
+  const auto rank = [&](const RouteHolder* each) {
+    return std::tuple(keeps_target(each), each->route.name == name(), sends(each));
+  };
   return others.empty() ? nullptr : std::ranges::max(others, {}, rank);
 }
 
@@ -102,12 +140,13 @@ void Succession::rename_to(const std::string& next) {
   const auto former = std::exchange(current_.route.name, next);
   auto moved = registry_.states.at(former);
   const auto destination = current_.route.job ? std::string() : current_.target;
-  forget_route(registry_, former);
+  erase_route(registry_, former);
   store_route(registry_.stored[current_.owner], current_.route, destination);
   moved.former_names.erase(next);
   moved.former_names[former] = current_.target;
   moved.is_counted = false;
   registry_.states[next] = std::move(moved);
+  inherit_backlog(registry_, next, next);
   registry_.transfers.push_back({Transfer::Kind::hand_over, former, {next}});
   changes_.push_back({RouteChange::Kind::renamed, next, former});
 }
@@ -133,11 +172,8 @@ void Succession::redirect_to(const RouteHolder& next) {
 void Succession::sort_backlog(const std::string& former_target) {
   const auto is_current = [&](const Route& each) { return have_same_filter(each, current_.route); };
   if (!std::ranges::all_of(state().filters, is_current)) {
-    auto& transfers = registry_.transfers;
-    transfers.push_back({Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
-    // It may have deliveries, which the registry does not see.
-    if (const auto own = side_place(name(), current_.target); !registry_.owed.contains(own))
-      transfers.push_back({Transfer::Kind::collect, own, {name()}});
+    registry_.transfers.push_back(
+        {Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
   }
   collect_side_places(registry_, name(), current_.target);
 }
@@ -216,13 +252,20 @@ void Succession::take_former_places(Unrouted unrouted) {
 
     const auto missed = state().missed_up_to.extract(former);
     registry_.transfers.push_back(
-        {Transfer::Kind::hand_over, former, {name()}, missed ? missed.mapped() : 0, unrouted});
+        {.kind = Transfer::Kind::hand_over,
+         .from = former,
+         .to = {name()},
+         .boundary_seq = missed ? missed.mapped() : 0,
+         .unrouted = unrouted,
+         .former_filters = state().filters,
+         .wanted_up_to = old ? registry_.states.at(former).absent_after_seq : registry_.last_seq});
+    inherit_backlog(registry_, name(), former);
     if (old || registry_.owed.contains(former))
       changes_.push_back({RouteChange::Kind::renamed, name(), former});
     if (!old) continue;
     for (const auto& filter : registry_.states.at(former).filters)
       remember_filter(state(), filter);
-    forget_route(registry_, former);
+    erase_route(registry_, former);
     if (target != current_.target) sort_backlog(target);
   }
 }

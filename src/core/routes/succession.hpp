@@ -46,6 +46,10 @@ class Succession {
 /// Stores the holder's route for its owner, in place of one with that name.
 void store_route(RouteGroup& group, const Route& route, const std::string& destination);
 void erase_route(RouteGroup& group, const std::string& name);
+/// Removes the route from all owners, with its state.
+void erase_route(RouteRegistry& registry, const std::string& name);
+/// Lets a route in force take what a forgotten one has left in `place`, if it asks for it.
+void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteState& state, const Route& route);
 /// Lets the route collect what waits for its target in side places of any name.

@@ -30,7 +30,7 @@ class PageRules {
     const auto& waiting = move.waiting;
     switch (transfer_.kind) {
       case Transfer::Kind::hand_over:
-        if (transfer_.reads_deliveries || waiting.seq <= transfer_.boundary_seq) return send(move);
+        if (transfer_.reads_deliveries || may_be_missed(waiting)) return send(move);
         move.leaves = true;
         return keep_if_untaken(move);
       case Transfer::Kind::set_aside:
@@ -50,13 +50,48 @@ class PageRules {
   }
 
   /// An offer finds out how much of a backlog each new route has really missed.
-  void note_missed(const std::string& name, std::int64_t seq) {
-    const auto state = registry_.states.find(name);
-    if (state != registry_.states.end() && !has_route(transfer_.former_filters, name))
-      state->second.missed_up_to[transfer_.from] = seq;
+  void begin_offer() {
+    for (const auto& name : transfer_.to) {
+      auto* const missed = missed_by_new_route(name);
+      if (missed != nullptr && *missed <= transfer_.boundary_seq) *missed = 0;
+    }
+  }
+
+  /// Remembers what the tables do not tell about the event's new places, or about its old one.
+  void keep_track(const EventMove& move) {
+    if (transfer_.reads_deliveries) {
+      const auto& place = move.leaves ? move.to.front() : transfer_.from;
+      if (place.find(side_place_mark) != std::string::npos)
+        registry_.sides_with_deliveries.insert(place);
+      return;
+    }
+    for (auto& [name, state] : registry_.states) {
+      auto& missed = state.missed_up_to;
+      if (!missed.contains(transfer_.from) || missed.at(transfer_.from) < move.waiting.seq ||
+          std::ranges::count(move.to, name) > 0)
+        continue;
+      for (const auto& place : move.to)
+        missed[place] = std::max(missed[place], move.waiting.seq);
+    }
   }
 
  private:
+  std::int64_t* missed_by_new_route(const std::string& name) {
+    const auto state = registry_.states.find(name);
+    if (state == registry_.states.end() || has_route(transfer_.former_filters, name))
+      return nullptr;
+    return &state->second.missed_up_to[transfer_.from];
+  }
+
+  // Beyond the boundary both names were stored, but they may have had different filters.
+  [[nodiscard]] bool may_be_missed(const WaitingEvent& waiting) const {
+    if (waiting.seq <= transfer_.boundary_seq) return true;
+    const auto has_had = [&](const Route& former) { return asks_for(former, waiting); };
+    return !std::ranges::all_of(transfer_.former_filters, has_had) &&
+           (waiting.seq <= transfer_.wanted_up_to ||
+            name_asks_for(routes_, transfer_.to.front(), waiting));
+  }
+
   void send(EventMove& move) const {
     move.to = transfer_.to;
     move.leaves = true;
@@ -91,7 +126,8 @@ class PageRules {
       if (untaken && name_asks_for(routes_, name, waiting)) {
         move.to.push_back(name);
       } else if (!waiting.owed_to.contains(name)) {
-        note_missed(name, waiting.seq);
+        if (auto* const missed = missed_by_new_route(name))
+          *missed = std::max(*missed, waiting.seq);
       }
     }
     move.leaves = transfer_.from == held_place && !move.to.empty();
@@ -121,14 +157,15 @@ TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage p
   TransferStep step{transfer.from, transfer.reads_deliveries};
   if (transfer.kind == make_jobs) step.job_route = find_in_force(registry, transfer.from)->route;
   PageRules rules(registry, transfer);
-  if (transfer.kind == offer && transfer.after_seq == 0) {
-    for (const auto& name : transfer.to)
-      rules.note_missed(name, 0);
+  if (transfer.after_seq == 0) {
+    if (transfer.kind == offer) rules.begin_offer();
+    if (transfer.reads_deliveries) registry.sides_with_deliveries.erase(transfer.from);
   }
   for (auto& waiting : page.events) {
     transfer.after_seq = waiting.seq;
     EventMove move{std::move(waiting)};
     rules.decide(move);
+    rules.keep_track(move);
     if (move.leaves || !move.to.empty()) step.moves.push_back(std::move(move));
   }
   if (page.has_more && (transfer.kind != offer || transfer.after_seq < transfer.boundary_seq))
