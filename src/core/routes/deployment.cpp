@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -129,6 +130,9 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   policy.counts_absences = false;
 
   auto changes = reconcile(registry, policy);
+  // Some changes wait for the transfers of others.
+  registry.transfers.clear();
+  std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
   std::erase_if(changes, [&](const RouteChange& each) {
     return each.kind == RouteChange::Kind::absent ||
            (each.kind == RouteChange::Kind::returned && !registry.owed.contains(each.route));

@@ -133,7 +133,7 @@ class Reconciler {
     auto& group = registry_.stored[holder.owner];
     store_route(group, holder.route, holder.destination);
     add_state(name, holder.owner).is_from_flag = holder.is_from_flag;
-    collect_side_places(registry_, name, target);
+    collect_side_places(registry_, name, true);
     if (needs_backfill) {
       group.backfill.routes.push_back(name);
       group.backfill.last_seq = registry_.last_seq;
@@ -233,8 +233,7 @@ class Reconciler {
         for (const auto& filter : state.filters) {
           if (!is_new(route.name)) offer.former_filters.emplace_back(filter).name = route.name;
         }
-        if (!is_new(route.name))
-          collect_side_places(registry_, route.name, find_in_force(registry_, route.name)->target);
+        if (!is_new(route.name)) collect_side_places(registry_, route.name, false);
       }
       remember_filter(state, route);
     }
@@ -276,6 +275,7 @@ class Reconciler {
   void publish(const std::string& name) {
     auto& state = registry_.states.at(name);
     const auto holders = holders_of(registry_, name);
+    if (!holders.empty()) Succession(registry_, name, changes_).set_side_routes();
     if (!registry_.knows_processes) state.side_routes.clear();
     if (!registry_.knows_processes && holders.empty()) return;
     // A single pass makes the jobs that are owed, and so need not interrupt the readers twice.

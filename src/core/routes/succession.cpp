@@ -34,6 +34,15 @@ void keep_version(RouteGroup& group, const Route& route, Timestamp now, millisec
   if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
 }
 
+/// Tells whether the holder's target gets the same events under another name.
+bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
+  return std::ranges::any_of(route_names(registry.stored), [&](const std::string& name) {
+    const auto other = find_in_force(registry, name).value();
+    return other.target == target_of(holder) && have_same_filter(other.route, holder.route) &&
+           !holders_of(registry, name).empty();
+  });
+}
+
 }  // namespace
 
 void store_route(RouteGroup& group, const Route& route, const std::string& destination) {
@@ -85,8 +94,8 @@ void remember_filter(RouteState& state, const Route& route) {
   state.filters.push_back(route);
 }
 
-void collect_side_places(RouteRegistry& registry, const std::string& name,
-                         const std::string& target) {
+void collect_side_places(RouteRegistry& registry, const std::string& name, bool has_new_target) {
+  const auto target = find_in_force(registry, name).value().target;
   auto places = registry.sides_with_deliveries;
   for (const auto& [place, last_seq] : registry.owed)
     places.insert(place);
@@ -94,7 +103,9 @@ void collect_side_places(RouteRegistry& registry, const std::string& name,
     if (each.kind == Transfer::Kind::set_aside) places.insert(each.to.front());
   }
   for (const auto& place : places) {
-    if (place != held_place && place.ends_with(side_place("", target)))
+    const auto beside = place.substr(0, place.find(side_place_mark));
+    const bool is_own = beside == name || registry.states.at(name).former_names.contains(beside);
+    if (place != held_place && place == side_place(beside, target) && (is_own || has_new_target))
       registry.transfers.push_back({Transfer::Kind::collect, place, {name}});
   }
 }
@@ -106,7 +117,6 @@ void Succession::follow_holders(milliseconds term) {
   }
   unite_filters(term);
   follow_owners();
-  set_side_routes();
 }
 
 const RouteHolder* Succession::successor() const {
@@ -175,7 +185,7 @@ void Succession::sort_backlog(const std::string& former_target) {
     registry_.transfers.push_back(
         {Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
   }
-  collect_side_places(registry_, name(), current_.target);
+  collect_side_places(registry_, name(), true);
 }
 
 // The versions are stored with a term, because processes of 0.5.0 keep and read them so.
@@ -231,6 +241,7 @@ void Succession::set_side_routes() {
   std::vector<Route> sides;
   for (const auto* const each : holders_) {
     if (has_target_of(*each, current_) || have_same_filter(each->route, current_.route)) continue;
+    if (has_own_route(registry_, *each)) continue;
     auto route = named(each->route, side_place(name(), target_of(*each)));
     if (!has_alike(sides, route)) sides.push_back(std::move(route));
   }
@@ -266,7 +277,8 @@ void Succession::take_former_places(Unrouted unrouted) {
     for (const auto& filter : registry_.states.at(former).filters)
       remember_filter(state(), filter);
     erase_route(registry_, former);
-    if (target != current_.target) sort_backlog(target);
+    target != current_.target ? sort_backlog(target)
+                              : collect_side_places(registry_, name(), false);
   }
 }
 

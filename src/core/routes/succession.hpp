@@ -22,6 +22,8 @@ class Succession {
         current_(find_in_force(registry, name).value()) {}
 
   void follow_holders(milliseconds term);
+  /// Requires: all routes have followed their holders.
+  void set_side_routes();
   /// Takes over the places of former names that the route has been stored beside.
   void take_former_places(Unrouted unrouted);
 
@@ -35,7 +37,6 @@ class Succession {
   void unite_filters(milliseconds term);
   void put_in_force(const Route& route, const std::string& owner);
   void follow_owners();
-  void set_side_routes();
 
   RouteRegistry& registry_;
   RouteChanges& changes_;
@@ -52,8 +53,8 @@ void erase_route(RouteRegistry& registry, const std::string& name);
 void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteState& state, const Route& route);
-/// Lets the route collect what waits for its target in side places of any name.
-void collect_side_places(RouteRegistry& registry, const std::string& name,
-                         const std::string& target);
+/// Lets the route collect what waits for its target. A route that has had that target before takes
+/// nothing from other routes' side places, because it may have sent those events itself.
+void collect_side_places(RouteRegistry& registry, const std::string& name, bool has_new_target);
 
 }  // namespace postrider::core

@@ -18,7 +18,7 @@ postrider_test(core_jobs_test
   DEPENDS core postrider_dep_json)
 
 postrider_test(core_schedules_test
-  SOURCES housekeeping_plan_test.cpp schedule_plan_test.cpp
+  SOURCES housekeeping_plan_test.cpp route_rules_test.cpp schedule_plan_test.cpp
   DEPENDS core)
 
 postrider_test(relay_core_jobs_test

@@ -1,0 +1,207 @@
+// The rules of routes where the simulator's world `deployments` does not go, or only seldom.
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "core/routes/deployment.hpp"
+#include "core/routes/places.hpp"
+#include "core/routes/transfers.hpp"
+
+namespace postrider::core {
+namespace {
+
+using namespace std::chrono_literals;
+
+class RouteRules : public ::testing::Test {
+ protected:
+  using Change = RouteChange::Kind;
+  using Names = std::vector<std::string>;
+
+  [[nodiscard]] RouteHolder holder(const std::string& name, const std::string& target,
+                                   const Names& types = {"a"},
+                                   const std::string& former = "") const {
+    RouteHolder made;
+    made.process = name + " to " + target;
+    made.owner = program_relays;
+    made.route.name = name;
+    made.route.events = types;
+    made.route.renamed_from = former;
+    made.route.destination = made.destination = target;
+    made.started_at = registry.now;
+    made.expires_at = registry.now + 1h;
+    return made;
+  }
+
+  [[nodiscard]] RouteHolder job_holder(const std::string& name) const {
+    auto made = holder(name, "");
+    made.route.job.emplace().job = "charge";
+    return made;
+  }
+
+  RouteChanges run_only(const std::vector<RouteHolder>& holders) {
+    registry.holders = holders;
+    return reconcile(registry, policy);
+  }
+
+  /// Finishes all transfers, and returns where one event has gone. An empty name means nowhere.
+  std::string move_event(std::string place, const std::string& type, bool is_delivery = false) {
+    auto event = std::make_shared<Event>();
+    event->type = type;
+    while (!registry.transfers.empty()) {
+      auto& transfer = registry.transfers.front();
+      TransferPage page;
+      if (transfer.from == place && transfer.reads_deliveries == is_delivery)
+        page.events.push_back({1, event});
+      const auto step = advance(registry, transfer, page);
+      for (const auto& move : step.moves)
+        place = move.to.empty() ? "" : move.to.front();
+      if (step.is_last) registry.transfers.erase(registry.transfers.begin());
+    }
+    return place;
+  }
+
+  [[nodiscard]] bool owes_jobs(const std::string& name) const {
+    return registry.stored.at(program_relays).owed_jobs.contains(name);
+  }
+
+  RouteRegistry registry;
+  RoutePolicy policy;
+};
+
+TEST_F(RouteRules, A_plan_tells_a_declared_rename_from_a_forgotten_one_and_from_a_retirement) {
+  run_only({holder("old", "x")});
+  const auto plan = [&](const RouteHolder& own) {
+    return plan_deployment(registry, {own}, policy);
+  };
+  EXPECT_EQ(plan(holder("old", "x")), RouteChanges());
+  EXPECT_EQ(plan(holder("old", "x", {"b"})), (RouteChanges{{Change::changed, "old"}}));
+  EXPECT_EQ(plan(holder("old", "y")), (RouteChanges{{Change::redirected, "old"}}));
+  EXPECT_EQ(plan(holder("new", "x", {"a"}, "old")),
+            (RouteChanges{{Change::renamed, "new", "old"}}));
+  EXPECT_EQ(plan(holder("new", "x")),
+            (RouteChanges{{Change::added, "new"}, {Change::absent, "old"}}));
+  policy.retired = {"old"};
+  EXPECT_EQ(plan(holder("new", "x")),
+            (RouteChanges{{Change::added, "new"}, {Change::retired, "old"}}));
+}
+
+TEST_F(RouteRules, A_plan_includes_what_has_to_wait_for_a_transfer) {
+  run_only({holder("old", "x")});
+  run_only({holder("new", "x")});
+  registry.owed["old"] = 1;
+  EXPECT_EQ(plan_deployment(registry, {holder("new", "x", {"b"}, "old")}, policy),
+            (RouteChanges{{Change::changed, "new"}, {Change::renamed, "new", "old"}}));
+}
+
+TEST_F(RouteRules, Two_destinations_under_one_name_conflict_after_the_grace) {
+  run_only({holder("all", "x"), holder("all", "y")});
+  EXPECT_TRUE(name_conflicts(registry, 10s).empty());
+  registry.now += 10s;
+  EXPECT_EQ(name_conflicts(registry, 10s).at(0).kind, NameConflict::Kind::running_together);
+}
+
+TEST_F(RouteRules, A_rollback_and_a_second_deployment_are_no_conflict_but_another_turn_is) {
+  for (const auto* const target : {"x", "y", "x", "y"})
+    run_only({holder("all", target)});
+  EXPECT_TRUE(name_conflicts(registry, 10s).empty());
+  run_only({holder("all", "x")});
+  EXPECT_EQ(name_conflicts(registry, 10s).at(0).kind, NameConflict::Kind::taking_turns);
+}
+
+TEST_F(RouteRules, Another_owners_filter_and_jobs_from_owed_messages_are_refused) {
+  run_only({holder("all", "x")});
+  auto other = holder("all", "x", {"b"});
+  EXPECT_FALSE(refusal_of(registry, {other, job_holder("all")}, policy));
+  other.owner = "shop";
+  EXPECT_EQ(refusal_of(registry, {other}, policy).value().kind, RouteRefusal::Kind::other_filter);
+  registry.owed["all"] = 1;
+  EXPECT_EQ(refusal_of(registry, {job_holder("all")}, policy).value().kind,
+            RouteRefusal::Kind::still_owed);
+}
+
+TEST_F(RouteRules, Without_the_table_of_holders_no_route_is_absent_renamed_or_retired) {
+  registry.knows_processes = false;
+  run_only({job_holder("fees")});
+  EXPECT_EQ(run_only({}), RouteChanges());
+  EXPECT_FALSE(owes_jobs("fees"));
+  EXPECT_EQ(refusal_of(registry, {holder("new", "x", {"a"}, "fees")}, policy).value().kind,
+            RouteRefusal::Kind::needs_migration);
+  policy.retired = {"fees"};
+  EXPECT_EQ(refusal_of(registry, {}, policy).value().kind, RouteRefusal::Kind::needs_migration);
+}
+
+TEST_F(RouteRules, A_reader_without_holders_keeps_the_name_of_its_route) {
+  run_only({holder("old", "x")});
+  registry.readers = {"0.5.0"};
+  EXPECT_EQ(run_only({}), RouteChanges());
+  EXPECT_EQ(run_only({holder("new", "x", {"a"}, "old")}), RouteChanges());
+  registry.readers.clear();
+  EXPECT_EQ(reconcile(registry, policy), (RouteChanges{{Change::renamed, "new", "old"}}));
+}
+
+TEST_F(RouteRules, An_older_process_that_deletes_an_absence_brings_a_job_route_back_for_a_while) {
+  policy.counts_absences = true;
+  run_only({job_holder("fees")});
+  run_only({});
+  EXPECT_TRUE(owes_jobs("fees"));
+  registry.absences.clear();
+  run_only({});
+  EXPECT_FALSE(owes_jobs("fees"));
+  registry.now += 15min;
+  run_only({});
+  EXPECT_TRUE(owes_jobs("fees"));
+}
+
+TEST_F(RouteRules, A_late_rename_hands_over_only_what_the_new_name_has_not_got) {
+  run_only({holder("old", "x", {"a", "b"}), holder("new", "x")});
+  registry.last_seq = registry.owed["old"] = 1;
+  run_only({holder("new", "x", {"a"}, "old")});
+  const auto before = registry;
+  EXPECT_EQ(move_event("old", "a"), "");
+  registry = before;
+  EXPECT_EQ(move_event("old", "b"), "new");
+}
+
+TEST_F(RouteRules, A_dead_letter_in_a_side_place_follows_its_target_to_another_name) {
+  run_only({holder("all", "x")});
+  run_only({holder("all", "y", {"b"})});
+  EXPECT_EQ(move_event("all", "a", true), "all@x");
+  run_only({holder("own", "x")});
+  EXPECT_EQ(move_event("all@x", "a", true), "own");
+  EXPECT_TRUE(registry.sides_with_deliveries.empty());
+}
+
+TEST_F(RouteRules, A_reused_name_does_not_send_the_backlog_of_a_forgotten_route) {
+  run_only({holder("all", "x")});
+  forget_route(registry, "all");
+  run_only({holder("all", "y", {"b"})});
+  EXPECT_EQ(move_event("all", "a"), "all@x");
+}
+
+TEST_F(RouteRules, A_former_name_is_free_only_after_its_work_has_left) {
+  run_only({holder("all", "x")});
+  run_only({holder("all", "y"), holder("own", "x", {"a"}, "all")});
+  EXPECT_EQ(reconcile(registry, policy), RouteChanges());
+  EXPECT_EQ(move_event("all", "a"), "own");
+  EXPECT_EQ(reconcile(registry, policy), (RouteChanges{{Change::added, "all"}}));
+}
+
+TEST_F(RouteRules, A_second_destination_does_not_send_what_an_earlier_filter_has_chosen) {
+  run_only({holder("all", "x", {"a", "b"})});
+  EXPECT_TRUE(may_serve(registry, holder("all", "y", {"a", "b"})));
+  run_only({holder("all", "x")});
+  EXPECT_FALSE(may_serve(registry, holder("all", "y")));
+}
+
+TEST_F(RouteRules, Nothing_is_set_aside_for_a_target_that_has_got_its_own_name) {
+  run_only({holder("all", "x"), holder("all", "y", {"b"})});
+  EXPECT_EQ(registry.states.at("all").side_routes.size(), 1U);
+  run_only({holder("all", "x"), holder("all", "y", {"b"}), holder("own", "y", {"b"})});
+  EXPECT_TRUE(registry.states.at("all").side_routes.empty());
+}
+
+}  // namespace
+}  // namespace postrider::core
