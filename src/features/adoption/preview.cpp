@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text.hpp"
+#include "base/timestamp_text.hpp"
 #include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "core/failure/batch_isolator.hpp"
@@ -70,6 +71,7 @@ class Previewer {
     POSTRIDER_TRY(check_children());
     POSTRIDER_TRY(check_finishing());
     if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(session_, table_));
+    check_release();
     check_partitions();
     check_unused_columns();
     check_header_names();
@@ -161,6 +163,20 @@ class Previewer {
     if (!sign) return sign.error();
     if (*sign) preview_.concerns.push_back(**sign);
     return {};
+  }
+
+  /// The gap may be intended, and this user may lack the audit log, so nothing is refused.
+  void check_release() {
+    if (!plan_.is_migrated || plan_.earlier || request_.with_rows) return;
+    const auto found = run_named(session_, "adoption_last_release",
+                                 {{":object", plan_.record.table}}, {SqlType::time});
+    if (!found || found->rows.empty()) return;
+    const auto time = timestamp_text(std::get<Timestamp>(found->rows.front()[0]));
+    preview_.notes.push_back(fmt::format(
+        "This table was released at {}, and the rows written since then are not sent. To send "
+        "them, add --with-rows{}.",
+        time,
+        table_.has_time("created_at") ? " --since " + time : ", which also sends older rows"));
   }
 
   /// The rows that are left alone are known by key and time, so another column may not find them.

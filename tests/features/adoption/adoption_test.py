@@ -46,6 +46,16 @@ class Adoption:
         self.sql(index)
         self.assertNotIn("INDEX", self.adopt())
 
+    def test_an_adoption_after_a_release_says_how_to_send_the_rows_in_between(self):
+        self.create_outbox()
+        self.sql("INSERT INTO app_outbox (event_type, payload, created_at) VALUES ('order.a', '1', '2020-01-01')")
+        self.assertNotIn("released", self.adopt())
+        self.cli("migrate", "--release", "app_outbox")
+        self.insert(2)
+        (note,) = [line for line in self.adopt().splitlines() if "was released at" in line]
+        self.adopt(*note.rstrip(".").split(" add ")[1].split())
+        self.assertEqual(self.relay(), ["2"])
+
     def test_old_rows_wait_for_with_rows_and_ids_are_stable(self):
         self.create_outbox()
         self.insert(1)

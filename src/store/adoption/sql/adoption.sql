@@ -456,3 +456,12 @@ WHERE seq = :seq;
 -- In the transaction of the change. No index.
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
 VALUES ({now}, :who, :action, :object, :reason, :detail);
+
+-- name: adoption_last_release
+-- Reads the audit log backwards. Primary key.
+SELECT at
+FROM {schema}{prefix}postrider_audit
+WHERE action = 'release'
+  AND object = :object
+ORDER BY id DESC
+LIMIT 1;
