@@ -106,9 +106,30 @@ function prepared(db: SqliteDatabase, sql: string): SqliteStatement {
   return statement;
 }
 
+const SYNCHRONOUS_FULL = 2;
+const durableDatabases = new WeakSet<SqliteDatabase>();
+let hasWarnedOfDurability = false;
+
+/** better-sqlite3 lowers `synchronous` in WAL mode, and SQLite refuses to raise it within a transaction. */
+function warnIfNotDurable(db: SqliteDatabase): void {
+  if (hasWarnedOfDurability || durableDatabases.has(db) || !db.inTransaction) return;
+  const [row] = db.prepare("PRAGMA main.synchronous").all([]) as { synchronous: number | bigint }[];
+  if (!row || row.synchronous >= SYNCHRONOUS_FULL) {
+    durableDatabases.add(db);
+    return;
+  }
+  hasWarnedOfDurability = true;
+  process.emitWarning(
+    "postrider: PRAGMA synchronous is below FULL on this connection, so a power failure can undo a commit whose " +
+      'events were sent. Call db.pragma("synchronous = FULL") after opening the database.',
+    { code: "POSTRIDER_SQLITE_NOT_DURABLE" },
+  );
+}
+
 export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
     requireOwnTurn(tx);
+    warnIfNotDurable(tx);
     return new SynchronousSqlite((sql, values) => {
       const statement = prepared(tx, sql);
       return statement.reader ? statement.all(values) : (statement.run(values) as { changes: number }).changes;

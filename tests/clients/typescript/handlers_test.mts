@@ -181,3 +181,14 @@ test("better-sqlite3 compiles a repeated statement once", async (context) => {
   assert.equal(prepare.mock.callCount(), 0);
   assert.equal(db.prepare("SELECT count(*) FROM outbox_deliveries").pluck().get(), 2);
 });
+
+test("a connection whose commits a power failure can undo gets one warning", async (context) => {
+  const warn = context.mock.method(process, "emitWarning", () => undefined);
+  const durable = await database();
+  enqueue(durable, tick);
+  assert.equal(warn.mock.callCount(), 0);
+  const db = new Sqlite(durable.exec("COMMIT").serialize()).exec("PRAGMA synchronous = NORMAL; BEGIN");
+  enqueue(db, tick);
+  enqueue(db, tick);
+  assert.deepEqual(warn.mock.calls.map((call) => call.arguments[1]), [{ code: "POSTRIDER_SQLITE_NOT_DURABLE" }]);
+});
