@@ -29,6 +29,8 @@ type Worker struct {
 	Args []string
 	// Relay makes that command also deliver events to the routes of its configuration.
 	Relay bool
+	// RenamedFrom is the first name of a renamed consumer, under which Receive keeps its receipts.
+	RenamedFrom string
 	// ErrorLog receives the errors and panics of handlers. If it is nil, the standard logger does.
 	ErrorLog *log.Logger
 	// A handler that still runs when the worker has stopped could overlap its job's next attempt, so
@@ -97,6 +99,9 @@ func (w *Worker) Receive(ctx context.Context, broker, queue, consumer string) er
 	}
 	if consumer != "" {
 		words = append(words, "--consumer="+consumer)
+	}
+	if w.RenamedFrom != "" {
+		words = append(words, "--renamed-from="+w.RenamedFrom)
 	}
 	if broker == "" {
 		return w.serve(ctx, words)

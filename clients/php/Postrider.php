@@ -124,16 +124,22 @@ final class Postrider // phpcs:ignore PSR1.Classes.ClassDeclaration -- The relea
      * Reads a request of an HTTP route. It checks no signature, so verify that first.
      *
      * @param array<string, string|list<string>> $headers
+     * @param string $renamedFrom The first name of a renamed consumer, under which its receipts stay.
      * @return array{name: string, body: string, event: array<string, mixed>, receipt: list<string>, hash: string}
      */
-    public static function readVerifiedWebhook(string $body, array $headers, string $consumer): array
-    {
+    public static function readVerifiedWebhook(
+        string $body,
+        array $headers,
+        string $consumer,
+        string $renamedFrom = '',
+    ): array {
         $headers = array_map(fn (string|array $value) => implode(',', (array) $value), array_change_key_case($headers));
         Values::check(isset($headers['webhook-id']), 'The request lacks the header Webhook-Id.');
         $given = fn (string $name): ?string => isset($headers[$name]) ? rawurldecode($headers[$name]) : null;
         $event = ['id' => $headers['webhook-id'], 'type' => $given('postrider-type') ?? '', 'headers' => $headers,
             'aggregate_type' => $given('postrider-aggregate-type'), 'aggregate_id' => $given('postrider-aggregate-id'),
             'content_type' => $given('content-type') ?? Values::JSON_TYPE];
+        $consumer = $renamedFrom === '' ? $consumer : $renamedFrom;
         return ['name' => $event['type'], 'body' => $body, 'event' => $event,
             'receipt' => [$consumer, 'default', $event['id']], 'hash' => Values::hash($event, $body)];
     }

@@ -95,6 +95,9 @@ Handlers& App::handlers_for(const JobDefinition& type,
     state.transactional_jobs.insert(type.name());
   }
   state.queues.insert(type.queue());
+  if (const auto& own = type.defaults(); own.max_attempts || !own.retry_delays.empty())
+    state.max_attempts[type.name()] =
+        own.max_attempts.value_or(static_cast<int>(own.retry_delays.size()) + 1);
   return state.handlers;
 }
 

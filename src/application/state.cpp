@@ -34,7 +34,9 @@ void check_setting(const std::string& name) {
 void set_app_name(runtime::Session& session, const std::string& name) {
   check_name("the app's name", name, EventLimits().name_bytes).value();
   auto loaded = session.loaded();
-  const auto configured = std::exchange(loaded.settings.receive.consumer, name);
+  auto& receive = loaded.settings.receive;
+  if (receive.renamed_from.empty()) receive.consumer = name;
+  const auto configured = std::exchange(receive.given_consumer, name);
   if (!configured.empty() && configured != name) {
     throw Exception(runtime::config_error(
         fmt::format("the app is named '{}', but receive.consumer is '{}'. Keep the name under "

@@ -72,6 +72,7 @@ class State {
   Handlers handlers;
   std::set<std::string> queues;
   std::set<std::string> transactional_jobs;
+  std::map<std::string, int> max_attempts;  ///< of the jobs whose definitions limit them
   std::vector<ScheduledJob> schedules;
   std::vector<Route> routes;
   std::map<std::string, std::unique_ptr<Publisher>> publishers;  ///< by route

@@ -140,7 +140,7 @@ std::vector<Key> worker_keys() {
           10 * minute, MEMBER(settings->worker.heartbeat)),
       key(worker("dead_after",
                  "A worker without a heartbeat for this long counts as crashed. Use at least four "
-                 "heartbeat intervals, and the same value in every process."),
+                 "heartbeat intervals. If processes differ, the longest applies."),
           K::duration, 200 * ms, hour, MEMBER(settings->worker.dead_after)),
       key(worker("poll", "The maximum interval between two polls of the queues."), K::duration, 1,
           hour, MEMBER(settings->worker.poll)),

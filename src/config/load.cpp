@@ -42,9 +42,11 @@ class Loader {
 
   Loaded run() {
     if (request_->path) read_file(*request_->path);
+    const auto in_file = loaded_.settings.receive;
     read_environment();
     for (const auto& override : request_->overrides)
       read_override(override);
+    choose_consumer(in_file);
     read_store();
     read_route_without_file();
     if (store_name_) finish_template();
@@ -187,6 +189,22 @@ class Loader {
       }
     }
     return found;
+  }
+
+  /// Several consumers may share a file, and only one of them may have the former name's receipts.
+  void choose_consumer(const ReceiveSettings& in_file) {
+    auto& own = loaded_.settings.receive;
+    const bool is_another =
+        !in_file.given_consumer.empty() && own.given_consumer != in_file.given_consumer;
+    if (is_another && own.renamed_from == in_file.renamed_from && !own.renamed_from.empty() &&
+        own.given_consumer != own.renamed_from) {
+      problem(origin_of(*request_, loaded_, "receive", "renamed_from"),
+              fmt::format("the file says that '{}' was renamed from '{}', so '{}' would share its "
+                          "receipts. Move renamed_from to the flags or the environment of the "
+                          "renamed consumer.",
+                          in_file.given_consumer, own.renamed_from, own.given_consumer));
+    }
+    own.consumer = own.renamed_from.empty() ? own.given_consumer : own.renamed_from;
   }
 
   void read_store() {

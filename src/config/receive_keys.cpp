@@ -8,7 +8,11 @@ std::vector<Key> receive_keys() {
   };
   return {
       key(receive("consumer", "The name under which receipts and dead letters are stored."),
-          K::text, 1, 255, MEMBER(settings->receive.consumer)),
+          K::text, 1, 255, MEMBER(settings->receive.given_consumer)),
+      key(receive("renamed_from",
+                  "The first name of a renamed consumer or app. Its receipts, stored messages and "
+                  "default group stay under that name, so never remove this key."),
+          K::text, 1, 255, MEMBER(settings->receive.renamed_from)),
       key(receive("source", "The name of the sender. Message ids must be unique within it."),
           K::text, 1, 255, MEMBER(settings->receive.source)),
       expanding(key(receive("from", "The URL of the broker."), K::text, 1, 4096,

@@ -116,7 +116,10 @@ struct WorkerHttpSettings {
 
 /// Options of `postrider receive`.
 struct ReceiveSettings {
+  /// The name under which everything is stored, which is `renamed_from` if that is set.
   std::string consumer;
+  std::string given_consumer;  ///< the value of the key `consumer`
+  std::string renamed_from;
   std::string source = "default";
   std::string from;  ///< URL; may hold a secret
   std::string queue;

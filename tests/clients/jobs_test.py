@@ -21,6 +21,7 @@ from contract_test import (
     PREFIX,
     Actor,
     Fixture,
+    except_in_cpp,
     except_in_java,
     seconds_ahead,
 )
@@ -408,6 +409,15 @@ class FirstDriver(EveryDriver):
             for job in named:
                 self.await_status(job, "completed")
         self.assertEqual(self.column(unnamed, "status"), "pending")
+
+    @except_in_java
+    @except_in_cpp  # app_test.cpp has this test.
+    def test_a_worker_warns_once_of_jobs_with_more_attempts_than_their_definition(self):
+        for max_attempts, warnings in ((1, 0), (2, 1)):
+            for _ in range(2):
+                self.actor.write("enqueue", "mail", payload={}, queue="mail", max_attempts=max_attempts)
+            self.run_jobs(ACTOR_CRON=NEW_YEAR, **EAGER)
+            self.assertEqual(self.log.count("more attempts than its definition"), warnings)
 
     @except_in_java
     def test_two_workers_fire_each_slot_of_declared_and_added_schedules_once(self):

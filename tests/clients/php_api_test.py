@@ -46,6 +46,13 @@ class Api(Fixture, unittest.TestCase):
             echo json_encode($payload);""")
         self.assertEqual([json.loads(payload) for payload, in self.events("payload")], [json.loads(expected)])
 
+    def test_a_renamed_consumer_shares_the_receipts_of_its_first_name(self) -> None:
+        self.assertEqual(self.php("""$pdo->exec('BEGIN');
+            foreach ([['1', 'old', ''], ['1', 'new', 'old'], ['2', 'new', 'old'], ['2', 'old', '']] as [$id, $a, $b]) {
+                $message = Postrider::readVerifiedWebhook('{}', ['Webhook-Id' => $id], $a, renamedFrom: $b);
+                $postrider->once($message, fn () => print("$a $id;"));
+            }"""), "old 1;new 2;")
+
     def test_mistakes_are_explained(self) -> None:
         for call, message in {
                 "enqueue('a', 1, uniqeKey: 1)": "Unknown named parameter $uniqeKey",

@@ -129,6 +129,15 @@ class RoundTrips(Receiving):
 
 
 class Sharing(Receiving):
+    def test_a_renamed_consumer_keeps_its_group_and_its_receipts(self):
+        self.send(("before", "a"))
+        with self.receiving():
+            self.await_effects(1)
+        self.send(("before", "a"), ("after", "a"))
+        with self.receiving(ACTOR_NEW_NAME="invoices"):
+            self.await_effects(2)
+        self.assertEqual(self.effects(), ["before", "after"])
+
     SLOW = "sql SELECT pg_sleep(0.05)"  # The messages behind it form a group meanwhile.
 
     def setUp(self):

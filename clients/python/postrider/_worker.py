@@ -57,6 +57,8 @@ class Worker:
         self._pipeline = Pipeline()
         self._sagas: dict[str, SagaDefinition[Any, Any]] = {}
         self._schedules: dict[str, Schedule] = {}
+        self._max_attempts: dict[str, int] = {}
+        """The limits that definitions state, until the worker has warned of a job that exceeds one."""
         self._jobs_left: int | None = None
         """The number of results after which the worker stops, if there is a limit."""
         self._was_signalled = self._has_warned_of_middleware = False
@@ -85,6 +87,9 @@ class Worker:
             self._register("job", text, handler)
             if isinstance(name, Job):
                 self._pipeline.definitions[text] = name
+                limit, delays = name._defaults.get("max_attempts"), name._defaults.get("retry_delays")
+                if limit or delays is not None:
+                    self._max_attempts[text] = limit or len(delays or ()) + 1
             return handler
 
         return register
@@ -184,18 +189,20 @@ class Worker:
                           {"POSTRIDER_DEFAULT_QUEUES": ",".join(defaults)}, idle_timeout)
 
     def receive(self, store: str | None = None, *, broker: str = "", queue: str = "", consumer: str = "",
-                args: Sequence[str] = (), relay: bool = False) -> None:
+                args: Sequence[str] = (), relay: bool = False, renamed_from: str = "") -> None:
         """Starts `postrider receive` and handles the messages of a broker's queue. See `work`.
 
-        What is left empty comes from the settings of `[receive]`.
+        What is left empty comes from the settings of `[receive]`. `renamed_from` is the first name of a renamed
+        consumer, under which its receipts stay.
         """
-        self._run_until_signal(
-            self.areceive(store, broker=broker, queue=queue, consumer=consumer, args=args, relay=relay))
+        self._run_until_signal(self.areceive(store, broker=broker, queue=queue, consumer=consumer, args=args,
+                                             relay=relay, renamed_from=renamed_from))
 
     async def areceive(self, store: str | None = None, *, broker: str = "", queue: str = "", consumer: str = "",
-                       args: Sequence[str] = (), relay: bool = False) -> None:
+                       args: Sequence[str] = (), relay: bool = False, renamed_from: str = "") -> None:
         args = [*args, "--relay"] if relay else args
-        given = [f"--{name}={value}" for name, value in (("from-queue", queue), ("consumer", consumer)) if value]
+        flags = {"from-queue": queue, "consumer": consumer, "renamed-from": renamed_from}
+        given = [f"--{name}={value}" for name, value in flags.items() if value]
         await self._serve(["receive", *given, *args], store, {"POSTRIDER_RECEIVE_FROM": broker}, None)
 
     def stop(self) -> None:
@@ -239,6 +246,7 @@ class Worker:
 
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
         attempt, handler = Attempt(run, session), self._find(run)
+        self._warn_of_extra_attempts(attempt)
         if store := run.get("store"):
             attempt.store = Store(store["name"], store["schema"], store["prefix"])
             if session.stores or not any(self._names):  # Otherwise the application has named its one store's tables.
@@ -248,6 +256,14 @@ class Worker:
             if run.get("share") and not session.stores and self._may_share():
                 attempt._lines = session.lines
         return attempt, None if handler is None else self._pipeline.around(handler)
+
+    def _warn_of_extra_attempts(self, attempt: Attempt) -> None:
+        name = attempt.job or ""
+        limit = self._max_attempts.get(name)
+        if limit and attempt.number >= limit and not attempt.is_last and self._max_attempts.pop(name, None):
+            log.warning("Job %s has more attempts than its definition allows (max_attempts=%d), because a job keeps the"
+                        " options with which it was created. Enqueue it with its definition, or set retry_delays on its"
+                        " route. This is logged once for each job name.", name, limit)
 
     def _may_share(self) -> bool:
         """Middleware may set up state for its message, such as a tenant, that a shared transaction would lack."""

@@ -61,6 +61,8 @@ export interface ReceiveOptions extends ServeOptions {
   broker: string;
   queue: string;
   consumer: string;
+  /** The first name of a renamed consumer, under which its receipts stay. */
+  renamedFrom?: string;
 }
 
 /** A set of handlers. If Postrider has started this process with --stdio, its command line replaces the options. */
@@ -70,6 +72,8 @@ export class Worker {
   readonly #messages = new Map<string, Handler>();
   readonly #pipeline = new Pipeline();
   readonly #schedules = new Map<string, Schedule>();
+  /** The limits that definitions state, until the worker has warned of a job that exceeds one. */
+  readonly #maxAttempts = new Map<Attempt["job"], number>();
   /** @internal */
   readonly namedQueues = new Set(["default"]);
   #client: Client | undefined;
@@ -101,6 +105,9 @@ export class Worker {
     if (schedule) this.schedule(name, job as string, undefined, schedule);
     if (typeof job === "string") return this.#register(this.#jobs, name, handler);
     if (job.defaults.queue) this.namedQueues.add(job.defaults.queue);
+    const { maxAttempts, retryDelaysMs } = job.defaults;
+    const limit = maxAttempts ?? (retryDelaysMs && retryDelaysMs.length + 1);
+    if (limit) this.#maxAttempts.set(name, limit);
     return this.#register(this.#jobs, name, decoding((attempt) => decodeJob(job, attempt), handler));
   }
 
@@ -201,9 +208,19 @@ export class Worker {
 
   /** Starts `postrider receive`, and handles the messages of a broker's queue until it is stopped. */
   async receive(options: Partial<ReceiveOptions> = {}): Promise<void> {
-    checkOptionsLeniently(options, [...SERVE_OPTIONS, "broker", "queue", "consumer", "idleTimeoutMs"]);
-    const given = Object.entries({ "from-queue": options.queue, consumer: options.consumer });
+    checkOptionsLeniently(options, [...SERVE_OPTIONS, "broker", "queue", "consumer", "renamedFrom", "idleTimeoutMs"]);
+    const { queue, consumer, renamedFrom } = options;
+    const given = Object.entries({ "from-queue": queue, consumer, "renamed-from": renamedFrom });
     return this.#serve(["receive", ...given.flatMap(([name, value]) => (value ? `--${name}=${value}` : []))], options);
+  }
+
+  #warnOfExtraAttempts({ job, number, isLast }: Attempt): void {
+    const limit = this.#maxAttempts.get(job);
+    if (!limit || number < limit || isLast) return;
+    this.#maxAttempts.delete(job);
+    this.logger.warn(`Job ${job} has more attempts than its definition allows (maxAttempts: ${limit}), because a job` +
+      " keeps the options with which it was created. Enqueue it with its definition, or set retry_delays on its" +
+      " route. This is logged once for each job name.");
   }
 
   #register(handlers: Map<string, Handler>, name: string, handler: Handler): this {
@@ -222,6 +239,7 @@ export class Worker {
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
+        this.#warnOfExtraAttempts(attempt);
         if (attempt.store) {
           const layout = session.stores;
           attempt.scope = { store: attempt.store, layout, isFollowed: Boolean(layout) || !qualified(this.#options) };

@@ -73,6 +73,8 @@ void add_receive(Command app) {
       "Receive signed webhooks on this address instead of using a broker");
   add("--consumer", chosen.consumer, "NAME",
       "Consumer name under which receipts and dead letters are stored");
+  add("--renamed-from", chosen.renamed_from, "NAME",
+      "First name of a renamed consumer, under which its receipts stay");
   add("--source", chosen.source, "NAME",
       "Name of the sender, within which message ids must be unique [default: default]");
   receive.number("--concurrency", chosen.concurrency, {1, 64},

@@ -21,6 +21,7 @@ struct ReceiveCommandOptions : HandlerOptions {
   std::string group;
   std::string listen;
   std::string consumer;
+  std::string renamed_from;
   std::string source;
   std::string timeout;
   std::string retry_delays;

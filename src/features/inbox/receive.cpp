@@ -45,6 +45,7 @@ std::vector<config::Override> receive_overrides(const Call<ReceiveCommandOptions
   add("receive.group", given.group, "--group");
   add("receive.listen", given.listen, "--listen");
   add("receive.consumer", given.consumer, "--consumer");
+  add("receive.renamed_from", given.renamed_from, "--renamed-from");
   add("receive.source", given.source, "--source");
   add("receive.timeout", given.timeout, "--timeout");
   add("receive.retry_delays", given.retry_delays, "--retry-delays");

@@ -11,4 +11,4 @@ postrider_feature(sagas
     saga_repair.cpp
     saga_values.cpp
     saga_view.hpp saga_view.cpp
-  SQL sql/saga_backlog.sql sql/saga_errors.sql sql/saga_values.sql)
+  SQL sql/saga_backlog.sql sql/saga_errors.sql sql/saga_participants.sql sql/saga_values.sql)

@@ -99,11 +99,15 @@ class SagaCommands {
             .post("/api/v1/sagas/{id}/migrate", Role::administer, {"to", "dry_run", "reason"}),
         "--to", "Version to migrate to")
         .required();
-    add("purge", "Delete finished sagas", " --older-than 30d", {})
-        .post("/api/v1/sagas/purge", Role::administer, {"older_than"}, run_saga_purge_for_api)
+    auto purge =
+        add("purge", "Delete finished sagas", " --older-than 30d", {})
+            .post("/api/v1/sagas/purge", Role::administer, {"older_than"}, run_saga_purge_for_api);
+    purge
         .option("--older-than", "DURATION", chosen_.older_than,
                 "Delete sagas that finished at least this long ago")
         .required();
+    purge.flag("--participants", chosen_.participants,
+               "Also delete what participants recorded of sagas without a new step for that long");
   }
 
   void add_repair() {

@@ -38,6 +38,7 @@ struct SagaOptions {
   std::int64_t version = 0;  ///< 0: the highest
   std::string file;
   std::string older_than;
+  bool participants = false;
   std::string format;  ///< empty: the command's default
   bool with_data = false;
   bool dry_run = false;

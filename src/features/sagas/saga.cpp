@@ -166,23 +166,50 @@ class SagaCommand {
   SagaOperations operations_;
 };
 
-Result<std::string> purge(SagaStore& store, const Session& session, const std::string& older_than) {
+/// A saga's rows go together, because an undo that finds no row does nothing.
+Result<std::int64_t> purge_participants(SagaStore& store, const Session& session,
+                                        milliseconds age) {
+  auto reading = tables_of(session);
+  const Timestamp before = POSTRIDER_TRY(reading.now()) - age;
+  std::int64_t total = 0;
+  for (std::string after;;) {
+    const auto page = POSTRIDER_TRY(reading.select<std::string, Timestamp>(
+        "participants_page", {{":after", after}, {":limit", purge_batch}}));
+    if (page.empty()) return total;
+    after = std::get<std::string>(page.back());
+    std::vector<SqlParameters> old;
+    for (const auto& [id, latest] : page) {
+      if (latest <= before) old.push_back({{":id", id}, {":before", before}});
+    }
+    if (old.empty()) continue;
+    const auto remove = [&](Tables& tables) { return tables.run_each("participants_delete", old); };
+    const auto answers = POSTRIDER_TRY(transact(store, session.deadline(), remove));
+    for (const auto& answer : answers)
+      total += answer.affected;
+  }
+}
+
+Result<std::string> purge(SagaStore& store, const Session& session, const SagaOptions& options) {
   constexpr std::chrono::years longest_age{50};
-  const auto age = config::parse_duration(older_than);
+  const auto age = config::parse_duration(options.older_than);
   if (!age || *age > longest_age) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  "--older-than is not a duration of up to 50 years. Write it like 30d or 12h.",
                  "saga", ""};
   }
-  for (std::int64_t total = 0;;) {
+  std::int64_t total = 0;
+  for (;;) {
     const auto deleted =
         committed(store, session.deadline(), [&](const SagaTransaction& transaction) {
           return SagaOperations().purge(transaction, *age, purge_batch);
         });
     if (!deleted) return deleted.error();
-    if (*deleted == 0) return counted(total, "saga") + " deleted.\n";
+    if (*deleted == 0) break;
     total += *deleted;
   }
+  if (!options.participants) return counted(total, "saga") + " deleted.\n";
+  const auto rows = POSTRIDER_TRY(purge_participants(store, session, *age));
+  return counted(total, "saga") + " and " + counted(rows, "row") + " of participants deleted.\n";
 }
 
 }  // namespace
@@ -219,7 +246,7 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   const auto store = session.backend().saga_store();
   if (options.command == "saga purge") {
     if (!confirm_age(options.flags.older_than, /*ask=*/true, console)) return ExitCode::ok;
-    return report(purge(*store, session, options.flags.older_than));
+    return report(purge(*store, session, options.flags));
   }
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);

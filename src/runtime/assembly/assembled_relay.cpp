@@ -5,6 +5,7 @@
 
 #include <postrider/saga/retention.hpp>
 #include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/housekeeping/dead_after.hpp"
 #include "runtime/retention/purger.hpp"
 #include "runtime/routes/destinations.hpp"
 
@@ -125,9 +126,11 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
                                 session.failures());
   }
+  auto jobs =
+      recovers_jobs ? housekeeping::patient_job_store(session, context.dead_after) : nullptr;
   relay_.emplace(std::move(shared), std::move(destinations.bindings), relay_options(session),
-                 system_clock(), *random_, *recorder_, std::move(purger),
-                 recovers_jobs ? backend.job_store() : nullptr, relay_schedules(session),
+                 system_clock(), *random_, *recorder_, std::move(purger), std::move(jobs),
+                 relay_schedules(session),
                  RelayScaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr});
 }
 

@@ -2,6 +2,7 @@
 /// \file
 /// A relay as its configuration describes it, for single passes and for a loop.
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <optional>
@@ -44,6 +45,7 @@ struct RelayContext {
   Telemetry& telemetry;
   Observer& observer;
   bool loops = true;
+  const std::atomic<milliseconds>* dead_after = nullptr;  ///< see `patient_job_store`
 };
 
 class AssembledRelay {

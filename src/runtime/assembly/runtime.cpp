@@ -75,8 +75,8 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
   add_service(removed_routes_service(session_, log, options.store_timeout));
-  relay_.emplace(RelayContext{session_, log, telemetry_, observer_}, std::move(store),
-                 std::move(destinations), services_);
+  relay_.emplace(RelayContext{session_, log, telemetry_, observer_, true, &dead_after_},
+                 std::move(store), std::move(destinations), services_);
 }
 
 Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOptions options,
@@ -181,7 +181,7 @@ void Runtime::add_housekeeping() {
   auto& log = monitoring_.log;
   auto* const health =
       kind() == core::ProcessKind::relay_without_routes ? &monitoring_.health : nullptr;
-  std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health),
+  std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health, &dead_after_),
                     std::back_inserter(services_));
   add_service(failure_recorder(session_, process_name()));
   add_service(pool_service(session_, log));
@@ -208,7 +208,8 @@ Result<void> Runtime::run_receiver() {
                                             session_.settings().relay.store_timeout),
                     observer_);
   service::Runner watching(system_clock());
-  POSTRIDER_TRY(watching.start(watch.services(receiver, parts.is_handler_down, session_)));
+  POSTRIDER_TRY(
+      watching.start(watch.services(receiver, parts.is_handler_down, session_, monitoring_.log)));
   auto ended = receiver.run(stop_.get_token());
   report_.receiver = receiver.counts();
   return ended;

@@ -104,6 +104,7 @@ class Runtime {
   void stop_engines() noexcept;
 
   const Session& session_;
+  std::atomic<milliseconds> dead_after_{milliseconds(0)};  // the longest of all processes
   const Monitoring monitoring_;
   Telemetry telemetry_;
   observe::MeteredObserver observer_;

@@ -2,6 +2,7 @@
 postrider_subject(housekeeping
   USES retention session
   SOURCES
+    dead_after.hpp dead_after.cpp
     duties.hpp duties.cpp
     findings.hpp findings.cpp
     housekeeping.hpp housekeeping.cpp

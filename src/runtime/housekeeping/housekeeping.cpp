@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/housekeeping/purge_plan.hpp"
+#include "runtime/housekeeping/dead_after.hpp"
 #include "runtime/housekeeping/duties.hpp"
 #include "runtime/housekeeping/findings.hpp"
 #include "runtime/housekeeping/registrations.hpp"
@@ -35,13 +36,14 @@ milliseconds planning_interval(const config::Settings& settings) {
 class Planner final : public service::Service {
  public:
   Planner(DutyContext host, core::ProcessKind kind, service::Services duty_services,
-          observe::Health* health)
+          std::atomic<milliseconds>* dead_after, observe::Health* health)
       : Service("housekeeping"),
         host_(std::move(host)),
         own_(registration_of(host_.session.loaded(), kind)),
         id_(id_of(own_)),
         interval_(planning_interval(host_.session.settings())),
         duty_services_(std::move(duty_services)),
+        dead_after_(dead_after),
         health_(health) {
     if (health_ != nullptr) health_->expect_calls(interval_ + 2 * planning_timeout);
   }
@@ -107,6 +109,7 @@ class Planner final : public service::Service {
       std::vector<StoredRegistration> stored;
       if (round.is_registered) {
         stored = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
+        if (dead_after_ != nullptr) *dead_after_ = longest_dead_after(stored, state.now);
         std::ranges::transform(stored, std::back_inserter(state.registrations.emplace()),
                                &StoredRegistration::settings);
       }
@@ -226,6 +229,7 @@ class Planner final : public service::Service {
   const std::string process_id_ = std::to_string(system_random()->next());
   const milliseconds interval_;
   const service::Services duty_services_;
+  std::atomic<milliseconds>* const dead_after_;
   observe::Health* const health_;
   std::optional<Instant> settles_at_;
   Published published_;
@@ -238,7 +242,8 @@ class Planner final : public service::Service {
 }  // namespace
 
 service::Services services(const runtime::Session& session, core::ProcessKind kind,
-                           observe::Log& log, Observer& observer, observe::Health* health) {
+                           observe::Log& log, Observer& observer, observe::Health* health,
+                           std::atomic<milliseconds>* dead_after) {
   const DutyContext context{session, log, observer, std::make_shared<Duties>()};
   const bool is_switched_on =
       session.settings().worker_housekeeping || kind == core::ProcessKind::relay_without_routes;
@@ -247,7 +252,7 @@ service::Services services(const runtime::Session& session, core::ProcessKind ki
     all = {job_recovery_service(context), schedule_service(context), retention_service(context)};
     std::erase(all, nullptr);
   }
-  all.push_back(std::make_shared<Planner>(context, kind, all, health));
+  all.push_back(std::make_shared<Planner>(context, kind, all, dead_after, health));
   context.duties->set_planner(all.back());
   return all;
 }

@@ -8,6 +8,7 @@ namespace postrider::runtime {
 namespace {
 
 constexpr milliseconds report_lifetime = std::chrono::hours(24);
+constexpr milliseconds stopped_lifetime = std::chrono::days(30);
 
 struct ReportRow {
   ReceiverReport report;
@@ -45,6 +46,9 @@ bool has_expired(const ReceiverReport& report) {
 
 Result<void> write_receiver_report(Tables& tables, const ReceiverReport& report) {
   const auto now = POSTRIDER_TRY(tables.now());
+  const bool has_stopped = report.state == receiver_state::stopped;
+  // Readers of every version skip a report that has expired, instead of taking it for a crash.
+  const Timestamp reported_at = has_stopped ? now - stopped_lifetime : now;
   POSTRIDER_TRY(tables.execute("receiver_report_put",
                                {{":id", report.id},
                                 {":consumer", report.consumer},
@@ -58,21 +62,30 @@ Result<void> write_receiver_report(Tables& tables, const ReceiverReport& report)
                                 {":duplicates", report.duplicates},
                                 {":failed", report.failed},
                                 {":mean_duration_ms", value_or_null(report.mean_duration_ms)},
-                                {":now", now}}));
+                                {":now", reported_at}}));
   const auto found = POSTRIDER_TRY(tables.select("receiver_reports", {}, report_columns));
   for (const auto& row : found) {
     const auto other = report_of(row, now);
-    const bool replaced = other.state == receiver_state::silent &&
+    const bool is_remembered =
+        row.report.state == receiver_state::stopped && now - row.since < stopped_lifetime;
+    const bool replaced = other.state == receiver_state::silent && other.id != report.id &&
                           other.consumer == report.consumer && other.queue == report.queue;
-    if (!replaced && !has_expired(other)) continue;
-    POSTRIDER_TRY(delete_receiver_report(tables, other.id));
+    if (!replaced && (is_remembered || !has_expired(other))) continue;
+    POSTRIDER_TRY(tables.execute("receiver_report_delete", {{":id", other.id}}));
   }
   return {};
 }
 
-Result<void> delete_receiver_report(Tables& tables, const std::string& id) {
-  POSTRIDER_TRY(tables.execute("receiver_report_delete", {{":id", id}}));
-  return {};
+Result<std::optional<std::string>> find_earlier_consumer(Tables& tables,
+                                                         const ReceiverReport& own) {
+  std::optional<std::string> earlier;
+  const auto rows = POSTRIDER_TRY(tables.select("receiver_reports", {}, report_columns));
+  for (const auto& row : rows) {
+    if (row.report.queue != own.queue) continue;
+    if (row.report.consumer == own.consumer) return std::optional<std::string>();
+    earlier = row.report.consumer;
+  }
+  return earlier;
 }
 
 Result<std::vector<ReceiverReport>> read_receiver_reports(Tables& tables) {

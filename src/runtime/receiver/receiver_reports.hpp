@@ -18,6 +18,8 @@ inline constexpr std::string_view up = "up";
 inline constexpr std::string_view down = "down";  ///< It cannot read from its broker.
 inline constexpr std::string_view handler_down = "handler_down";
 inline constexpr std::string_view silent = "silent";  ///< It has stopped reporting. Never stored.
+/// Its row only remembers that the consumer has read the queue. Never shown.
+inline constexpr std::string_view stopped = "stopped";
 }  // namespace receiver_state
 
 inline constexpr milliseconds receiver_report_interval{5'000};
@@ -39,9 +41,10 @@ struct ReceiverReport {
   std::optional<std::int64_t> mean_duration_ms;
 };
 
-/// Also deletes the rows of crashed receivers that this one replaces, and all that are a day old.
+/// Also deletes the rows of crashed and stopped receivers that this one replaces, and expired ones.
 Result<void> write_receiver_report(Tables& tables, const ReceiverReport& report);
-Result<void> delete_receiver_report(Tables& tables, const std::string& id);
+/// Returns another consumer that has read the queue of `own`, unless its own consumer has too.
+Result<std::optional<std::string>> find_earlier_consumer(Tables& tables, const ReceiverReport& own);
 /// Returns none if the table is not there yet, or may not be read.
 Result<std::vector<ReceiverReport>> read_receiver_reports(Tables& tables);
 

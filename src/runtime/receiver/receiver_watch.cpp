@@ -26,11 +26,12 @@ std::string process_name() {
 
 class ReceiverReporter final : public service::Service {
  public:
-  ReceiverReporter(const ReceiverWatch& watch, const Session& session)
-      : Service("receiver_report"), watch_(watch), session_(session) {}
+  ReceiverReporter(const ReceiverWatch& watch, const Session& session, observe::Log& log)
+      : Service("receiver_report"), watch_(watch), session_(session), log_(log) {}
 
   Result<service::Next> step(const service::Context& context) override {
     const auto report = watch_.latest();
+    if (!has_row_) check_name(report);
     if (report.state.empty()) return service::Next::when_woken();
     const auto written = transact(*store_, session_.deadline(), [&](Tables& tables) {
       return write_receiver_report(tables, report);
@@ -44,17 +45,41 @@ class ReceiverReporter final : public service::Service {
   }
 
   void finish(const service::Context& /*context*/) override {
-    if (!has_row_) return;
-    (void)transact(*store_, Deadline::after(last_report_timeout), [&](Tables& tables) {
-      return delete_receiver_report(tables, watch_.latest().id);
-    });
+    if (!has_row_ && !has_checked_name_) return;
+    auto last = watch_.latest();
+    last.state = receiver_state::stopped;
+    last.state_age = {};
+    (void)transact(*store_, Deadline::after(last_report_timeout),
+                   [&](Tables& tables) { return write_receiver_report(tables, last); });
   }
 
  private:
+  /// If the table cannot be read, writing the report fails too, and says why.
+  void check_name(const ReceiverReport& own) {
+    if (has_checked_name_) return;
+    const auto earlier = transact(*store_, session_.deadline(), [&](Tables& tables) {
+      return find_earlier_consumer(tables, own);
+    });
+    has_checked_name_ = earlier.ok();
+    if (!earlier || !*earlier) return;
+    log_.write(
+        Severity::warning, "consumer_name_new",
+        {{"consumer", own.consumer},
+         {"queue", own.queue},
+         {"detail",
+          fmt::format(
+              "the consumer '{0}' has also read this queue, and this one has neither its receipts "
+              "nor its stored messages. If you have renamed it, set receive.renamed_from or "
+              "--renamed-from to '{0}'. A second consumer needs no change.",
+              **earlier)}});
+  }
+
   const ReceiverWatch& watch_;
   const Session& session_;
+  observe::Log& log_;
   const std::unique_ptr<Database> store_ = session_.backend().saga_store();
   bool has_row_ = false;
+  bool has_checked_name_ = false;
 };
 
 }  // namespace
@@ -82,8 +107,8 @@ receive::DeliveryHandler ReceiverWatch::timed(receive::DeliveryHandler handler) 
 
 service::Services ReceiverWatch::services(const Receiver& receiver,
                                           std::function<bool()> is_handler_down,
-                                          const Session& session) {
-  const auto reporter = std::make_shared<ReceiverReporter>(*this, session);
+                                          const Session& session, observe::Log& log) {
+  const auto reporter = std::make_shared<ReceiverReporter>(*this, session, log);
   auto step = [this, &receiver, reporter, is_handler_down = std::move(is_handler_down)](
                   const service::Context& context) -> Result<service::Next> {
     const auto state_before = latest().state;

@@ -11,6 +11,7 @@
 
 #include "base/mutex.hpp"
 #include "observe/health.hpp"
+#include "observe/log.hpp"
 #include "observe/receiver_metrics.hpp"
 #include "runtime/receiver/detached_inbox.hpp"
 #include "runtime/receiver/receiver_reports.hpp"
@@ -30,10 +31,10 @@ class ReceiverWatch {
   [[nodiscard]] receive::DeliveryHandler timed(receive::DeliveryHandler handler);
 
   /// The metrics have a service of their own, so that they stay fresh while the database hangs.
-  /// Ownership: the services borrow this object, `receiver` and `session`.
+  /// Ownership: the services borrow this object, `receiver`, `session` and `log`.
   [[nodiscard]] service::Services services(const Receiver& receiver,
                                            std::function<bool()> is_handler_down,
-                                           const Session& session);
+                                           const Session& session, observe::Log& log);
 
   [[nodiscard]] ReceiverReport latest() const;
 

@@ -206,14 +206,18 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 	if cron := os.Getenv("ACTOR_CRON"); cron != "" {
 		worker.Schedule(postrider.Schedule{Name: "tick", Cron: cron, TimeZone: "Europe/Berlin",
 			Job: postrider.NewJob{Name: valueJob.Name(), Queue: "ticks", Payload: map[string]string{"result": "tick"}}})
-		postrider.Define[valueOrder]("mail", postrider.JobOptions{Queue: "mail"}).Handle(worker, handleValue)
+		postrider.Define[valueOrder]("mail", postrider.JobOptions{Queue: "mail", MaxAttempts: 1}).Handle(worker, handleValue)
 	}
 	a.addStartHandlers(worker)
 	worker.Relay = os.Getenv("ACTOR_RELAY") != ""
 	if mode == "work" {
 		return worker.Work(ctx)
 	}
-	return worker.Receive(ctx, os.Getenv("ACTOR_BROKER"), os.Getenv("ACTOR_QUEUE"), "billing")
+	consumer := "billing"
+	if name := os.Getenv("ACTOR_NEW_NAME"); name != "" {
+		consumer, worker.RenamedFrom = name, consumer
+	}
+	return worker.Receive(ctx, os.Getenv("ACTOR_BROKER"), os.Getenv("ACTOR_QUEUE"), consumer)
 }
 
 func serve[Tx any](ctx context.Context, mode string, driver postrider.Driver[Tx]) error {

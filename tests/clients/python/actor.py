@@ -503,7 +503,7 @@ def serve_handlers():
     if cron := os.environ.get("ACTOR_CRON"):
         worker.schedule("tick", "app.tasks:value", {"result": "tick"}, cron=cron, timezone="Europe/Berlin",
                         queue="ticks")
-        worker.job(postrider.Job("mail", dict, queue="mail"))(value)
+        worker.job(postrider.Job("mail", dict, queue="mail", max_attempts=1))(value)
     worker.job("disconnect")(disconnect)
     worker.job("async_disconnect")(async_disconnect)
     worker.job(postrider.Job("typed", Order))(once)
@@ -521,7 +521,9 @@ def serve_handlers():
     elif MODE == "work":
         worker.work(STORE, relay="ACTOR_RELAY" in os.environ)
     else:
-        worker.receive(STORE, broker=os.environ["ACTOR_BROKER"], queue=os.environ["ACTOR_QUEUE"], consumer="billing")
+        name = os.environ.get("ACTOR_NEW_NAME", "")
+        worker.receive(STORE, broker=os.environ["ACTOR_BROKER"], queue=os.environ["ACTOR_QUEUE"],
+                       consumer=name or "billing", renamed_from=name and "billing")
 
 
 serve_requests() if MODE == "requests" else serve_handlers()

@@ -350,14 +350,15 @@ if (mode === "requests") {
     if (payload.text === "odd") Object.assign(error, { stack: 7 }); // Some libraries store a list of frames.
     throw payload.retry ? new postrider.Retry(error) : error;
   });
+  const newName = process.env.ACTOR_NEW_NAME;
   const cron = process.env.ACTOR_CRON;
   if (cron) {
     worker.schedule("tick", "app.tasks:value", { result: "tick" }, { cron, timeZone: "Europe/Berlin", queue: "ticks" });
-    worker.job(postrider.defineJob<object>("mail", { queue: "mail" }), () => undefined);
+    worker.job(postrider.defineJob<object>("mail", { queue: "mail", maxAttempts: 1 }), () => undefined);
   }
   for (const kind of ["action", "undo", "question"] as const) worker.job(kind, backend.wrap(kind));
   const { ACTOR_BROKER: broker = "", ACTOR_QUEUE: queue = "" } = process.env;
   if (mode === "work") await worker.work({ store, relay: "ACTOR_RELAY" in process.env });
-  else await worker.receive({ store, broker, queue, consumer: "billing" });
+  else await worker.receive({ store, broker, queue, consumer: newName ?? "billing", renamedFrom: newName && "billing" });
 }
 process.exit(0);

@@ -652,6 +652,36 @@ TEST_F(AppOnSqlite, A_name_from_the_configuration_does_not_say_whose_successor_a
   EXPECT_EQ(route_of({{"receive.consumer", "b"}}), "app.message");
 }
 
+TEST_F(AppOnSqlite, A_renamed_app_shares_its_work_with_replicas_of_its_first_name) {
+  auto old = open({{"receive.consumer", "billing"}});
+  place(old.message(note), 1);
+  App renamed({url, {{"receive.renamed_from", "billing"}}}, "invoices");
+  place(renamed.message(note), 2);
+  EXPECT_EQ(run_jobs(renamed).size(), 2U);
+  place(renamed, 3);
+  EXPECT_EQ(run_jobs(old).size(), 1U);
+  EXPECT_THAT(run_jobs(renamed), IsEmpty());
+  EXPECT_THAT(notes_of(old), ElementsAre(1, 2, 3));
+}
+
+TEST_F(AppOnSqlite, It_warns_once_of_jobs_with_more_attempts_than_their_definition) {
+  std::atomic<int> warnings = 0;
+  App app({.store = url, .log = [&](Severity, std::string_view line) {
+             if (line.find("job_exceeds_definition") != std::string_view::npos) ++warnings;
+           }});
+  app.migrate();
+  const JobType<Placed> once{"note", {.queue = "notes", .max_attempts = 1}};
+  auto running = in_background(app.job(once, note));
+  app.transact([&](const Transaction& tx) { return enqueue(tx, once, {1}).id; });
+  ASSERT_TRUE(comes_true([&] { return notes_of(app).size() == 1; }));
+  EXPECT_EQ(warnings, 0);
+  enqueue_note(app, 2);
+  enqueue_note(app, 3);
+  ASSERT_TRUE(comes_true([&] { return notes_of(app).size() == 3; }));
+  running = {};
+  EXPECT_EQ(warnings, 1);
+}
+
 TEST_F(AppOnSqlite, A_named_app_does_not_replace_an_unnamed_one_in_its_own_process) {
   auto unnamed = open();
   unnamed.message(note).subscribe();

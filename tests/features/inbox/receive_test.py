@@ -98,6 +98,27 @@ class EveryStore:
         self.assertEqual(sorted(self.attempted(), key=lambda each: each[0]), ["a1", "a2", "a3", "b1", "b2", "b3"])
         self.eventually(lambda: [each["processed"] for each in self.cli_json("inbox", "status")["receivers"]] == [4])
 
+    def listen_as(self, consumer, *words):
+        receiver = self.spawn(PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", consumer, *words, *STDIO)
+        return receiver, self.await_record(receiver, "receiver_started")["from"]
+
+    def test_a_declared_rename_repeats_nothing_and_another_is_warned_of(self):
+        old, old_url = self.listen_as("billing")
+        new, new_url = self.listen_as("invoices", "--renamed-from", "billing")
+        for url, message in ((old_url, "1"), (new_url, "1"), (new_url, "2"), (old_url, "2")):
+            self.post(url, message)
+            self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["1", "2"])
+        self.assertEqual((old.stop(), new.stop(), new.records("consumer_name_new")), (0, 0, []))
+
+        for warnings in (1, 0):  # A second consumer is new only once.
+            other, _ = self.listen_as("invoices")
+            self.eventually(lambda: self.count("inbox_receivers WHERE state = 'up'"))
+            other.stop()
+            self.assertEqual(other.output().count("--renamed-from to 'billing'"), warnings)
+        self.assertEqual(self.count("inbox_receivers"), 2)
+        self.cli("check")
+
     def test_a_stored_message_belongs_to_its_queue(self):
         self.environment["POSTRIDER_RECEIVE_INBOX_QUEUE"] = "payments"
         payments, url = self.listen(*STDIO)
@@ -288,6 +309,13 @@ class Sqlite(EveryStore, ReceiveTest):
 
         self.await_empty_inbox()
         self.assertEqual([each for each in map(int, self.attempted()) if each % 2], [1, 3, 5, 7, 9, 11])
+
+    def test_another_consumer_does_not_inherit_the_former_name_in_a_shared_file(self):
+        file = self.folder / "shared.toml"
+        file.write_text('[receive]\nconsumer = "invoices"\nrenamed_from = "billing"\n')
+        other = self.spawn(PROGRAM, "receive", "--config", file, "--listen=127.0.0.1:0", "--consumer=search", *STDIO)
+        self.assertEqual(other.wait(), 78)
+        self.assertIn("'search' would share its receipts", other.output())
 
     def test_a_crashed_receiver_is_missed_until_another_replaces_it_and_a_stopped_one_is_not(self):
         def states():

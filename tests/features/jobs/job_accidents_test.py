@@ -143,6 +143,24 @@ class JobAccidents(Deployment):
             time.sleep(4)
         self.await_completed(2)
 
+    def test_a_relay_waits_for_the_longer_dead_after_of_a_worker(self):
+        self.make_jobs(1, NO_RETRIES + '[worker]\nheartbeat = "1m"\ndead_after = "10m"')
+        self.worker("--exec", self.handler(WAIT_FOR_GO))
+        self.await_pids(1)
+        eventually(lambda: self.sql("SELECT 1 FROM outbox_housekeeping WHERE process = 'worker'"))
+        silence = "UPDATE outbox_workers SET last_seen_at = strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', '-{} minutes')"
+        self.sql(silence.format(5))
+        self.configure(NO_RETRIES + '[worker]\nheartbeat = "100ms"\ndead_after = "1s"')
+        self.cli("relay")
+        self.start("relay", "--loop")
+        renewals = set()  # Six of them take longer than the relay's own dead_after.
+        renewal = "SELECT live_until FROM outbox_housekeeping WHERE process = 'relay'"
+        eventually(lambda: renewals.update(self.sql(renewal)) or len(renewals) > 6)
+        self.assertEqual(self.sql("SELECT state FROM outbox_workers"), [("running",)])
+        self.sql(silence.format(11))
+        eventually(lambda: ("dead",) in self.sql("SELECT state FROM outbox_workers"))
+        (self.folder / "go").touch()
+
     def test_attempt_opens_the_database_itself_when_its_worker_is_frozen(self):
         self.make_jobs(1)
         script = f"{WAIT_FOR_GO}; {BUILD}/bin/postrider attempt current > said; mv said answer"

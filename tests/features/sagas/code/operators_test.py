@@ -211,3 +211,17 @@ class Retention(Case):
         never_started.settles()
         self.db.cli("saga", "purge", "--older-than=1ms")
         self.assertEqual(self.rows(flow, child, never_started), [])
+
+    def test_a_purge_of_participants_spares_known_sagas_and_those_with_a_recent_step(self):
+        flow, _ = self.family()
+        kept = [(flow.id, "pay", 2020), ("slow", "pay", 2020), ("slow", "ship", 2037)]
+        midnight = "T00:00:00.000000Z" if self.db.url.startswith("sqlite") else ""
+        rows = kept + [(f"gone{number}", "pay", 2020) for number in range(210)]
+        self.db.sql("INSERT INTO @saga_barrier (saga_id, step, state, round_no, code, reply, created_at) VALUES "
+                    + ", ".join(f"('{saga}', '{step}', 'done', 0, 'made_up', '', '{year}-01-01{midnight}')"
+                                for saga, step, year in rows))
+        self.addCleanup(self.db.sql, "DELETE FROM @saga_barrier WHERE code = 'made_up'")
+        self.db.cli("saga", "purge", "--older-than=30d")
+        self.assertIn("210 rows", self.db.cli("saga", "purge", "--older-than=30d", "--participants"))
+        self.assertEqual(len(self.db.sql("SELECT 1 FROM @saga_barrier WHERE code = 'made_up'")), len(kept))
+        self.finish(flow)

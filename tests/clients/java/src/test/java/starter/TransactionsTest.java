@@ -110,6 +110,12 @@ class TransactionsTest {
       work.run();
     }
 
+    @Inbox(value = "invoices", renamedFrom = "first")
+    @KafkaListener(id = "renamed", topics = "a")
+    void renamed(Work<Exception> work) throws Exception {
+      work.run();
+    }
+
     @Inbox("elsewhere")
     @Transactional("other")
     @KafkaListener(id = "elsewhere", topics = "a")
@@ -405,6 +411,16 @@ class TransactionsTest {
     assertRefused(() -> inbox.deliver(message("1", "[2]"), () -> listeners.plain(this::pay)), CONTENT_CONFLICT,
         "different content");
     assertThat(balance()).isOne();
+  }
+
+  @Test
+  void aRenamedListenerSharesTheReceiptsOfItsFirstName() throws Exception {
+    inbox.once(Receipt.of("first", message("1", "{}")), this::pay);
+    for (String id : List.of("1", "2")) {
+      inbox.deliver(message(id, "{}"), () -> listeners.renamed(this::pay));
+    }
+    assertThat(inbox.once(Receipt.of("first", message("2", "{}")), this::pay)).isFalse();
+    assertThat(balance()).isEqualTo(2);
   }
 
   @Test

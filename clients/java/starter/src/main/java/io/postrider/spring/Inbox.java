@@ -18,8 +18,11 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Inbox {
-  /** The consumer's name in the receipts. Each listener needs its own, and a new name forgets all duplicates. */
+  /** The consumer's name in the receipts. Each listener needs its own. To change it, set {@link #renamedFrom}. */
   String value();
+
+  /** The first name of a renamed consumer. Its receipts stay under that name, so never remove this. */
+  String renamedFrom() default "";
 
   /** The name of the sender, within which ids are unique. */
   String source() default "default";

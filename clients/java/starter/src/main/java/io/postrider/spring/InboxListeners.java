@@ -126,14 +126,14 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
     Assert.state(transaction == null || !transaction.isReadOnly(),
         where + " cannot store its receipt in a read-only transaction. Put a plain @Transactional on the method.");
     String listener = isHandler ? bean : bean + "." + method.getName() + Arrays.toString(method.getParameterTypes());
-    String other = listenersByConsumer.computeIfAbsent(resolve(target, inbox.value()), consumer -> listener);
-    Assert.state(other.equals(listener), where + " has the name \"" + inbox.value() + "\", and so has " + other
-        + ". One of them would skip the messages of the other, so give each its own name.");
+    String other = listenersByConsumer.computeIfAbsent(consumerOf(target, inbox), consumer -> listener);
+    Assert.state(other.equals(listener), where + " has the name \"" + consumerOf(target, inbox) + "\", and so has "
+        + other + ". One of them would skip the messages of the other, so give each its own name.");
   }
 
   /** Each Kafka group gets every message, and so may the queues of two instances of a listener. */
   private void subscribe(Broker broker, Subscription next, Inbox inbox) {
-    String consumer = resolve(next.target(), inbox.value());
+    String consumer = consumerOf(next.target(), inbox);
     Subscription first = subscriptions.computeIfAbsent(broker + " " + consumer, key -> next);
     Assert.state(first.name().equals(next.name()) || broker == Broker.RABBIT && first.target() == next.target(),
         "@Inbox(\"" + consumer + "\") gets messages from both " + first.name() + " and " + next.name() + ", and would"
@@ -143,6 +143,11 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
   private static Object targetOf(Object bean) {
     Object target = AopProxyUtils.getSingletonTarget(bean);
     return target == null ? bean : targetOf(target);
+  }
+
+  /** Returns the name in the receipts, on which the instances before and after a rename agree. */
+  private String consumerOf(Object target, Inbox inbox) {
+    return resolve(target, inbox.renamedFrom().isEmpty() ? inbox.value() : inbox.renamedFrom());
   }
 
   private String resolve(Object target, String attribute) {
@@ -262,7 +267,7 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
           + header + ", so its duplicates cannot be recognized. Set idHeader to the header with its id.");
       Event event = new Event(id, message.type(), message.aggregateType(), message.aggregateId(),
           message.contentType(), message.headers(), message.body());
-      Receipt receipt = Receipt.of(listeners.resolve(target, inbox.value()),
+      Receipt receipt = Receipt.of(listeners.consumerOf(target, inbox),
           listeners.resolve(target, inbox.source()), event);
       // Another listener that this one calls has not received the message.
       receiving(null, () -> listeners.template.get()
