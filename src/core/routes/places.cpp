@@ -29,6 +29,23 @@ bool is_former_version(const RouteRegistry& registry, const RouteHolder& holder,
          has_target_of(holder, *current);
 }
 
+std::optional<std::string> stored_name_of(const RouteRegistry& registry,
+                                          const RouteHolder& holder) {
+  const auto& route = holder.route;
+  if (is_stored_route(registry.stored, route.name)) return route.name;
+  if (find_in_force(registry, route.renamed_from)) return route.renamed_from;
+  // A name is not free before its work has left, or a new route's events would leave with it.
+  for (const auto& each : registry.transfers) {
+    if (each.kind == Transfer::Kind::hand_over && each.from == route.name &&
+        registry.states.contains(each.to.front()))
+      return each.to.front();
+  }
+  for (const auto& [name, state] : registry.states) {
+    if (is_former_version(registry, holder, name, state)) return name;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::string target_of(const RouteHolder& holder) {
@@ -115,19 +132,13 @@ bool has_older_sender(const RouteRegistry& registry, const std::string& name) {
 }
 
 std::string place_of(const RouteRegistry& registry, const RouteHolder& holder) {
-  const auto& route = holder.route;
-  if (is_stored_route(registry.stored, route.name)) return route.name;
-  if (find_in_force(registry, route.renamed_from)) return route.renamed_from;
-  // A name is not free before its work has left, or a new route's events would leave with it.
-  for (const auto& each : registry.transfers) {
-    if (each.kind == Transfer::Kind::hand_over && each.from == route.name &&
-        registry.states.contains(each.to.front()))
-      return each.to.front();
+  if (const auto name = stored_name_of(registry, holder)) return *name;
+  // The former name may itself be waiting for its turn.
+  for (const auto& each : registry.holders) {
+    if (each.route.name != holder.route.renamed_from || !is_running(registry, each)) continue;
+    if (const auto name = stored_name_of(registry, each)) return *name;
   }
-  for (const auto& [name, state] : registry.states) {
-    if (is_former_version(registry, holder, name, state)) return name;
-  }
-  return route.name;
+  return holder.route.name;
 }
 
 RouteHolders holders_of(const RouteRegistry& registry, const std::string& name) {
@@ -136,7 +147,7 @@ RouteHolders holders_of(const RouteRegistry& registry, const std::string& name) 
   const bool was_renamed = state != registry.states.end() && !state->second.former_names.empty();
   for (const auto& holder : registry.holders) {
     const bool may_mean_it =
-        was_renamed || holder.route.name == name || holder.route.renamed_from == name;
+        was_renamed || holder.route.name == name || !holder.route.renamed_from.empty();
     if (may_mean_it && is_running(registry, holder) && place_of(registry, holder) == name)
       found.push_back(&holder);
   }

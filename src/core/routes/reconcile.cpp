@@ -237,18 +237,26 @@ class Reconciler {
       }
       remember_filter(state, route);
     }
-    if (offer.to.empty()) return;
+    if (!offer.to.empty()) queue_offers(std::move(offer));
+  }
+
+  void queue_offers(Transfer offer) {
+    auto& transfers = registry_.transfers;
+    const auto drops_events = [](const Transfer& each) {
+      return each.kind != Transfer::Kind::offer && each.boundary_seq != Transfer::all_events;
+    };
     for (const auto& [place, last_seq] : registry_.owed) {
-      if (!is_absent(registry_, place)) continue;
+      if (!is_absent(registry_, place) || place == held_place) continue;
       offer.from = place;
       offer.boundary_seq = last_seq;
-      if (place != held_place) registry_.transfers.push_back(offer);
+      const auto empties_it = [&](const Transfer& each) {
+        return each.from == offer.from && drops_events(each);
+      };
+      transfers.insert(std::ranges::find_if(transfers, empties_it), offer);
     }
-    // A retirement that is under way may still add to the held events, so they come last.
-    const auto retiring =
-        std::ranges::count(registry_.transfers, Transfer::Kind::retire, &Transfer::kind);
-    if (registry_.owed.contains(held_place) || retiring > 0)
-      registry_.transfers.push_back({Transfer::Kind::offer, held_place, offer.to});
+    // A retirement or a late rename may still add to the held events, so they come last.
+    if (registry_.owed.contains(held_place) || std::ranges::any_of(transfers, drops_events))
+      transfers.push_back({Transfer::Kind::offer, held_place, offer.to});
   }
 
   void retire_if_asked(const std::string& name) {
