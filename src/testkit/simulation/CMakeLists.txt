@@ -5,11 +5,15 @@ postrider_library(simulation
     bystander_world.cpp
     checker.hpp checker.cpp
     choices.hpp choices.cpp
+    deployment_checker.hpp deployment_checker.cpp
+    deployment_mutants.hpp deployment_mutants.cpp
+    deployment_world.cpp
     event_log.hpp event_log.cpp
     history.hpp
     inbox_database.hpp inbox_database.cpp
     inbox_world.cpp
     job_checker.hpp job_checker.cpp
+    memory_registry.hpp memory_registry.cpp
     mutants.hpp mutants.cpp
     relay_world.hpp relay_world.cpp relay_world_relays.cpp
     saga_participants.hpp saga_participants.cpp

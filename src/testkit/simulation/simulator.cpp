@@ -15,6 +15,7 @@ struct World {
   void (*play)(Run&);
   std::size_t hostile_steps;  // enough for a few takeovers, and to use up the retries
   std::vector<std::string_view> mutant_names;
+  std::uint64_t seed_stride = 1;  // A sweep of all worlds plays a costly one less often.
 };
 
 template <Setup (*draw)(Choices&)>
@@ -94,6 +95,13 @@ const std::vector<World>& all_worlds() {
        20,
        {"slots_not_shared", "turn_not_announced", "reservation_never_ends",
         "crash_blames_last_store"}},
+      {"deployments",
+       play_deployment_world,
+       40,
+       {"absent_route_makes_jobs", "targets_share_filters", "no_side_place",
+        "backlog_follows_redirect", "unequal_filters_not_suspended", "rename_adds_route",
+        "new_route_not_offered", "retirement_drops_backlog", "routes_change_unfenced"},
+       250},
   };
   return worlds;
 }
@@ -162,6 +170,7 @@ Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant,
     const auto seed = first + result.seeds++;
     if (on_seed) on_seed(seed);
     for (std::size_t i = 0; i < worlds.size() && !result.violation; ++i) {
+      if (mutant.empty() && (seed - first) % worlds[i]->seed_stride != 0) continue;
       const auto start = std::clock();
       add_seed(result, *worlds[i], seed, mutant);
       result.worlds[i].schedules += 2;

@@ -182,7 +182,8 @@ struct Explanation {
 [[nodiscard]] std::vector<std::string_view> mutant_names();
 
 /// Plays `seeds` seeds from `first` on, up to the first violation. `on_seed` is called before each.
-/// A seed is played in every world; with a mutant, in the mutant's world only.
+/// A seed is played in every world; with a mutant, in the mutant's world only. Without a mutant,
+/// the costly world `deployments` gets only `first` and every 250th seed after it.
 ///
 /// Requires: `mutant` is empty or one of `mutant_names`.
 [[nodiscard]] Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant = {},

@@ -1,0 +1,171 @@
+#include "testkit/simulation/memory_registry.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/try.hpp"
+
+namespace postrider::simulation {
+
+RouteRegistry MemoryRegistry::snapshot() const {
+  auto registry = rows_;
+  registry.now = run_.clock.wall();
+  registry.last_seq = std::ssize(tables_.events());
+  for (const auto& row : tables_.partitions()) {
+    if (!row.owner.empty() && row.leased_until > registry.now) registry.readers.insert(row.owner);
+  }
+  for (const auto& [route, row] : tables_.routes().leases) {
+    if (!row.lacked_by.empty())
+      registry.route_leases[route] = row.leased_until > registry.now ? row.owner : "";
+  }
+  list_owed(registry);
+  return registry;
+}
+
+void MemoryRegistry::list_owed(RouteRegistry& registry) const {
+  registry.owed.clear();
+  for (const auto& [place, owed] : tables_.routes().owed) {
+    if (!owed.empty()) registry.owed[place] = owed.rbegin()->value();
+  }
+}
+
+Result<RouteRegistry> MemoryRegistry::read(Deadline /*deadline*/) {
+  POSTRIDER_TRY(interrupt_());
+  return snapshot();
+}
+
+Result<void> MemoryRegistry::change(const Work& work, Deadline deadline) {
+  auto registry = POSTRIDER_TRY(read(deadline));
+  POSTRIDER_TRY(work(registry, *this));
+  ++transactions_;
+  rows_.stored = decode_stored_routes(encode_stored_routes(registry.stored)).value();
+  rows_.states.clear();
+  rows_.transfers.clear();
+  rows_.forgotten_filters.clear();
+  POSTRIDER_TRY(decode_route_states(encode_route_states(registry), rows_));
+  rows_.absences = registry.absences;
+  std::erase_if(rows_.holders, [&](const RouteHolder& row) {
+    return std::ranges::count(registry.holders, row.process, &RouteHolder::process) == 0;
+  });
+  return interrupt_();
+}
+
+Result<void> MemoryRegistry::announce(const std::vector<RouteHolder>& holders,
+                                      Deadline /*deadline*/) {
+  POSTRIDER_TRY(interrupt_());
+  std::erase_if(rows_.holders, [&](const auto& row) { return row.process == holders[0].process; });
+  for (const auto& holder : holders)
+    POSTRIDER_TRY(decode_definition(encode_definition(holder), rows_.holders.emplace_back(holder)));
+  return interrupt_();
+}
+
+Result<bool> MemoryRegistry::renew(const std::string& process, milliseconds term,
+                                   Deadline /*deadline*/) {
+  POSTRIDER_TRY(interrupt_());
+  bool is_renewed = false;
+  for (auto& row : rows_.holders) {
+    if (row.process != process || row.expires_at <= run_.clock.wall()) continue;
+    row.expires_at = run_.clock.wall() + term;
+    is_renewed = true;
+  }
+  POSTRIDER_TRY(interrupt_());
+  return bool{is_renewed};
+}
+
+Result<void> MemoryRegistry::end(const std::string& process, Deadline /*deadline*/) {
+  POSTRIDER_TRY(interrupt_());
+  for (auto& row : rows_.holders)
+    row.has_ended = row.has_ended || row.process == process;
+  return interrupt_();
+}
+
+Result<core::TransferPage> MemoryRegistry::read_page(const Transfer& transfer) {
+  core::TransferPage page;
+  for (const auto& [seq, row] : tables_.events()) {
+    const testing::DeliveryKey key{seq, transfer.from};
+    const bool waits = transfer.reads_deliveries ? tables_.is_open(key)
+                                                 : tables_.routes().owes(transfer.from, seq);
+    if (!waits || seq.value() <= transfer.after_seq) continue;
+    page.has_more = page.events.size() == page_size_;
+    if (page.has_more) break;
+    auto& waiting = page.events.emplace_back(core::WaitingEvent{seq.value(), row.event});
+    waiting.is_job =
+        transfer.reads_deliveries && tables_.find_job(tables_.deliveries().at(key).id) != nullptr;
+    for (const auto& [place, owed] : tables_.routes().owed) {
+      if (owed.contains(seq)) waiting.owed_to.insert(place);
+    }
+  }
+  return page;
+}
+
+Result<void> MemoryRegistry::apply(const core::TransferStep& step, RouteRegistry& registry) {
+  auto& owed = tables_.routes().owed;
+  for (const auto& move : step.moves) {
+    const Seq seq(move.waiting.seq);
+    for (const auto& place : move.to) {
+      run_.history.note("  {} goes from {} to {}", seq.value(), step.from, place);
+      if (step.moves_deliveries) {
+        move_delivery(seq, step.from, place);
+      } else {
+        owed[place].insert(seq);
+      }
+    }
+    if (step.moves_deliveries || !move.leaves) continue;
+    run_.history.note("  {} is no longer owed to {}", seq.value(), step.from);
+    owed[step.from].erase(seq);
+    if (step.job_route) make_job(seq, *step.job_route);
+  }
+  if (step.discards_after)
+    std::erase_if(owed[step.from], [&](Seq seq) { return seq.value() > *step.discards_after; });
+  list_owed(registry);
+  return {};
+}
+
+void MemoryRegistry::move_delivery(Seq seq, const std::string& from, const std::string& to) {
+  auto row = tables_.deliveries().at({seq, from});
+  const auto* const found = tables_.find_job(row.id);
+  const auto job = found != nullptr ? std::optional(*found) : std::nullopt;
+  tables_.erase_delivery(row.id);
+  row.route = to;
+  job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);
+}
+
+void MemoryRegistry::make_job(Seq seq, const Route& route) {
+  Delivery row;
+  row.id = DeliveryId(ids_.next());
+  row.event_seq = seq;
+  row.route = route.name;
+  testing::JobColumns job;
+  job.policy = route.job.value();
+  tables_.insert_job(std::move(row), std::move(job));
+}
+
+Result<void> MemoryRegistry::record(const core::RouteChange& change) {
+  constexpr auto kinds = std::to_array<std::string_view>(
+      {"added", "changed", "redirected", "renamed from ", "absent", "back", "retired", "lapsed"});
+  run_.history.note("  {} is {}{}", change.route, kinds.at(static_cast<std::size_t>(change.kind)),
+                    change.former_name);
+  if (change.kind != core::RouteChange::Kind::renamed) return {};
+  auto& paused = tables_.paused_routes();
+  if (paused.erase(change.former_name) > 0) paused.insert(change.route);
+  tables_.routes().leases[change.former_name].lacked_by.clear();
+  return revoke_lease(change.former_name);
+}
+
+Result<void> MemoryRegistry::revoke_lease(const std::string& route) {
+  auto& row = tables_.routes().leases[route];
+  row.owner.clear();
+  row.token = FencingToken(row.token.value() + 1);
+  return {};
+}
+
+Result<void> MemoryRegistry::fence_readers() {
+  if (run_.planted("routes_change_unfenced")) return {};
+  run_.history.note("  the readers are fenced");
+  for (auto& row : tables_.partitions())
+    row.token = FencingToken(row.token.value() + 1);
+  return {};
+}
+
+}  // namespace postrider::simulation

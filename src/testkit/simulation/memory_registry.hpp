@@ -1,0 +1,56 @@
+#pragma once
+/// \file
+/// The registry of routes over the tables of the memory store. Each call is atomic.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "engine/route_registry_store.hpp"
+#include "store/memory/memory_database.hpp"
+#include "testkit/simulation/world.hpp"
+
+namespace postrider::simulation {
+
+class MemoryRegistry final : public engine::RouteRegistryStore, engine::RegistryTransaction {
+ public:
+  /// It is called before and after each call. The world may let others act, or fail the call.
+  using Interruption = std::function<Result<void>()>;
+
+  MemoryRegistry(Run& run, testing::Tables& tables, Interruption interrupt)
+      : run_(run), tables_(tables), interrupt_(std::move(interrupt)) {}
+
+  Result<RouteRegistry> read(Deadline deadline) override;
+  Result<void> change(const Work& work, Deadline deadline) override;
+  Result<void> announce(const std::vector<RouteHolder>& holders, Deadline deadline) override;
+  Result<bool> renew(const std::string& process, milliseconds term, Deadline deadline) override;
+  Result<void> end(const std::string& process, Deadline deadline) override;
+
+  [[nodiscard]] bool has_transfers() const { return !rows_.transfers.empty(); }
+  [[nodiscard]] int transactions() const { return transactions_; }
+
+ private:
+  Result<core::TransferPage> read_page(const Transfer& transfer) override;
+  Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) override;
+  Result<void> advance_backfill(RouteGroup& /*group*/, RouteRegistry& /*registry*/) override {
+    return no_answer();  // This world has no apps.
+  }
+  Result<void> record(const core::RouteChange& change) override;
+  Result<void> revoke_lease(const std::string& route) override;
+  Result<void> fence_readers() override;
+
+  [[nodiscard]] RouteRegistry snapshot() const;
+  void list_owed(RouteRegistry& registry) const;
+  void move_delivery(Seq seq, const std::string& from, const std::string& to);
+  void make_job(Seq seq, const Route& route);
+
+  Run& run_;
+  testing::Tables& tables_;
+  const Interruption interrupt_;
+  const std::size_t page_size_ = run_.choices.one_of({100U, 1U, 2U});
+  IdGenerator ids_{run_.clock, run_.random};
+  RouteRegistry rows_;  ///< It has only what has come through the stored formats.
+  int transactions_ = 0;
+};
+
+}  // namespace postrider::simulation
