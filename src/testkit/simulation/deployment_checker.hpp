@@ -15,7 +15,7 @@
 
 namespace postrider::simulation {
 
-/// A route as the operator means it is a *lineage*. All its names and targets begin with its letter.
+/// A route as the operator means it is a *lineage*. Its names and targets begin with its letter.
 struct DeployedRoute {
   std::string name;
   std::string target;
