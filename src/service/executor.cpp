@@ -3,8 +3,6 @@
 
 #include "service/executor.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -17,6 +15,8 @@
 #include <thread>
 #include <utility>
 #include <vector>
+
+#include "base/shared_in_process.hpp"
 
 namespace postrider::service {
 
@@ -61,23 +61,9 @@ class Executor {
   Executor(const Executor&) = delete;
   Executor& operator=(const Executor&) = delete;
 
-  /// The child of a fork has none of its parent's threads, and may have inherited a locked mutex.
   static std::shared_ptr<Executor> of_process() {
-    struct Shared {
-      const pid_t process = ::getpid();
-      std::mutex mutex;
-      std::weak_ptr<Executor> executor;
-    };
-    static std::atomic<Shared*> current = nullptr;
-    auto* shared = current.load();
-    if (shared == nullptr || shared->process != ::getpid()) {
-      auto fresh = std::make_unique<Shared>();
-      if (current.compare_exchange_strong(shared, fresh.get())) shared = fresh.release();
-    }
-    const Lock lock(shared->mutex);
-    auto executor = shared->executor.lock();
-    if (!executor) shared->executor = executor = std::make_shared<Executor>(Threading::shared);
-    return executor;
+    return shared_in_process<Executor>(
+        "", [] { return std::make_shared<Executor>(Threading::shared); });
   }
 
   void wake(State& strand) {
