@@ -95,7 +95,7 @@ class Attempt {
   /// dispatch; the answer holds what is left.
   ///
   /// Errors: also `invalid_argument` for a duration that is not positive.
-  [[nodiscard]] Result<AttemptState> extend(milliseconds duration);
+  [[nodiscard]] Result<AttemptState> extend(SaturatedDuration duration);
 
   /// For people. The note is cut at `AttemptUpdate::most_note_bytes`; it holds no secrets.
   ///

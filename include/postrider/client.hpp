@@ -94,7 +94,7 @@ class Transaction {
 struct AddOptions {
   Aggregate aggregate = {};                  ///< The events of one aggregate keep their order.
   std::optional<std::int64_t> version = {};  ///< unique within the aggregate
-  std::optional<milliseconds> delay = {};    ///< by the database's clock; not together with `at`
+  OptionalDuration delay = {};               ///< by the database's clock; not together with `at`
   std::optional<std::chrono::system_clock::time_point> at = {};
   std::optional<EventId> id = {};
   Headers headers = {};
@@ -194,12 +194,12 @@ std::vector<JobId> enqueue_all(const Transaction& tx, const JobType<Payload>& jo
 /// Requires: no transaction is open. With libpqxx, pass a `pqxx::nontransaction`.
 /// Errors: `timeout`, and `not_found` for an unknown job.
 [[nodiscard]] JobInfo wait_for_job(const Transaction& connection, const JobId& id,
-                                   milliseconds timeout);
+                                   SaturatedDuration timeout);
 
 /// Cancels a waiting job, or asks a running one to stop. Returns false if it is neither.
 bool cancel_job(const Transaction& tx, const JobId& id);
 /// Moves the due time of a waiting job. Returns false if it does not wait.
-bool reschedule_job(const Transaction& tx, const JobId& id, milliseconds delay);
+bool reschedule_job(const Transaction& tx, const JobId& id, SaturatedDuration delay);
 bool reschedule_job(const Transaction& tx, const JobId& id,
                     std::chrono::system_clock::time_point at);
 

@@ -8,6 +8,7 @@
 ///   - the database's clock, which alone judges leases, due times and retention.
 
 #include <chrono>
+#include <concepts>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -19,6 +20,50 @@ using Timestamp = std::chrono::time_point<std::chrono::system_clock, std::chrono
 /// Monotonic time of this process.
 using Instant = std::chrono::steady_clock::time_point;
 using std::chrono::milliseconds;
+
+/// Takes whatever converts to `milliseconds`, and limits it to a century in either direction, which
+/// is safe to add to a clock. The plain conversion turns `hours::max()` into minus one hour.
+struct SaturatedDuration : milliseconds {
+  static constexpr milliseconds longest = std::chrono::years(100);
+
+  // NOLINTBEGIN(google-explicit-constructor)
+  constexpr SaturatedDuration() : milliseconds(0) {}
+  template <std::convertible_to<milliseconds> Given>
+  constexpr SaturatedDuration(const Given& given) : milliseconds(saturate(given)) {}
+  // NOLINTEND(google-explicit-constructor)
+
+ private:
+  template <class Given>
+  static constexpr milliseconds saturate(const Given& given) {
+    if constexpr (std::convertible_to<Given, std::chrono::duration<double>>) {
+      const std::chrono::duration<double> wide = given;
+      if (std::chrono::abs(wide) > longest) return wide.count() > 0 ? longest : -longest;
+    }
+    return given;
+  }
+};
+
+/// A `std::optional<milliseconds>` that takes its value as a `SaturatedDuration`.
+struct OptionalDuration : std::optional<milliseconds> {
+  // NOLINTBEGIN(google-explicit-constructor)
+  constexpr OptionalDuration() = default;
+  constexpr OptionalDuration(std::nullopt_t /*none*/) {}
+  template <std::convertible_to<milliseconds> Given>
+  constexpr OptionalDuration(const Given& given) : optional(SaturatedDuration(given)) {}
+  template <std::convertible_to<milliseconds> Given>
+  constexpr OptionalDuration(const std::optional<Given>& given)
+      : OptionalDuration(given ? OptionalDuration(*given) : OptionalDuration()) {}
+  // NOLINTEND(google-explicit-constructor)
+
+  // The standard's operators would take this class for the value of another optional.
+  constexpr bool operator==(const std::optional<milliseconds>& other) const {
+    return static_cast<const optional&>(*this) == other;
+  }
+  template <class Other>
+  constexpr bool operator==(const Other& other) const {
+    return static_cast<const optional&>(*this) == other;
+  }
+};
 
 /// Where a component reads the time.
 ///
@@ -60,6 +105,10 @@ class Deadline {
  public:
   /// `patience` from now; zero means: do not wait at all.
   [[nodiscard]] static Deadline after(milliseconds patience);
+  template <class Rep, class Period>
+  [[nodiscard]] static Deadline after(std::chrono::duration<Rep, Period> patience) {
+    return after(milliseconds(SaturatedDuration(patience)));
+  }
 
   /// Time left, never negative.
   [[nodiscard]] milliseconds remaining() const;

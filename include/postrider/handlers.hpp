@@ -63,7 +63,7 @@ class RetryableError : public std::exception {
  public:
   /// The code is a short snake_case word without data of anybody. Without a delay the route's own
   /// retry delays count.
-  explicit RetryableError(std::string code, std::optional<milliseconds> delay = std::nullopt)
+  explicit RetryableError(std::string code, OptionalDuration delay = std::nullopt)
       : code_(std::move(code)), delay_(delay) {}
 
   [[nodiscard]] const std::string& code() const noexcept { return code_; }

@@ -238,10 +238,10 @@ struct JobOutcome {
   /// the job completes without a result, and `code` says why.
   [[nodiscard]] static JobOutcome done_with(std::string_view json);
   [[nodiscard]] static JobOutcome retry(std::string_view code, std::string_view detail = {});
-  [[nodiscard]] static JobOutcome retry_in(milliseconds delay, std::string_view code,
+  [[nodiscard]] static JobOutcome retry_in(SaturatedDuration delay, std::string_view code,
                                            std::string_view detail = {});
   [[nodiscard]] static JobOutcome fail(std::string_view code, std::string_view detail = {});
-  [[nodiscard]] static JobOutcome snooze(milliseconds delay);
+  [[nodiscard]] static JobOutcome snooze(SaturatedDuration delay);
   [[nodiscard]] static JobOutcome cancelled();
 
   friend bool operator==(const JobOutcome& left, const JobOutcome& right) {

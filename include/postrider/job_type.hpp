@@ -32,8 +32,8 @@ struct RetryBackoff {
 /// here. C++ wants designated initializers in this order. docs/reference/job-contracts.md has the
 /// ranges.
 struct JobOptions {
-  std::optional<std::string> queue = {};   ///< "default"
-  std::optional<milliseconds> delay = {};  ///< by the database's clock; not together with `at`
+  std::optional<std::string> queue = {};  ///< "default"
+  OptionalDuration delay = {};            ///< by the database's clock; not together with `at`
   std::optional<std::chrono::system_clock::time_point> at = {};
   std::optional<int> priority = {};  ///< 0; lower numbers run first
 

@@ -44,10 +44,10 @@ struct EventFilter {
   std::optional<std::string> type;
   std::optional<Aggregate> aggregate;
   std::optional<EventState> state;
-  std::optional<milliseconds> since;  ///< written at most so long ago
-  std::optional<milliseconds> until;  ///< written at least so long ago
-  std::optional<Seq> after;           ///< the last one of the page before: only older ones
-  std::size_t limit = 100;            ///< 1 to `most_listed`
+  OptionalDuration since;    ///< written at most so long ago
+  OptionalDuration until;    ///< written at least so long ago
+  std::optional<Seq> after;  ///< the last one of the page before: only older ones
+  std::size_t limit = 100;   ///< 1 to `most_listed`
   /// 1 to `most_examined`. Does not count for held events, which have an index.
   std::size_t examine = most_examined;
 };

@@ -62,7 +62,7 @@ class InlineWorker final : private Observer {
 
   std::vector<JobRun> run() {
     run_due();
-    for (auto left = options_.advance; left > milliseconds(0); run_due())
+    for (milliseconds left = options_.advance; left > milliseconds(0); run_due())
       left -= transact(session_, [&](Tables& tables) { return advance(tables, left); }).value();
     return std::move(runs_);
   }

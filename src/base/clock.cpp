@@ -24,7 +24,7 @@ const Clock& system_clock() noexcept {
 }
 
 Deadline Deadline::after(milliseconds patience) {
-  return Deadline(std::chrono::steady_clock::now() + patience);
+  return Deadline(std::chrono::steady_clock::now() + SaturatedDuration(patience));
 }
 
 milliseconds Deadline::remaining() const {

@@ -164,7 +164,7 @@ JobList list_jobs(const Transaction& tx, const JobQuery& query) {
   return client::read_jobs(session, rows.bind(":limit", query.limit + 1), query.limit);
 }
 
-JobInfo wait_for_job(const Transaction& connection, const JobId& id, milliseconds timeout) {
+JobInfo wait_for_job(const Transaction& connection, const JobId& id, SaturatedDuration timeout) {
   std::optional<JobInfo> job;
   const auto has_finished = [&](store::Session& session) {
     job = client::read_job(session, id);
@@ -191,7 +191,7 @@ bool cancel_job(const Transaction& tx, const JobId& id) {
   return true;
 }
 
-bool reschedule_job(const Transaction& tx, const JobId& id, milliseconds delay) {
+bool reschedule_job(const Transaction& tx, const JobId& id, SaturatedDuration delay) {
   return client::move_job(tx, id, *client::due_of(delay, std::nullopt));
 }
 

@@ -84,7 +84,7 @@ SagaList list_sagas(const Transaction& tx, const SagaQuery& query) {
 }
 
 SagaInfo wait_for_saga(const Transaction& connection, const UntypedSaga& saga, const SagaKey& key,
-                       milliseconds timeout) {
+                       SaturatedDuration timeout) {
   const auto id = client::saga_id(saga.name(), key.text);
   std::optional<SagaInfo> found;
   const auto has_finished = [&](store::Session& session) {

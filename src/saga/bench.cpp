@@ -74,7 +74,7 @@ SagaBench& SagaBench::deliver_signal(const Result<NewEvent>& event) {
   return deliver({SagaInputKind::signal, made.type, {AnswerKind::ok, "", made.payload}});
 }
 
-SagaBench& SagaBench::advance(milliseconds duration) {
+SagaBench& SagaBench::advance(SaturatedDuration duration) {
   const auto end = now_ + duration;
   // A parked instance holds its timers instead of applying them.
   while (instance_.progress.parked.empty()) {

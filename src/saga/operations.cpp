@@ -302,8 +302,8 @@ Result<std::vector<SagaLock>> SagaOperations::locks(const SagaTransaction& trans
   return found;
 }
 
-Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction, milliseconds age,
-                                           std::int64_t limit) const {
+Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction,
+                                           SaturatedDuration age, std::int64_t limit) const {
   SagaTables tables(transaction, *clock_);
   const auto now = tables.now();
   if (!now) return now.error();

@@ -87,13 +87,13 @@ bool reach_patch(Turn& turn, const std::string& patch, bool is_deprecated) {
 }  // namespace
 }  // namespace saga_turns
 
-void SagaSteps::sleep(const std::string& name, milliseconds duration) {
+void SagaSteps::sleep(const std::string& name, SaturatedDuration duration) {
   turn_.reach(saga_turns::WaitStep(turn_, name, "sleep", {}, duration));
 }
 
 std::optional<SagaSignal> SagaSteps::wait_any(const std::string& name,
                                               const std::vector<std::string>& signal_names,
-                                              std::optional<milliseconds> timeout) {
+                                              OptionalDuration timeout) {
   const auto entry = turn_.reach(saga_turns::WaitStep(turn_, name, "wait", signal_names, timeout));
   if (entry.code.empty()) return std::nullopt;
   return SagaSignal{entry.code, entry.result};

@@ -16,7 +16,7 @@ Result<bool> Attempt::is_current() {
   return state->current;
 }
 
-Result<AttemptState> Attempt::extend(milliseconds duration) {
+Result<AttemptState> Attempt::extend(SaturatedDuration duration) {
   if (duration <= milliseconds(0)) {
     return invalid_value("an attempt cannot be extended by " + std::to_string(duration.count()) +
                          " ms. Give a duration of at least 1 ms.");

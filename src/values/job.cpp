@@ -107,7 +107,7 @@ JobOutcome JobOutcome::retry(std::string_view code, std::string_view detail) {
   return make_job_outcome(Kind::retry, code, detail);
 }
 
-JobOutcome JobOutcome::retry_in(milliseconds delay, std::string_view code,
+JobOutcome JobOutcome::retry_in(SaturatedDuration delay, std::string_view code,
                                 std::string_view detail) {
   auto outcome = retry(code, detail);
   outcome.delay = within_bounds(delay);
@@ -118,7 +118,7 @@ JobOutcome JobOutcome::fail(std::string_view code, std::string_view detail) {
   return make_job_outcome(Kind::fail, code, detail);
 }
 
-JobOutcome JobOutcome::snooze(milliseconds delay) {
+JobOutcome JobOutcome::snooze(SaturatedDuration delay) {
   JobOutcome outcome;
   outcome.kind = Kind::snooze;
   outcome.delay = within_bounds(delay);

@@ -94,7 +94,7 @@ Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view
   const auto at = parse_unix_seconds(headers.timestamp);
   if (!at) return unverified("webhook-timestamp is not a number of seconds; refuse the request.");
   const auto here = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
-  if (*at < here - tolerance || *at > here + tolerance) {
+  if (std::chrono::abs(std::chrono::duration<double>(*at) - here) > tolerance) {
     return unverified(
         "webhook-timestamp is too far from this clock; refuse the request, and compare the clocks "
         "if this repeats.");

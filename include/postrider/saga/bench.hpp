@@ -41,7 +41,7 @@ class SagaBench {
   }
 
   /// Lets time pass, and fires the timers that come due, in order.
-  SagaBench& advance(milliseconds duration);
+  SagaBench& advance(SaturatedDuration duration);
 
   /// From now on the orchestrator dies before and after each commit: it handles the message again
   /// from the stored instance, and then receives it once more. Throws if that changes the outcome,

@@ -183,6 +183,6 @@ SagaSent cancel_saga(const Transaction& tx, const UntypedSaga& saga, const SagaK
 /// Requires: no transaction is open. With libpqxx, pass a `pqxx::nontransaction`.
 /// Errors: `timeout`, and `not_found` for an unknown saga.
 [[nodiscard]] SagaInfo wait_for_saga(const Transaction& connection, const UntypedSaga& saga,
-                                     const SagaKey& key, milliseconds timeout);
+                                     const SagaKey& key, SaturatedDuration timeout);
 
 }  // namespace postrider

@@ -67,7 +67,7 @@ struct StepOptions {
 struct CallOptions {
   /// The type of the undo command, which has the same payload. It can be `event_name<Release>()`.
   std::optional<std::string_view> undo = {};
-  std::optional<milliseconds> timeout = {};     ///< Without one, the call waits for ever.
+  OptionalDuration timeout = {};                ///< Without one, the call waits for ever.
   std::vector<milliseconds> retry_delays = {};  ///< for sending the command again after a timeout
   std::vector<milliseconds> undo_retry_delays = StepOptions().undo_retry_delays;
 };
@@ -249,7 +249,7 @@ class SagaSteps {
   }
 
   /// Waits without a thread or a connection.
-  void sleep(const std::string& name, milliseconds duration);
+  void sleep(const std::string& name, SaturatedDuration duration);
 
   /// Returns the value of the next signal with this name, which is also the name of the step.
   template <class T = void>
@@ -261,7 +261,7 @@ class SagaSteps {
   /// Returns a `std::optional<T>`, which is empty after the timeout. `wait<bool>` returns a plain
   /// false then, so that an `if` cannot mistake a rejection for an approval.
   template <class T = bool>
-  [[nodiscard]] auto wait(const std::string& signal, milliseconds timeout) {
+  [[nodiscard]] auto wait(const std::string& signal, SaturatedDuration timeout) {
     const auto received = wait_any(signal, {signal}, timeout);
     if constexpr (std::same_as<T, bool>) {
       return received && saga_turns::decoded<T>(received->value);
@@ -272,7 +272,7 @@ class SagaSteps {
   /// Returns the first of 1 to 100 signals, or nothing after the timeout.
   std::optional<SagaSignal> wait_any(const std::string& name,
                                      const std::vector<std::string>& signal_names,
-                                     std::optional<milliseconds> timeout = {});
+                                     OptionalDuration timeout = {});
 
   /// Runs a child saga for each input at the same time, and returns their results in order. If one
   /// does not complete, the others are compensated, and the step throws `StepFailed`.

@@ -98,7 +98,7 @@ class SagaOperations {
 
   /// Deletes up to `limit` instances that finished at least `age` ago, with their keys and
   /// history, and returns their number. A child stays as long as its parent.
-  Result<std::int64_t> purge(const SagaTransaction& transaction, milliseconds age,
+  Result<std::int64_t> purge(const SagaTransaction& transaction, SaturatedDuration age,
                              std::int64_t limit) const;
 
  private:

@@ -35,7 +35,7 @@ class ProcessContext {
 
   /// Sets a declared timer, or moves it. It outlives changes of state. `delay`: up to 365 days.
   template <IntegrationEvent Timer>
-  void set_timer(milliseconds delay) {
+  void set_timer(SaturatedDuration delay) {
     decision_.timers[std::string(event_name<Timer>())] = delay;
   }
 

@@ -17,7 +17,7 @@ namespace postrider::testing {
 struct RunJobsOptions {
   /// Makes all waiting jobs due that much earlier. What falls due on the way runs in order,
   /// including retries and the timers of a saga's function. For a builder's, use `SagaBench`.
-  milliseconds advance{0};
+  SaturatedDuration advance = {};
   /// A handler's unexpected exception, and a job's final failure, are recorded and then thrown.
   bool throw_failures = true;
   std::size_t max_runs = 10'000;  ///< More attempts than this are thrown as an endless loop.
