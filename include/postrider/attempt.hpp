@@ -6,6 +6,7 @@
 /// dispatch: when another attempt has taken this one's place, nothing is written and the answer
 /// says so. The handler should stop then; its result would change nothing.
 
+#include <atomic>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -85,8 +86,20 @@ class Attempt {
   /// Asks to stop: a person has cancelled the job, its deadline has passed, or the worker ends.
   /// Whoever stops half-way returns `JobOutcome::cancelled()`: the worker knows why it has asked,
   /// and cancels the job, tries it again, or gives it back without using an attempt.
-  [[nodiscard]] const std::stop_token& stop_token() const noexcept { return stop_; }
-  [[nodiscard]] bool stop_requested() const noexcept { return stop_.stop_requested(); }
+  [[nodiscard]] const std::stop_token& stop_token() const noexcept {
+    can_know_of_stop_ = true;
+    return stop_;
+  }
+  [[nodiscard]] bool stop_requested() const noexcept {
+    const bool is_requested = stop_.stop_requested();
+    if (is_requested) can_know_of_stop_ = true;
+    return is_requested;
+  }
+  /// Whether a stop is requested, and the handler has taken the token or has seen the request. If
+  /// it then ends without a `JobOutcome`, that counts as `cancelled()`.
+  [[nodiscard]] bool may_have_stopped_early() const noexcept {
+    return can_know_of_stop_ && stop_.stop_requested();
+  }
 
   /// False: another attempt has taken its place, or the job has ended. Ask between two portions.
   [[nodiscard]] Result<bool> is_current();
@@ -110,6 +123,7 @@ class Attempt {
 
  private:
   friend class app_parts::HandlerConnections;
+  friend class Handlers;
 
   [[nodiscard]] AttemptUpdate update() const;
   [[nodiscard]] Result<AttemptState> touch(AttemptUpdate asked);
@@ -119,6 +133,7 @@ class Attempt {
   const std::stop_token stop_;
   bool in_transaction_ = false;
   bool locks_database_ = false;
+  mutable std::atomic<bool> can_know_of_stop_ = false;
 };
 
 }  // namespace postrider

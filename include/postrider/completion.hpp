@@ -5,6 +5,9 @@
 ///     app.job(send_mail, [&](const Mail& mail, const postrider::Completion& done) {
 ///       asio::co_spawn(loop, deliver(mail), done);
 ///     });
+///
+/// A timeout only sets the job's stop token. Pass that on to the work, or it keeps its slot for as
+/// long as it waits. examples/cpp/coroutines does so with Asio's `cancellation_signal`.
 
 #include <exception>
 #include <functional>
@@ -29,9 +32,12 @@ class Completion {
   using Report = std::function<void(JobOutcome)>;
 
   /// Finishes the attempt as if the handler had returned `outcome`.
-  void operator()(JobOutcome outcome = JobOutcome::done()) const;
+  void operator()(JobOutcome outcome) const;
   /// The same as if it had thrown, unless `thrown` is null. Asio's `co_spawn` calls this one.
-  void operator()(const std::exception_ptr& thrown, JobOutcome outcome = JobOutcome::done()) const;
+  void operator()(const std::exception_ptr& thrown, JobOutcome outcome) const;
+  /// These stand for a handler that returns nothing. See `Attempt::may_have_stopped_early`.
+  void operator()() const;
+  void operator()(const std::exception_ptr& thrown) const;
 
   /// Keeps `object` alive for as long as a copy of this completion exists.
   void keep(std::shared_ptr<const void> object) const;

@@ -19,7 +19,8 @@
 ///
 /// It returns nothing (done), the job's result as a described struct or `JsonText`, a `JobOutcome`,
 /// or a `Result<void>`: an error of disposition `retry` or `in_doubt` is a retry, any other one is
-/// final.
+/// final. If it has taken its stop token and returns after that was set, only a `JobOutcome`
+/// completes the job. Any other success counts as `JobOutcome::cancelled()`.
 ///
 /// What it throws: `RetryableError` is a retry, and an `Exception` counts like its error. Anything
 /// else is final, with the code handler_error. The exception's type and its `what()` are stored
@@ -344,6 +345,15 @@ JobOutcome outcome_of_call(const Call& call) {
   }
 }
 
+/// Returning is how the function of a `std::jthread` obeys its token, so it proves no success.
+template <class Returned>
+JobOutcome unless_stopped(const Attempt& attempt, JobOutcome outcome) {
+  const bool is_implied =
+      !std::same_as<Returned, JobOutcome> && outcome.kind == JobOutcome::Kind::done;
+  return is_implied && attempt.may_have_stopped_early() ? JobOutcome::cancelled()
+                                                        : std::move(outcome);
+}
+
 template <class Function, class... P>
 JobOutcome call_with_arguments(const Function& function,
                                const std::tuple<Argument<P>...>& arguments) {
@@ -374,7 +384,8 @@ JobOutcome call_handler(const Function& function, const HandlerCall& call,
     call.completion->keep(arguments);
     return call_with_arguments(function, *arguments);
   } else {
-    return call_with_arguments(function, Arguments{Argument<P>(call)...});
+    return unless_stopped<typename Signature<Function>::Returned>(
+        call.attempt, call_with_arguments(function, Arguments{Argument<P>(call)...}));
   }
 }
 

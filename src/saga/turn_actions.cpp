@@ -96,7 +96,9 @@ class UserStep : public Step {
                         const Transaction* tx = nullptr) {
     has_run_ = true;
     const auto input = stored_input_.value_or(code_.input ? code_.input->value() : "null");
-    const Arguments arguments{handle, tx, *turn_.replay().attempt, input, result};
+    const Arguments arguments{
+        handle, tx,    turn_.replay().attempt->key, std::bind_front(&Turn::take_attempt, &turn_),
+        input,  result};
     if (!is_undo_) return checked_result(name_, code_.action(arguments));
     code_.undo(arguments);
     return result;
@@ -139,9 +141,9 @@ class UserStep : public Step {
       });
       if (!ledger_.is_due()) return;
     }
-    turn_.replay().attempt = StepAttempt{
-        name_, derived_id(ledger_.id(), ledger_.qualify(name_), "action"), entry.attempts + 1,
-        is_undo_ ? entry.undo == "started" : !is_new(), ledger_.attempt().stop_token()};
+    turn_.begin_attempt({name_, derived_id(ledger_.id(), ledger_.qualify(name_), "action"),
+                         entry.attempts + 1, is_undo_ ? entry.undo == "started" : !is_new(),
+                         ledger_.attempt().stop_token()});
     has_run_ = false;
     try {
       attempt_and_record(entry);
@@ -205,6 +207,7 @@ class TransactionStep final : public UserStep {
       std::string result;
       ledger_.run_user_code(
           [&](void* handle) { result = call_user(entry.result, handle, &ledger_.transaction()); });
+      turn_.check_attempt_finished();
       succeed(entry, result);
     });
   }
@@ -241,6 +244,7 @@ class OutsideStep final : public UserStep {
       result_ = std::move(result);
     };
     call_in_time(std::packaged_task<void()>(call));
+    turn_.check_attempt_finished();
     ledger_.record(Work::old, [&] { succeed(entry, result_); });
   }
 
@@ -292,9 +296,7 @@ std::string SagaSteps::run_code(const std::string& name, const saga_turns::UserC
 }
 
 const StepAttempt& SagaSteps::current_step() const {
-  const auto& attempt = turn_.replay().attempt;
-  if (!attempt) client::refuse("no step is running. Call current_step in an action or an undo.");
-  return *attempt;
+  return turn_.take_attempt();
 }
 
 }  // namespace postrider

@@ -72,8 +72,12 @@ JobOutcome judge_thrown(const Handlers::Classifier& classifier, const std::excep
 
 class Completion::Shared {
  public:
-  Shared(Report report, Handlers::Classifier classifier, std::stop_token stop)
-      : report_(std::move(report)), classifier_(std::move(classifier)), stop_(std::move(stop)) {}
+  Shared(Report report, Handlers::Classifier classifier, const Attempt& attempt,
+         std::stop_token stop)
+      : report_(std::move(report)),
+        classifier_(std::move(classifier)),
+        attempt_(attempt),
+        stop_(std::move(stop)) {}
   ~Shared() {
     if (has_outcome_) return;
     finish(stop_.stop_requested()
@@ -82,9 +86,10 @@ class Completion::Shared {
                                    "the handler's Completion was destroyed without a result"));
   }
 
-  void finish(JobOutcome outcome) {
+  void finish(std::optional<JobOutcome> outcome) {
     if (has_outcome_.exchange(true)) return;
-    outcome_ = std::move(outcome);
+    outcome_ = outcome ? *std::move(outcome)
+                       : handler_parts::unless_stopped<void>(attempt_, JobOutcome::done());
     arrive();
   }
   void fail(const std::exception_ptr& thrown) {
@@ -104,6 +109,7 @@ class Completion::Shared {
  private:
   const Report report_;
   const Handlers::Classifier classifier_;
+  const Attempt& attempt_;  ///< It may be gone after the report.
   const std::stop_token stop_;
   std::atomic<bool> has_outcome_ = false;
   std::atomic<int> arrivals_ = 0;
@@ -118,6 +124,14 @@ void Completion::operator()(JobOutcome outcome) const {
 
 void Completion::operator()(const std::exception_ptr& thrown, JobOutcome outcome) const {
   thrown ? shared_->fail(thrown) : shared_->finish(std::move(outcome));
+}
+
+void Completion::operator()() const {
+  shared_->finish(std::nullopt);
+}
+
+void Completion::operator()(const std::exception_ptr& thrown) const {
+  thrown ? shared_->fail(thrown) : shared_->finish(std::nullopt);
 }
 
 void Completion::keep(std::shared_ptr<const void> object) const {
@@ -228,7 +242,7 @@ JobOutcome Handlers::run(const Task& task, Attempt& attempt) const noexcept {
 void Handlers::start(const Task& task, Attempt& attempt, Completion::Report report) const noexcept {
   if (!takes_completion(task)) return report(invoke(task, attempt, nullptr));
   const Completion completion(
-      std::make_shared<Completion::Shared>(std::move(report), classifier_, attempt.stop_token()));
+      std::make_shared<Completion::Shared>(std::move(report), classifier_, attempt, attempt.stop_));
   auto outcome = invoke(task, attempt, &completion);
   if (outcome.kind != JobOutcome::Kind::done) completion(std::move(outcome));
   completion.shared_->arrive();

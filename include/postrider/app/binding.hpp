@@ -127,8 +127,9 @@ auto in_transaction(State& state, Function function, Parameters<Handle, Rest...>
   return [&state, handler = std::move(function)](Attempt& attempt, const Event& event,
                                                  Rest... rest) -> JobOutcome {
     const auto apply = [&](void* open, const Transaction& tx, const Event&) {
-      return handler_parts::outcome_of_call<Returned<Function>>(
+      auto outcome = handler_parts::outcome_of_call<Returned<Function>>(
           [&] { return handler(AppDriver<Handle>::handle(open, tx), rest...); });
+      return handler_parts::unless_stopped<Returned<Function>>(attempt, std::move(outcome));
     };
     return apply_once(state, attempt, event, {AppDriver<Handle>::connector, apply});
   };

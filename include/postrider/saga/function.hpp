@@ -78,7 +78,9 @@ struct StepAttempt {
   std::string key;          ///< the idempotency key, which is the same in each attempt and the undo
   std::int64_t number = 1;  ///< An attempt that a crash has ended is not counted.
   bool is_retry = false;    ///< It has been started before, and a `step` may have had its effect.
-  std::stop_token stop;     ///< It is set at the timeout and when the app stops. Throw to stop.
+  /// It is set at the timeout and when the app stops. Code that has taken this struct and returns
+  /// after that has not finished, and runs again.
+  std::stop_token stop;
 };
 
 struct SagaSignal {
@@ -101,7 +103,8 @@ using Encoded = Result<std::string>;
 struct Arguments {
   void* handle;  ///< This and `tx` are null outside of a transaction.
   const Transaction* tx;
-  const StepAttempt& attempt;
+  const std::string& key;
+  std::function<const StepAttempt&()> take_attempt;
   const std::string& input;
   const std::string& result;
 };
@@ -155,9 +158,9 @@ struct Outside {
   template <class Function, class... Rest>
   static auto call(Function& function, const Arguments& given, const Rest&... rest) {
     if constexpr (std::is_invocable_v<Function&, const std::string&, const Rest&...>) {
-      return call_work(function, given.attempt.key, rest...);
+      return call_work(function, given.key, rest...);
     } else {
-      return call_work(function, given.attempt, rest...);
+      return call_work(function, given.take_attempt(), rest...);
     }
   }
   template <class T>
