@@ -315,7 +315,7 @@ class Argument<P> {
       if (!was_enqueued(call.task))
         return decode_event<Typed>(event.type, event.payload, call.codec);
     }
-    return decode_payload<Typed>(event.payload, call.codec);
+    return decode_handled_payload<Typed>(event.payload, call.codec);
   }
 
   const Typed* service_;
@@ -524,6 +524,8 @@ class Handlers {
   void start(const Task& task, Attempt& attempt, Completion::Report report) const noexcept;
 
  private:
+  friend class App;
+
   using Call = std::function<JobOutcome(const HandlerCall& call)>;
   struct Binding {
     Call call;
@@ -542,6 +544,7 @@ class Handlers {
   std::map<std::string, Binding, std::less<>> bindings_;
   std::vector<std::string> faults_;
   Classifier classifier_;
+  std::function<bool(const std::string& detail)> warn_of_rename_;
 };
 
 }  // namespace postrider

@@ -41,10 +41,15 @@
 /// required unless it is a std::optional. No default is used if the payload has only unknown
 /// members, or spells the name differently, such as order_id for orderId.
 ///
+/// A payload that lacks members and has unknown ones may be from before a rename. That stops a saga,
+/// and is logged once for a job or a message. After the type's own macro, in its namespace,
+/// POSTRIDER_RENAMED(Type, {"member", "former name"}…) lets members be read by former names too.
+///
 /// Never put secrets or personal data into an event: it is copied to every receiver, kept, and
 /// shown to operators. `FieldDenyList` in postrider/codec.hpp refuses fields by name.
 
 #include <array>
+#include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <limits>
@@ -57,6 +62,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <typeinfo>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -184,6 +190,54 @@ void sort_content(FieldValue& container);
 /// Whether `members`, which lack `name`, were written for a struct with the members `known`.
 [[nodiscard]] bool was_left_out(std::string_view name, const FieldMembers& members,
                                 std::span<const std::string_view> known);
+/// Whether one of `members` is not `known` and not null.
+[[nodiscard]] bool has_unknown_value(const FieldMembers& members,
+                                     std::span<const std::string_view> known);
+
+struct RenamedMember {
+  std::string_view name;
+  std::string_view former_name;
+};
+
+/// POSTRIDER_RENAMED adds an overload for its type.
+constexpr std::span<const RenamedMember> postrider_renamed(const void* /*type*/) {
+  return {};
+}
+
+template <class T>
+constexpr bool has_valid_renames(const T* type) {
+  const auto has = [type](std::string_view name) {
+    return std::apply([name](const auto&... field) { return ((field.name == name) || ...); },
+                      postrider_fields(type));
+  };
+  for (const auto& each : postrider_renamed(type)) {
+    if (!has(each.name) || has(each.former_name)) return false;
+  }
+  return true;
+}
+
+/// While it lives, it says what this thread does with an object that lacks members of its struct
+/// and has unknown ones. Without one, that is ignored. It is for Postrider's headers only.
+class RenameCheck {
+ public:
+  enum class Rule : std::uint8_t { warn, refuse_unless_optional, refuse };
+  struct Missing {
+    std::string_view name;
+    bool is_optional;
+  };
+
+  explicit RenameCheck(Rule rule);
+  ~RenameCheck();
+  RenameCheck(const RenameCheck&) = delete;
+  RenameCheck& operator=(const RenameCheck&) = delete;
+
+  [[nodiscard]] static Result<void> report(const std::type_info& type,
+                                           std::span<const Missing> missing,
+                                           std::atomic<bool>& has_warned);
+
+ private:
+  std::optional<Rule> outer_;
+};
 
 /// One specialisation for each kind of type: `write` makes a value, `read` takes one apart.
 template <class T>
@@ -451,16 +505,35 @@ struct FieldCodec<T> {
   static Result<T> read(const FieldValue& value) {
     const auto members = members_from(value);
     if (!members) return members.error();
+    auto object = rebuild(*members.value());
+    if (!object) return object;
+    if (auto checked = check_names(*members.value()); !checked) return std::move(checked).error();
+    return object;
+  }
+
+ private:
+  static Result<T> rebuild(const FieldMembers& members) {
     if constexpr (is_read_by_assignment<T>(postrider_fields(static_cast<const T*>(nullptr)))) {
-      return assign(*members.value());
+      return assign(members);
     } else {
       return std::apply(
-          [&](const auto&... field) { return construct(read_member(*members.value(), field)...); },
+          [&](const auto&... field) { return construct(read_member(members, field)...); },
           postrider_fields(static_cast<const T*>(nullptr)));
     }
   }
 
- private:
+  static Result<void> check_names(const FieldMembers& members) {
+    std::vector<RenameCheck::Missing> missing;
+    for_each_field([&]<class Member>(const TypedField<T, Member>& field) {
+      if (find(members, field.name) == nullptr)
+        missing.push_back({field.name, std::convertible_to<std::nullopt_t, Member>});
+      return true;
+    });
+    if (missing.empty() || !has_unknown_value(members, known_names())) return {};
+    static std::atomic<bool> has_warned = false;
+    return RenameCheck::report(typeid(T), missing, has_warned);
+  }
+
   static Result<T> assign(const FieldMembers& members) {
     T object{};
     std::optional<Error> failure;
@@ -489,7 +562,7 @@ struct FieldCodec<T> {
   template <class Member, class Value = std::remove_const_t<Member>>
   static Result<Value> read_member(const FieldMembers& members,
                                    const TypedField<T, Member>& field) {
-    if (const auto* const found = find_member(members, field.name)) {
+    if (const auto* const found = find(members, field.name)) {
       auto member = FieldCodec<Value>::read(*found);
       if (!member) return in_field(field.name, std::move(member).error());
       return member;
@@ -501,12 +574,24 @@ struct FieldCodec<T> {
   }
 
   static bool is_left_out(const FieldMembers& members, std::string_view name) {
-    static constexpr auto known = std::apply(
-        [](const auto&... field) {
-          return std::array<std::string_view, sizeof...(field)>{field.name...};
-        },
-        postrider_fields(static_cast<const T*>(nullptr)));
-    return find_member(members, name) == nullptr && was_left_out(name, members, known);
+    return find(members, name) == nullptr && was_left_out(name, members, known_names());
+  }
+
+  static const FieldValue* find(const FieldMembers& members, std::string_view name) {
+    const auto* found = find_member(members, name);
+    for (const auto& each : postrider_renamed(static_cast<const T*>(nullptr))) {
+      if (found == nullptr && each.name == name) found = find_member(members, each.former_name);
+    }
+    return found;
+  }
+
+  static std::vector<std::string_view> known_names() {
+    std::vector<std::string_view> known;
+    std::apply([&](const auto&... field) { (known.push_back(field.name), ...); },
+               postrider_fields(static_cast<const T*>(nullptr)));
+    for (const auto& each : postrider_renamed(static_cast<const T*>(nullptr)))
+      known.push_back(each.former_name);
+    return known;
   }
 
   template <class Member>
@@ -562,6 +647,14 @@ template <class T>
   }
 }
 
+/// The same for the payload of a job or a message.
+template <class T>
+[[nodiscard]] Result<T> decode_handled_payload(std::string_view payload,
+                                               const Codec& codec = json_codec()) {
+  const RenameCheck check(RenameCheck::Rule::warn);
+  return decode_payload<T>(payload, codec);
+}
+
 /// The event to give to an outbox. Errors: `invalid_argument` with the path of what cannot be
 /// written; nothing has been sent to the database then, and its transaction goes on.
 template <IntegrationEvent T>
@@ -587,7 +680,7 @@ template <IntegrationEvent T>
 [[nodiscard]] Result<T> decode_event(std::string_view type, std::string_view payload,
                                      const Codec& codec = json_codec()) {
   if (type != event_name<T>()) return wrong_event_type(event_name<T>(), type);
-  return decode_payload<T>(payload, codec);
+  return decode_handled_payload<T>(payload, codec);
 }
 
 }  // namespace postrider
@@ -673,6 +766,14 @@ template <IntegrationEvent T>
                   "POSTRIDER: the name of an event has 1 to 255 printable ASCII characters."); \
     return name;                                                                               \
   }
+
+#define POSTRIDER_RENAMED(Type, ...)                                   \
+  [[maybe_unused]] constexpr auto postrider_renamed(const Type*) {     \
+    return ::std::to_array<::postrider::RenamedMember>({__VA_ARGS__}); \
+  }                                                                    \
+  static_assert(::postrider::has_valid_renames<Type>(nullptr),         \
+                "POSTRIDER: each pair has a member of " #Type          \
+                ", and then a name that it has no longer.");
 
 #define POSTRIDER_ENUM(Type, ...)                                      \
   [[maybe_unused]] constexpr auto postrider_enumerators(const Type*) { \

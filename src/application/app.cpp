@@ -2,10 +2,35 @@
 
 #include <utility>
 #include "application/app_stores.hpp"
+#include "values/rename_check.hpp"
 
 namespace postrider {
 
 using app_parts::State;
+
+namespace {
+
+RenameWarnings::Writer rename_log(const State& state) {
+  return [&state](const std::string& detail) {
+    if (state.log) {
+      state.log->write(Severity::warning, RenameWarnings::kind, {{"detail", detail}});
+    } else if (state.options.log) {  // Only `run` opens the log, and `run_jobs` does not.
+      state.options.log(Severity::warning, RenameWarnings::kind + (": " + detail));
+    }
+    return state.log || state.options.log;
+  };
+}
+
+app_parts::Effect with_rename_log(const State& state, app_parts::Effect effect) {
+  effect.apply = [log = rename_log(state), apply = std::move(effect.apply)](
+                     void* handle, const Transaction& tx, const Event& event) {
+    const RenameWarnings warnings(log);
+    return apply(handle, tx, event);
+  };
+  return effect;
+}
+
+}  // namespace
 
 JobOutcome app_parts::apply_once(State& state, Attempt& attempt, const Event& event,
                                  const Effect& effect) {
@@ -98,6 +123,7 @@ Handlers& App::handlers_for(const JobDefinition& type,
   if (const auto& own = type.defaults(); own.max_attempts || !own.retry_delays.empty())
     state.max_attempts[type.name()] =
         own.max_attempts.value_or(static_cast<int>(own.retry_delays.size()) + 1);
+  state.handlers.warn_of_rename_ = rename_log(state);
   return state.handlers;
 }
 
@@ -128,13 +154,15 @@ App& App::add_saga(app_parts::SagaBinding saga) {
 }
 
 App& App::add_message(const std::string& type, app_parts::Effect effect) {
-  State::to_register(*this).subscriptions.add_message(type, std::move(effect));
+  State::to_register(*this).subscriptions.add_message(type,
+                                                      with_rename_log(*state_, std::move(effect)));
   state_->must_subscribe = true;
   return *this;
 }
 
 App& App::add_command(const std::string& type, app_parts::Effect effect) {
-  State::to_register(*this).subscriptions.add_command(type, std::move(effect));
+  State::to_register(*this).subscriptions.add_command(type,
+                                                      with_rename_log(*state_, std::move(effect)));
   state_->must_subscribe = true;
   return *this;
 }

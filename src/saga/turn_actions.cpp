@@ -81,8 +81,13 @@ class UserStep : public Step {
     if (stored == nullptr) return;
     const auto before = Json::parse(*stored);
     auto merged = before;
-    if (!merge_input(merged, Json::parse(given))) throw other_input();
-    stored_input_ = merged == before ? *stored : merged.dump();
+    if (merge_input(merged, Json::parse(given))) {
+      stored_input_ = merged == before ? *stored : merged.dump();
+      return;
+    }
+    const auto renamed = code_.rename_input(*stored);
+    if (!renamed || *renamed != given) throw other_input();
+    stored_input_ = *stored;  // Older workers can still read it.
   }
 
  protected:

@@ -41,6 +41,7 @@ postrider_library(values
     range_check.hpp range_check.cpp
     receiver_values.cpp
     relay_options.cpp
+    rename_check.hpp rename_check.cpp
     retention.cpp
     route.cpp
     saga.cpp

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cstdlib>
 #include <future>
 #include <memory>
 #include <new>
@@ -16,17 +15,10 @@
 
 #include "base/mutex.hpp"
 #include "values/job_check.hpp"
+#include "values/rename_check.hpp"
 
 namespace postrider {
 namespace {
-
-/// As it stands in the source: "shop::CardDeclined".
-std::string readable_name(const char* name) {
-  int status = 0;
-  const std::unique_ptr<char, decltype(&std::free)> readable(
-      abi::__cxa_demangle(name, nullptr, nullptr, &status), &std::free);
-  return readable ? readable.get() : name;
-}
 
 // Short enough for the text to need no memory of its own, which there may be none of.
 JobOutcome out_of_memory() {
@@ -260,6 +252,7 @@ JobOutcome Handlers::invoke(const Task& task, Attempt& attempt,
   if (!task.event || !task.malformed.empty()) return unreadable(task);
   try {
     const TraceScope trace(task.event->headers);
+    const RenameWarnings warnings(warn_of_rename_);
     return bound->second.call({task, attempt, services_, *codec_, completion});
   } catch (...) {
     return judge_thrown(classifier_, std::current_exception());

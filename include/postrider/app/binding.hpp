@@ -148,7 +148,7 @@ Effect effect_of(Function function, Finish finish) {
     if constexpr (std::same_as<Payload, Event>) {
       return call_with(event);
     } else {
-      const auto payload = decode_payload<Payload>(event.payload);
+      const auto payload = decode_handled_payload<Payload>(event.payload);
       if (!payload) return handler_parts::undecodable(payload.error());
       if constexpr (Taken<Function>::count == 2) {
         return call_with(*payload);

@@ -49,10 +49,19 @@ auto build_command(const Build& build, const Data& saga_data, const StepRef& ste
 template <class Data, class Build>
 using CommandOf = decltype(build_command(std::declval<Build>(), std::declval<Data>(), StepRef{}));
 
+/// A saga's data follows the rule `refuse`, and its messages the rule `warn`.
+using Rule = RenameCheck::Rule;
+
+template <class T>
+Result<T> read_as(const FieldValue& fields, Rule rule = Rule::refuse) {
+  const RenameCheck check(rule);
+  return FieldCodec<T>::read(fields);
+}
+
 template <class Data, class Build>
 StepFunctions::Build erase_build(Build build) {
   return [build](const FieldValue& fields, const StepRef& step) -> Result<FieldValue> {
-    const auto saga_data = FieldCodec<Data>::read(fields);
+    const auto saga_data = read_as<Data>(fields);
     if (!saga_data) return saga_data.error();
     return FieldCodec<CommandOf<Data, Build>>::write(build_command(build, *saga_data, step));
   };
@@ -60,9 +69,9 @@ StepFunctions::Build erase_build(Build build) {
 
 /// Turns a function of a `From` into one of its fields.
 template <class From, class To, class Function>
-std::function<Result<To>(const FieldValue&)> erase_read(Function function) {
-  return [function](const FieldValue& fields) -> Result<To> {
-    const auto value = FieldCodec<From>::read(fields);
+std::function<Result<To>(const FieldValue&)> erase_read(Function function, Rule rule = Rule::warn) {
+  return [function, rule](const FieldValue& fields) -> Result<To> {
+    const auto value = read_as<From>(fields, rule);
     if (!value) return value.error();
     return std::invoke(function, *value);
   };
@@ -77,7 +86,7 @@ auto erase_start(Make make) {
 template <class Data, class Run>
 StepFunctions::Run erase_run(Run run) {
   return [run](const SagaTransaction& transaction, const FieldValue& fields) -> Result<SagaReply> {
-    const auto saga_data = FieldCodec<Data>::read(fields);
+    const auto saga_data = read_as<Data>(fields);
     if (!saga_data) return saga_data.error();
     return std::invoke(run, transaction, *saga_data).reply();
   };
@@ -179,9 +188,9 @@ class [[nodiscard]] StepBuilder {
   StepBuilder on(Keep keep) && {
     functions_.keep = [keep](const FieldValue& fields,
                              const FieldValue& message) -> Result<FieldValue> {
-      auto saga_data = FieldCodec<Data>::read(fields);
+      auto saga_data = saga_detail::read_as<Data>(fields);
       if (!saga_data) return saga_data.error();
-      const auto reply = FieldCodec<Reply>::read(message);
+      const auto reply = saga_detail::read_as<Reply>(message, saga_detail::Rule::warn);
       if (!reply) return reply.error();
       std::invoke(keep, *saga_data, *reply);
       return FieldCodec<Data>::write(*saga_data);
@@ -207,7 +216,8 @@ class [[nodiscard]] StepBuilder {
   template <class Condition>
   StepBuilder when(Condition condition) && {
     step_.conditional = true;
-    functions_.condition = saga_detail::erase_read<Data, bool>(std::move(condition));
+    functions_.condition =
+        saga_detail::erase_read<Data, bool>(std::move(condition), saga_detail::Rule::refuse);
     return std::move(*this);
   }
 

@@ -89,6 +89,7 @@ struct SagaSignal {
 
   template <class T>
   [[nodiscard]] T value_as() const {
+    const RenameCheck check(RenameCheck::Rule::refuse_unless_optional);
     return decode_payload<T>(value).value();
   }
 };
@@ -112,13 +113,29 @@ struct Arguments {
 struct UserCode {
   bool is_transaction = false;
   std::optional<Encoded> input = {};
+  Encoded (*rename_input)(const std::string& stored) = nullptr;
   std::function<Encoded(const Arguments&)> action = {};
   std::function<void(const Arguments&)> undo = {};
 };
 
 template <class T>
-T decoded([[maybe_unused]] const std::string& json) {
+T decoded([[maybe_unused]] const std::string& json,
+          RenameCheck::Rule rule = RenameCheck::Rule::refuse) {
+  const RenameCheck check(rule);
   if constexpr (!std::is_void_v<T>) return decode_payload<T>(json).value();
+}
+
+/// Others write signals and replies, and may both add members and leave out optional ones.
+template <class T>
+T decoded_answer(const std::string& json) {
+  return decoded<T>(json, RenameCheck::Rule::refuse_unless_optional);
+}
+
+template <class T>
+Encoded with_current_names(const std::string& json) {
+  const RenameCheck check(RenameCheck::Rule::refuse);
+  const auto value = decode_payload<T>(json);
+  return value ? encode_saga_value(*value) : value.error();
 }
 
 /// Throws a failed result, and returns the error of a value that JSON cannot hold.
@@ -247,7 +264,7 @@ class SagaSteps {
   template <class Reply = void, class Payload>
   Reply call(const std::string& name, const std::string& type, const Payload& payload,
              const CallOptions& options = {}) {
-    return saga_turns::decoded<Reply>(
+    return saga_turns::decoded_answer<Reply>(
         run_call(name, type, saga_turns::encode_saga_value(payload), options));
   }
 
@@ -259,7 +276,7 @@ class SagaSteps {
   T wait(const std::string& signal) {
     // An operator can end the wait without a signal.
     const auto received = wait_any(signal, {signal});
-    return saga_turns::decoded<T>(received ? received->value : "null");
+    return saga_turns::decoded_answer<T>(received ? received->value : "null");
   }
   /// Returns a `std::optional<T>`, which is empty after the timeout. `wait<bool>` returns a plain
   /// false then, so that an `if` cannot mistake a rejection for an approval.
@@ -267,9 +284,10 @@ class SagaSteps {
   [[nodiscard]] auto wait(const std::string& signal, SaturatedDuration timeout) {
     const auto received = wait_any(signal, {signal}, timeout);
     if constexpr (std::same_as<T, bool>) {
-      return received && saga_turns::decoded<T>(received->value);
+      return received && saga_turns::decoded_answer<T>(received->value);
     } else {
-      return received ? std::optional<T>(saga_turns::decoded<T>(received->value)) : std::nullopt;
+      return received ? std::optional<T>(saga_turns::decoded_answer<T>(received->value))
+                      : std::nullopt;
     }
   }
   /// Returns the first of 1 to 100 signals, or nothing after the timeout.
@@ -322,7 +340,8 @@ class SagaSteps {
     };
     using Value = SagaValue<std::remove_cvref_t<decltype(act(std::declval<Arguments>()).value())>>;
     saga_turns::UserCode code{!std::same_as<Kind, saga_turns::Outside>,
-                              saga_turns::encode_saga_value(input)...};
+                              saga_turns::encode_saga_value(input)...,
+                              saga_turns::with_current_names<SagaValue<Input>>...};
     code.action = [&](const Arguments& given) { return saga_turns::encoded(act(given)); };
     if constexpr (!std::is_null_pointer_v<Undo>) {
       code.undo = [&](const Arguments& given) {

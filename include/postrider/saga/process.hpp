@@ -226,9 +226,9 @@ class [[nodiscard]] ProcessBuilder {
                   "POSTRIDER: a handler returns a state if, and only if, it has several targets.");
     return
         [handler](const FieldValue& fields, const FieldValue& content) -> Result<ProcessDecision> {
-          auto saga_data = FieldCodec<Data>::read(fields);
+          auto saga_data = saga_detail::read_as<Data>(fields);
           if (!saga_data) return saga_data.error();
-          const auto message = FieldCodec<Message>::read(content);
+          const auto message = saga_detail::read_as<Message>(content, saga_detail::Rule::warn);
           if (!message) return message.error();
           ProcessContext context;
           State next = target;
