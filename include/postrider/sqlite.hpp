@@ -31,6 +31,8 @@ namespace postrider {
 ///   another writer may have committed since, and then it can never write. Begin with BEGIN
 ///   IMMEDIATE. `unsupported` with PRAGMA synchronous below FULL: a power cut could take back a
 ///   commit whose event was sent.
+///   After an error of the database other than `already_exists` and `busy`, the commit fails,
+///   unless the transaction is rolled back to a savepoint from before the call.
 /// Cost: a statement is prepared in each call.
 class SqliteOutbox {
  public:

@@ -41,7 +41,7 @@
 /// required unless it is a std::optional. No default is used if the payload has only unknown
 /// members, or spells the name differently, such as order_id for orderId.
 ///
-/// A payload that lacks members and has unknown ones may be from before a rename. That stops a saga,
+/// A payload that lacks members and has unknown ones may predate a rename. That stops a saga,
 /// and is logged once for a job or a message. After the type's own macro, in its namespace,
 /// POSTRIDER_RENAMED(Type, {"member", "former name"}…) lets members be read by former names too.
 ///

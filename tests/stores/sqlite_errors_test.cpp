@@ -58,6 +58,7 @@ const Row expected_rows[] = {
     {SQLITE_CONSTRAINT_TRIGGER, ErrorCode::invalid_argument, Disposition::reject},
     {SQLITE_CONSTRAINT_UNIQUE, ErrorCode::already_exists, Disposition::reject},
     {SQLITE_CONSTRAINT_ROWID, ErrorCode::already_exists, Disposition::reject},
+    {SQLITE_CONSTRAINT_VTAB, ErrorCode::no_transaction, Disposition::retry},
     {SQLITE_IOERR_NOMEM, ErrorCode::unavailable, Disposition::retry},
     {SQLITE_IOERR_LOCK, ErrorCode::unavailable, Disposition::retry},
 };

@@ -115,6 +115,7 @@ Result<void> Borrowed::in_savepoint(const Work& work) {
   // one to report.
   if (!done) static_cast<void>(run("ROLLBACK TO SAVEPOINT postrider"));
   auto ended = run("RELEASE SAVEPOINT postrider");
+  if (!done) on_write_failed(done.error());
   return done ? ended : done;
 }
 

@@ -154,6 +154,8 @@ class Borrowed : public Session {
 
  private:
   Result<void> in_savepoint(const Work& work);
+  /// Lets a database keep the rest of the transaction from committing, as PostgreSQL does itself.
+  virtual void on_write_failed(const Error& /*error*/) {}
 
   SchemaNames names_;
 };

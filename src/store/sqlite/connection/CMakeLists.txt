@@ -4,4 +4,5 @@ postrider_subject(connection
     sqlite_commit_watch.hpp sqlite_commit_watch.cpp
     sqlite_connection.hpp sqlite_connection.cpp
     sqlite_errors.hpp sqlite_errors.cpp
-    sqlite_transaction.cpp)
+    sqlite_transaction.cpp
+    sqlite_veto.cpp)

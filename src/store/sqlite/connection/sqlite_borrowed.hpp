@@ -2,8 +2,8 @@
 /// \file
 /// A connection of the application, borrowed for one call inside its open transaction.
 ///
-/// Nothing of the handle is changed, and nothing is left prepared on it, as a statement that is not
-/// finalized keeps the application from closing its handle.
+/// Only a failed write changes the handle, and nothing is left prepared on it, as a statement that
+/// is not finalized keeps the application from closing its handle.
 ///
 /// Thread safety: that of the handle.
 
@@ -30,11 +30,14 @@ class BorrowedSqlite final : public Borrowed, private SqliteFailures {
   [[nodiscard]] std::int64_t changes() const override;
   Result<void> insert_events(std::span<const NewEvent> events,
                              std::span<const EventId> ids) override {
-    return insert_each(*this, events, ids);
+    auto inserted = insert_each(*this, events, ids);
+    if (!inserted) on_write_failed(inserted.error());
+    return inserted;
   }
 
  private:
   [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+  void on_write_failed(const Error& error) override;
   Result<void> check_synchronous();
   Error failure(int code, std::string_view doing, Phase phase) override;
 

@@ -82,6 +82,8 @@ constexpr std::array rows = {
              "Use another key; nothing was written."},
     ErrorRow{SQLITE_CONSTRAINT_ROWID, "SQLITE_CONSTRAINT_ROWID", already_exists, reject,
              "Use another key; nothing was written."},
+    ErrorRow{SQLITE_CONSTRAINT_VTAB, "SQLITE_CONSTRAINT_VTAB", no_transaction, retry,
+             "Do not ignore the error of a call, and repeat the whole transaction."},
     ErrorRow{SQLITE_IOERR_NOMEM, "SQLITE_IOERR_NOMEM", unavailable, retry,
              "Give the process more memory, or make the batch smaller."},
     ErrorRow{
