@@ -332,6 +332,11 @@ func resultOfStep[T any](t *sagaTurn, name string, define func(*sagaStep) error)
 	if err != nil {
 		return none, err
 	}
+	if entry.Kind != "call" { // A reply is a message, whose reader may ignore fields.
+		if err := checkRenames[T](entry.result); err != nil {
+			return none, t.halt(t.misused(fmt.Sprintf("The step's stored value does not fit the type %T.", none), err))
+		}
+	}
 	return decodeResult[T](t, entry.result)
 }
 

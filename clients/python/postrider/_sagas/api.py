@@ -20,7 +20,7 @@ from .journal import Journal, parse_reply
 from .runtime import AsyncRuntime, Runtime, run_now
 from .steps import Call, Children, Patch, Pivot, Sleep, Step, Wait
 from .turn import Turn, as_job
-from .typed import annotations_of, presumed
+from .typed import annotations_of, check_renames, presumed
 from .user_steps import NO_INPUT, Outside, Transaction, UserCode, current_step
 from .values import MAX_VALUE_BYTES, Entry, Signal, StepInfo, check_name, check_queue, check_saga_name, json_of
 
@@ -100,10 +100,11 @@ class SagaDefinition(Generic[In, Out]):
 
     async def _call(self, turn: Turn) -> object:
         saga = AsyncSaga[Any](turn, self) if self._is_async else Saga[Any](turn, self)
-        input = json.loads(turn.ledger.instance.input)
+        input = stored = json.loads(turn.ledger.instance.input)
         if (declared := self._input) and (is_record(declared.kind) or not turn.ledger.is_from_0_2):
             is_lenient = turn.ledger.entries and not is_record(declared.kind)
             input = declared.read_if_fitting(input) if is_lenient else declared.read(input)
+            check_renames(stored, input)
         return await turn.runtime.call(self.function, saga, input)
 
 

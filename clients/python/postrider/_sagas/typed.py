@@ -103,6 +103,23 @@ def is_same_input(stored: Any, given: Any) -> bool:
     return bool(stored == given) and isinstance(stored, bool) == isinstance(given, bool)
 
 
+def check_renames(stored: Any, read: Any) -> None:
+    """Raises InvalidPayload if parsed JSON lacks fields of the record that was read from it, and has unknown ones."""
+    pairs: list[tuple[Any, Any]] = []
+    if isinstance(stored, list) and isinstance(read, list | tuple):
+        pairs = list(zip(stored, read, strict=False))
+    elif isinstance(stored, dict) and isinstance(read, dict):
+        pairs = [(stored[key], read[key]) for key in stored.keys() & read.keys()]
+    elif isinstance(stored, dict) and dataclasses.is_dataclass(read):
+        fields = {field.name: field.init for field in dataclasses.fields(read)}
+        missing = [name for name, is_read in fields.items() if is_read and name not in stored]
+        if missing and any(stored[name] is not None for name in stored.keys() - fields):
+            raise InvalidPayload("is missing beside unknown fields, so keep its former name", f".{missing[0]}")
+        pairs = [(stored[name], getattr(read, name, None)) for name in stored.keys() & fields]
+    for pair in pairs:
+        check_renames(*pair)
+
+
 def filled(stored: Any, given: Any) -> Any:
     """Adds the fields that a stored input lacks. Both are parsed JSON."""
     if isinstance(stored, dict) and isinstance(given, dict):

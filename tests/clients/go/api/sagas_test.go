@@ -200,6 +200,29 @@ func TestCheckHistoriesFindsARenamedStepAndRunsNothing(t *testing.T) {
 	s.expect("1 definition_changed a [a]", found[0].Key, found[0].Reason, found[0].Step, s.calls)
 }
 
+func loadAndSleep[T any](value T) func(sqlSaga) (any, error) {
+	return func(saga sqlSaga) (any, error) {
+		_, err := postrider.Step(saga, "a", func(context.Context, string) ([]T, error) { return []T{value}, nil }, nil)
+		return nil, errors.Join(err, saga.Sleep("nap", time.Hour))
+	}
+}
+
+func TestAStoredResultCanGainOrLoseFieldsButNotBoth(t *testing.T) {
+	type tagged struct {
+		Lines int `json:"Items"`
+	}
+	s := newSagaTrial(t)
+	s.function = loadAndSleep(struct{ ID, Items int }{1, 3})
+	run, err := s.run("1", postridertest.SagaOptions{Advance: time.Minute})
+	s.expect("waiting <nil>", run.State, err)
+	s.function = loadAndSleep(tagged{})
+	postridertest.CheckHistories(t, s.client, s.tx, s.worker)
+	s.function = loadAndSleep(struct{ ID, Items, More int }{})
+	postridertest.CheckHistories(t, s.client, s.tx, s.worker)
+	s.function = loadAndSleep(struct{ ID, Lines int }{})
+	s.isStuckWith("1", "lacks the field Lines")
+}
+
 func TestCheckHistoriesCoversChildrenNamesAndQueues(t *testing.T) {
 	s := newSagaTrial(t)
 	deploy := func(name, step, queue string) *postrider.Worker {

@@ -409,6 +409,20 @@ class InTransaction(unittest.TestCase):
         self.assertEqual((run_saga(self.worker, self.db, "flow", 1).state, undone),
                          ("cancelled", [Insured(3, due, 50)]))
 
+    def test_a_renamed_field_of_the_input_stops_the_saga(self) -> None:
+        @dataclasses.dataclass
+        class Order:
+            lines: list[str] = dataclasses.field(default_factory=list)
+
+        def flow(saga: object, orders: list[Order]) -> int:
+            return len(orders[0].lines)
+
+        self.define(flow)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1, [{}]).result, 0)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 2, [{"lines": ["a"], "more": 1}]).result, 1)
+        with self.assertRaisesRegex(postrider.InvalidPayload, "lines is missing"):
+            run_saga(self.worker, self.db, "flow", 3, [{"items": ["a"]}])
+
     def test_annotations_give_an_input_and_a_childs_result_their_types(self):
         def weigh(saga, due: datetime.date | None) -> list[Parcel]:
             return [Parcel(3, due)]
