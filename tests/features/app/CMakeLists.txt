@@ -3,8 +3,8 @@ postrider_test_folder()
 
 postrider_test(app_test
   ONE_PROCESS ON
-  SOURCES app_test.cpp
-  DEPENDS app test_servers)
+  SOURCES app_test.cpp habits_test.cpp
+  DEPENDS app base test_servers)
 if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
   target_sources(app_test PRIVATE app_guide_test.cpp)
   target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx)
