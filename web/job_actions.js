@@ -79,6 +79,9 @@ async function changeJobs(change, target, details) {
 export const changeJobsButton = (change, scope, targetOf, details, disabled) =>
   operatorButton(`${change.verb} ${scope}`, '', () => changeJobs(change, targetOf(), details), disabled);
 
+export const retryCauseButton = (filter, details) =>
+  operatorButton('Retry these', `jobs of the cause ${filter.cause}`, () => changeJobs(RETRY, filter, details));
+
 export function jobButtons({ id, job, status }) {
   if (CANCEL.statuses.includes(status)) return changeButton('Cancel', 'job', id, CANCEL.text);
   return changesFor([status]).map((change) => operatorButton(change.verb, `job ${id}`,

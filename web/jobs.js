@@ -6,6 +6,7 @@ import { button } from './dialogs.js';
 import { ago, badge, counted, h, jobLink, number, patch, queueLink, table, utc } from './dom.js';
 import { addressWith, filterForm, filterInWords, filterOf, givenOf, timeFields } from './fields.js';
 import { changeJobsButton, changesFor, jobButtons } from './job_actions.js';
+import { causesCard } from './job_causes.js';
 import { isSearching, pager, searchProgress, searchStep } from './paging.js';
 import { selection } from './selection.js';
 
@@ -17,6 +18,7 @@ const FIELDS = [
   { label: 'Status', name: 'status', hidden: true },
   { label: 'Payload contains', name: 'payload_contains', secret: true },
   { label: 'Error contains', name: 'error_contains', secret: true },
+  { label: 'Cause', name: 'cause', secret: true, onlyIfSet: true },
   { label: 'Key', name: 'key', hint: 'unique or serial key' },
   { label: 'Failure code', name: 'code' },
   ...timeFields('Changed'),
@@ -113,6 +115,10 @@ function jobSearch(filter, after) {
   async function load() {
     const before = state;
     const result = await next(before);
+    // The count reads thousands of jobs, so a poll does not repeat it.
+    if (filter.status === 'failed' && !after && result.found.jobs.length > 0) {
+      result.causes = before.causes ?? await (session.mayOperate ? readTexts : readStates)({ by_cause: true });
+    }
     if (state === before) state = result;
     return result;
   }
@@ -131,7 +137,7 @@ function stateLinks(filter, sample) {
     return h('strong', { class: count ? tone : 'muted', title: isEstimate && `about ${number(count)}` }, text);
   }
   return [ANY_STATE, ...STATES].map((state) => h('a', {
-    href: addressWith({ ...filter, status: state.status }),
+    href: addressWith({ ...filter, cause: '', status: state.status }),
     'aria-current': state.status === (chosen === 'dispatched' ? 'running' : chosen) && 'true',
   }, h('span', {}, state.title), rows && total(state)));
 }
@@ -149,6 +155,7 @@ export function jobsView(query) {
   const fields = FIELDS.filter(({ name, onlyIfSet }) => !onlyIfSet || filter[name]);
   const states = h('div', { class: 'states', role: 'group', 'aria-label': 'States' }, stateLinks(filter));
   const actions = h('div', { class: 'toolbar middle', role: 'status' });
+  const causes = h('div', { class: 'stack' });
   const list = h('section', { class: 'card' });
   const pages = h('div', { class: 'pager' });
   const selected = selection(list, showActions);
@@ -197,10 +204,11 @@ export function jobsView(query) {
       Object.assign(form.elements[name], { disabled: !session.mayOperate, placeholder: session.mayOperate ? '' : 'for operators' });
     }
     patch(states, stateLinks(filter, status));
+    patch(causes, loaded.causes && causesCard(loaded.causes, filter));
     patch(list, table('Jobs', [selected.column, ...jobColumns(status)], jobs, searching ? 'No match so far.' : 'No jobs found.'));
     selected.sync();
     patch(pages, searching ? [] : pager(filter, after, jobs.length, next));
     showActions();
   }
-  return { elements: [states, foldedForm(form, filter), actions, list, pages], ...jobSearch(filter, after), update };
+  return { elements: [states, foldedForm(form, filter), causes, actions, list, pages], ...jobSearch(filter, after), update };
 }

@@ -7,6 +7,7 @@ postrider_feature(jobs
     job.cpp
     job_batches.hpp job_batches.cpp
     job_bulk.cpp
+    job_causes.hpp job_causes.cpp
     job_detail_view.cpp
     job_enqueue.cpp
     job_list.hpp job_list.cpp

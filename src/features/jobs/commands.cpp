@@ -98,6 +98,11 @@ void add_job_filters(Command app, JobSearchOptions& chosen) {
              "Stop a long search after this time");
 }
 
+void add_cause_filter(Command app, JobSearchOptions& chosen) {
+  app.option("--cause", "CAUSE", chosen.cause,
+             "Filter failed jobs by a cause that `job list --by-cause` has shown");
+}
+
 /// A viewer must not learn what a payload or an error contains, not even from a count.
 Command::Parameters search_parameters(Role role, const Command::Parameters& more = {}) {
   Command::Parameters names{"queue", "job",  "status", "after", "limit",    "since",
@@ -113,12 +118,15 @@ void add_job_list(Command job) {
                           "  postrider job list --name invoice --payload-contains c-1042\n"
                           "  postrider job list --job ship_order --limit 1000 --format json\n");
   list.runs(run_job_list)
-      .get("/api/v1/jobs", Role::view, search_parameters(Role::view))
-      .post("/api/v1/jobs/search", Role::operate, search_parameters(Role::operate),
-            run_job_search_for_api,
+      .get("/api/v1/jobs", Role::view, search_parameters(Role::view, {"by_cause"}))
+      .post("/api/v1/jobs/search", Role::operate,
+            search_parameters(Role::operate, {"by_cause", "cause"}), run_job_search_for_api,
             "Search jobs by their payloads and errors, with previews; each call is audited");
   auto& chosen = job.flags<JobSearchOptions>();
   add_job_filters(list, chosen);
+  add_cause_filter(list, chosen);
+  list.flag("--by-cause", chosen.by_cause,
+            "Group the newest 10000 failed jobs by their errors, which may be confidential");
   list.number("--limit", chosen.limit, {1, static_cast<std::int64_t>(most_listed)},
               "Maximum number of jobs, up to 10000 [default: 100]");
   list.flag("--preview", chosen.preview,
@@ -134,6 +142,7 @@ Command add_job_action(Command job, const std::string& name, const std::string& 
   action.option("id", "ID", chosen.id, "A job's id, as shown by `job list`");
   action.option("ids", "ID", chosen.ids, "Further ids");
   add_job_filters(action, chosen);
+  if (name == "retry") add_cause_filter(action, chosen);
   action.number("--limit", chosen.limit, {1, 1'000'000},
                 "Maximum number of jobs [default: 1000000]");
   action.flag("--all", chosen.all, "Select all jobs; required if no id or filter is given");
@@ -149,6 +158,8 @@ Command add_job_action(Command job, const std::string& name, const std::string& 
 void add_job_actions(Command job) {
   const auto selection =
       search_parameters(Role::operate, {"ids", "all", "dry_run", "yes", "reason"});
+  auto with_cause = selection;
+  with_cause.emplace_back("cause");
   add_job_action(
       job, "retry", "Retry jobs that have failed or wait for a retry, now",
       std::string("  postrider job retry ") + an_id + "\n" +
@@ -156,7 +167,7 @@ void add_job_actions(Command job) {
           "  postrider job retry --queue mail --status failed --since 2h --yes\n\n"
           "A failed job keeps its id, and gets a new set of attempts.")
       .runs(run_job_retry)
-      .post("/api/v1/jobs/retry", Role::operate, selection);
+      .post("/api/v1/jobs/retry", Role::operate, with_cause);
   add_job_action(job, "cancel", "Cancel waiting jobs, or ask running jobs to stop",
                  std::string("  postrider job cancel ") + an_id + " --reason 'order withdrawn'\n" +
                      "  postrider job cancel --job send_newsletter --status pending\n")

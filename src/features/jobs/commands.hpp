@@ -66,10 +66,12 @@ struct JobSearchOptions {
   Filter until;
   Filter payload_contains;
   Filter error_contains;
+  Filter cause;
   std::string after;
   std::string scan_timeout;
   std::optional<std::int64_t> limit;
   bool preview = false;
+  bool by_cause = false;
   bool all = false;
   bool dry_run = false;
   bool yes = false;
@@ -94,7 +96,8 @@ struct JobSearchOptions {
             {"since", &since},
             {"until", &until},
             {"payload-contains", &payload_contains},
-            {"error-contains", &error_contains}};
+            {"error-contains", &error_contains},
+            {"cause", &cause}};
   }
 };
 

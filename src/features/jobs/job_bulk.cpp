@@ -194,7 +194,7 @@ ExitCode run_bulk(const BulkAction& action, const Call<JobSearchOptions>& option
   }
   // A count alone tells whether a payload or an error contains a text.
   if (!options.api_caller.empty() &&
-      (options.flags.payload_contains || options.flags.error_contains)) {
+      (options.flags.payload_contains || options.flags.error_contains || options.flags.cause)) {
     const auto code =
         record_api_call("job_search", described_filter(options.flags), options, console);
     if (code != ExitCode::ok) return code;

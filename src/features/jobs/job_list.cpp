@@ -1,5 +1,6 @@
 #include "features/jobs/job_list.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -15,6 +16,7 @@ namespace postrider::cli {
 namespace {
 
 constexpr std::int64_t default_job_page = 100;
+constexpr std::size_t max_listed_causes = 100;
 constexpr std::size_t preview_bytes = 200;
 constexpr std::size_t preview_cell_bytes = 60;
 
@@ -35,6 +37,46 @@ Result<void> add_previews(Fields& fields, const JobDetail& job, bool has_errors,
   const auto message = stored.value_or("");
   add_preview(fields, "error_message", message.substr(0, message.find('\n')));
   return {};
+}
+
+void print_causes(const std::vector<Fields>& rows, std::size_t unlisted, const JobMatches& matches,
+                  Console& console) {
+  if (!rows.empty()) {
+    console.print(Fields::table(rows,
+                                {"cause", "jobs", "job", "failure_code AS code",
+                                 "failure_detail AS detail", "error_message AS error"},
+                                console));
+    if (unlisted > 0) console.note(fmt::format("Rarer causes that are not shown: {}.\n", unlisted));
+    console.note(
+        "To retry a group, run `postrider job retry --cause CAUSE` with the same filters.\n");
+  } else if (matches.next.empty()) {
+    console.print("No failed jobs match.\n");
+  }
+  if (matches.next.empty()) return;
+  console.note(
+      fmt::format("The count stopped after {}. ", counted(std::ssize(matches.jobs), "failed job")));
+  note_next_page(matches.next, console);
+}
+
+ExitCode list_causes(const Call<JobSearchOptions>& call, const Session& session, Console& console) {
+  auto tables = tables_of(session);
+  const auto limit = call.flags.limit ? static_cast<std::size_t>(*call.flags.limit) : most_listed;
+  const auto matches = find_jobs(call, JobAction::list, limit, tables, console);
+  if (!matches) return console.fail("job list", matches.error());
+  auto rows = matches->causes.rows(may_read_messages(call));
+  const auto all = rows.size();
+  rows.resize(std::min(all, max_listed_causes));
+  if (call.flags.json) {
+    nlohmann::ordered_json json{{"matched", matches->jobs.size()}};
+    auto& causes = json["causes"] = nlohmann::ordered_json::array();
+    for (const auto& row : rows)
+      causes.push_back(row.json());
+    add_search_json(*matches, json);
+    console.print(printed(json));
+  } else {
+    print_causes(rows, all - rows.size(), *matches, console);
+  }
+  return ExitCode::ok;
 }
 
 }  // namespace
@@ -99,6 +141,7 @@ Result<JobListing> list_jobs(const Call<JobSearchOptions>& call, const Session& 
 ExitCode run_job_list(const Call<JobSearchOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (options.flags.by_cause) return list_causes(options, session, console);
   const auto listing = list_jobs(options, session, console);
   if (!listing) return console.fail("job list", listing.error());
   if (options.flags.json) {

@@ -50,6 +50,7 @@ struct SliceRow {
   std::string id;
   std::string status;
   std::string name_start;
+  JobCause cause;
 };
 
 auto place_columns(JobPlace& place) {
@@ -92,6 +93,10 @@ Result<std::string> schedule_header_text(const std::string& schedule) {
   return fmt::format(R"("{}":"{}")", schedule_header, schedule);
 }
 
+bool needs_causes(const JobSearchOptions& options) {
+  return options.by_cause || !options.cause.value_or("").empty();
+}
+
 Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction action,
                                      Tables& tables) {
   for (const auto& [name, value] : options.filters()) {
@@ -106,6 +111,8 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
   const auto slash = key.find('/');
   const auto payload = options.payload_contains.value_or("");
   const auto status = options.status.value_or("");
+  if (needs_causes(options) && !status.empty() && status != "failed")
+    return bad_search("only failed jobs have a cause. Leave out --status.");
   constexpr std::array action_names{"", "retry", "cancel", "rerun"};
   return SqlParameters{
       {":queue", options.queue.value_or("")},
@@ -141,14 +148,15 @@ Result<std::optional<Deadline>> scan_deadline(const Call<JobSearchOptions>& call
 class JobScan {
  public:
   JobScan(const JobSearchOptions& options, JobAction action, std::size_t limit,
-          SqlParameters conditions, Tables& tables)
+          SqlParameters conditions, bool reads_messages, Tables& tables)
       : options_(options),
         action_(action),
         limit_(limit),
         conditions_(std::move(conditions)),
+        reads_messages_(reads_messages),
         tables_(tables),
         upwards_(action == JobAction::retry || action == JobAction::rerun),
-        variant_(options.status == "failed" ? "_failed" : "") {}
+        variant_(options.status == "failed" || needs_causes(options) ? "_failed" : "") {}
 
   Result<JobMatches> of_ids() {
     std::set<JobPlace> places;
@@ -254,6 +262,7 @@ class JobScan {
     parameters.insert(parameters.end(), {{":low", low}, {":high", high}});
     auto rows = POSTRIDER_TRY(
         tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns));
+    if (!rows.empty() && needs_causes(options_)) POSTRIDER_TRY(match_causes(rows));
     if (rows.empty() || options_.error_contains.value_or("").empty()) return rows;
     const auto [lowest, highest] = std::ranges::minmax(rows, {}, &SliceRow::place);
     const auto with_text = POSTRIDER_TRY(tables_.values<std::string>(
@@ -263,6 +272,19 @@ class JobScan {
     const std::set<std::string> wanted(with_text.begin(), with_text.end());
     std::erase_if(rows, [&](const SliceRow& row) { return !wanted.contains(row.row); });
     return rows;
+  }
+
+  /// Gives each row its cause, and drops those with another cause than the wanted one.
+  Result<void> match_causes(std::vector<SliceRow>& rows) {
+    const auto [lowest, highest] = std::ranges::minmax(rows, {}, &SliceRow::place);
+    auto causes = POSTRIDER_TRY(
+        read_job_causes(tables_, lowest.place.event_seq, highest.place.event_seq, reads_messages_));
+    std::erase_if(rows, [&](const SliceRow& row) { return !causes.contains(row.row); });
+    for (auto& row : rows)
+      row.cause = std::move(causes.at(row.row));
+    if (const auto wanted = options_.cause.value_or(""); !wanted.empty())
+      std::erase_if(rows, [&](const SliceRow& row) { return row.cause.id() != wanted; });
+    return {};
   }
 
   Result<void> keep(std::vector<SliceRow> rows) {
@@ -281,6 +303,7 @@ class JobScan {
         ++matches_.of_sagas;
       } else {
         matches_.jobs.push_back(found_job_of(row));
+        if (options_.by_cause) matches_.causes.add(row.cause, row.id);
       }
     }
     return {};
@@ -302,6 +325,7 @@ class JobScan {
   const JobAction action_;
   const std::size_t limit_;
   const SqlParameters conditions_;
+  const bool reads_messages_;
   Tables& tables_;
   const bool upwards_;
   const std::string variant_;  // the suffix of the statements' names
@@ -329,7 +353,9 @@ Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction actio
                    "cli", ""};
     }
   }
-  JobScan scan(options, action, limit, std::move(conditions), tables);
+  bool reads_messages = needs_causes(options) && may_read_messages(call);
+  if (reads_messages) reads_messages = POSTRIDER_TRY(has_job_errors(tables));
+  JobScan scan(options, action, limit, std::move(conditions), reads_messages, tables);
   auto matches = options.all_ids().empty() ? scan.of_table(deadline, console) : scan.of_ids();
   console.end_progress();
   return matches;
@@ -344,8 +370,9 @@ std::string described_filter(const JobSearchOptions& options) {
   std::string text;
   for (const auto& [name, value] : options.filters()) {
     if (!*value) continue;
+    const bool is_secret = name.ends_with("-contains") || name == "cause";
     text += fmt::format("{}{}={}", text.empty() ? "" : " ", name,
-                        name.ends_with("-contains") ? "(hidden)" : clean_text(**value, 255));
+                        is_secret ? "(hidden)" : clean_text(**value, 255));
   }
   return text.empty() && options.all_ids().empty() ? "all" : text;
 }

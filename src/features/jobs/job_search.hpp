@@ -17,6 +17,7 @@
 #include <postrider/job_operations.hpp>
 
 #include "features/jobs/commands.hpp"
+#include "features/jobs/job_causes.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::cli {
@@ -41,6 +42,7 @@ struct JobMatches {
   int percent = 100;         ///< of the table that has been searched
   /// The end of each cursor. It keeps a search that goes oldest first away from newer jobs.
   std::string cursor_suffix;
+  CauseCounts causes;  ///< of `jobs`, with `--by-cause`
 
   [[nodiscard]] std::string cursor_after(const FoundJob& job) const {
     return job.row.value().to_string() + cursor_suffix;
@@ -59,6 +61,11 @@ void add_search_json(const JobMatches& matches, nlohmann::ordered_json& json);
 /// Returns the filter for the audit log, such as "queue=mail code=timed_out". A viewer can read
 /// that log, so this leaves out the text that is searched in payloads and errors.
 [[nodiscard]] std::string described_filter(const JobSearchOptions& options);
+
+/// Returns false for a call of the API that a viewer can make.
+[[nodiscard]] inline bool may_read_messages(const Call<JobSearchOptions>& call) {
+  return call.api_caller.empty() || call.flags.preview || call.flags.cause;
+}
 
 /// Returns whether errors can be read: the database is migrated, and the role has the privilege.
 [[nodiscard]] Result<bool> has_job_errors(Tables& tables);

@@ -105,7 +105,39 @@ class Incident(Base):
         self.work()
         self.assertEqual(self.ids("--status", "failed", "--preview"), [early, unwanted])
         self.assertEqual(self.errors(early), [])
+        self.assertEqual([each["jobs"] for each in self.cli_json("job", "list", "--by-cause")["causes"]], [2])
         self.assertIn("postrider migrate", self.cli("job", "list", "--error-contains", "tax", code=78))
+
+    def test_failed_jobs_are_counted_by_cause_and_a_cause_selects_exactly_its_jobs(self) -> None:
+        texts = ["bad HTTP 503", "bad HTTP 503", "bad HTTP 404", "good"]
+        texts += [f"bad café c-{7**number} of {name}@shop.example." for number, name in enumerate("abcd")]
+        jobs = self.enqueue_many("bill", texts, "--retry-delays", "none")
+        self.enqueue("ship", payload='"bad HTTP 503"')
+        self.work()
+
+        counted = self.cli_json("job", "list", "--by-cause")
+        self.assertEqual([counted["matched"], counted["next"], [each["jobs"] for each in counted["causes"]]],
+                         [8, None, [4, 2, 1, 1]])
+        customers, outage = counted["causes"][:2]
+        self.assertIn("* of *.", customers["error_message"])
+        self.assertEqual(customers["example_id"], jobs[-1])
+        self.assertRegex(self.cli("job", "list", "--by-cause"), f"{outage['cause']} +2 +bill +exception +KeyError.*503")
+        cut = self.cli_json("job", "list", "--by-cause", "--limit", "3")
+        self.assertEqual([cut["matched"], cut["search"]["cut"]], [3, "limit"])
+        self.assertEqual(self.cli_json("job", "list", "--by-cause", "--after", cut["next"])["matched"], 5)
+        self.cli("job", "list", "--by-cause", "--status", "pending", code=65)
+        self.cli("job", "retry", "--cause", "", "--yes", code=64)
+
+        url = self.start("serve").url
+        viewer, operator = (Client(url, self.tokens[role]) for role in ("viewer", "operator"))
+        self.assertEqual(operator.post("jobs/search", by_cause=True).json, counted)
+        self.assertEqual([(each["jobs"], each["cause"], each["error_message"])
+                          for each in viewer.get("jobs?by_cause=true").json["causes"]],
+                         [(7, None, None), (1, None, None)])
+        self.assertEqual(viewer.get(f"jobs?cause={outage['cause']}").status, 400)
+        self.cli("job", "retry", "--cause", outage["cause"], "--yes")
+        self.assertCountEqual(self.ids("--status", "pending"), jobs[:2])
+        self.assertNotIn(outage["cause"], viewer.get("audit").text)
 
     def test_a_job_keeps_its_id_through_retries_and_is_listed_once(self):
         job = self.enqueue()

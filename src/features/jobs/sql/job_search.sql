@@ -71,6 +71,34 @@ FROM {schema}{prefix}outbox_deliveries AS d {by_failed_index}
 WHERE d.status = 'failed'
   AND {job_error_conditions};
 
+-- name: job_causes
+-- Why the failed jobs of one slice have failed. The index of dead letters.
+SELECT CAST(d.id AS CHAR(36)), d.job, d.failure_code, d.failure_detail
+FROM {schema}{prefix}outbox_deliveries AS d {by_failed_index}
+WHERE d.event_seq BETWEEN :low AND :high
+  AND d.status = 'failed'
+  AND d.kind = 'job'
+  AND {current};
+
+-- name: job_cause_messages
+-- The beginnings of their latest messages, which not every role may read. The index of dead letters,
+-- and primary keys.
+SELECT
+  CAST(d.id AS CHAR(36)),
+  (
+    SELECT substr(r.message, 1, 400)
+    FROM {schema}{prefix}outbox_job_failures AS f
+      LEFT JOIN {schema}{prefix}outbox_job_errors AS r
+        ON r.delivery_id = f.delivery_id AND r.dispatch_id = f.dispatch_id
+    WHERE f.delivery_id = d.id
+    ORDER BY f.attempt DESC
+    LIMIT 1)
+FROM {schema}{prefix}outbox_deliveries AS d {by_failed_index}
+WHERE d.event_seq BETWEEN :low AND :high
+  AND d.status = 'failed'
+  AND d.kind = 'job'
+  AND {current};
+
 -- name: job_search_place
 -- Where the job with this id, of any generation, stands in the order of a search. Primary key.
 SELECT d.event_seq, d.route
