@@ -74,6 +74,9 @@ struct TelegramOptions {
   /// Unless it is empty, the publishers of a process with this group and bot share `pace.interval`,
   /// even if their `TargetStore`s are in different databases.
   std::string rate_group = {};
+  /// Confirms a message without delivering it if its chat has blocked or removed the bot, or was
+  /// deleted. A chat that is not found still fails, because a wrong id or bot causes that too.
+  bool drop_if_blocked = false;
 };
 
 /// Every fault of `options` at once, one sentence each.

@@ -18,7 +18,7 @@ using std::chrono::seconds;
 /// What the Bot API server itself says when it drops a query.
 constexpr seconds usual_pause{5};
 
-/// Our word for a part of a description. It is a label for people and decides nothing.
+/// Our word for a part of a description. It does not decide whether a chat is dead.
 struct Label {
   std::string_view part;
   std::string_view word;

@@ -28,6 +28,9 @@ void bind_telegram_keys(KeyBinder& keys, TelegramOptions& telegram) {
   keys.list("dead_chat_errors", telegram.dead_chat_errors, 100,
             "A 400 response whose description starts with one of these strings means that the chat "
             "no longer exists.");
+  keys.boolean("drop_if_blocked", telegram.drop_if_blocked,
+               "Whether to drop the messages of a chat that has blocked or removed the bot, or was "
+               "deleted. They then count as delivered, and do not become dead letters.");
   keys.text("api_url", telegram.api_url, 4096,
             "The URL of the Bot API. Change it to use a local Bot API server.");
   keys.boolean("plain_http", telegram.plain_http,

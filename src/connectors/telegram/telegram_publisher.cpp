@@ -41,9 +41,18 @@ struct Pending {
   bool followed_move = false;
 };
 
+/// Tells whether a chat is dead by its own choice, which is no fault that an operator could repair.
+bool has_left(std::string_view reason) {
+  return reason == "blocked" || reason == "kicked" || reason == "deactivated" ||
+         reason == "deleted";
+}
+
 /// Of a message to a target that is dead or throttled.
-Outcome outcome_under(const TargetRecord& record) {
-  if (record.state == TargetState::dead) return dead_chat(record.reason);
+Outcome outcome_under(const TargetRecord& record, bool drop_if_blocked) {
+  if (record.state == TargetState::dead) {
+    return drop_if_blocked && has_left(record.reason) ? Outcome::confirmed()
+                                                      : dead_chat(record.reason);
+  }
   auto outcome = flood_wait(record.remaining);
   outcome.target_only = record.target != all_chats;
   return outcome;
@@ -129,7 +138,7 @@ void TelegramPublisher::obey(const TargetRecord& record) {
   for (auto& pending : std::exchange(queue_, {})) {
     const bool concerned = record.target == all_chats || record.target == pending.call.chat;
     if (concerned && record.state != TargetState::moved) {
-      report(pending, outcome_under(record));
+      report(pending, outcome_under(record, options_.drop_if_blocked));
       continue;
     }
     if (concerned) pending.call = redirected(pending.call, record.moved_to);

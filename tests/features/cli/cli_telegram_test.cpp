@@ -27,11 +27,11 @@ class CliTelegram : public ::testing::Test {
     said({"migrate"});
   }
 
-  void configure(const std::string& token) {
+  void configure(const std::string& token, const std::string& keys = "") {
     shop_.write("postrider.toml",
                 "store = 'sqlite:app.db'\n[[routes]]\nname = 'bot'\nto = 'telegram:" + token +
                     "'\n[routes.telegram]\nplain_http = true\npatience = '1m'\napi_url = '" +
-                    api_.url() + "'\n");
+                    api_.url() + "'\n" + keys);
   }
   /// Both streams.
   std::string said(const std::vector<std::string>& words) {
@@ -124,6 +124,26 @@ TEST_F(CliTelegram, TT_20_an_operator_finds_a_dead_group_and_revives_it) {
   sql(notify("-100", "c"));
   said({"relay"});
   EXPECT_THAT(api_.texts("-100"), ElementsAre("c"));
+}
+
+TEST_F(CliTelegram, A_user_who_blocks_the_bot_need_not_fail_the_check_but_an_unknown_chat_does) {
+  configure("${BOT_TOKEN}", "drop_if_blocked = true\n");
+  api_.refuse_next("42", BotApi::error(403, "Forbidden: bot was blocked by the user"));
+  for (const auto* text : {"a", "b"}) {
+    sql(notify("42", text));
+    said({"relay"});
+  }
+  EXPECT_EQ(api_.requests(), 1U);
+  EXPECT_EQ(shop_.run({"check"}).code, 0);
+  EXPECT_THAT(said({"target", "list"}), ContainsRegex("42 +dead: blocked"));
+
+  said({"target", "revive", "telegram:123456", "42"});
+  api_.refuse_next("43", BotApi::error(400, "Bad Request: chat not found"));
+  sql(notify("42", "c") + notify("43", "d"));
+  said({"relay"});
+  EXPECT_THAT(api_.texts("42"), ElementsAre("c"));
+  EXPECT_THAT(said({"dead", "list"}), HasSubstr("dead_target"));
+  EXPECT_EQ(shop_.run({"check"}).code, 1);
 }
 
 TEST_F(CliTelegram, The_route_has_the_defaults_of_its_destination) {
