@@ -64,7 +64,8 @@ const TONES = {
   good: ['active', 'done', 'delivered', 'completed', 'ok'],
   busy: ['running', 'dispatched', 'sent', 'asking'],
   warn: ['waiting', 'unrouted', 'paused', 'throttled', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
-  bad: ['failed', 'dead', 'down', 'failing', 'stuck', 'undo_failed', 'undecided', 'needs_decision', 'needs_version'],
+  bad: ['failed', 'dead', 'down', 'failing', 'stuck', 'unattended', 'undo_failed', 'undecided', 'needs_decision',
+    'needs_version'],
 };
 
 export const toneOf = (state) => Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'muted';

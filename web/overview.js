@@ -3,9 +3,9 @@
 import { timeChart } from './charts.js';
 import { badge, card, countColumn, counted, duration, h, isRoute, link, number, patch, table, tile } from './dom.js';
 import { localPage } from './paging.js';
-import { LAG_LIMIT_MS, isLeased, problemsCard } from './problems.js';
+import { LAG_LIMIT_MS, problemsCard } from './problems.js';
 import { isBehind, jobsChart, queueTiles, queuesCard, queuesOf } from './queues.js';
-import { routesCard } from './routes.js';
+import { healthOf, isLeased, routesCard } from './routes.js';
 
 const SHOWN_ROWS = 10;
 
@@ -52,16 +52,19 @@ function relays({ status: { partitions } }) {
   ], rows, 'No relay holds a lease.'));
 }
 
-function backgroundWork({ status }, query) {
+function backgroundWork(overview, query) {
+  const { status } = overview;
+  const stateOf = ({ feature, name, state }) =>
+    (feature === 'route' && state === 'ok' && healthOf(overview, name)?.state) || state;
   const { rows, pager } = localPage(status.backlogs.filter(({ feature }) => feature !== 'jobs'), query, 'work');
   return rows.length > 0 && card('Background work', table('Background work', [
     ['Feature', 'feature'],
     ['Name', 'name'],
-    ['State', (row) => badge(row.state)],
+    ['State', (row) => badge(stateOf(row))],
     countColumn('Waiting', 'waiting'),
     countColumn('Failed', 'failed', 'bad'),
     ['Oldest', (row) => duration(row.oldest_age_ms), 'end'],
-    ['Last failure', 'last_failure'],
+    ['Last failure', 'last_failure', 'wrap'],
   ], rows), pager);
 }
 

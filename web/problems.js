@@ -4,7 +4,7 @@
 import { pauseButton } from './dialogs.js';
 import { badge, counted, duration, h, isRoute, jobsLink, link, number, prose, queueLink, routeLink } from './dom.js';
 import { isBehind } from './queues.js';
-import { healthInWords, healthOf, owedBacklog } from './routes.js';
+import { healthInWords, healthOf, isLeased, owedBacklog } from './routes.js';
 
 export const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 export const RELOAD_REFUSED = 'The last reload was refused; the log says why. The old configuration is in use.';
@@ -18,8 +18,6 @@ const PAUSED = { rank: 2, label: 'paused', tone: 'muted' }; // An operator has a
 const problem = (severity, text, action) => ({ severity, text, action });
 const sum = (rows, key) => rows.reduce((total, row) => total + row[key], 0);
 const routeAddress = (route) => `#routes/${encodeURIComponent(route)}`;
-
-export const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 
 /** A delay is a problem of its own only if nothing else on the list explains it. */
 function* routeProblems(overview, { route, oldest_due_age_ms: wait }, reportsDelay) {

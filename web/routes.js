@@ -11,7 +11,10 @@ import { loadReplays, replayButton, replaysCard } from './replays.js';
 
 const SHOWN_ROWS = 5;
 const HEALTH_REASONS = ['route_down', 'route_failing', 'route_throttled'];
-const TEST_VERDICTS = { ok: ['good', 'The test passed.'], failed: ['bad', 'The test failed.'] };
+const TEST_VERDICTS = {
+  ok: ['muted', 'The connection works. Delivery was not tested.'],
+  failed: ['bad', 'The test failed.'],
+};
 const HEALTH_WORDS = { down: 'is down', failing: 'refuses most messages', throttled: 'is throttled' };
 
 /** This relay knows of an outage a moment before the database does. */
@@ -25,6 +28,7 @@ export const healthInWords = ({ route, state, code, detail, since }) => [
   since && ` (since ${utc(since)})`, `: ${(detail || code).replace(/\.$/, '')}. Its events wait in the database.`,
 ];
 
+export const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 const isPaused = ({ status }, route) => Boolean(status?.paused_routes.includes(route));
 export const owedBacklog = ({ status }, route) =>
   status?.backlogs.find(({ feature, name }) => feature === 'route' && name === route);
@@ -32,7 +36,8 @@ export const owedBacklog = ({ status }, route) =>
 function stateBadge(overview, route) {
   if (isPaused(overview, route)) return badge('paused');
   if (owedBacklog(overview, route)?.unattended) return badge('unserved', 'bad');
-  return badge(healthOf(overview, route)?.state ?? 'active');
+  const lacksRelay = overview.status && !overview.status.partitions.some(isLeased);
+  return badge(healthOf(overview, route)?.state ?? (lacksRelay ? 'no relay' : 'active'));
 }
 
 /** While no route can send, the relay leaves events unrouted, and it is not known whose they are. */
@@ -78,7 +83,7 @@ export function routesView() {
 
 async function testRoute(name) {
   const result = h('div', { class: 'stack', role: 'status' }, h('p', { class: 'banner muted' }, 'Connecting…'));
-  openDialog(`Test of route ${name}`, [h('p', {}, 'The test connects to the destination and sends no event.'), result]);
+  openDialog(`Connection test of route ${name}`, [h('p', {}, 'The test connects to the destination and sends no event.'), result]);
   const { status, detail } = await post(`routes/${encodeURIComponent(name)}/test`)
     .then(({ tests }) => tests[0], (error) => ({ status: 'failed', detail: error.message }));
   const [tone, verdict] = TEST_VERDICTS[status] ?? ['warn', 'This destination cannot be tested.'];
@@ -91,7 +96,7 @@ function summary(overview, name, route) {
   const reasons = route?.reasons.filter(({ code }) => !HEALTH_REASONS.includes(code)) ?? [];
   return [
     heading(name, stateBadge(overview, name),
-      sends && [operatorButton('Test', `route ${name}`, () => testRoute(name)), replayButton(name)],
+      sends && [operatorButton('Test connection', `of route ${name}`, () => testRoute(name)), replayButton(name)],
       routePauseButton(overview, name)),
     h('p', { class: 'muted' }, route ? `Destination: ${route.to}` : 'This route is not in the configuration.'),
     health && h('p', { class: 'banner bad' }, healthInWords(health),

@@ -2,7 +2,7 @@
 
 import { get, post, refreshNow } from './api.js';
 import { changeButton, confirmChange, operatorButton, toast } from './dialogs.js';
-import { badge, card, duration, h, patch, table, time, timeColumn, toneOf } from './dom.js';
+import { badge, card, duration, h, patch, prose, table, time, timeColumn, toneOf } from './dom.js';
 import { errorsButton } from './errors.js';
 import { filterOf, timeFields } from './fields.js';
 import { pagedView } from './paging.js';
@@ -26,47 +26,97 @@ const COLUMNS = [
   timeColumn('Changed', 'updated_at'),
 ];
 const HISTORY_COLUMNS = [timeColumn('Time', 'at'), ['What', 'what'], ['Step', 'step'], ['Who', 'actor'],
-  ['Note', (row) => row.note || null]];
+  ['Note', (row) => row.note || null, 'wrap']];
 
-const UNANSWERED = ['sent', 'running', 'asking', 'undecided', 'undoing', 'undo_failed'];
-const REPAIRS = [
-  { verb: 'Retry', path: 'retry-step', states: UNANSWERED, text: 'Its command or compensation is sent again.' },
-  { verb: 'Signal', path: 'signal', states: ['waiting'], value: 'Value', text: 'The saga continues as if the signal had arrived.' },
-  { verb: 'Succeeded', path: 'answer', outcome: 'ok', states: UNANSWERED, value: 'Result',
-    text: 'Record this only if you know that the participant has done what it was last asked to do.' },
-  { verb: 'Refused', path: 'answer', outcome: 'refused', states: ['sent', 'asking', 'undecided'],
-    text: 'Record this only if you know that the participant has done nothing, and will not.' },
-];
-
-const REPLACE = { verb: 'Replace result', path: 'answer', outcome: 'ok', value: 'Result', isValueRequired: true,
-  text: 'The step does not run again. The saga goes on as if it had returned this result.' };
+const IN_ACTION = ['sent', 'running', 'asking', 'undecided'];
+const IN_UNDO = ['undoing', 'undo_failed'];
 const HAVE_RESULTS = ['transaction', 'step', 'call', 'wait', 'children'];
 const MAX_SHOWN_CHARACTERS = 2000;
 
-const isCode = (saga) => saga.fingerprint === 'code';
+// The API applies a repair to the step's undo once that has begun, so each has two names here.
+const RETRY = { label: 'Retry step', path: 'retry-step', text: 'The step runs again.' };
+const DONE = { label: 'Mark as done', path: 'answer', outcome: 'ok', value: 'Result',
+  text: 'Record this only if you know that the step has taken effect. It does not run again.' };
+const REFUSED = { label: 'Mark as refused', path: 'answer', outcome: 'refused',
+  text: 'Record this only if you know that the step has had no effect, and will have none. It is not undone.' };
+const RETRY_UNDO = { label: 'Retry undo', path: 'retry-step', text: 'The undo runs again. The step itself does not.' };
+const UNDONE = { label: 'Mark as undone', path: 'answer', outcome: 'ok', danger: true,
+  text: 'Record this only if the effect of the step has been reversed, for example by a manual refund. '
+    + 'The undo does not run again.' };
+const STOP_UNDO = { label: 'Stop retrying undo', path: 'answer', outcome: 'refused',
+  text: 'The undo counts as failed, and waits for an operator. An attempt that has begun can still take effect.' };
+const SKIP = { label: 'Skip step', path: 'skip-step', danger: true,
+  text: 'The saga goes on without this step. A reason is required.' };
+const SIGNAL = { label: 'Send signal', path: 'signal', value: 'Value', text: 'The saga continues as if the signal had arrived.' };
+const REPLACE = { label: 'Replace result', path: 'answer', outcome: 'ok', value: 'Result', isValueRequired: true,
+  text: 'The step does not run again. The saga goes on as if it had returned this result.' };
 
-function repairButton(saga, { step, state }, { verb, path, outcome, text, value, isValueRequired }) {
-  const title = outcome && !isValueRequired ? `Record ${step} as ${verb.toLowerCase()}?` : `${verb}${isValueRequired ? ' of' : ''} ${step}?`;
-  return operatorButton(verb, `step ${step}`, () => {
-    const takesValue = value && isCode(saga) && !state.startsWith('undo');
-    const input = takesValue && h('input', { autocomplete: 'off', spellcheck: 'false', required: isValueRequired });
-    const act = (reason) => post(`sagas/${encodeURIComponent(saga.id)}/${path}`,
-      { step, outcome, reason, value: input ? input.value.trim() : undefined }).then(() => 'Recorded.');
+const isCode = (saga) => saga.fingerprint === 'code';
+const pathOf = (id) => `sagas/${encodeURIComponent(id)}`;
+
+function repairsOfState({ state, kind, waits_for: awaited }) {
+  if (kind === 'sleep' || kind === 'state') return [];
+  if (kind === 'children') return state === 'undo_failed' ? [UNDONE] : [];
+  if (IN_UNDO.includes(state)) return [RETRY_UNDO, awaited !== 'an operator' && STOP_UNDO, UNDONE];
+  if (IN_ACTION.includes(state)) return [RETRY, DONE, state !== 'running' && REFUSED];
+  return state === 'waiting' ? [SIGNAL] : [];
+}
+
+function repairsOf(saga, step) {
+  if (saga.finished_at) return [];
+  if (!isCode(saga)) return repairsOfState(step).filter(Boolean);
+  if (saga.stuck_reason === 'refused_after_pivot' && step === saga.steps.at(-1)) return [RETRY, SKIP];
+  const canReplace = ['needs_decision', 'needs_version'].includes(saga.state) && step.state === 'ok'
+    && HAVE_RESULTS.includes(step.kind);
+  return [...repairsOfState(step), canReplace && REPLACE].filter(Boolean);
+}
+
+function repairButton(saga, { step, state }, { label, path, outcome, text, value, isValueRequired, danger }) {
+  return operatorButton(label, `(${step})`, () => {
+    const input = value && isCode(saga) && h('input', { autocomplete: 'off', spellcheck: 'false', required: isValueRequired });
+    const act = async (reason) => {
+      const current = (await get(pathOf(saga.id))).steps.find((each) => each.step === step);
+      if (IN_UNDO.includes(current?.state) !== IN_UNDO.includes(state)) {
+        throw new Error('The step has changed in the meantime, so nothing was recorded. Go back and check it.');
+      }
+      await post(`${pathOf(saga.id)}/${path}`, { step, outcome, reason, value: input ? input.value.trim() : undefined });
+      return 'Recorded.';
+    };
     const fields = input && h('label', {}, `${value}, as JSON${isValueRequired ? '' : ' (optional)'}`, input);
-    confirmChange({ title, text, fields, verb: 'Confirm', act });
+    confirmChange({ title: `${label}: ${step}?`, text, fields, verb: label, danger, act });
   });
+}
+
+const repairButtons = (saga, step) =>
+  h('div', { class: 'toolbar repairs' }, repairsOf(saga, step).map((each) => repairButton(saga, step, each)));
+
+/** The server's advice names commands. Each becomes the button that does the same, if the page has one. */
+function adviceBanner(saga) {
+  const offered = saga.steps.flatMap((step) => repairsOf(saga, step));
+  const named = (...repairs) => repairs.filter((each) => offered.includes(each)).map(({ label }) => `“${label}”`).join(' or ');
+  const undoFailed = saga.stuck_reason === 'undo_failed';
+  const buttons = {
+    'saga retry-step': named(RETRY_UNDO) || named(RETRY),
+    'saga skip-step': named(undoFailed ? UNDONE : SKIP),
+    'saga answer': named(UNDONE) || named(DONE, REFUSED),
+    'saga answer --value': named(REPLACE),
+    'saga resume': '“Resume”',
+  };
+  const advice = saga.advice.replace(/`(.+?)`/g, (_, command) => buttons[command] || `\`postrider ${command}\``);
+  return h('div', { class: 'banner bad advice' }, h('strong', {}, `This saga is stuck: ${saga.stuck_reason.replaceAll('_', ' ')}.`),
+    h('p', {}, prose(advice), undoFailed && offered.includes(STOP_UNDO)
+      && ` Before you undo it by hand, use ${named(STOP_UNDO)}, or it may be undone twice.`));
 }
 
 function stepBox(saga, step, definition) {
   const note = (label, value) => (value ? h('div', { class: 'muted' }, `${label} ${value}`) : null);
-  const repairs = REPAIRS.filter(({ states }) => !saga.finished_at && definition.name && states.includes(step.state));
   return h('div', { class: `step ${toneOf(step.state)}` },
     h('div', { class: 'toolbar spread' }, h('strong', {}, step.step), badge(step.state)),
     note('Command:', definition.command), note('Signal:', definition.signal), note('Undo:', definition.undo),
     note('Pivot:', step.kind === 'pivot' && 'the saga cannot be undone after it'),
     note('Attempt', step.attempts > 1 && step.attempts), note('Code:', step.code),
     step.waits_for && h('div', {}, `Waits for ${step.waits_for}`),
-    h('div', { class: 'toolbar' }, repairs.map((repair) => repairButton(saga, step, repair))));
+    repairButtons(saga, step));
 }
 
 function diagram(saga, graph) {
@@ -99,18 +149,11 @@ function valueColumns(values) {
 function timeline(saga, values) {
   const lastError = ({ step }) =>
     saga.history.findLast((entry) => entry.step === step && entry.what.endsWith('error'))?.note;
-  const applies = (step, { path, states }) => !saga.finished_at && step.kind !== 'sleep' && states.includes(step.state)
-    && (step.kind !== 'children' || (step.state === 'undo_failed' && path === 'answer'));
-  const canReplace = (step) =>
-    ['needs_decision', 'needs_version'].includes(saga.state) && step.state === 'ok' && HAVE_RESULTS.includes(step.kind);
-  const repairs = (step) => h('div', { class: 'toolbar' },
-    REPAIRS.filter((each) => applies(step, each)).map((each) => repairButton(saga, step, each)),
-    canReplace(step) && repairButton(saga, step, REPLACE));
   return table('Timeline', [timeColumn('Began', 'since'), ['Step', 'step'], ['Kind', 'kind'],
     ['State', (step) => badge(step.state)], ['Attempts', 'attempts', 'end'],
-    ['Duration', (step) => duration(step.duration_ms), 'end'], ['Outcome', (step) => step.code ?? lastError(step)],
+    ['Duration', (step) => duration(step.duration_ms), 'end'], ['Outcome', (step) => step.code ?? lastError(step), 'wrap'],
     ...valueColumns(values), ['Key or children', (step) => childLinks(step) ?? step.key, 'wrap'],
-    ['Waits for', 'waits_for'], ['Repair', repairs]],
+    ['Waits for', 'waits_for'], ['Repair', (step) => repairButtons(saga, step)]],
   saga.steps, 'No step has begun yet.');
 }
 
@@ -127,8 +170,10 @@ function facts(saga, showValues) {
     h('dl', {}, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
     h('div', { class: 'toolbar' },
       isCode(saga) && operatorButton('Show values', `of saga ${saga.id}`, showValues),
-      isCode(saga) && errorsButton('View errors', `of saga ${saga.id}`, `sagas/${encodeURIComponent(saga.id)}`),
-      !saga.finished_at && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.')));
+      isCode(saga) && errorsButton('View errors', `of saga ${saga.id}`, pathOf(saga.id)),
+      saga.advice?.includes('saga resume') && changeButton('Resume', 'saga', saga.id, 'The saga continues where it stopped.'),
+      !saga.finished_at && !['compensating', 'undo_failed'].includes(saga.state)
+        && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.')));
 }
 
 function instanceView(id) {
@@ -136,14 +181,14 @@ function instanceView(id) {
   let graph;
   let values;
   const showValues = async () => {
-    values = await post(`sagas/${encodeURIComponent(id)}/values`);
+    values = await post(`${pathOf(id)}/values`);
     toast('This view has been recorded in the audit log.');
     refreshNow();
   };
   return {
     elements: [stack],
     async load() {
-      const saga = await get(`sagas/${encodeURIComponent(id)}`);
+      const saga = await get(pathOf(id));
       if (!isCode(saga) && graph?.version !== saga.version) {
         graph = await get('sagas/graph', { name: saga.saga, version: saga.version });
       }
@@ -151,6 +196,7 @@ function instanceView(id) {
     },
     update: (overview, saga) => patch(stack,
       card([`${saga.saga} v${saga.version}`, saga.key && ` · ${saga.key}`], facts(saga, showValues)),
+      saga.advice && adviceBanner(saga),
       isCode(saga) ? card('Timeline', timeline(saga, values)) : card('Steps', diagram(saga, graph)),
       card('History', table('History', HISTORY_COLUMNS, [...saga.history].reverse(), 'Nothing has happened yet.'))),
   };

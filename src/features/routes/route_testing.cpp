@@ -156,7 +156,7 @@ std::string route_test_json(const RouteTestReport& report) {
   return printed({{"ok", report.ok()}, {"tests", tests}, {"matches", taken}});
 }
 
-std::string route_test_text(const RouteTestReport& report, const Console& console) {
+std::string route_test_text(const RouteTestReport& report, bool has_sent, const Console& console) {
   std::string text;
   Table table({{"route"}, {"takes the event"}, {"reason"}});
   for (const auto& match : report.matches) {
@@ -166,8 +166,9 @@ std::string route_test_text(const RouteTestReport& report, const Console& consol
                {takes ? "-" : match.mismatch}});
   }
   if (!table.empty()) text = table.text(console) + (report.probes.empty() ? "" : "\n");
+  const auto passed = has_sent ? console.styled(Style::green, "ok") : "ok (no event was sent)";
   for (const auto& probe : report.probes) {
-    const auto status = probe.status == RouteProbe::Status::ok ? console.styled(Style::green, "ok")
+    const auto status = probe.status == RouteProbe::Status::ok ? passed
                         : probe.status == RouteProbe::Status::failed
                             ? console.styled(Style::red, "failed")
                             : console.styled(Style::yellow, "not tested");
@@ -202,7 +203,8 @@ ExitCode run_route_test(const Call<RouteOptions>& options, Console& console) {
   }
   const auto report = RouteTestRun(chosen, session, *timeout).run();
   if (!report) return console.fail(name, report.error());
-  console.print(chosen.json ? route_test_json(*report) : route_test_text(*report, console));
+  console.print(chosen.json ? route_test_json(*report)
+                            : route_test_text(*report, chosen.send, console));
   return report->ok() ? ExitCode::ok : ExitCode::exceeded;
 }
 

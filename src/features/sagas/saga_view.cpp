@@ -292,7 +292,10 @@ std::string SagaView::show(const SagaDetail& saga) const {
   const bool verbatim =
       options.with_data && json["saga_data"].is_object() && json["saga_data"].dump() != stored;
   if (verbatim) json["saga_data"] = stored;
+  const auto& reason = saga.instance.stuck_reason;
+  const auto advice = code != nullptr ? code_remedy(reason) : remedy(reason);
   if (options.format == "json") {
+    if (!reason.empty()) json["advice"] = advice;
     auto document = printed(json);
     if (!verbatim) return document;
     const auto quoted = harmless_json(Json(stored).dump());
@@ -314,8 +317,14 @@ std::string SagaView::show(const SagaDetail& saga) const {
   text += fmt::format("\n{}{}\n{}", table_of(json["steps"], columns, console),
                       children_text(json["steps"]),
                       table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
-  if (const auto& reason = saga.instance.stuck_reason; !reason.empty())
-    text += fmt::format("\n{}\n", code != nullptr ? code_remedy(reason) : remedy(reason));
+  if (!reason.empty()) text += fmt::format("\n{}\n", advice);
+  for (const auto& step : json["steps"]) {
+    if (reason != "undo_failed" || !cell(step["waits_for"]).starts_with("a retry of")) continue;
+    text += fmt::format(
+        "The undo of {0} is still being retried. Before you undo it by hand, stop that with `saga "
+        "answer ID {0} refused`.\n",
+        harmless(cell(step["step"])));
+  }
   return text;
 }
 

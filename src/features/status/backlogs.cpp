@@ -1,5 +1,6 @@
 #include "features/status/backlogs.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <string_view>
 #include <utility>
@@ -24,16 +25,19 @@ Backlog unreadable_backlog(std::string_view feature, const Error& error) {
           .last_failure = "It cannot be read: " + error.message};
 }
 
-std::string backlog_state(const Backlog& backlog) {
+std::string backlog_state(const Backlog& backlog, UnhealthyRoutes unhealthy) {
   if (backlog.is_stuck()) return "stuck";
   if (backlog.paused) return "paused";
   if (backlog.unattended) return "unattended";
-  return backlog.failed > 0 || !backlog.last_failure.empty() ? "failing" : "ok";
+  if (backlog.failed > 0 || !backlog.last_failure.empty()) return "failing";
+  const auto health = std::ranges::find(unhealthy, backlog.name, &observe::RouteHealth::route);
+  return backlog.feature == "route" && health != unhealthy.end() ? health->state : "ok";
 }
 
-Fields backlog_fields(const Backlog& backlog) {
-  const auto state = backlog_state(backlog);
-  const auto alarm = state == "stuck" || backlog.unattended ? Style::red : Style::yellow;
+Fields backlog_fields(const Backlog& backlog, UnhealthyRoutes unhealthy) {
+  const auto state = backlog_state(backlog, unhealthy);
+  const auto alarm =
+      state == "stuck" || state == "down" || backlog.unattended ? Style::red : Style::yellow;
   Fields fields;
   fields.add("feature", backlog.feature);
   fields.add("name", backlog.name);
@@ -113,15 +117,16 @@ void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
   sample.needs_relay = needs_relay(sample.status, route_names(source.settings));
 }
 
-std::string backlogs_text(const Backlogs& backlogs, const Console& console) {
-  Backlogs queues;
-  Backlogs others;
+std::string backlogs_text(const Backlogs& backlogs, UnhealthyRoutes unhealthy,
+                          const Console& console) {
+  std::vector<Fields> queues;
+  std::vector<Fields> others;
   for (const auto& backlog : backlogs) {
-    if (backlog.workers) queues.push_back(backlog);
-    if (!backlog.has_own_checks) others.push_back(backlog);
+    if (backlog.workers) queues.push_back(backlog_fields(backlog, unhealthy));
+    if (!backlog.has_own_checks) others.push_back(backlog_fields(backlog, unhealthy));
   }
-  const auto table = [&console](const Backlogs& rows, Fields::Columns columns) {
-    return rows.empty() ? std::string() : "\n" + rows_table(rows, backlog_fields, columns, console);
+  const auto table = [&console](const std::vector<Fields>& rows, Fields::Columns columns) {
+    return rows.empty() ? std::string() : "\n" + Fields::table(rows, columns, console);
   };
   return table(queues, {"name AS queue", "state", "workers", "waiting AS due", "failed",
                         "oldest_age_ms AS longest wait"}) +
@@ -144,8 +149,11 @@ std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age
   return text;
 }
 
-nlohmann::ordered_json backlogs_json(const Backlogs& backlogs) {
-  return rows_json(backlogs, backlog_fields);
+nlohmann::ordered_json backlogs_json(const Backlogs& backlogs, UnhealthyRoutes unhealthy) {
+  auto json = nlohmann::ordered_json::array();
+  for (const auto& backlog : backlogs)
+    json.push_back(backlog_fields(backlog, unhealthy).json());
+  return json;
 }
 
 std::vector<Finding> backlog_findings(const BacklogReport& report) {

@@ -2,6 +2,7 @@
 /// \file
 /// Collects the backlogs that the features report, and shows them.
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "features/common/backlog_source.hpp"
+#include "observe/route_health.hpp"
 
 namespace postrider::cli {
 
@@ -27,11 +29,16 @@ struct BacklogReport {
                                              const JobStatus* jobs);
 void sample_backlogs(const SampleSource& source, observe::Sample& sample);
 
+/// The backlog of such a route has the state of its destination, such as "down".
+using UnhealthyRoutes = std::span<const observe::RouteHealth>;
+
 /// Both leave out the backlogs that have checks of their own, except for queues.
-[[nodiscard]] std::string backlogs_text(const Backlogs& backlogs, const Console& console);
+[[nodiscard]] std::string backlogs_text(const Backlogs& backlogs, UnhealthyRoutes unhealthy,
+                                        const Console& console);
 [[nodiscard]] std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
                                                 const Console& console);
-[[nodiscard]] nlohmann::ordered_json backlogs_json(const Backlogs& backlogs);
+[[nodiscard]] nlohmann::ordered_json backlogs_json(const Backlogs& backlogs,
+                                                   UnhealthyRoutes unhealthy);
 [[nodiscard]] std::vector<Finding> backlog_findings(const BacklogReport& report);
 
 }  // namespace postrider::cli

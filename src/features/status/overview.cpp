@@ -33,7 +33,7 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
     stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
   json["stuck_sagas"] = stuck_sagas;
   json["route_health"] = route_health_json(sample.route_health);
-  json["backlogs"] = backlogs_json(sample.backlogs);
+  json["backlogs"] = backlogs_json(sample.backlogs, sample.route_health);
   json["needs_relay"] = sample.needs_relay;
   return json;
 }

@@ -74,8 +74,8 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   if (!options.flags.json) {
     console.print(status_text(*status, *jobs, routes, schedules, console,
                               recording_routes(session.settings())) +
-                  health_report_text(*health, console) + backlogs_text(backlogs, console) +
-                  upgrade_text(progress));
+                  health_report_text(*health, console) +
+                  backlogs_text(backlogs, health->routes, console) + upgrade_text(progress));
     return ExitCode::ok;
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
@@ -86,7 +86,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   }
   json["stuck_sagas"] = nullptr;
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
-  json["backlogs"] = backlogs_json(backlogs);
+  json["backlogs"] = backlogs_json(backlogs, health->routes);
   json["needs_relay"] = needs_relay(*status, routes);
   json["upgrade"] = upgrade_json(progress);
   console.print(printed(json));

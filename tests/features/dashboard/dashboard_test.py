@@ -33,6 +33,22 @@ with db:
     postrider.start_saga(db, place_order, "4711", {})
 postrider.testing.run_jobs(worker, db, advance=60)
 """
+REFUND_SAGA = """
+import sqlite3, sys, postrider, postrider.testing
+worker, db = postrider.Worker(), sqlite3.connect("app.db")
+
+def call_bank(*_):
+    raise OSError()
+
+@worker.saga("place_order", lambda: db)
+def place_order(saga, order):
+    saga.step("charge", call_bank, undo=call_bank, retry_delays=[3600], undo_retry_delays=[1])
+
+with db:
+    db.execute("BEGIN IMMEDIATE")
+    postrider.start_saga(db, place_order, "4711", {})
+postrider.testing.run_jobs(worker, db, advance=int(sys.argv[1]))
+"""
 ATTACKS = [escape + vector
            for escape in ("", '">', "'>", "</td></pre></script>")
            for vector in ("<script data-x>alert(1)</script>", "<img data-x src=x onerror=alert(1)>",
@@ -217,16 +233,53 @@ class Dashboard(Browser, Sharded):
         self.go("Sagas")
         self.click("4711")
         self.see("Waits for reply to stock.reserve")
-        self.click("Succeeded step stock")
+        self.click("Mark as done (stock)")
         self.enter("Reason", "reserved by phone")
         self.see("Waits for reply to payment.charge", "reserved by phone")
         self.use('//ol[count(li) = 4]/li[1]//span[.="ok"]')
         for size, screen in SCREENS:
             self.use_screen(*screen)
             self.screenshot(f"{size}-saga")
-        self.click("Refused step payment")
+        self.click("Mark as refused (payment)")
         self.enter("Reason", "declined by the bank")
         self.see("compensating", "Waits for reply to stock.release")
+        self.click("Stop retrying undo (stock)")
+        self.enter("Reason", "")
+        self.see("use “Retry undo”, or undo the step by hand and use “Mark as undone”.")
+        self.click("Retry undo (stock)")
+        self.enter("Reason", "")
+        self.see("Waits for reply to stock.release")
+
+    def test_the_repairs_of_a_failed_refund_say_that_they_concern_the_undo(self) -> None:
+        def run_saga(seconds: int) -> None:
+            subprocess.run([sys.executable, "-B", "-c", REFUND_SAGA, str(seconds)], cwd=self.folder, check=True,
+                           capture_output=True, env={"PYTHONPATH": str(SOURCE / "clients/python")})
+
+        run_saga(0)
+        self.open(self.start("serve"))
+        self.go("Sagas")
+        self.click("4711")
+        self.click("Mark as done (charge)")
+        run_saga(4000)  # The refund begins and fails while the dialog is open.
+        self.enter("Reason", "the card was charged")
+        self.see("The step has changed in the meantime, so nothing was recorded.")
+        self.escape()
+
+        self.see("This saga is stuck: undo failed.", "Before you undo it by hand, use “Stop retrying undo”")
+        self.use('//div[contains(@class, "advice")]/following-sibling::section[h2="Timeline"]')
+        self.assertEqual(self.evaluate("[...document.querySelectorAll('td button')].map((each) => each.textContent)"),
+                         ["Retry undo", "Stop retrying undo", "Mark as undone"])
+        self.photograph("saga-undo-failed")
+        [saga] = self.cli_json("saga", "list")
+        self.assertIn("stop that with `saga answer ID charge refused`", self.cli("saga", "show", saga["id"]))
+        self.click("Stop retrying undo (charge)")
+        self.enter("Reason", "")
+        self.use('//td[@data-label="Waits for"][.="an operator"]')
+        self.click("Mark as undone (charge)")
+        self.enter("Reason", "refunded by phone")
+        self.see("refunded by phone")
+        run_saga(0)
+        self.assertEqual(self.cli_json("saga", "list")[0]["state"], "compensated")
 
     def test_a_saga_that_is_written_as_code_has_a_timeline_and_is_signalled(self):
         def run_saga():
@@ -252,11 +305,12 @@ class Dashboard(Browser, Sharded):
         for size, screen in SCREENS:
             self.use_screen(*screen)
             self.screenshot(f"{size}-timeline")
-        self.click("Signal step approved")
+        self.click("Send signal (approved)")
         self.enter("Reason", "approved by phone")
         self.see("approved by phone")
         run_saga()
-        self.click("Replace result step approved")
+        self.see("This saga is stuck: handler failed.", "replace it with “Replace result”.")
+        self.click("Replace result (approved)")
         self.enter("Result", '{"by": "ada"}')
         self.see("with a value")
         self.evaluate("location.hash = '#sagas?saga=place_order&stuck=true'")

@@ -47,8 +47,9 @@ class Incident(Browser):
             self.click("search")
             self.see("is down", "Waiting deliveries", "order/4712")
             self.photograph("route")
-            self.click("Test route search")
-            self.see("The test passed.")
+            self.click("Test connection of route search")
+            self.see("The connection works. Delivery was not tested.")
+            self.assertIsNone(self.evaluate("document.querySelector('dialog .good')"))
         self.photograph("route-test")
         self.escape()
 
@@ -88,6 +89,52 @@ class Incident(Browser):
         self.assertCountEqual(search.accepted, written)
         self.assertEqual(len(self.receiver.accepted), len(written))
         self.assertIn(("the-operator", "replay", "search", ""), self.audit())
+
+    def test_a_route_that_cannot_deliver_is_nowhere_shown_as_healthy(self) -> None:
+        self.configure('[[routes]]\nname = "log"\nto = "file:log.jsonl"')
+        self.receiver.status = Receiver.DOWN
+        self.open(self.start("serve"))
+        self.use('//section[h2="Routes"]//tr[td="orders"]//span[.="no relay"]')
+        self.start("relay", "--loop")
+        self.sql("INSERT INTO outbox_events (type, aggregate_type, aggregate_id) VALUES "
+                 + ", ".join(f"('order.placed', 'order', '{order}')" for order in range(200)))
+
+        self.use('//section[h2="Background work"]//tr[td="orders"]//span[@class="badge bad"][.="down"]')
+        self.assertEqual([each["state"] for each in self.cli_json("status")["backlogs"] if each["name"] == "orders"],
+                         ["down"])
+        self.assertRegex(self.cli("status"), "route +orders +down")
+        self.assertIn("ok (no event was sent)", self.cli("route", "test", "orders"))
+
+    def test_failed_jobs_are_grouped_by_cause_and_one_group_is_retried(self) -> None:
+        errors = ["<b data-x>c4n4ry</b>"] + [f"card {each} has expired" for each in range(3)] + ["no tax number"] * 52
+        (self.folder / "payloads").write_text("\n".join(f'"|{each}|"' for each in errors))
+        self.cli("job", "enqueue", "bill", "--payloads", "@payloads")
+        worker = self.start("worker", "--queue", "default", "--exec", "sh", "-c", "cut -d '|' -f 2; exit 1")
+        self.open(self.start("serve"))
+        self.see("56 failed bill jobs")
+        worker.stop()
+
+        with self.within_three_clicks():
+            self.click("See why, and retry")
+            self.see("52 jobs", "card * has expired", "<b data-x>*</b>")
+            self.photograph("job-causes")
+            self.use('//tr[td="3 jobs"]//button[.="Retry these"]', lambda button: button.click())
+            self.click("Retry 3 jobs")
+        self.use('//section[h2="Causes"]//tbody[count(tr) = 2]')
+        self.assertEqual(len(self.cli_json("job", "list", "--status", "pending")["jobs"]), 3)
+        self.click("1 job")
+        self.use('//div[@aria-label="Jobs"]//tbody[count(tr) = 1][contains(., "c4n4ry")]')
+
+        self.browser.back()
+        self.click("Sign out")
+        self.enter("Token", self.tokens["viewer"])
+        self.see("the-viewer", "53 jobs")
+        # A lower limit stands in for 10,000 failed jobs.
+        self.evaluate("window.fetch = ((fetch) => (url, options) =>"
+                      " fetch(url.replace('by_cause', 'limit=20&by_cause'), options))(window.fetch)")
+        self.click("Count again")
+        self.see("20 jobs", "Only the newest 20 failed jobs were counted.")
+        self.assertNotIn("tax number", self.browser.page_source)
 
     def test_a_job_says_what_it_is_about_and_why_it_waits(self):
         self.configure(JOB_ROUTE + "retry_delays = []")
