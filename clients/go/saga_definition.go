@@ -90,6 +90,10 @@ func HandleSaga[Tx, In, Out any](worker *Worker, client *Client[Tx], definition 
 		}
 		return client.inTransaction(ctx, attempt, func(tx Tx) error { return body(client.journal(ctx, tx)) })
 	}
+	h.statements = func(ctx context.Context) *statements {
+		var none Tx
+		return client.statements(ctx, none)
+	}
 	h.call = func(t *sagaTurn) (any, error) {
 		var input In
 		if err := firstError(decodeExactly(t.instance.input, &input), checkRenames[In](t.instance.input)); err != nil {
@@ -122,7 +126,9 @@ type sagaHandler struct {
 	worker   *Worker
 	connect  func(ctx context.Context, attempt *Attempt) error
 	transact func(ctx context.Context, attempt *Attempt, body func(*journal) error) error
-	call     func(*sagaTurn) (any, error)
+	// statements has no transaction, and only names the tables.
+	statements func(ctx context.Context) *statements
+	call       func(*sagaTurn) (any, error)
 }
 
 func (h *sagaHandler) replyType() string { return "saga." + h.name + ".reply" }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"postrider/internal/merging"
 )
 
 const (
@@ -34,6 +36,10 @@ type journal struct {
 	traced func(headers map[string]string) map[string]string
 	// owesFence is true while the transaction has left its fence to writeFenced.
 	owesFence bool
+	// merged says what the driver sends together. If it has begun, the fence and the guard have run.
+	merged merging.Request
+	// stepErr is what endMerged has returned.
+	stepErr error
 }
 
 // isCancelled depends on the instance i, so that MySQL takes its snapshot only when that is locked.

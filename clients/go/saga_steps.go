@@ -291,16 +291,21 @@ func (u *userCode) runInTransaction(entry stepEntry, isUndo bool) error {
 			}
 			j.fail(u.turn.save(j, &marked))
 		}
-		if j.guard(sagaGuard); j.err != nil {
+		if !j.merged.HasBegun {
+			j.guard(sagaGuard)
+		}
+		if j.err != nil {
 			return j.err
 		}
 		result, err := u.call(j.tx, entry, isUndo)
 		if err != nil {
 			return err
 		}
-		steps := *j.statements // If this fails, the user's code has ended the transaction.
-		if steps.unguard(sagaGuard); steps.err != nil {
-			return steps.err
+		if !j.merged.HasBegun { // Otherwise the write ends the guard.
+			steps := *j.statements // If this fails, the user's code has ended the transaction.
+			if steps.unguard(sagaGuard); steps.err != nil {
+				return steps.err
+			}
 		}
 		return u.succeed(j, entry, isUndo, result)
 	})

@@ -3,6 +3,8 @@ package postrider
 import (
 	"context"
 	"time"
+
+	"postrider/internal/merging"
 )
 
 // This file has the transactions of a turn.
@@ -43,9 +45,14 @@ func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
 		ctx = context.WithValue(ctx, withoutUserCode{}, true)
 		defer cancel()
 	}
+	request := t.mergingFor(ctx, work)
+	if request != nil {
+		ctx = merging.With(ctx, request)
+	}
 	var failure error
 	isOurs := true
 	err := t.handler.transact(ctx, t.attempt, func(j *journal) error {
+		j.use(request)
 		failure = body(j)
 		failure, isOurs = firstError(j.err, failure), j.err != nil || work&userWork == 0
 		if !isOurs && isNetworkError(failure) { // It can be that of another connection.
@@ -77,7 +84,7 @@ func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
 
 // fenced runs a transaction behind the fence. If it rolls back, so does what the turn remembers.
 func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
-	before, isCommitted := t.instance, false
+	before, isCommitted, needsTransaction := t.instance, false, false
 	defer func() {
 		if !isCommitted {
 			t.instance = before
@@ -91,9 +98,15 @@ func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
 				return err
 			}
 			j.owesFence = false // Nothing was written, and the fence finds out why.
+			if needsTransaction = j.merged.Query != nil; needsTransaction {
+				return nil
+			}
 		}
 		t.instance, t.written, t.writtenValues = before, nil, map[string]string{} // An application's own driver may repeat the body.
-		rowVersion, mustTurnBack := j.fence(before.id)
+		rowVersion, mustTurnBack := before.rowVersion, false
+		if !j.merged.HasBegun {
+			rowVersion, mustTurnBack = j.fence(before.id)
+		}
 		if j.err != nil || rowVersion != before.rowVersion {
 			return snoozed("saga_changed", 100*time.Millisecond)
 		} else if t.isCancelled = mustTurnBack && !t.isPastPivot(); t.isCancelled && work&newWork != 0 {
@@ -103,7 +116,10 @@ func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
 	}); err != nil {
 		return err
 	}
-	isCommitted = true
+	if isCommitted = true; needsTransaction {
+		t.instance = before
+		return t.fenced(work&^onlySaves, body)
+	}
 	t.rememberValues(t.writtenValues)
 	if entry := t.written; entry != nil {
 		if t.remember(*entry); entry.Status == "ok" && isOneOf(entry.Undo, "", "due") {
@@ -125,7 +141,7 @@ func (t *sagaTurn) waitAt(entry stepEntry) *sagaWait {
 func (t *sagaTurn) save(j *journal, entry *stepEntry, history ...historyLine) error {
 	t.instance.progress.Wait = nil
 	t.write(j, t.changeFor(j, entry, history))
-	return j.err
+	return firstError(j.err, j.stepErr)
 }
 
 // saveWait stores the entry, and begins a wait. The delay can be noTimer.
@@ -246,7 +262,14 @@ func (t *sagaTurn) write(j *journal, change sagaWrite) {
 	instance.rowVersion++
 	if j.owesFence {
 		j.owesFence = isNewlyStuck || !j.writeFenced(instance, change)
-	} else if j.write(instance, change); isNewlyStuck {
+		return
+	}
+	if j.merged.HasBegun {
+		j.stepErr = j.endMerged(func(batch *journal) { batch.write(instance, change) }, !isNewlyStuck)
+	} else {
+		j.write(instance, change)
+	}
+	if isNewlyStuck && j.stepErr == nil {
 		j.announce(instance, "stuck", change.reason, "")
 	}
 }

@@ -8,15 +8,14 @@ import json
 import os
 import pathlib
 import signal
-import socket
 import subprocess
 import unittest
 import urllib.parse
 
 import contract_test
 from contract_test import DRIVERS, LANGUAGE, SOURCE, Fixture, eventually, start_actor
-from harness import need
 from round_trips import Wire
+from transaction_pooler import transaction_pooler
 
 FULL = bool(os.environ.get("POSTRIDER_TEST_FULL"))
 MERGING_DRIVERS = {"psycopg", "psycopg_async", "pg", "pgx"}
@@ -225,23 +224,7 @@ class SharingUnderFaults(Sharing):
 
 class ThroughPgBouncer:
     def database_port(self):
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            port = probe.getsockname()[1]
-        (db.folder / "pool.ini").write_text(
-            f"[databases]\n* = host=127.0.0.1 port={super().database_port()} user=postgres\n[pgbouncer]\n"
-            f"listen_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\nauth_type = any\n"
-            "pool_mode = transaction\ndefault_pool_size = 4\n")
-        user = ["-u", "nobody"] if os.geteuid() == 0 else []
-        pooler = self.enterContext(subprocess.Popen([need("/usr/sbin/pgbouncer"), *user, "pool.ini"], cwd=db.folder,
-                                                    stderr=subprocess.DEVNULL))
-        self.addCleanup(pooler.terminate)
-
-        def listens():
-            with socket.socket() as line:
-                return line.connect_ex(("127.0.0.1", port)) == 0
-
-        eventually(listens)
-        return port
+        return self.enterContext(transaction_pooler(super().database_port(), db.folder))
 
     def setUp(self):
         super().setUp()

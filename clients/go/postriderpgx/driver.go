@@ -23,7 +23,7 @@ func New(pool Beginner) postrider.Driver[pgx.Tx] {
 	merges := canMerge(pool)
 	inTransaction := func(ctx context.Context, body func(pgx.Tx) error) error {
 		if request := merging.For(ctx, body); request != nil && merges {
-			request.Err = pgx.BeginFunc(ctx, mergingPool{pool, request}, body)
+			request.Err = mergingPool{pool, request}.run(ctx, body)
 			return request.Err
 		}
 		return pgx.BeginFunc(ctx, pool, body)
@@ -57,7 +57,10 @@ func query(ctx context.Context, tx pgx.Tx, statement string, args ...any) ([][]s
 	if tx == nil {
 		return nil, postrider.ErrNoTransaction
 	}
-	rows, err := tx.Query(ctx, statement, args...)
+	return textsOf(tx.Query(ctx, statement, args...))
+}
+
+func textsOf(rows pgx.Rows, err error) ([][]string, error) {
 	if errors.Is(err, pgx.ErrTxClosed) {
 		return nil, postrider.ErrNoTransaction
 	} else if err != nil {

@@ -4,7 +4,7 @@ import functools
 import importlib
 import itertools
 import re
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import (
     AbstractAsyncContextManager,
     AbstractContextManager,
@@ -31,8 +31,8 @@ from ._drivers import (
     synchronized,
     tuple_rows,
 )
-from ._merging import PSYCOPG_IDLE, Script, running
-from ._statements import Dialect, Rows, Statements
+from ._merging import PSYCOPG_IDLE, Script, collecting, running
+from ._statements import Dialect, Rows, Statement, Statements
 
 T = TypeVar("T")
 
@@ -148,6 +148,16 @@ class AsyncPsycopg:
                 await self.connection.set_autocommit(autocommit)
             else:
                 await self.connection.close()
+
+    async def execute_together(self, statements: Sequence[Statement]) -> None:
+        errors: list[Exception] = []
+        with collecting(errors):
+            async with self.connection.pipeline():
+                with collecting(errors):
+                    for sql, values in statements:
+                        await self.connection.execute(percent_style(sql), values, prepare=None if values else False)
+        if errors:
+            raise errors[0]
 
     @asynccontextmanager
     async def rolling_back(self) -> AsyncIterator[None]:

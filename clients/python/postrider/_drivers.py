@@ -4,7 +4,7 @@ import importlib
 import inspect
 import itertools
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
 from typing import Any, ClassVar, TypeVar, cast
 from weakref import WeakKeyDictionary
@@ -13,8 +13,8 @@ from . import _django
 from ._database_errors import explained
 from ._deferral import Calls, Proxy, SqliteProxy, committing, deferred_in_sqlalchemy, replaced, savepoint_methods
 from ._errors import Error, NoTransaction, hook_failed
-from ._merging import PSYCOPG_IDLE, Script, running
-from ._statements import INSERT_IGNORE, Dialect, Rows, Statements, Steps
+from ._merging import PSYCOPG_IDLE, Script, collecting, running
+from ._statements import INSERT_IGNORE, Dialect, Rows, Statement, Statements, Steps
 
 T = TypeVar("T")
 Operation = Callable[[Statements], Steps[T]]
@@ -311,6 +311,15 @@ class Psycopg(Driver):
                 self.connection.autocommit = autocommit
             else:
                 self.connection.close()
+
+    def execute_together(self, statements: Sequence[Statement]) -> None:
+        """Needs one round trip. After an error, the server skips the remaining statements."""
+        errors: list[Exception] = []
+        with collecting(errors), self.connection.pipeline(), collecting(errors):
+            for sql, values in statements:
+                self.connection.execute(percent_style(sql), values, prepare=None if values else False)
+        if errors:
+            raise errors[0]
 
     @contextmanager
     def rolling_back(self) -> Iterator[None]:

@@ -2,7 +2,8 @@
 
 import importlib
 import sys
-from collections.abc import Generator
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from ._statements import Rows
@@ -17,6 +18,21 @@ class Script(str):
 
 def can_begin_in_script(connection: Any) -> bool:
     return bool(connection.pgconn.transaction_status == PSYCOPG_IDLE and not connection.pgconn.pipeline_status)
+
+
+def has_pipelines() -> bool:
+    """They need psycopg 3.1 and libpq 14."""
+    pipeline = getattr(sys.modules["psycopg"], "Pipeline", None)
+    return bool(pipeline and pipeline.is_supported())
+
+
+@contextmanager
+def collecting(errors: list[Exception]) -> Iterator[None]:
+    """If an error left a pipeline's block, psycopg would log a warning about the statements that were skipped."""
+    try:
+        yield
+    except Exception as error:
+        errors.append(error)
 
 
 def merged_begin(connection: Any) -> str:

@@ -5,6 +5,7 @@ import { isDenied, isDeniedOnPostgres } from "./database_errors.js";
 import { isOnSqlite, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { commitMerged } from "./merged_inbox.js";
+import { canBatch } from "./pg_batch.js";
 import { DatabaseFailed, Postponed } from "./postponed.js";
 import type { Names } from "./program.js";
 import { HeldProgress } from "./progress.js";
@@ -35,6 +36,8 @@ export interface Proof {
 /** `inbox` passes this. If `isOn` is set when the body starts, the body must call `beginMerged`. */
 export interface Merging {
   isOn?: boolean;
+  /** A saga's step passes this. Under `isOn`, its body begins and commits with `sendBatch`. */
+  sendsBatches?: boolean;
   /** Is set if the client itself has begun the transaction, on a connection of a pool. */
   isPooled?: boolean;
 }
@@ -283,10 +286,11 @@ async function inPooledTransaction<Tx>(
   try {
     if (content === "one_statement" && !isMysql) return await body(tx);
     if (merging) merging.isPooled = true;
-    if (merging && !isMysql) {
+    if (merging && !isMysql && (!merging.sendsBatches || canBatch(connection))) {
       merging.isOn = true;
       await body(tx);
-      return await commitMerged(connection);
+      if (!merging.sendsBatches) await commitMerged(connection);
+      return;
     }
     if (stopsAutocommit) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
     await connection.query("BEGIN");

@@ -1,5 +1,5 @@
-// Package merging lets the inbox ask the driver for pgx to send its statements together with BEGIN and
-// COMMIT. The request travels in the context, because an application may wrap a driver's InTransaction.
+// Package merging lets the inbox and sagas ask the driver for pgx to send statements together with BEGIN
+// and COMMIT. The request travels in the context, because an application may wrap a driver's InTransaction.
 package merging
 
 import (
@@ -15,10 +15,23 @@ type Request struct {
 	HasBegun, Commits bool
 	// IsOpen needs no round trip. It is set together with HasBegun.
 	IsOpen func() bool
+	// Send is set together with HasBegun. It runs statements in one round trip until one fails, and
+	// returns how many have succeeded. If they are the last, it may add COMMIT.
+	Send func(ctx context.Context, statements []Statement, areLast bool) (succeeded int, err error)
+	// IsSingle says that the body has one statement. If the driver sets Query, it has begun nothing,
+	// and the body must use that function.
+	IsSingle bool
+	Query    func(ctx context.Context, statement string, args ...any) ([][]string, error)
 	// Err is what the driver has returned, which the application's wrapper may swallow.
 	Err error
 
 	body uintptr
+}
+
+// Statement has numbered placeholders.
+type Statement struct {
+	Text string
+	Args []any
 }
 
 type key struct{}
@@ -42,6 +55,6 @@ func For(ctx context.Context, body any) *Request {
 	if !isThere || request.body != reflect.ValueOf(body).Pointer() {
 		return nil
 	}
-	request.HasBegun, request.Commits = false, false
+	request.HasBegun, request.Commits, request.Query = false, false, nil
 	return request
 }

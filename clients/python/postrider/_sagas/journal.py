@@ -4,11 +4,14 @@ import json
 from collections.abc import Sequence
 from typing import Any, NamedTuple, cast
 
+from .._deferral import SET
 from .._event import Event, new_id, to_json
-from .._statements import Due, Reply, Statement, Statements, Steps, text_of
+from .._merging import Script
+from .._statements import COMMIT_GUARD, Due, Reply, Statement, Statements, Steps, text_of
 from .._writer import Writer
 from .values import FINISHED, Entry, Instance, Line, SagaInfo, SendOutcome, clean_code, saga_id
 
+GUARD = "postrider_saga"
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
 INPUT, REFUSAL, FAILURE = "local/input/", "local/refusal/", "local/failure/"
 RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
@@ -173,6 +176,12 @@ class Journal:
         rows = yield (f"SELECT row_version, {self.is_cancelled} FROM {instance} AS i WHERE id = ?{self.for_update}",
                       (id,))
         return (rows[0][0], bool(rows[0][1])) if rows else (None, False)
+
+    def begin_fenced(self, id: str, begin: str) -> Steps[tuple[int | None, bool]]:
+        """With psycopg, `fence` in one round trip with BEGIN, the guard and the savepoint for the user's commits."""
+        fence = next(self.fence(id))[0].replace("?", f"convert_from(decode('{id.encode().hex()}', 'hex'), 'UTF8')")
+        _, (found,), *_ = yield Script("; ".join([begin, fence, COMMIT_GUARD.format(GUARD), SET])), ()
+        return (int(found.get_value(0, 0)), found.get_value(0, 1) == b"t") if found.ntuples else (None, False)
 
     def is_due(self, id: str) -> Steps[bool]:
         return bool((yield f"SELECT 1 FROM {self.tables}saga_instances WHERE id = ? AND next_timer_at <= {self.now}",

@@ -6,14 +6,28 @@ from contextlib import asynccontextmanager, suppress
 from typing import Any, Protocol, TypeVar
 
 from .._calls import log
-from .._database_errors import is_conflict, is_outage
+from .._database_errors import codes_of, is_conflict, is_outage
 from .._error_text import error_text
 from .._errors import Error, NotStarted, Outcome, Postponed, Refused, WrongStore
+from .._inbox import ENDED_OR_FAILED, PSYCOPG_IN_ERROR
+from .._merging import merged_begin
 from .._outages import follows_cancellation
 from .._pipeline import Pipeline
-from .._statements import Due, Steps
+from .._statements import Due, Statement, Statements, Steps, transaction_ended
 from .._writer import Writer
-from .journal import CANCEL, DEADLINE_TIMER, INPUT, PLAIN_STORE_MARKER, RESULT, STEP, STORE_MARKER, UNDO, Journal, Row
+from .journal import (
+    CANCEL,
+    DEADLINE_TIMER,
+    GUARD,
+    INPUT,
+    PLAIN_STORE_MARKER,
+    RESULT,
+    STEP,
+    STORE_MARKER,
+    UNDO,
+    Journal,
+    Row,
+)
 from .runtime import Runtime
 from .stops import Interrupted, Stuck, TurnBack
 from .values import FINISHED, MAX_JOURNAL_BYTES, Entry, Instance, Line
@@ -21,6 +35,7 @@ from .values import FINISHED, MAX_JOURNAL_BYTES, Entry, Instance, Line
 T = TypeVar("T")
 
 MAX_RECHECK_SECONDS = 30
+COMMIT: Statement = ("COMMIT", ())
 STUCK_STATES = {"unknown_version": "needs_version", "definition_changed": "needs_version", "undo_failed": "undo_failed"}
 RECHECKED = ("unknown_version", "definition_changed", "handler_failed", "refused_after_pivot")
 
@@ -126,6 +141,7 @@ class Ledger:
     async def plain_transaction(self, *, has_user_code: bool = False, is_single: bool = False) -> AsyncIterator[None]:
         """Only the user's code and its commit can raise an Exception here. Any other error interrupts the turn."""
         has_begun = is_broken = False
+        self.runtime.may_merge = has_user_code
         try:
             async with self.runtime.transaction(is_single):
                 watch = await self.runtime.watch() if has_user_code else None
@@ -166,7 +182,7 @@ class Ledger:
             async with self.plain_transaction(has_user_code=has_user_code, is_single=is_single):
                 is_cancelled = False
                 if not is_single:
-                    row_version, is_cancelled = await self.sql(lambda journal: journal.fence(before.id))
+                    row_version, is_cancelled = await self.sql(self._fence)
                     if row_version != before.row_version:
                         raise Interrupted(Postponed("saga_changed", 0.1))
                 self.is_cancelled = is_cancelled and not self.past_pivot
@@ -183,6 +199,22 @@ class Ledger:
         self.input_bytes += sum(len(value.encode()) - len(self.values.get(row, "").encode())
                                 for row, value in self._written_values.items() if row.startswith(INPUT))
         self.values |= self._written_values
+
+    def _fence(self, journal: Journal) -> Steps[tuple[int | None, bool]]:
+        if self.runtime.is_merged:
+            return journal.begin_fenced(self.instance.id, merged_begin(self.runtime.driver.connection))
+        return journal.fence(self.instance.id)
+
+    async def _end_merged(self, *statements: Statement) -> None:
+        """An error of CLOSE or of COMMIT is the step's. One of the journal's write is not, and uses no attempt."""
+        try:
+            await self.runtime.execute_together(*statements)
+        except Exception as error:
+            if codes_of(error) & ENDED_OR_FAILED:
+                raise transaction_ended() from error
+            if self.runtime.driver.connection.pgconn.transaction_status == PSYCOPG_IN_ERROR:
+                raise database_trouble(error) from None
+            raise
 
     def wait_at(self, entry: Entry) -> dict[str, Any] | None:
         wait: dict[str, Any] | None = self.progress.get("wait")
@@ -312,6 +344,13 @@ class Ledger:
             if is_newly_stuck or not await self.sql(lambda journal: journal.write_fenced(instance, rows, lines)):
                 raise NeedsFence
             return
-        await self.sql(lambda journal: journal.write(instance, timer, keep_timer, rows, lines))
+        if self.runtime.is_merged:
+            own = Journal(self.definition._client, Statements("postgres", self.runtime.tables, dict))
+            await self._end_merged((f"CLOSE {GUARD}", ()), *own.write(instance, timer, keep_timer, rows, lines),
+                                   *[COMMIT] * (not is_newly_stuck))
+        else:
+            await self.sql(lambda journal: journal.write(instance, timer, keep_timer, rows, lines))
         if is_newly_stuck:
             await self.sql(lambda journal: journal.announce(instance, "stuck", reason))
+            if self.runtime.is_merged:
+                await self._end_merged(COMMIT)

@@ -16,10 +16,14 @@ from typing import Any, TypeVar, cast
 
 from .._async_drivers import ASYNC, aunsuppressed
 from .._attempt import Attempt
+from .._deferral import Calls
 from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
 from .._errors import Retry
+from .._inbox import can_merge
+from .._merging import has_pipelines
 from .._progress import HeldProgress
 from .._slots import aslot, slot, slots_of, slots_of_method, turn_of
+from .._statements import Statement
 from .._transactions import connection_for, holding_progress
 
 T = TypeVar("T")
@@ -58,6 +62,8 @@ class Runtime:
         self.attempt, self.connect, self.tables = attempt, connect, tables
         self.driver: Any = None
         self.connection: Any = None
+        self.may_merge = self.is_merged = False
+        """Whether the next transaction may leave BEGIN and COMMIT to its body, and whether the current one does."""
         self._stack = ExitStack()
 
     @asynccontextmanager
@@ -71,14 +77,21 @@ class Runtime:
         with ExitStack() as stack:
             stack.enter_context(slot(turn_of(self.driver.dialect, self.attempt), self.attempt))
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
-            stack.enter_context(self.driver.single_statement() if self._skips_begin(is_single)
-                                else self.driver.transaction(self.attempt._joins_transaction))
+            stack.enter_context(self._without_begin(is_single)
+                                or self.driver.transaction(self.attempt._joins_transaction))
             if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
                 raise no_transaction(NO_AUTOCOMMIT)
             yield
 
-    def _skips_begin(self, is_single: bool) -> bool:
-        return is_single and hasattr(self.driver, "single_statement") and not self.attempt._joins_transaction
+    def _without_begin(self, is_single: bool) -> Any:
+        """Returns what takes the place of the driver's transaction, or None."""
+        self.is_merged = self.may_merge and can_merge(self.driver) and has_pipelines()
+        if is_single and hasattr(self.driver, "single_statement") and not self.attempt._joins_transaction:
+            return self.driver.single_statement()
+        return self.driver.rolling_back() if self.is_merged else None
+
+    async def execute_together(self, *statements: Statement) -> None:
+        await self.call(self.driver.execute_together, statements)
 
     async def release(self) -> None:
         """Everything is committed or rolled back by now, so an error of a broken connection changes nothing."""
@@ -120,7 +133,7 @@ class Runtime:
         self.attempt.update(extend=seconds)
 
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
-        with self.driver.deferring_commits() as connection:
+        with self.driver.deferring_commits(Calls(has_savepoint=self.is_merged)) as connection:
             return function(connection, *arguments)
 
     @contextmanager
@@ -152,9 +165,9 @@ class AsyncRuntime(Runtime):
                 await self._async_stack.enter_async_context(aslot(slots_of(self.driver.pool()), self.attempt))
         async with aslot(turn_of(self.driver.dialect, self.attempt), self.attempt):
             with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
-                async with (self.driver.single_statement() if (skips := self._skips_begin(is_single))
-                            else self.driver.transaction(self.attempt._joins_transaction)):
-                    if not skips and not await self.driver.in_transaction():
+                substitute = self._without_begin(is_single)
+                async with substitute or self.driver.transaction(self.attempt._joins_transaction):
+                    if not substitute and not await self.driver.in_transaction():
                         raise no_transaction(NO_AUTOCOMMIT)
                     yield
 
@@ -191,7 +204,7 @@ class AsyncRuntime(Runtime):
         await self.attempt.aupdate(extend=seconds)
 
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
-        async with self.driver.deferring_commits():
+        async with self.driver.deferring_commits(Calls(has_savepoint=self.is_merged)):
             return await self.call(function, self.connection, *arguments)
 
     @contextmanager

@@ -20,7 +20,7 @@ from .._event import to_json
 from .._statements import MAX_DELAY_MS
 from .._values import is_parsed_json
 from .captures import Captures
-from .journal import STEP
+from .journal import GUARD, STEP
 from .old_undos import LastValues, wants_last_values, was_refused
 from .runtime import Runtime, run_now
 from .scope import Place
@@ -31,7 +31,6 @@ from .typed import filled, is_same_input, restored
 from .values import Entry, Line, StepInfo, clean_code, derive, json_of
 
 FREE_LOSSES = 4
-GUARD = "postrider_saga"
 NO_INPUT: Any = object()
 ALWAYS_ALLOWED_SECONDS = 480
 """The timeout of a turn's job leaves a step this much time, with a minute to spare."""
@@ -285,10 +284,12 @@ class Transaction(UserCode):
         async with ledger.transaction(new_work=not undoing, has_user_code=True):
             if runtime.driver.dialect != "postgres":  # There the guard refuses a commit.
                 await self.save(entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished"))
-            await runtime.drive(lambda sql: sql.guard(GUARD))
+            if not runtime.is_merged:  # Otherwise the fence has set the guard, and the write ends it.
+                await runtime.drive(lambda sql: sql.guard(GUARD))
             self.has_run = True
             result = self.result_of(await runtime.call_in_transaction(function, *arguments), undoing)
-            await runtime.drive(lambda sql: sql.unguard(GUARD))
+            if not runtime.is_merged:
+                await runtime.drive(lambda sql: sql.unguard(GUARD))
             await self.succeed(entry, undoing, result)
 
 

@@ -154,8 +154,9 @@ export class Ledger {
     this.writtenValues.clear();
     const { signal } = this.runtime.attempt;
     if (isNewWork && signal.aborted) throw new Interrupted(signal.reason);
+    const fence = open.journal.fence(before.id);
     const [rowVersion, isCancelled] =
-      this.isSingle ? [before.rowVersion, false] : yield* open.run(open.journal.fence(before.id));
+      this.isSingle ? [before.rowVersion, false] : yield* (open.merged?.begin(fence) ?? open.run(fence));
     if (rowVersion !== before.rowVersion) throw new Interrupted(new Postponed("saga_changed", 100));
     this.isCancelled = isCancelled && !this.isPastPivot;
     if (isNewWork && this.isCancelled) throw new TurnBack();

@@ -13,8 +13,9 @@ import { ping } from "../outages.js";
 import { NotStarted, Postponed } from "../postponed.js";
 import type { Logger } from "../results.js";
 import type { Flow, Steps } from "../steps.js";
-import type { Content, Database } from "../transactions.js";
+import type { Content, Database, Merging } from "../transactions.js";
 import type { Journal } from "./journal.js";
+import { MergedStep } from "./merged_step.js";
 import { Interrupted, Stop } from "./stops.js";
 
 export type AnyDatabase = Database<Transaction> | Orm<unknown>;
@@ -22,6 +23,8 @@ export type AnyDatabase = Database<Transaction> | Orm<unknown>;
 /** An open transaction. */
 export interface Open {
   journal: Journal;
+  /** If this is set, the body must begin and commit through it. */
+  merged: MergedStep | undefined;
   /** Runs the saga's own statements. An error of the database interrupts the turn. */
   run<T>(steps: Steps<T>): Flow<T>;
   /** Runs statements whose errors count as those of the user's code. */
@@ -81,7 +84,8 @@ export class Runtime {
   async transaction<T>(body: (open: Open) => Flow<T>, content: Content = "own_statements"): Promise<T> {
     // An ORM may replace the body's error.
     const seen: { ending?: "failed" | "succeeded"; error?: unknown } = {};
-    const open = (tx: Transaction) => this.open(tx);
+    const merging: Merging | undefined = content === "user_code" ? { sendsBatches: true } : undefined;
+    const open = (tx: Transaction) => this.open(tx, merging?.isOn);
     const endWait = StallWatch.of(this.client).begin(this.logger);
     try {
       return await this.client.transactions.run(this.database, this.attempt, function* (tx: Transaction): Flow<T> {
@@ -95,7 +99,7 @@ export class Runtime {
           [seen.ending, seen.error] = ["failed", error];
           throw error;
         }
-      }, {}, undefined, content);
+      }, {}, merging, content);
     } catch (thrown) {
       const error = seen.ending === "failed" ? seen.error : thrown;
       if (error instanceof Stop) throw error;
@@ -112,7 +116,7 @@ export class Runtime {
     return this.transaction((open) => open.run(operation(open.journal)));
   }
 
-  private *open(tx: Transaction): Flow<Open> {
+  private *open(tx: Transaction, isMerged = false): Flow<Open> {
     const { database } = this;
     const connection = connectionOf(tx);
     this.isOnPostgres = connection.dialect === "postgres";
@@ -139,7 +143,8 @@ export class Runtime {
     // A step that has timed out stores its outcome after its attempt has ended.
     const tables = this.client.tablesOf(tx, scope && { ...scope, hasEnded: false });
     const journal = this.client.journal({ dialect: connection.dialect, tables });
-    return { journal, run, call, runForUser: (steps) => perform(connection, steps, true) };
+    const merged = isMerged ? new MergedStep(tx, interruption) : undefined;
+    return { journal, merged, run, call, runForUser: (steps) => perform(connection, steps, true) };
   }
 
   private interruption(error: unknown): Interrupted {

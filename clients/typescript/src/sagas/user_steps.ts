@@ -11,6 +11,7 @@ import { transactionEnded } from "../statements.js";
 import type { Flow, Steps } from "../steps.js";
 import type { Journal } from "./journal.js";
 import { parseStored } from "../json.js";
+import { GUARD } from "./merged_step.js";
 import type { Open } from "./runtime.js";
 import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";
@@ -18,7 +19,6 @@ import {
   cleanCode, type Code, derive, type Entry, filled, isSameInput, jsonOf, type Line, MAX_DELAY_MS, type StepInfo,
 } from "./values.js";
 
-const GUARD = "postrider_saga";
 const FREE_LOSSES = 4;
 /** The timeout of a turn's job leaves a step this much time, with a minute to spare. */
 const ALWAYS_ALLOWED_MS = 480_000;
@@ -184,11 +184,11 @@ export class TransactionStep extends UserStep {
     return this.ledger.fenced((open) => this.body(open, entry, isUndo), { isNewWork: !isUndo, hasUserCode: true });
   }
 
-  private *body({ journal, run, runForUser, call }: Open, entry: Entry, isUndo: boolean): Flow<void> {
+  private *body({ journal, merged, run, runForUser, call }: Open, entry: Entry, isUndo: boolean): Flow<void> {
     if (journal.sql.dialect !== "postgres") { // There the guard refuses a commit.
       yield* run(this.save(journal, { ...entry, [isUndo ? "undo" : "status"]: "unfinished" }, []));
     }
-    const isGuarded = yield* run(guard(journal));
+    const isGuarded = merged !== undefined || (yield* run(guard(journal)));
     let result: string;
     try {
       [this.hasRun, this.turn.currentStep] = [true, this.describe(entry, isUndo)];
@@ -196,6 +196,7 @@ export class TransactionStep extends UserStep {
     } finally {
       this.turn.currentStep = undefined;
     }
+    if (merged) return yield* merged.commit(this.succeed(journal, entry, isUndo, result));
     yield* runForUser(isGuarded ? journal.sql.unguard(GUARD) : this.requireMark(journal));
     yield* run(this.succeed(journal, entry, isUndo, result));
   }

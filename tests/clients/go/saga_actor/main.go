@@ -393,6 +393,9 @@ func run(ctx context.Context) error {
 	store, err := url.Parse(os.Getenv("ACTOR_STORE"))
 	check(err)
 	if os.Args[2] == "pgx" {
+		if os.Getenv("ACTOR_POOLER") != "" {
+			store.RawQuery = "default_query_exec_mode=exec"
+		}
 		pool, err := pgxpool.New(ctx, store.String())
 		check(err)
 		return serve[pgx.Tx](ctx, postriderpgx.New(pool))

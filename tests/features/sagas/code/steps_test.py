@@ -326,6 +326,39 @@ class EarlierAttempts(Case):
             self.assertEqual(flow.calls.count("b"), 5)
 
 
+if KIND == "postgres" and LANGUAGE != "cpp":
+    class EndOfTransaction(Case):
+        """The guard's end, the journal's write and the commit may travel together. Each can fail."""
+
+        def test_a_step_that_rolls_back_or_whose_commit_fails_uses_an_attempt(self):
+            self.db.sql("CREATE TABLE checked_late (n integer UNIQUE DEFERRABLE INITIALLY DEFERRED)")
+            for statement in ("ROLLBACK /* by itself */", "ROLLBACK AND CHAIN",
+                              "INSERT INTO checked_late VALUES (1), (1)"):
+                with self.subTest(statement):
+                    flow = self.flow(transaction("a")).plan("a", ("sql", statement)).start()
+                    flow.ends("compensated", "retries_exhausted")
+                    self.assertEqual((flow.calls, flow.effects), (["a"], []))
+
+        def test_a_failed_write_of_the_journal_commits_nothing_and_uses_no_attempt(self):
+            queue = self.own_queue()
+            self.worker(queue)
+            flow = self.flow(transaction("a"), queue=queue).plan("a", ("sql", "SET LOCAL ROLE pg_monitor")).start()
+            flow.until(lambda row: self.db.hurry() or row["state"] in ("completed", "compensated"))
+            flow.ends("completed")
+            self.assertEqual((flow.calls, flow.effects), (["a", "a"], ["a"]))
+
+        def test_an_announcement_commits_with_the_step_that_causes_it(self):
+            flow = self.flow(transaction("a", retry_ms=[HOUR])).plan("a", "error").start()
+            flow.waits_at("a")
+            flow.settles()
+            self.db.sql("UPDATE @saga_instances SET progress = progress::jsonb || ?::jsonb WHERE id = ?",
+                        '{"overdue": true}', flow.id)
+            flow.fire_timers()
+            flow.ends("completed")
+            codes = [headers["saga-code"] for _, headers in flow.events("saga.flow.stuck")]
+            self.assertEqual((flow.effects, codes), (["a"], ["deadline_passed"]))
+
+
 class Timeouts(Case):
     def test_an_attempt_that_hangs_fails_and_is_retried(self):
         flow = self.flow(step("a", timeout_ms=300, retry_ms=[0] * 100), step("b", timeout_ms=HOUR))

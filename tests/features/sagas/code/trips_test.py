@@ -1,21 +1,40 @@
-"""Counts the round trips of a saga's step outside of the database."""
+"""Counts the round trips of a saga's steps."""
 
-from stage import DIALECT, LANGUAGE, Case, step
+import urllib.parse
+
+from stage import DIALECT, LANGUAGE, Case, step, transaction
 
 # isort: split
 from round_trips import Wire, assert_trips, take, without_pool
+from transaction_pooler import transaction_pooler
 
-LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 6, "cpp": 8},
+LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 2, "cpp": 8},
          "mysql": {"python": 12, "typescript": 12, "go": 12}}
+# Of a transaction, with the actor's own insert and event.
+TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4},
+                     "mysql": {"python": 13, "typescript": 17, "go": 14}}
 STEPS = 30
 
 
 class RoundTrips(Case):
     def test_each_step_needs_the_same_few(self):
-        wire, queue = self.enterContext(Wire.before(self.db.url)), self.own_queue()
+        self.check(step, LIMIT[DIALECT][LANGUAGE], self.db.url)
+
+    if LANGUAGE in TRANSACTION_LIMIT[DIALECT]:
+        def test_each_transaction_needs_the_same_few(self):
+            limit = TRANSACTION_LIMIT[DIALECT][LANGUAGE]
+            self.check(transaction, limit, self.db.url)
+            if DIALECT == "postgres":
+                port = urllib.parse.urlsplit(self.db.url).port
+                pooler = self.enterContext(transaction_pooler(port, self.db.folder))
+                self.check(transaction, limit, self.db.url.replace(f":{port}/", f":{pooler}/"), ACTOR_POOLER="1")
+
+    def check(self, kind, limit, url, **variables):
+        wire, queue = self.enterContext(Wire.before(url)), self.own_queue()
         # Without this option, Go's driver prepares each statement anew.
-        self.worker(queue, ACTOR_STORE=wire.url + "?interpolateParams=true" * ((LANGUAGE, DIALECT) == ("go", "mysql")))
-        flow = self.flow(*(step(f"s{number}") for number in range(STEPS + 2)), queue=queue)
+        option = "?interpolateParams=true" * ((LANGUAGE, DIALECT) == ("go", "mysql"))
+        self.worker(queue, ACTOR_STORE=wire.url + option, **variables)
+        flow = self.flow(*(kind(f"s{number}") for number in range(STEPS + 2)), queue=queue)
         first, last = flow.hold("s1"), flow.hold(f"s{STEPS + 1}")
         flow.start()
         first.wait()
@@ -26,4 +45,7 @@ class RoundTrips(Case):
         last.release()
         flow.ends("completed")
         # A driver also prepares each statement once for each connection.
-        assert_trips(self, "a step", trips, LIMIT[DIALECT][LANGUAGE] + 0.5, times=STEPS)
+        assert_trips(self, f"a {kind.__name__}", trips, limit + 0.5, times=STEPS)
+        if kind is transaction:
+            self.assertEqual(len(flow.effects), STEPS + 2)
+            self.assertLess(len(wire.of_client), 5, "connections")

@@ -38,7 +38,7 @@ def connector():
                                        ssl_disabled=True)
     if DRIVER == "psycopg":
         import psycopg
-        return lambda: psycopg.connect(STORE)
+        return lambda: psycopg.connect(STORE, prepare_threshold=None if os.environ.get("ACTOR_POOLER") else 5)
     if DRIVER == "psycopg_pool":
         import psycopg_pool
         return psycopg_pool.ConnectionPool(STORE, min_size=1, max_size=16, open=True).connection
@@ -213,10 +213,10 @@ def disturb_commits():
     @contextlib.asynccontextmanager
     async def transaction(self, is_single=False):
         async with real(self, is_single):
-            if is_single:  # The statement is its own commit.
+            if commits_itself := is_single or self.is_merged:
                 disturb(fault := await ask(ask="commit"), "before")
             yield
-            if not is_single:
+            if not commits_itself:
                 disturb(fault := await ask(ask="commit"), "before")
         disturb(fault, "after")
 
