@@ -1,5 +1,6 @@
 #include "core/housekeeping/purge_plan.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -14,64 +15,80 @@ PurgePlan::PurgePlan(const Retention& retention) {
 }
 
 std::optional<Instant> PurgePlan::due_at() const {
-  if (asked_ || kinds_.empty()) return std::nullopt;
+  if (asked_at_ || kinds_.empty()) return std::nullopt;
   return due_at_;
 }
 
-PurgeRequest PurgePlan::ask() {
-  POSTRIDER_ASSERT(!asked_ && !kinds_.empty());
-  asked_ = true;
+PurgeRequest PurgePlan::ask(Instant now) {
+  POSTRIDER_ASSERT(!asked_at_ && !kinds_.empty());
+  asked_at_ = now;
   const auto& kind = kinds_[current_];
   PurgeRequest request;
   request.kept = kind.kept;
   request.older_than = kind.age;
-  request.after = after_;
+  request.after = kind.after;
   request.rows = slice_rows;
   return request;
 }
 
 std::optional<Notice> PurgePlan::on_slice(const PurgeSlice& slice, Instant now) {
-  POSTRIDER_ASSERT(asked_);
-  asked_ = false;
-  kinds_[current_].failing = false;
-  untold_ += slice.rows;
+  POSTRIDER_ASSERT(asked_at_);
+  auto& kind = kinds_[current_];
+  kind.failing = false;
+  kind.untold += slice.rows;
+  auto notice = !slice.more || kind.untold >= most_untold ? told() : std::nullopt;
   if (slice.more) {
-    after_ = slice.last;
-    due_at_ = now + slice_pause;
-    return untold_ >= most_untold ? told() : std::nullopt;
+    kind.after = slice.last;
+    for (auto& other : kinds_) {
+      if (other.finished_at && now >= *other.finished_at + sweep_interval)
+        other.finished_at.reset();
+    }
+  } else {
+    finish_kind(now);
   }
-  auto notice = told();
   next_kind(now);
   return notice;
 }
 
 std::optional<Notice> PurgePlan::on_failure(const Error& error, Instant now) {
-  POSTRIDER_ASSERT(asked_);
-  asked_ = false;
+  POSTRIDER_ASSERT(asked_at_);
   const bool first = !std::exchange(kinds_[current_].failing, true);
   Notice notice;
   notice.kind = NoticeKind::purge_failed;
   notice.code = to_string(error.code);
   notice.detail = std::string(to_string(kinds_[current_].kept)) + ": " + error.message;
   notice.wait = sweep_interval;
-  if (untold_ > 0) notice.rows = std::exchange(untold_, 0);
+  if (const auto deleted = told()) notice.rows = deleted->rows;
+  finish_kind(now);
   next_kind(now);
   return first || notice.rows ? std::optional(std::move(notice)) : std::nullopt;
 }
 
 std::optional<Notice> PurgePlan::told() {
-  if (untold_ == 0) return std::nullopt;
+  if (kinds_[current_].untold == 0) return std::nullopt;
   Notice notice;
   notice.kind = NoticeKind::rows_purged;
   notice.code = to_string(kinds_[current_].kept);
-  notice.rows = std::exchange(untold_, 0);
+  notice.rows = std::exchange(kinds_[current_].untold, 0);
   return notice;
 }
 
+void PurgePlan::finish_kind(Instant now) {
+  kinds_[current_].after = {};
+  kinds_[current_].finished_at = now;
+}
+
 void PurgePlan::next_kind(Instant now) {
-  after_ = {};
-  current_ = (current_ + 1) % kinds_.size();
-  due_at_ = now + (current_ == 0 ? sweep_interval : slice_pause);
+  const auto took = now - std::exchange(asked_at_, std::nullopt).value_or(now);
+  due_at_ = now + std::clamp<Instant::duration>(took, shortest_pause, slice_pause);
+  for (std::size_t tried = 0; tried < kinds_.size(); ++tried) {
+    current_ = (current_ + 1) % kinds_.size();
+    if (!kinds_[current_].finished_at) return;
+  }
+  for (auto& kind : kinds_)
+    kind.finished_at.reset();
+  current_ = 0;
+  due_at_ = now + sweep_interval;
 }
 
 }  // namespace postrider::core

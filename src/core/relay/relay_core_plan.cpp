@@ -20,7 +20,8 @@ void RelayCore::plan() {
   }
   commits_.start_delay();
   turns_.offer(event_reader_.requires_held(), [this](StoreNeed need) { return serve(need); });
-  if (const auto at = purge_at(); at && *at <= pass_.now()) pass_.ask(action::Purge{purge_.ask()});
+  if (const auto at = purge_at(); at && *at <= pass_.now())
+    pass_.ask(action::Purge{purge_.ask(pass_.now())});
   if (pass_is_over()) end_pass();
 }
 

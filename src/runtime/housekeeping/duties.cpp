@@ -189,7 +189,7 @@ class RetentionSweeps final : public service::Service {
       purger_ = with_saga_retention(runtime::purger_of(session), session.backend().saga_store,
                                     context.clock);
     }
-    auto request = sweeps_->ask();
+    auto request = sweeps_->ask(context.now());
     request.now = context.clock.database_override();
     const auto slice = purger_->purge(request, std::nullopt, session.deadline());
     has_failed_ |= !slice;

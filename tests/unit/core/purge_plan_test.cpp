@@ -1,6 +1,7 @@
 // When a slice of what is old is deleted: the plan alone, and within the relay's core.
 #include "core/housekeeping/purge_plan.hpp"
 
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -14,6 +15,7 @@ using std::chrono::seconds;
 
 const Retention all_ages{seconds(10), seconds(20), seconds(30), seconds(40)};
 constexpr milliseconds off{0};
+const Retention events_only{seconds(10), off, off, off};
 
 class PurgePlanTest : public ::testing::Test {
  protected:
@@ -22,7 +24,7 @@ class PurgePlanTest : public ::testing::Test {
   // The slice that is due now.
   PurgeRequest due(PurgePlan& plan) {
     EXPECT_TRUE(plan.due_at() && *plan.due_at() <= now());
-    return plan.ask();
+    return plan.ask(now());
   }
   // Nothing is due for so long, and then something is.
   void pass(PurgePlan& plan, milliseconds wait) {
@@ -35,7 +37,7 @@ class PurgePlanTest : public ::testing::Test {
     for (std::size_t i = 0; i < kinds; ++i) {
       (void)due(plan);
       EXPECT_FALSE(plan.on_slice({}, now()));
-      if (i + 1 < kinds) pass(plan, PurgePlan::slice_pause);
+      if (i + 1 < kinds) pass(plan, PurgePlan::shortest_pause);
     }
   }
 
@@ -50,7 +52,7 @@ TEST_F(PurgePlanTest, A_sweep_goes_over_each_kind_by_its_own_age_and_starts_agai
     EXPECT_EQ(request.older_than, all_ages.of(kept));
     EXPECT_EQ(request.rows, PurgePlan::slice_rows);
     EXPECT_FALSE(plan.on_slice({}, now()));
-    if (kept != all_kept.back()) pass(plan, PurgePlan::slice_pause);
+    if (kept != all_kept.back()) pass(plan, PurgePlan::shortest_pause);
   }
   pass(plan, PurgePlan::sweep_interval);
   EXPECT_EQ(due(plan).kept, Kept::events);
@@ -73,10 +75,10 @@ TEST_F(PurgePlanTest, One_slice_is_asked_for_at_a_time) {
 }
 
 TEST_F(PurgePlanTest, Slices_follow_each_other_with_a_pause_and_are_told_of_once) {
-  PurgePlan plan(all_ages);
+  PurgePlan plan(events_only);
   (void)due(plan);
   EXPECT_FALSE(plan.on_slice({500, Seq(700), true}, now()));
-  pass(plan, PurgePlan::slice_pause);
+  pass(plan, PurgePlan::shortest_pause);
   const auto second = due(plan);
   EXPECT_EQ(second.kept, Kept::events);
   EXPECT_EQ(second.after, Seq(700));
@@ -87,12 +89,42 @@ TEST_F(PurgePlanTest, Slices_follow_each_other_with_a_pause_and_are_told_of_once
   EXPECT_EQ(notice->kind, NoticeKind::rows_purged);
   EXPECT_EQ(notice->code, "events");
   EXPECT_EQ(notice->rows, 541);
-  pass(plan, PurgePlan::slice_pause);
-  EXPECT_EQ(due(plan).after, Seq(0)) << "the place is of events";
+  pass(plan, PurgePlan::sweep_interval);
+  EXPECT_EQ(due(plan).after, Seq(0));
+}
+
+TEST_F(PurgePlanTest, A_pause_is_as_long_as_its_slice_within_bounds) {
+  PurgePlan plan(events_only);
+  for (const auto& [took, pause] : {std::pair{0, 2}, {12, 12}, {5000, 100}}) {
+    (void)due(plan);
+    clock_.advance(milliseconds(took));
+    (void)plan.on_slice({500, Seq(1), true}, now());
+    pass(plan, milliseconds(pause));
+  }
+}
+
+TEST_F(PurgePlanTest, Keys_take_turns_with_events_that_never_end_and_return_after_the_interval) {
+  PurgePlan plan({seconds(1), seconds(1), off, off});
+  const auto answer = [&](Kept kept, Seq after, const PurgeSlice& slice) {
+    const auto request = due(plan);
+    EXPECT_EQ(request.kept, kept);
+    EXPECT_EQ(request.after, after);
+    auto notice = plan.on_slice(slice, now());
+    pass(plan, PurgePlan::shortest_pause);
+    return notice;
+  };
+  answer(Kept::events, Seq(0), {500, Seq(500), true});
+  answer(Kept::keys, Seq(0), {500, {}, true});
+  answer(Kept::events, Seq(500), {500, Seq(1000), true});
+  EXPECT_EQ(answer(Kept::keys, Seq(0), {7, {}, false}).value().rows, 507);
+  answer(Kept::events, Seq(1000), {500, Seq(1500), true});
+  clock_.advance(PurgePlan::sweep_interval);
+  answer(Kept::events, Seq(1500), {500, Seq(2000), true});
+  answer(Kept::keys, Seq(0), {});
 }
 
 TEST_F(PurgePlanTest, A_long_sweep_tells_of_itself_on_the_way) {
-  PurgePlan plan(all_ages);
+  PurgePlan plan(events_only);
   std::int64_t told = 0;
   for (int slice = 0; slice < 400; ++slice) {
     (void)due(plan);
@@ -100,7 +132,7 @@ TEST_F(PurgePlanTest, A_long_sweep_tells_of_itself_on_the_way) {
       EXPECT_EQ(notice->rows, PurgePlan::most_untold);
       told += *notice->rows;
     }
-    pass(plan, PurgePlan::slice_pause);
+    pass(plan, PurgePlan::shortest_pause);
   }
   EXPECT_EQ(told, 200'000);
 }
@@ -115,14 +147,14 @@ TEST_F(PurgePlanTest, A_failure_is_told_once_in_a_row_and_costs_the_others_nothi
   EXPECT_EQ(first->code, to_string(ErrorCode::unavailable));
   EXPECT_EQ(first->detail, "events: the server is gone.");
   EXPECT_EQ(first->wait, PurgePlan::sweep_interval);
-  pass(plan, PurgePlan::slice_pause);
+  pass(plan, PurgePlan::shortest_pause);
   EXPECT_EQ(due(plan).kept, Kept::keys);
   EXPECT_FALSE(plan.on_slice({}, now()));
   pass(plan, PurgePlan::sweep_interval);
 
   (void)due(plan);
   EXPECT_FALSE(plan.on_failure(down, now())) << "it was told before";
-  pass(plan, PurgePlan::slice_pause);
+  pass(plan, PurgePlan::shortest_pause);
   (void)due(plan);
   EXPECT_TRUE(plan.on_failure(down, now())) << "the first of the keys";
   pass(plan, PurgePlan::sweep_interval);
@@ -133,17 +165,15 @@ TEST_F(PurgePlanTest, A_failure_is_told_once_in_a_row_and_costs_the_others_nothi
 }
 
 TEST_F(PurgePlanTest, What_was_deleted_before_a_failure_is_told_with_it) {
-  PurgePlan plan(all_ages);
+  PurgePlan plan(events_only);
   for (int i = 0; i < 2; ++i) {
     (void)due(plan);
     EXPECT_FALSE(plan.on_slice({500, Seq(1), true}, now()));
-    pass(plan, PurgePlan::slice_pause);
+    pass(plan, PurgePlan::shortest_pause);
     (void)due(plan);
     const auto notice = plan.on_failure({}, now());
     ASSERT_TRUE(notice) << i;
     EXPECT_EQ(notice->rows, 500);
-    pass(plan, PurgePlan::slice_pause);
-    sweep(plan, all_kept.size() - 1);
     pass(plan, PurgePlan::sweep_interval);
   }
 }
