@@ -384,8 +384,7 @@ TEST(PostgresSchema, A_slice_of_a_purge_reads_its_own_rows_only) {
   session->run("PREPARE slice AS " + without_names(sql::store_postgres::events_purge));
 
   std::string plan;
-  for (const auto& line :
-       session->rows("EXPLAIN EXECUTE slice (NULL, 0, 9000, 500, '{}', NULL, NULL)")) {
+  for (const auto& line : session->rows("EXPLAIN EXECUTE slice (NULL, 0, 9000, 500, NULL, NULL)")) {
     plan += line + "\n";
   }
 

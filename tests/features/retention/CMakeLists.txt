@@ -27,4 +27,5 @@ if(POSTRIDER_HAS_MARIADB)
   postrider_database_test(partitions_test.OnMysql PART stores)
 endif()
 
-postrider_python_tests(purge_test Purge)
+postrider_python_test(purge_test.Purge)
+postrider_python_test(purge_test.Ranges)

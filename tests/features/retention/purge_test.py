@@ -64,3 +64,58 @@ class Purge(ProgramTest):
         slices = [int(detail.split()[0]) for detail, in audit]
         self.assertEqual((max(slices), sum(slices)), (SLICE, OLD - 1))
         self.cli("verify")
+
+
+class Ranges(ProgramTest):
+    """Events 1 to 3,000 were routed long ago under the cursor mark, in ranges of 30."""
+
+    def setUp(self):
+        super().setUp()
+        self.database = self.enterContext(Postgres(self.enterContext(database_server("postgres"))))
+        self.configure(f'store = "{self.database.url()}"\n[relay]\nstore_timeout = "5m"')
+        self.cli("migrate")
+        self.sql = self.enterContext(self.database.session())
+        self.sql.run("""INSERT INTO outbox_events (type) SELECT 'order.placed' FROM generate_series(1, 3000);
+                        INSERT INTO outbox_routed_ranges
+                        SELECT n, n + 29, now() - interval '1 year' FROM generate_series(1, 3000, 30) AS n""")
+
+    def owe(self, seq):
+        self.sql.run(f"INSERT INTO outbox_owed (route, first_seq, bits, newest_at)"
+                     f" VALUES ('a', {seq - seq % 60}, {1 << seq % 60}, now())")
+
+    def assert_left(self, routed, unrouted=()):
+        covered = self.sql.run("SELECT generate_series(first_seq, last_seq) FROM outbox_routed_ranges")
+        self.assertCountEqual([seq for seq, in covered], routed)
+        self.assertCountEqual([seq for seq, in self.sql.run("SELECT seq FROM outbox_events")], [*routed, *unrouted])
+
+    def test_unsent_young_open_owed_and_locked_events_stay_as_they_are(self):
+        self.sql.run(f"""UPDATE outbox_routed_ranges SET first_seq = 32, last_seq = 59 WHERE last_seq = 60;
+                         UPDATE outbox_routed_ranges SET routed_at = now() WHERE last_seq = 120;
+                         {delivery(500, 'pending', 'NULL')}; {delivery(2000, 'pending', 'NULL')}""")
+        self.owe(1001)  # The second slice keeps only its first and its last event.
+        self.owe(2519)
+        routed = [*range(91, 121), 500, 1001, 2000, 2519]
+        self.assertIn(str(3000 - len(routed) - 2), self.cli("purge", "--events", "--dry-run"))
+        with self.database.session() as other:
+            other.run("BEGIN; SELECT 1 FROM outbox_events WHERE seq = 2700 FOR KEY SHARE")
+            self.cli("purge", "--events")
+        self.assert_left([*routed, 2700], unrouted=[31, 60])
+
+    def purge_during(self, change):
+        with self.database.session() as other:
+            other.run("BEGIN; SELECT pg_advisory_xact_lock(1349743997, 'outbox_events'::regclass::oid::integer)")
+            [(pid,)] = other.run("SELECT pg_backend_pid()")
+            with running(PROGRAM, "purge", "--events", cwd=self.folder) as purge:
+                eventually(lambda: self.sql.count(f"pg_locks WHERE NOT granted AND {pid} = ANY(pg_blocking_pids(pid))"))
+                change(other)
+                other.run("COMMIT")
+                self.assertEqual(purge.wait(), 0)
+
+    def test_a_slice_is_repeated_if_an_event_becomes_owed_meanwhile(self):
+        self.purge_during(lambda _: self.owe(77))
+        self.assert_left([77])
+
+    def test_a_range_that_somebody_cuts_meanwhile_does_not_come_back(self):
+        self.owe(1005)
+        self.purge_during(lambda other: other.run("DELETE FROM outbox_events WHERE seq = 1010"))
+        self.assert_left([1005])

@@ -24,6 +24,7 @@ postrider_subject(outbox
     lines.sql
     owed.sql
     partitions.sql
+    purge.sql
     roster.sql
     routes.sql
     sweep.sql

@@ -4,11 +4,19 @@
 
 #include "store/postgres/connection/postgres_session.hpp"
 #include "store/sql/factories.hpp"
-#include "store/sql/outbox/owed_listing.hpp"
 
 namespace postrider {
 namespace store::postgres {
 namespace {
+
+/// An application's own foreign key would refuse a slice for ever.
+constexpr int most_purge_tries = 3;
+
+/// A constraint refuses a slice if one of its events has become owed, or has got a delivery, since
+/// the snapshot. The next try sees that, and keeps the event.
+bool lost_race(const Error& error) {
+  return error.code == ErrorCode::invalid_argument || error.code == ErrorCode::conflict;
+}
 
 /// A slice of events is a single statement here. All other rows are left to the shared purger.
 class PostgresPurger final : public Purger {
@@ -21,18 +29,16 @@ class PostgresPurger final : public Purger {
                            Deadline deadline) override {
     if (request.kept != Kept::events) return by_age_->purge(request, who, deadline);
     if (auto checked = check(request); !checked) return checked.error();
-    // If an event of the slice becomes owed after this read, a trigger refuses the statement.
-    const auto owed = session_->read(deadline, [&] { return owed_in_slice(*session_, request); });
-    if (!owed) return owed.error();
     Call call{request.dry_run ? "events_purgeable" : "events_purge"};
     call.parameters.time_if(request.now).integer(request.older_than.count());
     call.parameters.integer(request.after.value()).integer(static_cast<std::int64_t>(request.rows));
-    call.parameters.integers(*owed);
     if (!request.dry_run && who) call.parameters.text(who->name).text(who->reason);
     if (!request.dry_run && !who) call.parameters.null().null();
     auto& connection = session_->native();
-    const auto answers = request.dry_run ? connection.read({&call, 1}, deadline)
-                                         : connection.write({&call, 1}, deadline);
+    auto answers = request.dry_run ? connection.read({&call, 1}, deadline)
+                                   : connection.write({&call, 1}, deadline);
+    for (int tries = 1; !answers && lost_race(answers.error()) && tries < most_purge_tries; ++tries)
+      answers = connection.write({&call, 1}, deadline);
     if (!answers) return answers.error();
     const auto& row = answers->front();
     return PurgeSlice{row.integer(0, 0), Seq(row.integer(0, 1)), row.boolean(0, 2)};
