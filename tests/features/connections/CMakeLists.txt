@@ -60,6 +60,7 @@ endif()
 
 postrider_python_test(failover_test.Postgres)
 postrider_python_test(idle_test.Postgres)
+postrider_python_test(wal_bytes_test.Postgres)
 postrider_python_test(rotation_test.Postgres)
 if(POSTRIDER_HAS_MARIADB)
   postrider_database_test(binary_log_test.OnMysql)

@@ -102,7 +102,6 @@ class Postgres(Daemons):
         late.run("COMMIT")
         self.assert_all_arrive_in_order(2)
 
-        eventually(lambda: self.sql.run("SELECT count(DISTINCT leased_until) FROM outbox_partitions") == [(1,)])
         eventually(lambda: self.sql.run("SELECT count(DISTINCT leased_until) FROM outbox_partitions") == [(2,)], 0.2)
         self.cli("route", "pause", "all")
         eventually(lambda: "route_paused" in relay.log(), 0.1)

@@ -5,6 +5,7 @@ postrider_subject(outbox
     postgres_claim.hpp postgres_claim.cpp
     postgres_due.hpp postgres_due.cpp
     postgres_event_listener.cpp
+    postgres_mark_delay.hpp
     postgres_open_rows.hpp postgres_open_rows.cpp
     postgres_outbox.cpp
     postgres_purger.cpp

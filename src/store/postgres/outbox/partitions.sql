@@ -1,8 +1,8 @@
 -- The rows of partitions: lease, token, mark, generation, suspicion. Judged by clock_timestamp(), as
 -- now() stands still while a transaction waits for a lock.
 --
--- A relay's leases all end at the latest leased_until among its rows. An idle relay therefore renews
--- only one row, which keeps the WAL small.
+-- A relay's leases all end at the latest leased_until among its rows. A relay therefore usually
+-- renews only one row, which keeps the WAL small.
 
 -- name: partitions_lease
 -- Renews what the owner holds, takes free partitions and those whose lease ran out until there are

@@ -20,6 +20,7 @@
 #include "store/postgres/connection/postgres_session.hpp"
 #include "store/postgres/outbox/postgres_claim.hpp"
 #include "store/postgres/outbox/postgres_due.hpp"
+#include "store/postgres/outbox/postgres_mark_delay.hpp"
 #include "store/postgres/outbox/postgres_range_check.hpp"
 #include "store/postgres/outbox/postgres_read_mark.hpp"
 #include "store/postgres/outbox/postgres_settle.hpp"
@@ -72,7 +73,7 @@ LeaseGrant read_grant(const Rows& rows, const std::string& owner) {
   return grant;
 }
 
-/// A relay that has settled nothing for this long renews only one of its rows.
+/// A relay whose leases have been calm for this long renews only one of its rows.
 constexpr milliseconds idle_renewal_after{3000};
 
 class PostgresLeaseRenewer final : public LeaseRenewer {
@@ -160,6 +161,7 @@ class PostgresStore final : public Store {
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
     if (leases.empty()) return {};
+    (void)store_held_mark(deadline);  // Without it, the next owner only reads further back.
     idle_from_ = Deadline::after(idle_renewal_after);
     std::vector<std::int32_t> partitions;
     std::vector<std::int64_t> tokens;
@@ -190,16 +192,19 @@ class PostgresStore final : public Store {
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
     if (auto opened = connection_->open(deadline); !opened) return opened.error();
+    if (mark_delay_.is_due()) POSTRIDER_TRY(store_held_mark(deadline));
     const auto repaired =
         ranges_.run(*connection_, request.now.value_or(system_clock().wall()), deadline);
     if (!repaired) return repaired.error();
     if (*repaired) sweep_ = Sweep();  // The events may be anywhere behind the position.
     PostgresSweptTable table(*connection_, {request.settled, request.partitions}, deadline);
     auto* tail = sweep_.expects_tail(request) ? &table : nullptr;
-    return sweep_.claim(request, table, [&](const ClaimRequest& asked) {
+    auto batch = sweep_.claim(request, table, [&](const ClaimRequest& asked) {
       return ClaimReader(*connection_, asked, claim_weighed_, heads_, std::exchange(tail, nullptr))
           .read(deadline);
     });
+    if (batch && batch->correction) mark_delay_ = MarkDelay();
+    return batch;
   }
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
@@ -212,12 +217,13 @@ class PostgresStore final : public Store {
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
-    idle_from_ = Deadline::after(idle_renewal_after);
+    if (mark_delay_.hold(request)) return SettleResult{};
     auto settled = deferral_.settle(request, [&](const SettleRequest& asked, bool brief) {
       const BriefLockWaits waits(*connection_, brief);
       return apply_settle(*connection_, asked, mark_, deadline);
     });
     due_.on_settle(request, settled.ok());
+    if (settled && settled->lost.empty()) mark_delay_.on_stored(request);
     // A plain RAISE EXCEPTION in somebody's trigger refuses a row, as a constraint does.
     if (settled || settled.error().native_code != "P0001") return settled;
     auto refusal = settled.error();
@@ -235,6 +241,12 @@ class PostgresStore final : public Store {
   }
 
  private:
+  /// The fence refuses the mark if a lease has been lost since.
+  Result<void> store_held_mark(Deadline deadline) {
+    if (const auto request = mark_delay_.take()) POSTRIDER_TRY(settle(*request, deadline));
+    return {};
+  }
+
   /// The id of the event that took the key before; none if it is ours now.
   Result<std::optional<EventId>> claim_key(const NewEvent& event, const EventId& id,
                                            const IdempotencyKey& key, Deadline deadline) {
@@ -339,6 +351,7 @@ class PostgresStore final : public Store {
   Deadline idle_from_ = Deadline::after(idle_renewal_after);
   std::optional<Call> whole_renewal_;  // of all rows, while only one of them is up to date
   JobDeferral deferral_;
+  MarkDelay mark_delay_;
   std::int64_t highest_token_ = 0;
   std::unique_ptr<Random> random_;
   IdGenerator ids_{system_clock(), *random_};
