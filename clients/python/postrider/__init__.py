@@ -29,7 +29,7 @@ from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
 from ._sagas.reading import SagaFailed, SagaPage
 from ._sagas.values import SagaInfo, SendOutcome, Signal, StepFailed, StepInfo
-from ._stores import Store, current_store, per_store
+from ._stores import Store, current_store, per_store, use_store
 from ._worker import Worker
 
 # These functions use the tables of the default schema, without a prefix. In a handler, they follow its job's store.
@@ -67,6 +67,6 @@ __all__ = [
     "areschedule_job", "aset_schedule", "asignal", "astart_saga", "atry_enqueue", "await_for_job", "await_for_saga",
     "cancel_job", "cancel_saga", "claim", "current_store", "delete_schedule", "django_connection", "emit", "emit_many",
     "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "list_sagas", "migrate", "per_store",
-    "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
+    "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "use_store", "verify_webhook",
     "wait_for_job", "wait_for_saga",
 ]

@@ -81,7 +81,8 @@ def call_sync(handler: Callable[[Attempt], object], attempt: Attempt) -> Frame:
         try:
             _django.before_job()
             try:
-                value = finished(handler(attempt))
+                with _django.tenants.selecting():
+                    value = finished(handler(attempt))
             finally:
                 _django.after_job()
         except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.

@@ -5,12 +5,27 @@ import logging
 import os
 import sys
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import AbstractContextManager, ExitStack, asynccontextmanager, contextmanager, nullcontext
 from typing import Any, TypeVar, cast
 
 from ._errors import Error
 
 T = TypeVar("T")
+
+
+class Tenants:
+    """How stores relate to a project's tenants. By default they do not."""
+
+    def tables_of(self, connection: Any, tables: str) -> str:
+        return tables
+
+    def selecting(self) -> AbstractContextManager[None]:
+        """Selects the tenant of the current store on this thread's connection."""
+        return nullcontext()
+
+
+tenants = NO_TENANTS = Tenants()
+"""The app replaces it under django-tenants."""
 
 
 def configured_db() -> Any:
@@ -90,7 +105,11 @@ async def async_job_scope(db: Any) -> AsyncIterator[None]:
     """As under ASGI, the handler's queries get a thread of their own, whose connections end with it."""
     sync = importlib.import_module("asgiref.sync")
     async with sync.ThreadSensitiveContext():
+        stack = ExitStack()
+        stack.callback(db.connections.close_all)
         try:
+            if tenants is not NO_TENANTS:
+                await in_thread(lambda: stack.enter_context(tenants.selecting()))
             yield
         finally:
-            await sync.sync_to_async(db.connections.close_all)()
+            await in_thread(stack.close)

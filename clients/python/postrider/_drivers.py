@@ -370,7 +370,7 @@ class Django(Driver):
     def __init__(self, connection: Any, tables: str) -> None:
         if type(connection).__name__ == "ConnectionProxy":
             connection = importlib.import_module("django.db").connections[connection.alias]
-        super().__init__(connection, tables)
+        super().__init__(connection, _django.tenants.tables_of(connection, tables))
         self.dialect = DIALECTS[connection.vendor]
 
     def pool(self) -> object:

@@ -17,6 +17,7 @@ from ._job_rows import Status, first_id
 from ._made_up import MadeUpAttempt, handler_of
 from ._policy import DAY_MS, duration_ms, whole_number
 from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_of, time_of
+from ._stores import Scope, chosen_scope
 from ._worker import Worker
 
 MAX_SNOOZES = 1000
@@ -127,6 +128,8 @@ class LocalQueue:
             f" (SELECT event_seq FROM {sql.tables}outbox_deliveries WHERE id = {sql.cast('uuid')})", (row.id,))
         attempt = MadeUpAttempt[Any](_run_frame(row, event_of(columns), text_of(created_at)))
         attempt._test_connection = self.db
+        if scope := chosen_scope():
+            attempt.store, attempt._scope = scope.store, Scope(scope.store, None)
         started = Started(row, attempt, handler_of(self.worker, attempt))
         yield from self._dispatch(sql, started)
         return started

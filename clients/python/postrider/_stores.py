@@ -1,9 +1,11 @@
 """Keeps the stores of one worker apart: chooses the tables and the connection of each job."""
 
 import asyncio
+import re
 import threading
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeVar
 
@@ -15,6 +17,7 @@ from ._event import current_event
 from ._statements import Statements, Steps, text_of
 
 Manager = TypeVar("Manager")
+NAME = r"([a-z_][a-z0-9_]*)?"
 
 
 @dataclass(frozen=True)
@@ -37,13 +40,44 @@ class Scope(NamedTuple):
         return self.layout not in (None, "one_database")
 
 
-def current_scope() -> Scope | None:
+_choice: ContextVar[tuple[Scope, Scope | None] | None] = ContextVar("postrider_store", default=None)
+"""The scope of `use_store`, and that of the job in which it was called. Another job does not inherit it."""
+
+
+def _job_scope() -> Scope | None:
     return getattr(current_event.get(), "_scope", None)
 
 
+def chosen_scope() -> Scope | None:
+    choice = _choice.get()
+    return choice[0] if choice and choice[1] is _job_scope() else None
+
+
+def current_scope() -> Scope | None:
+    return chosen_scope() or _job_scope()
+
+
 def current_store() -> Store | None:
-    """The store of the job whose handler is running, for code that has no attempt, such as a saga or a router."""
-    return getattr(current_event.get(), "store", None)
+    """The store of `use_store` or of the running job, for code that has no attempt, such as a saga or a router."""
+    return scope.store if (scope := chosen_scope()) else getattr(current_event.get(), "store", None)
+
+
+@contextmanager
+def use_store(store: Store) -> Iterator[None]:
+    """In this block, clients and `per_store` use that store, as they do in the handlers of its jobs."""
+    if not isinstance(store, Store):
+        raise TypeError('use_store takes a store, such as postrider.Store("acme", schema="tenant_acme").')
+    check_table_names(store.schema, store.prefix)
+    token = _choice.set((Scope(store, None), _job_scope()))
+    try:
+        yield
+    finally:
+        _choice.reset(token)
+
+
+def check_table_names(schema: str, prefix: str) -> None:
+    if not all(re.fullmatch(NAME, name) for name in (schema, prefix)):
+        raise ValueError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.")
 
 
 def qualified(schema: str, prefix: str) -> str:
@@ -136,7 +170,8 @@ class PerStore:
 
     def __call__(self) -> Any:
         if not (store := current_store()):
-            raise Error("A connection of per_store works only in a job's handler, with [stores] in the configuration.")
+            raise Error("A connection of per_store works only in a job's handler, with [stores] in the configuration."
+                        " Elsewhere, choose the store with postrider.use_store.")
         return self._for_store(store)()
 
     def _for_store(self, store: Store) -> StoreConnection:

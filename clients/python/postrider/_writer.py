@@ -1,7 +1,6 @@
 """Checks the events and jobs that a client or a saga writes, and turns them into operations."""
 
 import logging
-import re
 import uuid
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
@@ -16,7 +15,7 @@ from ._job_writes import Enqueued
 from ._jobs import Job, event_of, new_job, options_of
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
 from ._statements import Due, Key, NewJob, Steps, check_names
-from ._stores import Tables, current_scope
+from ._stores import Tables, check_table_names, current_scope
 from ._values import encode
 
 MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
@@ -60,8 +59,7 @@ class JobOptions(WriteOptions, JobDefaults, total=False):
 class Writer:
     def __init__(self, *, schema: str = "", prefix: str = "",
                  inject: Callable[[dict[str, str]], object] | None = None) -> None:
-        if not all(re.fullmatch(r"([a-z_][a-z0-9_]*)?", name) for name in (schema, prefix)):
-            raise ValueError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.")
+        check_table_names(schema, prefix)
         self.schema, self.prefix, self._inject = schema, prefix, inject
         self._place = Tables(schema, prefix)
 

@@ -38,7 +38,7 @@ import { callAll, Line, type Member } from "./sharing.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
 import { drive, type Flow, type Steps, wait } from "./steps.js";
-import { PerStore, scopeOf, tablesWithin } from "./stores.js";
+import { checkTableNames, PerStore, scopeOf, tablesWithin } from "./stores.js";
 import { warnOfLostSuccessor } from "./successors.js";
 import { type Database, type Merging, type Proof, type TransactionOf, Transactions } from "./transactions.js";
 import {
@@ -83,9 +83,7 @@ export class Client {
   constructor(options: ClientOptions = {}) {
     checkOptionsLeniently(options, ["schema", "prefix", "inject", "maxTransactions"]);
     const { schema = "", prefix = "" } = options;
-    if (![schema, prefix].every((name) => /^([a-z_][a-z0-9_]*)?$/.test(name))) {
-      throw new RangeError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
-    }
+    checkTableNames(schema, prefix);
     if (!within(options.maxTransactions ?? 1, 1, Infinity)) throw new RangeError("maxTransactions must be 1 or more.");
     this.#names = { schema, prefix };
     this.#transactions = new Transactions(options.maxTransactions, this.#names);

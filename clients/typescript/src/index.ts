@@ -41,7 +41,7 @@ export type { SendOptions, SignalOptions, StartOptions } from "./sagas/senders.j
 export { defineSaga, SagaSuspended, StepFailed } from "./sagas/values.js";
 export type { SagaDefinition, SagaInfo, SagaKey, SagaState, SendOutcome, StepInfo, Stored } from "./sagas/values.js";
 export type { ScheduleOptions } from "./schedules.js";
-export { currentStore, perStore } from "./stores.js";
+export { currentStore, perStore, withStore } from "./stores.js";
 export type { PerStore, Store } from "./stores.js";
 export { Worker } from "./worker.js";
 export type { ReceiveOptions, WorkerOptions, WorkOptions } from "./worker.js";

@@ -22,6 +22,8 @@ export interface Scope {
   readonly layout: string | undefined;
   /** False in a worker for one store that has been told its tables. */
   readonly isFollowed: boolean;
+  /** The scope of the job whose handler has called `withStore`. */
+  readonly within?: Scope | undefined;
   hasEnded?: boolean;
 }
 
@@ -37,7 +39,10 @@ export function tie(tx: object, scope: Scope): () => void {
   return () => scopesOfTransactions.delete(tx);
 }
 
-export const scopeOf = (tx: object) => scopesOfTransactions.get(tx) ?? currentScope.getStore();
+export function scopeOf(tx: object): Scope | undefined {
+  const [tied, current] = [scopesOfTransactions.get(tx), currentScope.getStore()];
+  return tied && current?.within !== tied ? tied : current;
+}
 
 /** A timer or a callback that one job has left behind may now be working for another store. */
 function storeOf({ store, layout, hasEnded }: Scope): Store {
@@ -46,10 +51,26 @@ function storeOf({ store, layout, hasEnded }: Scope): Store {
     " it in the handler, or use a Client that names its schema and prefix.");
 }
 
-/** Returns the store of the job whose handler is running, for code that has no attempt, such as a saga. */
+/** Returns the store of `withStore` or of the running job, for code that has no attempt, such as a saga. */
 export function currentStore(): Store | undefined {
   const scope = currentScope.getStore();
   return scope && storeOf(scope);
+}
+
+/** Calls `work`, in which clients and `perStore` use that store, as they do in the handlers of its jobs. */
+export function withStore<T>(store: Pick<Store, "name"> & Partial<Store>, work: () => T): T {
+  const { name, schema = "", prefix = "" } = store;
+  if (!name) throw new TypeError('withStore takes a store, such as { name: "acme", schema: "tenant_acme" }.');
+  checkTableNames(schema, prefix);
+  const outer = currentScope.getStore();
+  const within = outer?.within ?? outer;
+  return currentScope.run({ store: { name, schema, prefix }, layout: undefined, isFollowed: true, within }, work);
+}
+
+export function checkTableNames(schema: string, prefix: string): void {
+  if (![schema, prefix].every((name) => /^([a-z_][a-z0-9_]*)?$/.test(name))) {
+    throw new RangeError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
+  }
 }
 
 export const qualified = ({ schema, prefix = "" }: Names) => (schema ? `"${schema}".${prefix}` : prefix);

@@ -311,6 +311,47 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
                 enqueue("invoice")""")
         self.assertEqual(self.db.sql("SELECT job FROM public.outbox_deliveries"), [("invoice",)])
 
+    @unittest.skipUnless(KIND == "postgres", "django-tenants needs PostgreSQL.")
+    def test_the_tenants_of_the_guide_sign_up_and_run_their_jobs_in_tests_and_in_a_worker(self):
+        shutil.copytree(SOURCE / "tests/clients/frameworks/tenants_project", self.project, dirs_exist_ok=True)
+        self.configure('from settings import *\nDATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"\n'
+                       "del ROOT_URLCONF")
+        self.manage("makemigrations", "customers", "notes")
+        self.assertIn("Found 4 test(s)", self.manage("test", "tests", "--noinput", POSTRIDER="missing"))
+        self.manage("migrate")
+        with self.working() as log:
+            self.shell("""
+                from customers.models import Tenant
+                from django.db import connection, transaction
+                from django_tenants.utils import tenant_context
+                from notes.tasks import add_note, notes, pass_on
+                from postrider.django import client, enqueue
+                with transaction.atomic(), tenant_context(Tenant.objects.create(schema_name="acme")):
+                    add_note.enqueue("task")
+                    enqueue("note")
+                    client.start_saga(connection, notes, "1", "step")
+                pass_on.enqueue("acme")""")
+            with contextlib.suppress(AssertionError):  # The comparison says more.
+                eventually(lambda: log() and len(self.db.sql("SELECT text FROM acme.notes_note")) == 4)
+            self.assertEqual(self.db.sql("SELECT text FROM acme.notes_note ORDER BY 1"),
+                             [("async in acme",), ("passed on",), ("step",), ("task",)], log())
+        self.assertEqual(self.db.sql("SELECT job FROM public.outbox_deliveries"), [("notes.tasks.pass_on",)])
+        (self.project / "postrider.toml").unlink()
+        self.assertIn("serves no tenant's schema", self.manage("work", "--queue-concurrency=mail=0", code=1))
+
+    @unittest.skipUnless(KIND == "sqlite", "It is the same on every database.")
+    def test_a_request_chooses_the_database_of_its_store(self):
+        self.configure("""
+            DATABASES = {"default": DATABASES["default"] | {"NAME": "main.db"}, "of_acme": DATABASES["default"]}
+            POSTRIDER = {"STORE_DATABASE": "of_{store}"}""")
+        self.db.cli("migrate")
+        self.assertIn("No store is chosen", self.manage("shell", "--command", textwrap.dedent("""
+            import postrider.django
+            with postrider.use_store(postrider.Store("acme")):
+                postrider.django.enqueue("chosen")
+            postrider.django.enqueue("stray")"""), code=1))
+        self.assertEqual(self.db.sql("SELECT job FROM outbox_deliveries"), [("chosen",)])
+
     @unittest.skipUnless(KIND == "postgres", "It is the same on every database.")
     def test_work_refuses_to_start_under_gevent(self):
         manage = self.project / "manage.py"

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, afterEach, beforeEach, test } from "node:test";
-import { type Attempt, Client, Fail, type JobOptions, Retry, Snooze, Worker } from "postrider";
+import { type Attempt, Client, Fail, type JobOptions, Retry, Snooze, withStore, Worker } from "postrider";
 import { createTables, runJobs, type RunJobsOptions } from "postrider/testing";
 import { client, connect, dialect, empty, names } from "./database.mjs";
 
@@ -33,6 +33,13 @@ test("jobs run by priority and time, and a retry holds back the later jobs of it
   assert.deepEqual(await outcomes(worker, { advanceMs: 0.5 * HOUR }), []);
   assert.deepEqual(await outcomes(worker, { advanceMs: 1.5 * HOUR }),
     ["flaky 2 retry", "later 1 done", "flaky 3 done", "behind 1 done"]);
+});
+
+test("a request chooses its store", async () => {
+  await withStore({ name: "acme", ...names }, () => new Client().enqueue(db, "chosen"));
+  assert.deepEqual(await column("SELECT job FROM @outbox_deliveries"), ["chosen"]);
+  await assert.rejects(withStore({ name: "birch", prefix: "missing_" }, async () => new Client().enqueue(db, "lost")));
+  assert.throws(() => withStore({ name: "cedar", schema: 'a"b' }, () => undefined), RangeError);
 });
 
 const verdicts = JSON.parse(readFileSync(`${process.env.TABLES}/verdicts.json`, "utf8"));

@@ -14,6 +14,7 @@ from concurrent.futures import Future, wait
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
 from typing import Any, TypeVar, cast
 
+from .. import _django
 from .._async_drivers import ASYNC, aunsuppressed
 from .._attempt import Attempt
 from .._deferral import Calls
@@ -115,7 +116,8 @@ class Runtime:
         def run() -> None:
             result = error = None
             try:
-                result = function()
+                with _django.tenants.selecting():
+                    result = function()
             except BaseException as raised:
                 error = raised
             if not outcome.set_running_or_notify_cancel():

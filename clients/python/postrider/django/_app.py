@@ -11,6 +11,7 @@ from django.utils.module_loading import autodiscover_modules
 
 from .. import _django, middleware
 from .._attempt import Frame, Handler
+from .._calls import log
 from .._client import Client
 from .._drivers import django_connection
 from .._errors import NoTransaction, WrongStore
@@ -18,6 +19,7 @@ from .._jobs import Job
 from .._stores import PerStore, current_scope, current_store
 from .._worker import Worker
 from .._writer import JobOptions
+from . import _tenants
 from ._settings import options
 
 if TYPE_CHECKING:
@@ -73,7 +75,7 @@ def loaded_worker() -> Worker:
 
 
 def database() -> str:
-    """The alias of the database that has Postrider's tables. In a handler, these are the tables of its job's store."""
+    """The alias of the database that has Postrider's tables, or those of the current store."""
     chosen, scope = options(), current_scope()
     client()._place.of_job(scope)
     if (store := current_store()) and chosen.STORE_DATABASE:
@@ -83,7 +85,15 @@ def database() -> str:
     if scope and scope.has_own_database:
         raise WrongStore(f"The store {scope.store.name} has a database of its own. Name its alias in"
                          ' POSTRIDER["STORE_DATABASE"], as in "tenant_{store}".')
+    if chosen.STORE_DATABASE:
+        _warn_of_missing_store(chosen.DATABASE)
     return chosen.DATABASE
+
+
+@functools.cache
+def _warn_of_missing_store(alias: str) -> None:
+    log.warning("No store is chosen, so Postrider uses the database %r, which your workers may not serve. Choose the"
+                " tenant's store with `with postrider.use_store(postrider.Store(name)):`.", alias)
 
 
 def connect() -> AbstractContextManager[Any]:
@@ -110,7 +120,8 @@ def enqueue(job: Any, payload: object = None, **job_options: "Unpack[JobOptions]
             f"The open transaction is on the database {aliases[0]!r}, but Postrider's tables are on"
             f" {connection.alias!r}, so the job would survive a rollback. Put atomic(using={connection.alias!r})"
             f" around the block, or enqueue in transaction.on_commit(..., using={aliases[0]!r}).")
-    with nullcontext() if connection.in_atomic_block else transaction.atomic(connection.alias):
+    block = nullcontext() if connection.in_atomic_block else transaction.atomic(connection.alias)
+    with block, _tenants.following(connection):
         return client().enqueue(connection, job, payload, **job_options)
 
 

@@ -8,6 +8,7 @@ from django.db.migrations.state import ProjectState
 
 from .. import _schema
 from .._drivers import DIALECTS
+from . import _tenants
 from ._settings import options
 
 
@@ -28,7 +29,8 @@ class ApplySteps(Operation):
         is_named = "DATABASE" in getattr(settings, "POSTRIDER", {})
         if connection.alias != chosen.DATABASE or not (is_named or router.allow_migrate(connection.alias, app_label)):
             return
-        place = _schema.executor(connection), DIALECTS[connection.vendor], chosen.SCHEMA, chosen.PREFIX
+        schema = _tenants.store_of(own).schema if (own := _tenants.tenant_schema(connection)) else chosen.SCHEMA
+        place = _schema.executor(connection), DIALECTS[connection.vendor], schema, chosen.PREFIX
         _schema.refuse_second_set(*place)
         for number, step in _schema.missing_steps(*place, self.to).items():
             if not schema_editor.collect_sql:

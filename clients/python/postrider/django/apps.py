@@ -1,5 +1,8 @@
 from django.apps import AppConfig
+from django.db import connections
 
+from .. import _django
+from . import _tenants
 from ._settings import options
 
 
@@ -9,4 +12,5 @@ class PostriderConfig(AppConfig):
     verbose_name = "Postrider"
 
     def ready(self) -> None:
-        options()
+        if _tenants.is_configured(connections[options().DATABASE]):
+            _django.tenants = _tenants.SchemaTenants()

@@ -9,7 +9,7 @@ from django.utils.module_loading import import_string
 
 from .._job_rows import JobInfo
 from .._jobs import Job
-from . import _app
+from . import _app, _tenants
 from ._task_framework import BaseTaskBackend, TaskResultDoesNotExist, base, normalize_json, signals
 from ._task_runs import AnyTask, Status, as_enqueued, in_project_zone, is_call, result_of, task_named
 
@@ -50,7 +50,8 @@ class Backend(BaseTaskBackend):
 
     def get_result(self, result_id: str) -> "base.TaskResult[Any]":
         try:
-            job = _app.client().get_job(connections[_app.database()], result_id)
+            with _tenants.following(connection := connections[_app.database()]):
+                job = _app.client().get_job(connection, result_id)
         except ValueError:
             job = None
         if not job or not is_call(job.payload) or not (task := task_named(job.name)):

@@ -1,4 +1,5 @@
 import logging
+import os
 import sys
 from argparse import ArgumentParser
 from typing import Any
@@ -9,7 +10,7 @@ from django.db import connections
 
 from postrider import Error
 from postrider._calls import job_log, log
-from postrider.django import _app, _settings, _supervisor
+from postrider.django import _app, _settings, _supervisor, _tenants
 
 
 class Command(BaseCommand):
@@ -49,6 +50,8 @@ class Command(BaseCommand):
         connections.close_all()
         limits = [f"--queue-concurrency={limit}" for limit in options["queue_concurrency"] or ()]
         further = options["further"]
+        if not further:
+            warn_of_unlisted_tenants()
         flags = {word.partition("=")[0] for word in further}
         if "--schema" in flags:  # With django-tenants, the schema has a default.
             worker._names = "", worker._names[1]
@@ -61,6 +64,14 @@ class Command(BaseCommand):
             raise CommandError(error) from error
         if child is not None and (worker._jobs_left == 0 or worker._was_signalled):
             sys.exit(_supervisor.REPLACE_ME)
+
+
+def warn_of_unlisted_tenants() -> None:
+    has_settings = os.path.exists("postrider.toml") or any(
+        name.startswith(("POSTRIDER_CONFIG", "POSTRIDER_STORES_", "POSTRIDER_SCHEMA")) for name in os.environ)
+    if _tenants.is_configured(connections[_settings.options().DATABASE]) and not has_settings:
+        log.warning("This folder has no postrider.toml, so the worker serves no tenant's schema. List the tenants in"
+                    ' its [stores], or remove POSTRIDER["SCHEMA"] if they share one set of tables.')
 
 
 def show_finished_jobs() -> None:
