@@ -71,7 +71,7 @@ class AppOfStores final : public runtime::StoreHost {
     runtime::Runtime parts(session, {run.log, store.metrics, store.health});
     if (const auto options = store.worker_options(); !options.queues.empty()) {
       parts.scheduler().declare(declared_schedules(store));
-      const auto share = runner_.join();
+      const auto share = runner_.join(runtime::server_of(session));
       static_cast<void>(parts.add_worker(share->runner(), options, {}, share).value());
     }
     add_app_relay(store, session, parts);
@@ -115,6 +115,7 @@ void run_stores(State& all) {
   service::Runner supervising(system_clock());
   supervising.start(runtime::supervise_stores(host)).value();
   runtime::wait_for_stop(all.stop.get_token());
+  runner.begin_stop();
   supervising.stop();
   all.log->write(host->is_clean() ? Severity::info : Severity::warning, "app_stopped",
                  {{"clean", host->is_clean() ? "yes" : "no"}});

@@ -39,7 +39,6 @@ class SharedRunner::StoreRunner final : public JobRunner {
   void kill(const DispatchId& dispatch) override { runner_.kill(dispatch); }
 
   void start(Task task) override {
-    ++share_->running_;
     {
       const MutexLock lock(whole_.owners_mutex_);
       whole_.owners_.emplace(task.dispatch_id, share_);
@@ -89,8 +88,16 @@ Result<void> SharedRunner::open(const JobRunnerFactory& make, const WorkerOption
   return {};
 }
 
-std::shared_ptr<SharedRunner::Share> SharedRunner::join() {
-  return std::make_shared<Share>(*this);
+std::shared_ptr<SharedRunner::Share> SharedRunner::join(const std::string& server) {
+  return std::make_shared<Share>(*this, server);
+}
+
+void SharedRunner::begin_stop() {
+  const MutexLock lock(group_mutex_);
+  if (group_) group_->on_stop();
+  for (const auto& [member, wake] : wakers_) {
+    if (wake) wake();
+  }
 }
 
 Result<AttemptState> SharedRunner::touch(AttemptUpdate update) {
@@ -127,10 +134,8 @@ void SharedRunner::pass_on(std::vector<RunnerReport> reports) {
         by_owner[owner.mapped()].push_back(std::move(report));
     }
   }
-  for (auto& [owner, own] : by_owner) {
-    owner->running_ -= own.size();
+  for (auto& [owner, own] : by_owner)
     owner->reports_.push(std::move(own));
-  }
 }
 
 void SharedRunner::wake_members() {
@@ -139,9 +144,10 @@ void SharedRunner::wake_members() {
   }
 }
 
-SharedRunner::Share::Share(SharedRunner& whole) : whole_(whole), reports_(whole.traits().slots) {
+SharedRunner::Share::Share(SharedRunner& whole, const std::string& server)
+    : whole_(whole), reports_(whole.traits().slots) {
   const MutexLock lock(whole_.group_mutex_);
-  member_ = std::make_unique<core::GroupMember>(*whole_.group_);
+  member_ = std::make_unique<core::GroupMember>(*whole_.group_, server);
 }
 
 SharedRunner::Share::~Share() {

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <shared_mutex>
+#include <string>
 #include <vector>
 
 #include <postrider/worker.hpp>
@@ -43,7 +44,10 @@ class SharedRunner final : public AttemptDesk {
   /// Makes the runner. Errors: those of `make`.
   [[nodiscard]] Result<void> open(const JobRunnerFactory& make, const WorkerOptions& options);
   [[nodiscard]] JobRunnerTraits traits() const { return runner_->traits(); }
-  [[nodiscard]] std::shared_ptr<Share> join();
+  /// `server` is equal for the stores of one database server.
+  [[nodiscard]] std::shared_ptr<Share> join(const std::string& server);
+  /// Call it before stopping all engines. One that stops alone waits for its attempts.
+  void begin_stop();
 
   [[nodiscard]] Result<AttemptState> touch(AttemptUpdate update) override;
   void note_starts(const std::vector<StartReport>& reports) override;
@@ -68,7 +72,7 @@ class SharedRunner final : public AttemptDesk {
 /// The part of one engine. Attempts that outlive their engine keep it, and so keep their slots.
 class SharedRunner::Share : public std::enable_shared_from_this<Share> {
  public:
-  explicit Share(SharedRunner& whole);
+  Share(SharedRunner& whole, const std::string& server);
   ~Share();
   Share(const Share&) = delete;
   Share& operator=(const Share&) = delete;
@@ -81,7 +85,6 @@ class SharedRunner::Share : public std::enable_shared_from_this<Share> {
   void on_turn(std::function<void()> wake);
   /// Runs `decide` while no other engine's core takes a step.
   void step(const std::function<void()>& decide);
-  [[nodiscard]] bool has_running_attempts() const { return running_ > 0; }
 
  private:
   friend class SharedRunner;
@@ -89,7 +92,6 @@ class SharedRunner::Share : public std::enable_shared_from_this<Share> {
   SharedRunner& whole_;
   std::unique_ptr<core::GroupMember> member_;
   BoundedQueue<RunnerReport> reports_;
-  std::atomic<std::size_t> running_ = 0;
   std::shared_mutex desk_mutex_;
   AttemptDesk* desk_ = nullptr;
 };

@@ -11,7 +11,21 @@ constexpr std::size_t demand_growth = 4;
 
 }  // namespace
 
+std::size_t FairShare::room_of(const Server& server) const {
+  if (servers_.size() == 1) return slots_;
+  const auto limit =
+      std::max<std::size_t>((slots_ - stuck_) * held_per_free_slot / (held_per_free_slot + 1), 1);
+  return limit - std::min(server.held, limit);
+}
+
+FairShare::Part::Part(FairShare& whole, const std::string& server)
+    : whole_(whole), server_(whole.servers_.try_emplace(server).first), turn_(++whole.turns_) {
+  ++server_->second.parts;
+}
+
 FairShare::Part::~Part() {
+  server_->second.held -= running_ + reserved_;
+  if (--server_->second.parts == 0) whole_.servers_.erase(server_);
   whole_.line_.erase(turn_);
   whole_.reserved_ -= reserved_;
   whole_.running_ -= running_;
@@ -25,16 +39,18 @@ std::size_t FairShare::Part::allowance() const {
 std::size_t FairShare::Part::room() const {
   const auto held = running_ + reserved_;
   auto free = whole_.slots_ - whole_.reserved_ - whole_.running_ - whole_.stuck_;
-  for (const auto turn : whole_.line_) {
-    if (free == 0 || (held == 0 && turn >= turn_)) break;
-    --free;
+  auto of_server = whole_.room_of(server_->second);
+  for (const auto& [turn, server] : whole_.line_) {
+    if (free == 0 || of_server == 0 || (held == 0 && turn >= turn_)) break;
+    if (whole_.room_of(*server) > 0) --free;
+    if (server == &server_->second) --of_server;
   }
-  if (free == 0) return 0;
+  if (free == 0 || of_server == 0) return 0;
   const auto others_in_line = whole_.line_.size() - whole_.line_.count(turn_);
   if (held == 0 && others_in_line > 0) return 1;
   const auto limit = held_per_free_slot * free;
   const auto more = (limit - std::min(held, limit)) / (held_per_free_slot + 1);
-  return std::max<std::size_t>(more, held == 0 ? 1 : 0);
+  return std::clamp<std::size_t>(more, held == 0 ? 1 : 0, of_server);
 }
 
 void FairShare::Part::reserve(std::size_t slots) {
@@ -42,9 +58,11 @@ void FairShare::Part::reserve(std::size_t slots) {
   whole_.line_.erase(std::exchange(turn_, ++whole_.turns_));
   reserved_ += slots;
   whole_.reserved_ += slots;
+  server_->second.held += slots;
 }
 
 void FairShare::Part::end_reservation() {
+  server_->second.held -= reserved_;
   whole_.reserved_ -= std::exchange(reserved_, 0);
 }
 
@@ -54,7 +72,7 @@ void FairShare::Part::on_fetched(std::size_t jobs, bool more) {
 
 void FairShare::Part::set_wanting(bool is_wanting) {
   if (is_wanting && expects_jobs() && running_ + reserved_ == 0) {
-    whole_.line_.insert(turn_);
+    whole_.line_.try_emplace(turn_, &server_->second);
   } else {
     whole_.line_.erase(turn_);
   }
@@ -64,7 +82,10 @@ void FairShare::Part::on_opened() {
   whole_.line_.erase(std::exchange(turn_, ++whole_.turns_));
   ++running_;
   ++whole_.running_;
-  if (reserved_ == 0) return;
+  if (reserved_ == 0) {
+    ++server_->second.held;
+    return;
+  }
   --reserved_;
   --whole_.reserved_;
 }
@@ -76,6 +97,7 @@ void FairShare::Part::on_stuck() {
 }
 
 void FairShare::Part::on_closed(bool was_stuck) {
+  if (!was_stuck) --server_->second.held;
   --(was_stuck ? stuck_ : running_);
   --(was_stuck ? whole_.stuck_ : whole_.running_);
 }

@@ -6,23 +6,33 @@
 /// four fifths, several approach equal parts, and a store that has been quiet finds a free slot.
 /// Only a store without any slot gets the last one. Such stores take turns, by their last fetch.
 ///
+/// The stores of one database server hang together. While there is another server, they therefore
+/// hold at most four fifths in all, and a turn that they cannot use delays nobody else.
+///
 /// A fetch reserves its slots, unless the store's previous fetch found nothing. Otherwise the polls
 /// of hundreds of idle stores would occupy all slots.
 
 #include <cstddef>
 #include <cstdint>
-#include <set>
+#include <map>
+#include <string>
 
 namespace postrider::core {
 
 class FairShare {
+  struct Server {
+    std::size_t parts = 0;
+    std::size_t held = 0;  // running or reserved
+  };
+  using Servers = std::map<std::string, Server>;
+
  public:
   explicit FairShare(std::size_t slots) : slots_(slots) {}
 
   /// The part of one store. Ownership: borrows `whole`.
   class Part {
    public:
-    explicit Part(FairShare& whole) : whole_(whole), turn_(++whole.turns_) {}
+    Part(FairShare& whole, const std::string& server);
     ~Part();
     Part(const Part&) = delete;
     Part& operator=(const Part&) = delete;
@@ -50,6 +60,7 @@ class FairShare {
     [[nodiscard]] std::size_t room() const;
 
     FairShare& whole_;
+    const Servers::iterator server_;
     std::uint64_t turn_;
     std::size_t demand_ = 0;  // It grows while fetches leave jobs behind.
     std::size_t reserved_ = 0;
@@ -61,12 +72,15 @@ class FairShare {
   [[nodiscard]] bool is_all_stuck() const { return stuck_ >= slots_; }
 
  private:
+  [[nodiscard]] std::size_t room_of(const Server& server) const;
+
   const std::size_t slots_;
+  Servers servers_;
   std::size_t reserved_ = 0;
   std::size_t running_ = 0;
   std::size_t stuck_ = 0;
   std::uint64_t turns_ = 0;
-  std::set<std::uint64_t> line_;  // the turns of the stores that want their first slot
+  std::map<std::uint64_t, const Server*> line_;  // the stores that want their first slot, by turn
 };
 
 }  // namespace postrider::core

@@ -224,9 +224,13 @@ Instant RunningAttempts::wake_at() const {
 
 // ---- stopping attempts
 
-void RunningAttempts::stop(Attempt& attempt, milliseconds kill_after) {
+void RunningAttempts::ask_to_stop(Attempt& attempt) {
   if (!std::exchange(attempt.stop_asked, true))
     step_.ask(worker_action::RequestStop{attempt.dispatch});
+}
+
+void RunningAttempts::stop(Attempt& attempt, milliseconds kill_after) {
+  ask_to_stop(attempt);
   if (!attempt.killed && !attempt.stuck)
     attempt.kill_at = std::min(step_.now() + kill_after, attempt.kill_at);
   set_timer(attempt);
@@ -279,6 +283,11 @@ bool RunningAttempts::cut_off() {
   return true;
 }
 
+void RunningAttempts::ask_all_to_stop() {
+  for (auto& [dispatch, attempt] : attempts_)
+    ask_to_stop(attempt);
+}
+
 void RunningAttempts::stop_all(milliseconds kill_after) {
   for (auto& [dispatch, attempt] : attempts_)
     stop(attempt, kill_after);
@@ -309,7 +318,6 @@ bool RunningAttempts::mark_stuck(Attempt& attempt, const TakePlan& queues) {
   attempt.stuck = true;
   watch_.on_stuck();
   if (member_ != nullptr) member_->on_stuck(job.queue);
-  if (member_ != nullptr && member_->group().is_stuck()) watch_.on_queue_stuck();
   if (queues.is_filled_by(job.queue, stuck_in(job.queue))) watch_.on_queue_stuck();
   suspects_.on_ended(attempt.dispatch);
   step_.log_about(attempt.about, NoticeKind::handler_stuck,

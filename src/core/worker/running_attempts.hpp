@@ -79,6 +79,7 @@ class RunningAttempts {
   /// Stops all attempts before others give their jobs away. Returns false if none was current.
   bool cut_off();
   /// The steps of a shutdown. What is left after them occupies the group's slots for good.
+  void ask_all_to_stop();
   void stop_all(milliseconds kill_after);
   void kill_all();
   void release_all();
@@ -115,6 +116,7 @@ class RunningAttempts {
   void set_timer(Attempt& attempt);
   void time_out(Attempt& attempt);
   void decide(Attempt& attempt, const AttemptEnd& end);
+  void ask_to_stop(Attempt& attempt);
   void stop(Attempt& attempt, milliseconds kill_after);
   void cancel(Attempt& attempt);
   void lose(Attempt& attempt);

@@ -109,6 +109,7 @@ class WorkerCore {
   void become_quiet();
   void become_stopping();
   void advance_shutdown();
+  [[nodiscard]] bool must_linger() const;
   [[nodiscard]] bool is_finished() const;
   void ask_record();
   [[nodiscard]] Instant record_at() const;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/worker/worker_core.hpp"
+#include "values/handler_faults.hpp"
 
 namespace postrider::core {
 
@@ -58,7 +59,8 @@ std::optional<Instant> WorkerCore::wake_at() const {
   }
   if (startable() > 0) consider(calls_.ready_at(Call::start));
   if (!phase_.shuts_down()) consider(tickets_.next_retry());
-  if (running() > 0 && !phase_.abandons_attempts(now)) consider(phase_.deadline());
+  const bool is_past = phase_.lingers() ? now >= phase_.deadline() : phase_.abandons_attempts(now);
+  if (running() > 0 && !is_past) consider(phase_.deadline());
   if (member_ != nullptr) consider(member_->reserved_until());
   if (member_ != nullptr && member_->is_blocked()) consider(take_plan_.next_due_after(now));
   return wake != Instant::max() ? std::optional(wake) : std::nullopt;
@@ -81,9 +83,18 @@ void WorkerCore::watch_locks() {
 
 void WorkerCore::watch_handler() {
   attempts_.log_freeze();
-  if (phase_.shuts_down()) return;
+  if (phase_.shuts_down() && !phase_.lingers()) return;
   const auto& handler = attempts_.handler();
-  if (const auto error = handler.reason_to_restart(running(), step_.now())) return give_up(*error);
+  auto error = handler.reason_to_restart(running(), step_.now());
+  // Stores that have left may hold the slots.
+  if (!error && handler.restarts() && member_ != nullptr && member_->group().is_stuck())
+    error = stuck_handlers_error();
+  if (error) {
+    if (member_ != nullptr) member_->group().on_stop();
+    error_.reset();  // The fault of one store must not hide the need for a restart.
+    return give_up(*error);
+  }
+  if (phase_.shuts_down()) return;
   const auto state = handler.is_blocked(step_.now()) ? WorkerState::quiet : WorkerState::running;
   if (state != info().state) heartbeats_.announce(state);
 }
@@ -130,8 +141,13 @@ void WorkerCore::become_stopping() {
 }
 
 void WorkerCore::advance_shutdown() {
-  if (!phase_.shuts_down() || running() == 0) return;
   const auto now = step_.now();
+  if (phase_.is(WorkerPhase::quiet)) phase_.set_lingering(must_linger(), now);
+  if (!phase_.shuts_down() || running() == 0) return;
+  if (phase_.lingers()) {
+    if (now >= phase_.deadline()) attempts_.ask_all_to_stop();
+    return;
+  }
   const bool hopeless = attempts_.handler().is_hopeless(running(), now);
   if (phase_.is(WorkerPhase::quiet) && (hopeless || now >= phase_.deadline())) become_stopping();
   if (phase_.is(WorkerPhase::stopping) && (hopeless || now >= phase_.deadline())) {
@@ -139,6 +155,15 @@ void WorkerCore::advance_shutdown() {
     attempts_.kill_all();
   }
   if (phase_.abandons_attempts(now)) attempts_.release_all();
+}
+
+// Killing an attempt would end the jobs of other stores too, and releasing it would let it run
+// twice at once. So a store that stops alone keeps its attempts as a running worker would.
+bool WorkerCore::must_linger() const {
+  if (member_ == nullptr || member_->group().is_stopping()) return false;
+  if (abilities_.can_kill && !abilities_.shares_process) return false;
+  return running() > attempts_.handler().stuck() ||
+         (heartbeats_.vouch_for(info().id) && !attempts_.current().empty());
 }
 
 bool WorkerCore::is_finished() const {

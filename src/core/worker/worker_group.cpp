@@ -36,13 +36,13 @@ bool WorkerGroup::is_stuck() const {
          std::ranges::any_of(queues_, [](const auto& each) { return each.second.is_all_stuck(); });
 }
 
-GroupMember::GroupMember(WorkerGroup& group)
+GroupMember::GroupMember(WorkerGroup& group, const std::string& server)
     : group_(group),
       id_(++group.last_id_),
-      slots_(group.slots_),
+      slots_(group.slots_, server),
       crashes_seen_(group.shared_crashes_) {
   for (auto& [name, whole] : group_.queues_)
-    queues_.try_emplace(name, whole);
+    queues_.try_emplace(name, whole, server);
   group_.members_.emplace(id_, this);
 }
 

@@ -32,6 +32,9 @@ class WorkerGroup {
   WorkerGroup(std::size_t slots, const std::vector<QueueShare>& queues);
 
   [[nodiscard]] std::vector<MemberId> take_woken();
+  /// The whole worker shuts down. Until then, a member that stops leaves the runner to the others.
+  void on_stop() { is_stopping_ = true; }
+  [[nodiscard]] bool is_stopping() const { return is_stopping_; }
   /// Whether stuck attempts hold all slots, or all that one queue may have.
   [[nodiscard]] bool is_stuck() const;
   /// Returns the size of the running jobs of all stores.
@@ -48,6 +51,7 @@ class WorkerGroup {
   const GroupMember* isolating_ = nullptr;  // It has a suspect, so no other starts a job.
   std::size_t bytes_ = 0;
   std::uint64_t shared_crashes_ = 0;
+  bool is_stopping_ = false;
 };
 
 /// Ownership: borrows the group. Its slots are free again when it is destroyed.
@@ -56,13 +60,14 @@ class GroupMember {
   /// A fetch that takes longer loses its reservation, so that a store which hangs delays no other.
   static constexpr milliseconds reservation_time{200};
 
-  explicit GroupMember(WorkerGroup& group);
+  /// `server` is equal for the stores of one database server.
+  GroupMember(WorkerGroup& group, const std::string& server);
   ~GroupMember();
   GroupMember(const GroupMember&) = delete;
   GroupMember& operator=(const GroupMember&) = delete;
 
   [[nodiscard]] WorkerGroup::MemberId id() const { return id_; }
-  [[nodiscard]] const WorkerGroup& group() const { return group_; }
+  [[nodiscard]] WorkerGroup& group() const { return group_; }
 
   /// These two return how many jobs the next fetch may ask for, in all and from one queue.
   [[nodiscard]] std::size_t allowance() const;
@@ -108,7 +113,7 @@ class GroupMember {
   friend class WorkerGroup;
 
   struct LimitedQueue {
-    explicit LimitedQueue(FairShare& whole) : part(whole) {}
+    LimitedQueue(FairShare& whole, const std::string& server) : part(whole, server) {}
     FairShare::Part part;
     bool is_asked = false;  // by the open fetch
     bool is_blocked = false;

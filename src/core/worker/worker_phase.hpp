@@ -4,9 +4,11 @@
 ///
 ///   idle ─▶ running ─▶ quiet ──(grace)──▶ stopping ──(hard_grace)──▶ killing ─▶ done
 ///
-/// Invariant: the phase never goes back, and each phase of a shutdown has a deadline.
+/// Invariant: the phase never goes back, and each phase of a shutdown has a deadline. Only a
+/// store that leaves a worker of many can *linger* in `quiet`, while its attempts run.
 
 #include <cstdint>
+#include <utility>
 
 #include <postrider/clock.hpp>
 #include <postrider/worker_values.hpp>
@@ -27,9 +29,9 @@ class WorkerPhase {
   void enter(Name next, Instant now) {
     POSTRIDER_ASSERT(next > name_);
     name_ = next;
+    lingers_ = false;
     if (next == quiet) {
-      deadline_ = now + grace_;
-      record_until_ = deadline_ + hard_grace_;
+      begin_grace(now);
     } else if (next == stopping) {
       record_until_ = deadline_ = now + hard_grace_;
     } else if (next == killing) {
@@ -39,6 +41,13 @@ class WorkerPhase {
     }
   }
 
+  /// The grace period begins again when the lingering ends. Requires: the phase is `quiet`.
+  void set_lingering(bool lingers, Instant now) {
+    if (lingers) record_until_ = Instant::max();
+    if (std::exchange(lingers_, lingers) && !lingers) begin_grace(now);
+  }
+
+  [[nodiscard]] bool lingers() const { return lingers_; }
   [[nodiscard]] bool is(Name name) const { return name_ == name; }
   [[nodiscard]] bool shuts_down() const { return name_ > running; }
   [[nodiscard]] Instant deadline() const { return deadline_; }
@@ -49,10 +58,16 @@ class WorkerPhase {
   [[nodiscard]] Instant record_until() const { return record_until_; }
 
  private:
+  void begin_grace(Instant now) {
+    deadline_ = now + grace_;
+    record_until_ = deadline_ + hard_grace_;
+  }
+
   milliseconds grace_;
   milliseconds hard_grace_;
   bool can_kill_;
   Name name_ = idle;
+  bool lingers_ = false;
   Instant deadline_ = Instant::max();
   Instant record_until_ = Instant::max();
 };

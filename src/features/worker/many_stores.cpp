@@ -53,6 +53,7 @@ Result<WorkerReport> WorkerOfStores::run() {
 }
 
 void WorkerOfStores::request_stop() {
+  runner_.begin_stop();
   if (!stop_.request_stop()) end_grace_.request_stop();
 }
 
@@ -72,7 +73,7 @@ Result<void> WorkerOfStores::work(const StoreRun& run, const Session& session) {
 
   runtime::Runtime store(session, {run.log, run.monitor.metrics(), run.monitor.health()});
   const auto declarations = follow_declarations(store.scheduler());
-  const auto share = runner_.join();
+  const auto share = runner_.join(runtime::server_of(session));
   const auto traits = runner_.traits();
   auto runner = share->runner();
   POSTRIDER_TRY(add_store_duties(runner, store, session, run.log, traits.name == "stdio"));
@@ -89,9 +90,6 @@ Result<void> WorkerOfStores::work(const StoreRun& run, const Session& session) {
   auto ran = store.run();
   add_to_total(store.report().worker);
   if (!ran && ran.error().origin == stuck_handlers_error().origin) give_up(ran.error());
-  // Other workers may now start the jobs that the handler's process still runs.
-  if (share->has_running_attempts() && traits.restarts_when_stuck && !stop_.stop_requested())
-    give_up(stuck_handlers_error());
   return ran;
 }
 

@@ -27,9 +27,8 @@ namespace {
 /// Each server has its own limit, so that one that hangs holds up no store of another.
 std::shared_ptr<service::StepLimit> step_limit_of(const Session& session) {
   if (!session.settings().pool.serves_many_stores || !session.backend().pool) return nullptr;
-  return shared_in_process<service::StepLimit>(store::server_of_url(session.settings().store), [] {
-    return std::make_shared<service::StepLimit>();
-  });
+  return shared_in_process<service::StepLimit>(
+      server_of(session), [] { return std::make_shared<service::StepLimit>(); });
 }
 
 }  // namespace
@@ -46,6 +45,10 @@ std::shared_ptr<const TaskStore> task_store_of(const Session& session) {
   if (settings.store_name.empty()) return nullptr;
   return std::make_shared<const TaskStore>(
       TaskStore{settings.store_name, settings.names.schema, settings.names.prefix});
+}
+
+std::string server_of(const Session& session) {
+  return store::server_of_url(session.settings().store);
 }
 
 Runtime::Runtime(const Session& session, const Monitoring& monitoring)

@@ -28,6 +28,8 @@ namespace postrider::runtime {
 void wait_for_stop(const std::stop_token& stop);
 /// Returns the value of `Task::store`.
 [[nodiscard]] std::shared_ptr<const TaskStore> task_store_of(const Session& session);
+/// Returns a text that is equal for the stores of one database server.
+[[nodiscard]] std::string server_of(const Session& session);
 
 /// What outlives a runtime, and what several runtimes of a process may share.
 struct Monitoring {

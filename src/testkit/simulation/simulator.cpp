@@ -94,7 +94,7 @@ const std::vector<World>& all_worlds() {
        play_stores_world,
        20,
        {"slots_not_shared", "turn_not_announced", "reservation_never_ends",
-        "crash_blames_last_store"}},
+        "crash_blames_last_store", "server_takes_all_slots", "removal_kills_handler"}},
       {"deployments",
        play_deployment_world,
        40,

@@ -1,5 +1,6 @@
 // G33. The worker cores of several stores share one handler process. Stores have backlogs, answer
-// slowly or hang, and the handler crashes. A core takes a step only when it has asked for one.
+// slowly, hang or are removed. A server hangs with its handlers, and the handler crashes. A core
+// takes a step only when it has asked for one.
 //
 // The stores are models. The worker world checks what a single core does with a real store.
 #include <algorithm>
@@ -27,8 +28,12 @@ class StoresWorld {
   explicit StoresWorld(Run& run) : run_(run), options_(draw_options()) {
     const core::WorkerCore::Abilities abilities{options_.concurrency, true, run.choices.chance(50),
                                                 true};
+    const bool has_two_servers = run.choices.chance(50);
     for (auto left = run.choices.one_of({2, 3, 6}); left > 0; --left) {
-      auto& store = stores_.emplace_back(group_);
+      const bool is_elsewhere = has_two_servers && left == 1;
+      auto& store = stores_.emplace_back(
+          group_, is_elsewhere && !run.planted("server_takes_all_slots") ? "second" : "first");
+      store.is_elsewhere = is_elsewhere;
       store.latency = run.choices.one_of({1ms, 1ms, 20ms, 300ms});
       WorkerInfo identity;
       identity.id = WorkerId(ids_.next());
@@ -44,6 +49,8 @@ class StoresWorld {
         {&StoresWorld::pass_time, 20, true},
         {&StoresWorld::enqueue, 20, true},
         {&StoresWorld::hang, 4, false},
+        {&StoresWorld::hang_first_server, 4, false},
+        {&StoresWorld::remove, 2, false},
         {&StoresWorld::enqueue_suspect, 3, false},
         {&StoresWorld::crash, 3, false},
     });
@@ -64,13 +71,15 @@ class StoresWorld {
   static constexpr auto limited_queue = "limited";
 
   struct Tenant {
-    explicit Tenant(core::WorkerGroup& group) : member(group) {}
+    Tenant(core::WorkerGroup& group, const std::string& server) : member(group, server) {}
 
     core::GroupMember member;
     std::unique_ptr<core::WorkerCore> core;
     std::optional<Instant> wake_at;
     milliseconds latency{0};
     Instant hangs_until{};
+    bool is_elsewhere = false;  ///< It is not on the first server.
+    bool is_removed = false;
     std::deque<Job> waiting;
     std::map<DispatchId, Job> fetched;
     std::map<std::string, Instant> unserved_since;  ///< by queue
@@ -92,6 +101,7 @@ class StoresWorld {
     options.heartbeat = 60s;
     options.record_interval = 20ms;
     options.dead_after = 600s;
+    options.grace = options.hard_grace = job_time / 4;
     return options;
   }
 
@@ -108,6 +118,7 @@ class StoresWorld {
 
   void add_jobs(std::size_t count, std::string_view last_code) {
     auto& store = choose_store();
+    if (store.is_removed) return;
     Job job;
     job.queue = options_.queues[run_.choices.below(2)].queue;
     job.last_code = last_code;
@@ -125,6 +136,26 @@ class StoresWorld {
     auto& store = choose_store();
     run_.history.note("store {} hangs", store.member.id());
     store.hangs_until = run_.now() + hang_time;
+  }
+
+  // A single slot cannot be divided, so its handler would stop everybody.
+  void hang_first_server() {
+    if (options_.concurrency == 1 || options_.queues.back().concurrency == 1) return;
+    run_.history.note("the first server hangs, and so do its handlers");
+    for (auto& store : stores_) {
+      if (!store.is_elsewhere) store.hangs_until = run_.now() + hang_time;
+    }
+    for (auto& [end, each] : std::exchange(running_, {}))
+      running_.emplace(each.store->is_elsewhere ? end : run_.now() + hang_time, std::move(each));
+  }
+
+  void remove() {
+    auto& store = choose_store();
+    if (std::exchange(store.is_removed, true)) return;
+    run_.history.note("store {} is removed", store.member.id());
+    if (run_.planted("removal_kills_handler")) group_.on_stop();
+    open_jobs_ -= std::exchange(store.waiting, {}).size();
+    step(store, core::worker_input::Stop{});
   }
 
   void crash() {
@@ -195,6 +226,10 @@ class StoresWorld {
   template <class Action>
   void perform(Tenant& /*store*/, Action& /*action*/) {}
 
+  void perform(Tenant& store, core::worker_action::Kill& /*kill*/) {
+    run_.history.violate("G33", "store {} kills the handler of all stores", store.member.id());
+  }
+
   void perform(Tenant& store, core::worker_action::Beat& /*beat*/) {
     answer(store, core::worker_input::Beaten{{}, run_.now()});
   }
@@ -223,7 +258,7 @@ class StoresWorld {
       if (blameless_.contains(update.dispatch_id) && update.deaths > job.deaths)
         run_.history.violate("G14", "a job is charged with a crash although it was not alone");
       job.last_code = update.failure_code;
-      if (update.status == DeliveryStatus::pending) {
+      if (update.status == DeliveryStatus::pending && !store.is_removed) {
         store.waiting.push_front(std::move(job));
       } else {
         --open_jobs_;

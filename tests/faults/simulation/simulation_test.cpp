@@ -43,7 +43,7 @@ TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
 
 INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
 
-// More seeds than any mutant needs to be caught.
+// More seeds than nearly every mutant needs to be caught.
 TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
   sweep(1, 500);
 }

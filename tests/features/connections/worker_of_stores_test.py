@@ -11,6 +11,21 @@ from harness import eventually
 # A job notes its start. One that is named "hold" then runs until the file "release" exists.
 HANDLER = ('echo >> "$POSTRIDER_STORE_NAME.jsonl"; '
            'while [ "$POSTRIDER_JOB" = hold ] && [ ! -e release ]; do sleep 0.1; done')
+# The same in one process for all jobs. It notes a request to stop, and ignores it.
+SHARED_HANDLER = """
+import json, os, sys, threading, time
+def run(frame):
+    print(file=open(frame["store"]["name"] + ".jsonl", "a"), flush=True)
+    while frame["job"] == "hold" and not os.path.exists("release"):
+        time.sleep(0.05)
+    os.write(1, b'\\x1e{"type":"result","id":%d,"outcome":"done"}\\n' % frame["id"])
+print('\\x1e{"type":"hello","protocol":1,"stores":true}', flush=True)
+for frame in map(json.loads, sys.stdin):
+    if frame["type"] == "run":
+        threading.Thread(target=run, args=[frame], daemon=True).start()
+    elif frame["type"] == "cancel":
+        print(file=open("cancels.jsonl", "a"), flush=True)
+"""
 
 
 def start_worker(test, *flags):
@@ -83,6 +98,32 @@ class Files(stores.Stores):
         self.assertEqual(self.delivered("copy"), 0)
         self.assertEqual(worker.stop(), 0)
 
+    def remove_during_jobs(self):
+        self.create("ab", stores.QUERY + 'query_url = "sqlite:catalog.db"')
+        self.run_in("catalog", "CREATE TABLE tenants AS SELECT 'a' AS id UNION SELECT 'b'")
+        self.enqueue("a", "hold")
+        self.enqueue("b", "hold")
+        self.environment |= {f"POSTRIDER_WORKER_{key}": "100ms" for key in ("GRACE", "HARD_GRACE", "POLL")}
+        worker = self.start("worker", "--queue", "default", "--stdio", "python3", "-c", SHARED_HANDLER)
+        self.await_events("ab", 1)
+        self.run_in("catalog", "DELETE FROM tenants WHERE id = 'b'")
+        self.await_events(["cancels"], 1)
+        return worker
+
+    def test_the_job_of_a_removed_store_ends_in_its_own_time_and_interrupts_no_other(self):
+        worker = self.remove_during_jobs()
+        for total in range(2, 7):  # These polls outlast both grace periods.
+            self.enqueue("a")
+            self.await_events("a", total)
+        (self.folder / "release").touch()
+        eventually(lambda: all(self.count_jobs(store, "status <> 'completed'") == 0 for store in "ab"))
+        self.assertEqual([self.count_jobs(store, "interruptions > 0") for store in "ab"], [0, 0])
+        self.assertEqual(worker.stop(), 0)
+
+    def test_a_shutdown_releases_the_job_of_a_removed_store(self):
+        self.assertEqual(self.remove_during_jobs().stop(), 75)
+        self.assertEqual(self.count_jobs("b", "status = 'pending' AND attempts = 0"), 1)
+
     def test_a_second_signal_releases_the_jobs_of_all_stores(self):
         self.create("ab")
         self.enqueue("a", "hold")
@@ -112,6 +153,22 @@ class OnPostgres(stores.OneDatabase):
     def enqueue(self, store, count=1):
         self.session.run(f"SELECT t{store}.postrider_enqueue('default', 'quick', '{{}}') "
                          f"FROM generate_series(1, {count})")
+
+    def test_the_stores_of_one_server_leave_a_slot_to_another_server(self):
+        port = self.shared_port("POSTRIDER_TEST_POSTGRES")
+        urls = [f"{store}=sqlite:{store}.db" for store in "abcd"]
+        self.write("", f"urls = {[*urls, 'far=' + self.enterContext(servers.Postgres(port)).url()]}")
+        self.cli("migrate")
+        start_worker(self, "--concurrency", "4").await_record("store_started", 5)
+        for store in "abcd":
+            self.cli("job", "enqueue", "hold", "--store", store)
+        eventually(lambda: sum(map(self.delivered, "abcd")) == 3)
+        for total in (1, 2, 3):
+            self.cli("job", "enqueue", "quick", "--store", "far")
+            self.await_events(["far"], total)
+        self.assertEqual(sum(map(self.delivered, "abcd")), 3)
+        (self.folder / "release").touch()
+        self.await_events("abcd", 1)
 
     def test_a_backlog_and_a_store_that_hangs_delay_no_other(self):
         database = servers.Postgres(self.shared_port("POSTRIDER_TEST_POSTGRES"))
