@@ -7,6 +7,7 @@ postrider_library(tables
     job_schedule.hpp job_schedule.cpp
     job_schedule_table.hpp job_schedule_table.cpp
     job_writing.hpp job_writing.cpp
+    other_tables.hpp other_tables.cpp
     sql_words.hpp
     store_identity.hpp
     table_check.hpp table_check.cpp

@@ -40,6 +40,14 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
             .advice = advice_for_unknown_job(job, status)};
   }
   const bool unreadable = code == job_code::invalid_payload;
+  if (!unreadable && code != job_code::database_failed) {
+    return {.feature = "refused_jobs",
+            .name = job,
+            .last_failure = fmt::format(
+                "The workers of the queue {} put this job off with the code {}.", queue, code),
+            .advice = fmt::format("See their log, and `postrider job list --job {} --code {}`.",
+                                  job, code)};
+  }
   return {.feature = unreadable ? "unreadable_jobs" : "released_jobs",
           .name = job,
           .last_failure = fmt::format(
@@ -51,8 +59,7 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
                                 job)};
 }
 
-/// Reports jobs that use no attempt and do not get done: their name is misspelt, their handler has
-/// not been deployed, or they keep losing the database.
+/// Reports jobs that use no attempt and do not get done, whatever the reason.
 Result<Backlogs> read_refused_jobs(BacklogSource& source) {
   const auto rows = POSTRIDER_TRY(
       source.tables.select<std::string, std::string, std::string, std::int64_t, std::int64_t>(
@@ -60,9 +67,13 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
           {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}}));
   Backlogs backlogs;
   for (const auto& [job, code, queue, waiting, refusals] : rows) {
-    auto& backlog = backlogs.emplace_back(refused_backlog(job, code, queue, source.jobs));
-    backlog.waiting = waiting;
-    backlog.blocked = refusals >= refusals_until_stuck;
+    auto made = refused_backlog(job, code, queue, source.jobs);
+    const auto same = std::ranges::find_if(backlogs, [&](const observe::Backlog& each) {
+      return each.feature == made.feature && each.name == made.name;
+    });
+    auto& backlog = same != backlogs.end() ? *same : backlogs.emplace_back(std::move(made));
+    backlog.waiting += waiting;
+    backlog.blocked |= refusals >= refusals_until_stuck;
   }
   return backlogs;
 }

@@ -2,6 +2,7 @@
 #include <map>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/every_store.hpp"
@@ -12,6 +13,7 @@
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "tables/table_check.hpp"
@@ -132,6 +134,19 @@ Result<std::string> add_read_only(Tables& tables, std::vector<Threshold>& findin
       "Make it writable, or add --allow-read-only if you check a replica.\n");
 }
 
+/// Adds a row and returns advice if work waits where none of the [stores] would show it.
+Result<std::string> add_other_tables(const SiblingStores& siblings, const Session& session,
+                                     std::vector<Threshold>& findings) {
+  const auto found = POSTRIDER_TRY(siblings.find_unserved(session));
+  if (found.empty()) return std::string();
+  findings.push_back(count_finding("work_in_other_tables", std::ssize(found), 0));
+  return fmt::format(
+      "Work that no process serves waits in tables outside [stores]: {}.\n"
+      "Add them to [stores] until it is done, and make each writer choose its store.\n"
+      "If that work is meant to wait, add --allow-other-tables.\n",
+      fmt::join(found, ", "));
+}
+
 std::string missing_relay_text(const Status& status, const config::Settings& settings,
                                const Console& console) {
   if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
@@ -172,7 +187,7 @@ struct MaxAges {
 };
 
 ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
-                         const Session& session, Console& console) {
+                         const SiblingStores& siblings, const Session& session, Console& console) {
   auto tables = tables_of(session);
   if (const auto usable = check_tables_may_run(tables); !usable)
     return console.fail("check", usable.error());
@@ -221,14 +236,19 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   const bool must_write = !options.flags.allow_read_only && !session.settings().store_name.empty();
   const auto write_advice = must_write ? add_read_only(tables, findings) : std::string();
   if (!write_advice) return console.fail("check", write_advice.error());
+  const auto other_advice = options.flags.allow_other_tables
+                                ? std::string()
+                                : add_other_tables(siblings, session, findings);
+  if (!other_advice) return console.fail("check", other_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json ? json_of(findings, exceeded)
-                                   : text_of(findings, console) + *lock_advice + *write_advice +
-                                         missing_relay_text(*status, session.settings(), console) +
-                                         health_report_text(*health, console) +
-                                         backlog_problems_text(backlogs, ages.due, console));
+  console.print(options.flags.json
+                    ? json_of(findings, exceeded)
+                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
+                          missing_relay_text(*status, session.settings(), console) +
+                          health_report_text(*health, console) +
+                          backlog_problems_text(backlogs, ages.due, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 
@@ -251,8 +271,11 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
     return ExitCode::usage;
   }
   const MaxAges ages{*unrouted_age, *due_age, *down_age, *lock_wait};
-  return for_every_store(options.database, {.json = options.flags.json, .checks_list = true},
-                         console, std::bind_front(check_one_store, options, ages));
+  const EveryStore how{.json = options.flags.json, .checks_list = true};
+  Session session(options.database);
+  if (const auto failed = session.load(how.needs, console)) return *failed;
+  return for_every_store(session, how, console,
+                         std::bind_front(check_one_store, options, ages, SiblingStores(session)));
 }
 
 }  // namespace postrider::cli

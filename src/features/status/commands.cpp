@@ -35,7 +35,8 @@ void add_check(Command app) {
   check.runs(run_check)
       .get("/api/v1/check", Role::view,
            {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
-            "max_down_age", "max_stuck_sagas", "max_lock_wait", "allow_read_only"})
+            "max_down_age", "max_stuck_sagas", "max_lock_wait", "allow_read_only",
+            "allow_other_tables"})
       .without_store();
   auto& chosen = app.flags<CheckOptions>();
   check.option("--max-unrouted-age", "DURATION", chosen.max_unrouted_age,
@@ -56,6 +57,8 @@ void add_check(Command app) {
              "Do not fail because a route or schedule is paused");
   check.flag("--allow-read-only", chosen.allow_read_only,
              "Do not fail because one of [stores] is read-only");
+  check.flag("--allow-other-tables", chosen.allow_other_tables,
+             "Do not fail because work waits in tables outside [stores]");
   check.add_format(chosen.json);
   check.add_database();
 }

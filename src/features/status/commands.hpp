@@ -28,6 +28,7 @@ struct CheckOptions {
   std::string max_lock_wait = "30s";
   bool allow_paused = false;
   bool allow_read_only = false;
+  bool allow_other_tables = false;
   bool json = false;
 };
 

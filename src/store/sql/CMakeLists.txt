@@ -5,6 +5,7 @@ postrider_library(store_sql
     connection.hpp connection.cpp
     doctor_checks.hpp doctor_checks.cpp
     factories.hpp
+    other_set.hpp
     foreign_session.hpp foreign_session.cpp
     inbox/inbox_envelope.hpp inbox/inbox_envelope.cpp
     inbox/inbox_lines.hpp inbox/inbox_lines.cpp

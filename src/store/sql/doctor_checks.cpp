@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "store/sql/other_set.hpp"
+
 namespace postrider::store {
 
 Result<void> check_clocks(Session& session, const Clock& clock, const Examination& examination,
@@ -67,11 +69,7 @@ Result<void> OtherTables::check(Session& session, std::vector<Finding>& findings
 
 Result<void> OtherTables::check_one(Session& session, const std::string& qualifier,
                                     std::vector<Finding>& findings) {
-  std::string text(texts_.at("schema_unseen_work", session.dialect()));
-  for (const std::string_view ours : {"{schema}{prefix}", "{prefix}"}) {
-    for (auto at = text.find(ours); at != std::string::npos; at = text.find(ours, at))
-      text.replace(at, ours.size(), qualifier);
-  }
+  const auto text = on_other_set(texts_.at("schema_unseen_work", session.dialect()), qualifier);
   const auto row = session.prepare("schema_unseen_work", *statements_.insert(text).first);
   if (!row->next()) return row->result();
   const bool jobs = row->integer(0) != 0;

@@ -75,6 +75,25 @@ class Results:
         self.sql("UPDATE outbox_deliveries SET snoozes = 4 WHERE job = 'app.tasks:chrage'")
         self.assertIn("unknown_jobs_blocked", self.cli("check", code=1))
 
+    def test_any_repeated_refusal_fails_the_check_but_a_snooze_or_a_retry_does_not(self):
+        for job in ("refused", "snoozes", "retries", "yields"):
+            self.cli("job", "enqueue", job)
+        (self.folder / "handler.py").write_text("""if True:
+            import json, sys
+            print('\\x1e{"type":"hello","protocol":1}', flush=True)
+            answers = {"refused": {"code": "new_reason"}, "snoozes": {}, "retries": {"outcome": "retry"},
+                       "yields": {"code": "long_turn", "delay_ms": 999}}
+            for frame in map(json.loads, sys.stdin):
+                if frame["type"] == "run":
+                    snooze = {"type": "result", "id": frame["id"], "outcome": "snooze", "delay_ms": 30000}
+                    print("\\x1e" + json.dumps(snooze | answers[frame["job"]]), flush=True)""")
+        self.start("worker", "--queue", "default", "--stdio", "python3", "handler.py")
+        eventually(lambda: not self.sql("SELECT job FROM outbox_deliveries WHERE snoozes + attempts = 0"))
+        self.sql("UPDATE outbox_deliveries SET snoozes = 4 WHERE job <> 'refused'")
+        self.cli("check")
+        self.sql("UPDATE outbox_deliveries SET snoozes = 4")
+        self.assertRegex(self.cli("check", code=1), "(?s)refused_jobs_blocked +1 .*--job refused --code new_reason")
+
 
 class Roles:
     def test_a_worker_stores_results_that_a_monitor_cannot_read(self):

@@ -29,6 +29,16 @@ class EveryStore(Sharded):
         self.assertEqual(document["ok"], code == 0)
         return document | {row["store"]: row for row in document["stores"]}
 
+    def test_check_finds_work_in_the_database_of_the_query_unless_that_is_a_store(self):
+        self.cli("job", "enqueue", "stray")
+        self.sql("CREATE TABLE tenants AS SELECT 'acme' AS name")
+        self.configure_stores("acme", more=QUERY.replace("app.db", "./app.db"))
+        self.cli("migrate")
+        self.assertIn("outside [stores]: outbox_events at stores.query_url.", self.cli("check", code=1))
+        self.sql("INSERT INTO tenants VALUES ('app')")
+        self.cli("identity", "claim", "--store", "app")
+        self.cli("check")
+
     def test_commands_cover_all_stores_and_return_the_worst_result(self):
         self.make_troubled_stores()
         for command, member in (("migrate", "message"), ("status", "events"), ("doctor", "facts"), ("check", "ok")):
@@ -148,6 +158,8 @@ class OnPostgres(Sharded, empty_databases.Postgres):
         self.assertEqual([(row["store"], each["subject"]) for row in json.loads(done.stdout)["stores"]
                           for each in row["result"]["findings"] if each["code"] == "work_in_other_tables"],
                          [("acme", "tenant_former.outbox_events"), ("birch", "tenant_former.outbox_events")])
+        self.assertEqual(self.cli("check", code=1).count("outside [stores]: tenant_former.outbox_events.\n"), 1)
+        self.cli("check", "--allow-other-tables")
 
     def test_stores_that_hang_hold_up_no_other(self):
         del self.environment["POSTRIDER_STORE"]

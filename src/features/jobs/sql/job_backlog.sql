@@ -10,20 +10,31 @@ WHERE d.status = 'failed'
 ORDER BY d.event_seq DESC
 LIMIT 1;
 
+-- piece: waiting_refused
+-- Jobs that have come back with a reason, and have used no attempt. A job's own snooze has no code.
+-- The result of a snooze ends with its milliseconds, and one of less than a second only yields, as
+-- a long saga does. The three codes have checks of their own, which count them in any case.
+SELECT d.job, d.failure_code, d.queue,
+  d.snoozes + CASE WHEN d.failure_code = 'database_failed' OR d.result = 'interrupted'
+    THEN d.interruptions ELSE 0 END AS releases
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.status = 'pending'
+  AND d.available_at > :since
+  AND d.available_at < :until
+  AND d.failure_code NOT IN ('', 'interrupted')
+  AND (d.result = 'interrupted'
+    OR (d.result LIKE 'snooze%' AND length(d.result) >= length('snooze 1000'))
+    OR d.failure_code IN ('no_handler', 'invalid_payload', 'database_failed'))
+
 -- name: jobs_refused
 -- Jobs that a worker has just refused or released, by name and code, with their number and the most
 -- releases of one. Such a job is due again within a minute, so an index of pending jobs rules out
 -- nearly all other rows. One that loses the database may spend most of its time with a worker.
 SELECT r.job, r.failure_code, min(r.queue), count(*), max(r.releases)
 FROM (
-  SELECT d.job, d.failure_code, d.queue,
-    d.snoozes + CASE d.failure_code WHEN 'database_failed' THEN d.interruptions ELSE 0 END AS releases
-  FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.status = 'pending'
-    AND d.transport = 'database'
-    AND d.available_at > :since
-    AND d.available_at < :until
-    AND d.failure_code IN ('no_handler', 'invalid_payload', 'database_failed')
+  {{waiting_refused}} AND d.transport = 'database'
+  UNION ALL
+  {{waiting_refused}} AND d.transport = 'broker'
   UNION ALL
   SELECT d.job, d.failure_code, d.queue, d.snoozes + d.interruptions
   FROM {schema}{prefix}outbox_deliveries AS d
