@@ -12,6 +12,7 @@
 #include <postrider/app.hpp>
 #include <string>
 #include <utility>
+#include "config/settings_check.hpp"
 #include "engine/worker_identity.hpp"
 #include "runner/thread/thread_runner.hpp"
 #include "runtime/assembly/runtime.hpp"
@@ -180,7 +181,8 @@ void add_app_relay(State& state, const runtime::Session& session, runtime::Runti
   throw_faults(destinations.problems);
   std::vector<Route> routes;
   std::ranges::transform(destinations.bindings, std::back_inserter(routes), &RouteBinding::route);
-  if (const auto fault = fault_of_names(routes, session.settings().retired_routes); !fault.empty())
+  if (const auto fault = config::fault_of_names(routes, session.settings().retired_routes);
+      !fault.empty())
     throw Exception(runtime::config_error(fault));
   destinations.owner = state.relay_owner();
   work.add_relay(runtime::open_relay_store(session), std::move(destinations), *state.sampler);

@@ -1,12 +1,12 @@
 #include "config/settings_check.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "config/duration.hpp"
 #include "config/warnings.hpp"
-#include "values/stored_routes.hpp"
 
 namespace postrider::config {
 namespace {
@@ -89,6 +89,27 @@ void check_worker(const LoadRequest& request, Loaded& loaded) {
                                         : request.path.value_or("worker"),
                                "worker: " + fault});
   }
+}
+
+std::string fault_of_names(const std::vector<Route>& routes,
+                           const std::vector<std::string>& retired) {
+  for (const auto& route : routes) {
+    const auto& former = route.renamed_from;
+    if (std::ranges::count(retired, route.name) > 0) {
+      return "the route " + route.name +
+             " is configured, and also in relay.retired_routes. Remove it from one of them.";
+    }
+    if (former.empty()) continue;
+    if (std::ranges::count(routes, former, &Route::name) > 0) {
+      return "the route " + route.name + " is renamed from " + former +
+             ", which is still configured. Remove that route, or remove renamed_from.";
+    }
+    if (std::ranges::count(routes, former, &Route::renamed_from) > 1) {
+      return "two routes are renamed from " + former +
+             ", but only one can take its place. Remove renamed_from from the other.";
+    }
+  }
+  return {};
 }
 
 void check_routes(const LoadRequest& request, const std::map<std::size_t, std::string>& origins,

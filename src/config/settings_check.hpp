@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "config/load.hpp"
 
@@ -22,6 +23,9 @@ void check_relay(const LoadRequest& request, Loaded& loaded);
 void check_horizon(const LoadRequest& request, Loaded& loaded);
 /// Does nothing if there is a problem already, like `check_relay`.
 void check_worker(const LoadRequest& request, Loaded& loaded);
+/// Returns what is wrong with the former and the retired names of a process, or an empty text.
+[[nodiscard]] std::string fault_of_names(const std::vector<Route>& routes,
+                                         const std::vector<std::string>& retired);
 /// `origins` maps the index of each route whose keys are valid to the place where it is defined.
 void check_routes(const LoadRequest& request, const std::map<std::size_t, std::string>& origins,
                   Loaded& loaded);

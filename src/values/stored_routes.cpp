@@ -118,27 +118,6 @@ bool have_same_filter(const Route& one, const Route& other) {
          std::ranges::is_permutation(one.match_headers, other.match_headers);
 }
 
-std::string fault_of_names(const std::vector<Route>& routes,
-                           const std::vector<std::string>& retired) {
-  for (const auto& route : routes) {
-    const auto& former = route.renamed_from;
-    if (std::ranges::count(retired, route.name) > 0) {
-      return "the route " + route.name +
-             " is configured, and also in relay.retired_routes. Remove it from one of them.";
-    }
-    if (former.empty()) continue;
-    if (has_route(routes, former)) {
-      return "the route " + route.name + " is renamed from " + former +
-             ", which is still configured. Remove that route, or remove renamed_from.";
-    }
-    if (std::ranges::count(routes, former, &Route::renamed_from) > 1) {
-      return "two routes are renamed from " + former +
-             ", but only one can take its place. Remove renamed_from from the other.";
-    }
-  }
-  return {};
-}
-
 std::vector<Route> versions_in_force(const RouteGroup& group) {
   std::vector<Route> routes;
   for (const auto& version : group.versions) {

@@ -56,9 +56,6 @@ inline constexpr char side_place_mark = '@';
 /// Compares what is stored of two routes.
 [[nodiscard]] bool are_stored_alike(const Route& one, const Route& other);
 [[nodiscard]] bool have_same_filter(const Route& one, const Route& other);
-/// Returns what is wrong with the former and the retired names of a process, or an empty text.
-[[nodiscard]] std::string fault_of_names(const std::vector<Route>& routes,
-                                         const std::vector<std::string>& retired);
 /// Returns the versions that take events beside the group's routes, and are of their kind.
 [[nodiscard]] std::vector<Route> versions_in_force(const RouteGroup& group);
 

@@ -51,6 +51,8 @@ Result<void> forget_original_routes(Tables& tables) {
     registry.stored.clear();
     registry.states.clear();
     registry.transfers.clear();
+    registry.sides_with_deliveries.clear();
+    registry.forgotten_filters.clear();
     registry.holders.clear();
     registry.absences.clear();
     return {};

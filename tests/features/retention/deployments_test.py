@@ -143,7 +143,7 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.relay(AUDIT)
         self.write(0)
         eventually(lambda: self.sql.count("outbox_owed"))
-        self.drain(FEE, code=75)
+        self.cli("relay", self.config(FEE), code=75)
         self.assertEqual(self.jobs(), [0])
 
     def test_a_second_service_with_the_same_name_gets_its_events_under_a_new_one(self):
