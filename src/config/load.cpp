@@ -538,6 +538,7 @@ class Loader {
     if (names.count("timeout_limit") == 0) job.timeout_limit = std::max(job.timeout_limit, timeout);
     auto made = job_route(route.name, route.events, job);
     made.destination = route.destination;
+    made.renamed_from = route.renamed_from;
     made.aggregate_types = route.aggregate_types;
     made.match_headers = route.match_headers;
     made.retry_delays = route.retry_delays;

@@ -27,7 +27,7 @@ struct RouteHolder {
   std::string process;  ///< the owner of its leases
   std::string owner;    ///< its service, which is a key of `StoredRoutes`
   Route route;
-  std::string destination;  ///< A digest. One that is empty may be any destination.
+  std::string destination;  ///< A digest. See `core::may_be_one_destination`.
   bool loops = true;
   bool is_from_flag = false;  ///< The route comes from `--to`.
   bool never_lapses = false;  ///< The user has written `removed_routes = "off"`.
@@ -107,6 +107,8 @@ struct RouteRegistry {
   bool knows_processes = true;
   Timestamp now;
   std::int64_t last_seq = 0;
+  /// The first event that is neither routed nor held. It is read only for a retirement.
+  std::int64_t first_unread_seq = Transfer::all_events;
   bool has_older_relay = false;   ///< One of 0.5.0 runs, with routes that nobody else knows.
   std::set<std::string> readers;  ///< the processes that own partitions
   /// The routes that a reader lacks, each with the process that holds its lease, if any.

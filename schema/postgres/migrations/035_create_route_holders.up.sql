@@ -39,6 +39,13 @@ BEGIN
       ('DELETE', 'INSERT', '{schema}{prefix}outbox_owed'::regclass)) AS w (held, privilege, target)
     WHERE c.oid = '{schema}{prefix}outbox_route_absences'::regclass
       AND g.privilege_type = w.held
+    UNION
+    -- A purge cuts the ranges of its events itself, which a trigger has done for it.
+    SELECT 'SELECT, INSERT, DELETE', '{schema}{prefix}outbox_routed_ranges'::regclass,
+      CASE WHEN g.grantee = 0 THEN 'PUBLIC' ELSE g.grantee::regrole::text END
+    FROM pg_catalog.pg_class AS c, pg_catalog.aclexplode(c.relacl) AS g
+    WHERE c.oid = '{schema}{prefix}outbox_events'::regclass
+      AND g.privilege_type = 'DELETE'
   LOOP
     EXECUTE pg_catalog.format('GRANT %s ON %s TO %s', wanted.privilege, wanted.target, wanted.grantee);
   END LOOP;

@@ -65,7 +65,7 @@ std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored,
     if (!first) first = {*route, owner, target};
     if (!have_same_filter(first->route, *route))
       return NameConflict{owners_filters, name, owner, first->owner};
-    if (!target.empty() && !first->target.empty() && target != first->target)
+    if (route->job ? target != first->target : !may_be_one_destination(target, first->target))
       return NameConflict{owners_destinations, name, owner, first->owner};
   }
   return std::nullopt;

@@ -58,15 +58,27 @@ std::string target_of(const RouteGroup& group, const Route& route) {
   return digest == group.destinations.end() ? std::string() : digest->second;
 }
 
+bool may_be_one_destination(const std::string& digest, const std::string& other) {
+  return digest == other || digest.empty() || other.empty() || digest.starts_with(other + '.') ||
+         other.starts_with(digest + '.');
+}
+
 bool has_target_of(const RouteHolder& holder, const RouteInForce& current) {
-  const auto target = target_of(holder);
-  return holder.route.job.has_value() == current.route.job.has_value() &&
-         (target == current.target || target.empty() || current.target.empty());
+  if (holder.route.job) return current.route.job && holder.route.job->job == current.target;
+  return !current.route.job && may_be_one_destination(holder.destination, current.target);
 }
 
 std::string side_place(const std::string& route, const std::string& target) {
   constexpr std::size_t longest_target = 128;  // The tables take names of up to 255 bytes.
   return route + side_place_mark + target.substr(0, longest_target);
+}
+
+std::string suspended_place(const std::string& route, const std::string& target) {
+  return side_place(side_place(route, "suspended"), target);
+}
+
+bool is_suspended_place(const std::string& place) {
+  return place.find(suspended_place("", "")) != std::string::npos;
 }
 
 bool feeds_handlers(const StoredRoutes& stored, const std::string& name) {

@@ -24,8 +24,14 @@ using RouteHolders = std::vector<const RouteHolder*>;
 
 [[nodiscard]] std::string target_of(const RouteHolder& holder);
 [[nodiscard]] std::string target_of(const RouteGroup& group, const Route& route);
+/// A digest may lack its second part, which follows a dot, or be empty. It then says less.
+[[nodiscard]] bool may_be_one_destination(const std::string& digest, const std::string& other);
 [[nodiscard]] bool has_target_of(const RouteHolder& holder, const RouteInForce& current);
 [[nodiscard]] std::string side_place(const std::string& route, const std::string& target);
+/// Returns the side place for what a target asks for before it has come into force.
+[[nodiscard]] std::string suspended_place(const std::string& route, const std::string& target);
+/// Such events are no backlog of any route, as their target may have been a withdrawn canary's.
+[[nodiscard]] bool is_suspended_place(const std::string& place);
 
 /// The routes of an app's handlers follow none of these rules. Only that app runs their jobs.
 [[nodiscard]] bool feeds_handlers(const StoredRoutes& stored, const std::string& name);

@@ -262,6 +262,8 @@ class Reconciler {
   void retire_if_asked(const std::string& name) {
     const auto& state = registry_.states.at(name);
     if (!state.is_absent || is_in_transfer(registry_, name)) return;
+    // Its older backlog includes the events that no relay has read yet.
+    if (registry_.first_unread_seq <= state.absent_after_seq) return;
     const auto is_wanted = [&](const RouteHolder& each) {
       return is_running(registry_, each) &&
              (each.route.name == name || each.route.renamed_from == name);

@@ -105,7 +105,9 @@ void collect_side_places(RouteRegistry& registry, const std::string& name, bool 
   for (const auto& place : places) {
     const auto beside = place.substr(0, place.find(side_place_mark));
     const bool is_own = beside == name || registry.states.at(name).former_names.contains(beside);
-    if (place != held_place && place == side_place(beside, target) && (is_own || has_new_target))
+    const bool is_for_it =
+        place == side_place(beside, target) || place == suspended_place(beside, target);
+    if (place != held_place && is_for_it && (is_own || has_new_target))
       registry.transfers.push_back({Transfer::Kind::collect, place, {name}});
   }
 }
@@ -165,8 +167,10 @@ void Succession::redirect_to(const RouteHolder& next) {
   const auto former = current_.target;
   const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
   if (auto& turns = state().turns; std::ranges::none_of(holders_, has_former)) {
-    if (turns.size() >= max_remembered_turns) turns.erase(turns.begin());
-    turns.push_back({former, registry_.now});
+    if (turns.size() >= max_remembered_turns) turns.erase(turns.begin() + 1);
+    // A replay starts at the first turn, which has taken the events since the last process.
+    const bool is_dated_back = turns.empty() && state().unheld_since != Timestamp();
+    turns.push_back({former, is_dated_back ? state().unheld_since : registry_.now});
   }
   for (auto& [owner, group] : registry_.stored)
     erase_versions(group, name());
@@ -242,7 +246,7 @@ void Succession::set_side_routes() {
   for (const auto* const each : holders_) {
     if (has_target_of(*each, current_) || have_same_filter(each->route, current_.route)) continue;
     if (has_own_route(registry_, *each)) continue;
-    auto route = named(each->route, side_place(name(), target_of(*each)));
+    auto route = named(each->route, suspended_place(name(), target_of(*each)));
     if (!has_alike(sides, route)) sides.push_back(std::move(route));
   }
   if (!std::ranges::is_permutation(sides, state().side_routes, are_stored_alike))

@@ -132,6 +132,9 @@ Result<void> Explainer::read_routes() {
 
   health_ = POSTRIDER_TRY(read_route_health(*tables_));
   unserved_ = POSTRIDER_TRY(runtime::unserved_routes(*tables_));
+  for (const auto& [owner, group] : stored_routes_) {
+    if (relay_running_) std::ranges::copy(group.owed_jobs, std::back_inserter(unserved_));
+  }
   return {};
 }
 

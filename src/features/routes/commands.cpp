@@ -61,7 +61,7 @@ void add_route_plan_command(Command route) {
       "plan", "Show what deploying this configuration would do to the stored routes",
       "  postrider route plan --config next.toml\n\n"
       "Nothing is changed. The exit code is 1 if a route would be left without a process, or\n"
-      "a retired one with a backlog. It is 78 if a relay would refuse to start.");
+      "a backlog without a route. It is 78 if a relay would refuse to start.");
   plan.runs(run_route_plan);
   auto& chosen = route.flags<RouteOptions>();
   plan.option("--allow-absent", "NAME", chosen.allowed_absent,

@@ -63,9 +63,12 @@ observe::Backlog owed_backlog(const std::string& route, std::int64_t events, mil
       .advice = fmt::format("See `postrider route list`. If the route is retired, run `postrider "
                             "route forget {} --discard`.",
                             route)};
-  if (retention.count() > 0 && age > retention)
+  if (retention.count() > 0 && age > retention) {
     add_route_trouble(backlog,
                       "It holds back retention, which keeps the events that a route is owed.");
+  } else if (core::is_suspended_place(route)) {
+    backlog.oldest_age.reset();  // While its process runs, the shared name is reported.
+  }
   return backlog;
 }
 
@@ -79,7 +82,9 @@ observe::Backlog destinations_backlog(const core::NameConflict& conflict) {
                                       take_turns ? "keep taking turns under" : "are running with"),
           .advice = fmt::format(
               "Finish the deployment, or give one route a new name, without renamed_from. Then run "
-              "`postrider replay --route NAME --since {}` for each route that has missed events.",
+              "`postrider replay --route NAME --since {}` for each route that has missed events. "
+              "Start earlier if there was a backlog at that time. A replay also repeats the events "
+              "that have arrived.",
               timestamp_text(std::chrono::floor<std::chrono::seconds>(conflict.since)))};
 }
 

@@ -173,8 +173,9 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
     if (!owed) return console.fail("route forget", owed.error());
     const auto fact = owed_sentence(forgetting.subject(), *owed);
     if (flags.dry_run) {
-      console.print(fmt::format("{} It would be forgotten, and its events would {}.\n", fact,
-                                flags.discard ? "be discarded" : "keep waiting"));
+      console.print(fmt::format(
+          "{} It would be forgotten, and its events would {}.\n", fact,
+          flags.discard ? "be discarded, unless no route has taken them" : "keep waiting"));
       return ExitCode::ok;
     }
     // Scripts have run this command without --yes, so only a terminal is asked.

@@ -34,13 +34,32 @@ Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
   const auto boundary = core::retirement_of(registry, name, Unrouted::hold).boundary_seq;
   const auto all = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
   const auto dropped = POSTRIDER_TRY(runtime::owed_extent(tables, name, boundary));
-  if (all.events == dropped.events) return {};
+  // Workers go on with a retired route's jobs, but nothing sends its retries.
+  const auto stored = core::find_in_force(registry, name);
+  const auto retries = stored && stored->route.job ? 0 : planned.waiting - all.events;
+  const auto older = all.events - dropped.events + std::max<std::int64_t>(retries, 0);
+  if (older == 0) return {};
   planned.needs_attention = true;
   planned.detail += fmt::format(
       " An older backlog of {} would keep waiting. Let the route catch up first, or run `postrider "
       "route forget {} --discard` afterwards.",
-      counted(all.events - dropped.events, "event"), name);
+      counted(older, "event"), name);
+  if (retries > 0) planned.detail += " Its retries need `postrider deliveries discard`.";
   return {};
+}
+
+void note_other_filter(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
+                       PlannedChange& planned) {
+  const auto stored = core::find_in_force(registry, planned.change.route);
+  const auto differs = [&](const RouteHolder& each) {
+    return stored && each.route.name == stored->route.name &&
+           !have_same_filter(each.route, stored->route);
+  };
+  if (planned.waiting == 0 || std::ranges::none_of(own, differs)) return;
+  planned.needs_attention = true;
+  planned.detail +=
+      " Its filter changes too, so the rest would wait for the former destination. Let the route "
+      "catch up first.";
 }
 
 Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags) {
@@ -66,6 +85,9 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
     }
     planned.needs_attention =
         change.kind == absent && std::ranges::count(flags.allowed_absent, change.route) == 0;
+    if (planned.needs_attention)
+      planned.detail += " If another service has it, add --allow-absent " + change.route + ".";
+    if (change.kind == redirected) note_other_filter(registry, own, planned);
     if (change.kind == retired || change.kind == lapsed)
       POSTRIDER_TRY(note_older_backlog(tables, registry, planned));
     plan.push_back(std::move(planned));

@@ -9,6 +9,7 @@
 #include "cli/given.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
+#include "core/routes/places.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
@@ -191,8 +192,10 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   auto tables = tables_of(session);
   if (const auto usable = check_tables_may_run(tables); !usable)
     return console.fail("check", usable.error());
-  const auto status = session.backend().operations()->bounded_status(0, session.deadline());
+  auto status = session.backend().operations()->bounded_status(0, session.deadline());
   if (!status) return console.fail("check", status.error());
+  std::erase_if(status->routes,
+                [](const auto& each) { return core::is_suspended_place(each.route); });
 
   const auto total = total_of(*status);
   std::vector<Threshold> findings{

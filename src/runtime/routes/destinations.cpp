@@ -1,5 +1,7 @@
 #include "runtime/routes/destinations.hpp"
 
+#include <algorithm>
+#include <filesystem>
 #include <span>
 #include <string>
 #include <utility>
@@ -14,6 +16,26 @@
 #include "config/secret_files.hpp"
 
 namespace postrider::runtime {
+namespace {
+
+std::string short_digest(const std::string& text, std::size_t bytes) {
+  const auto digest = sha256({text});
+  return fmt::format("{:02x}", fmt::join(std::span(digest).first(bytes), ""));
+}
+
+/// Returns the folder of a relative file, or the path and the query of a webhook. Those may hold a
+/// secret, so their digest is too short to identify one. A file can change them in a running relay.
+std::string address_detail(const config::RouteSettings& settings) {
+  const auto& url = settings.route.destination;
+  if (std::error_code unknown; url.starts_with("file:") && !url.starts_with("file:/"))
+    return std::filesystem::current_path(unknown).string();
+  const auto is_address = [](const config::FileValue& each) { return each.key->name == "to"; };
+  if (!url.starts_with("http") || std::ranges::any_of(settings.file_values, is_address)) return {};
+  const auto start = url.find_first_of("/?", url.find("://") + 3);
+  return start == std::string::npos ? std::string() : url.substr(start);
+}
+
+}  // namespace
 
 Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {
   auto definitions = config::load_sagas(file);
@@ -91,8 +113,9 @@ std::string destination_digest(const config::RouteSettings& settings) {
       if (text != nullptr && key.ends_with(name)) place += fmt::format("\n{}={}", key, *text);
     }
   }
-  const auto digest = sha256({place});
-  return fmt::format("{:02x}", fmt::join(std::span(digest).first(8), ""));
+  const auto detail = address_detail(settings);
+  const bool hides_detail = !detail.empty() && !place.ends_with(detail);
+  return short_digest(place, 8) + (hides_detail ? "." + short_digest(detail, 3) : "");
 }
 
 }  // namespace postrider::runtime

@@ -33,7 +33,8 @@ namespace postrider::runtime {
 [[nodiscard]] std::string shown_destination(const Route& route);
 
 /// Returns a digest of where a route's messages go: the server, the path, and the topic or its
-/// like. Logins, secrets and other options do not count. It is empty if the route has no URL.
+/// like. Logins and other options do not count. It is empty if the route has no URL. Version 0.5.0
+/// stores only its first part, which leaves out the query and the variables of a webhook.
 [[nodiscard]] std::string destination_digest(const config::RouteSettings& settings);
 
 }  // namespace postrider::runtime

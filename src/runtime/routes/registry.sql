@@ -67,9 +67,13 @@ WHERE route = :former
   AND state = 'running';
 
 -- name: registry_first_unrouted
--- The index of unrouted events.
-SELECT min(seq)
-FROM {unrouted_events};
+-- It leaves out the held events. The index of unrouted events, and that of deliveries by event.
+SELECT u.seq
+FROM (SELECT seq FROM {unrouted_events}) AS u
+WHERE NOT EXISTS (
+  SELECT 1 FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = u.seq AND d.route = '')
+ORDER BY u.seq
+LIMIT 1;
 
 -- name: holders_list
 -- The table has a row for each route of each running process.

@@ -200,11 +200,16 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
 
   Result<void> change(const Work& work, Deadline deadline) override {
     return write(deadline, [&](Tables& tables) {
-      const auto after_last_relay = [&](RouteRegistry& registry, auto& open) -> Result<void> {
+      const auto with_more_facts = [&](RouteRegistry& registry, auto& open) -> Result<void> {
         if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry.stored));
+        const auto& settings = session_.settings();
+        if (!settings.retired_routes.empty() || settings.removed_routes.count() > 0) {
+          const auto first = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
+          registry.first_unread_seq = first.value_or(Transfer::all_events);
+        }
         return work(registry, open);
       };
-      return change_registry(tables, {session_.settings().relay.name, ""}, after_last_relay);
+      return change_registry(tables, {session_.settings().relay.name, ""}, with_more_facts);
     });
   }
 

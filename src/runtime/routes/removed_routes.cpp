@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "core/routes/places.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::runtime {
@@ -21,6 +24,15 @@ bool is_served_elsewhere(const Session& session, const std::string& name) {
          });
 }
 
+bool is_being_renamed(const Session& session, const std::string& name) {
+  auto tables = tables_of(session);
+  const auto registry = read_registry(tables);
+  const auto means_it = [&](const RouteHolder& own) {
+    return own.route.renamed_from == name || (registry && core::place_of(*registry, own) == name);
+  };
+  return std::ranges::any_of(own_routes(session, program_relays, true), means_it);
+}
+
 }  // namespace
 
 std::vector<Finding> diagnose_removed_routes(const Session& session, const Status& status) {
@@ -33,6 +45,9 @@ std::vector<Finding> diagnose_removed_routes(const Session& session, const Statu
         settings.routes, [&](const auto& each) { return each.route.name == counts.route; });
     if (configured || waiting == 0 || counts.route == enqueue_route) continue;
     if (is_served_elsewhere(session, counts.route)) continue;
+    // No route can have the name of a side place, whose backlog has advice of its own.
+    const bool is_side_place = counts.route.find(side_place_mark) != std::string::npos;
+    if (is_side_place || is_being_renamed(session, counts.route)) continue;
     findings.push_back(
         {"route_removed", FindingSeverity::warning, "route " + counts.route,
          fmt::format("the route is not configured, but deliveries are waiting for it: {}.",

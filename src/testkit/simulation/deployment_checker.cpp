@@ -140,7 +140,8 @@ bool DeploymentChecker::has_to_take(const DeployedRoute& route, const Event& eve
       return other.lineage() == route.lineage() && other.target != route.target;
     });
   }
-  const bool is_aside = place == "@unrouted" || place == route.name + '@' + route.target;
+  const bool is_aside = place == "@unrouted" || place == route.name + '@' + route.target ||
+                        place == route.name + "@suspended@" + route.target;
   return place == route.name || (is_aside && route.asks_for(event));
 }
 

@@ -12,6 +12,10 @@ RouteRegistry MemoryRegistry::snapshot() const {
   auto registry = rows_;
   registry.now = run_.clock.wall();
   registry.last_seq = std::ssize(tables_.events());
+  const auto unread = std::ranges::find_if(tables_.events(), [&](const auto& each) {
+    return !each.second.routed_at && !tables_.is_held(each.first);
+  });
+  if (unread != tables_.events().end()) registry.first_unread_seq = unread->first.value();
   for (const auto& row : tables_.partitions()) {
     if (!row.owner.empty() && row.leased_until > registry.now) registry.readers.insert(row.owner);
   }

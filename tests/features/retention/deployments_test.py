@@ -1,11 +1,14 @@
 """Deployments that add, remove, rename, redirect and retire routes, and their rollbacks."""
 
 import json
+import os
+import re
 import signal
+import unittest.mock
 
 import administered
 from deployed import Deployed, job_route, renamed_from, retired, route
-from own_servers import eventually
+from own_servers import eventually, free_port
 
 AUDIT = route("audit", events="*")
 BILLING = route("billing")
@@ -31,6 +34,7 @@ class Deployments(Deployed):
         eventually(lambda: self.counts("due") == {"fee": MANY}, 0.1)
         self.assertEqual(self.jobs(), [])
         self.assertIn('retired_routes = ["fee"]', self.cli("status"))
+        self.assertRegex(self.cli("route", "list"), "fee .* unserved")
         self.relay(AUDIT + FEE)
         self.write(MANY)
         eventually(lambda: len(self.jobs()) > MANY, 0.1)
@@ -69,6 +73,8 @@ class Deployments(Deployed):
         eventually(lambda: len(self.jobs()) >= self.written <= len(set(self.sent("billing"))))
         self.assert_once_and_in_order(self.sent("billing"), self.written)
         self.assert_once_and_in_order(self.jobs(), self.written)
+        renamed = sorted(name for name, _ in self.audited("route_rename"))
+        self.assertEqual(renamed, ["billing", "charges", "fee", "invoices"])
 
     def test_a_new_destination_gets_only_the_backlog_that_it_asks_for(self):
         internal = AUDIT + route("feed", "internal", "*")
@@ -93,6 +99,16 @@ class Deployments(Deployed):
         self.assertIn("1 event, from seq 1 to 1", self.cli("route", "forget", "billing", "--discard", "--dry-run"))
         self.assertIn("discarded 1 event", self.cli("route", "forget", "billing", "--discard"))
         self.cli("verify")
+
+    def test_its_older_backlog_includes_the_events_that_no_relay_had_read(self):
+        self.write(0, 1, 2)
+        self.cli("relay", self.config("batch = 1\n" + AUDIT + FEE))
+        self.write(3)
+        for _ in range(2):
+            self.drain(retired("fee") + AUDIT)
+        self.assertEqual(self.audited("route_discard"), [("fee", "1 events, from seq 4 to 4")])
+        self.drain(AUDIT + FEE)
+        self.assertEqual(self.jobs(), [0, 1, 2])
 
 
 class OnSqlite(Deployments, administered.OnSqlite):
@@ -157,19 +173,43 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.sql.run("UPDATE outbox_route_holders SET started_at = '2020-01-01T00:00:00.000000Z'")
         self.assertIn("replay --route NAME --since 2020-01-01", self.cli("check", code=1))
         self.stop(second)
+        self.assertIn("all@suspended@", self.cli("check", "--max-due-age=1ms"))
         self.relay(route("users", events="user.*"))
         eventually(lambda: self.sent("users"))
         self.assertEqual((set(self.sent("orders")), self.sent("users")), ({0}, [1]))
         self.cli("check")
 
     def test_check_tells_a_rollback_from_services_that_take_turns(self):
-        for file in "abab":
+        self.drain(route("all", "a"))
+        self.write(0)
+        for file in "bab":
             self.drain(route("all", file))
         self.cli("check")
         self.drain(route("all", "a"))
-        self.assertIn("keep taking turns", self.cli("check", code=1))
+        [since] = re.findall(r"keep taking turns.* --since (\S+)`", self.cli("check", code=1))
+        self.assertEqual(self.sql.count(f"outbox_events WHERE created_at >= '{since}'"), 1)
         self.drain(route("search", "b"))
         self.cli("check")
+
+    def test_webhooks_that_differ_only_in_a_query_or_a_variable_are_different_destinations(self):
+        def plan(to, path="a"):
+            text = f'[[routes]]\nname = "hook"\nto = "{to}"\n[routes.http]\nallow = ["127.0.0.1"]\nplain_http = true\n'
+            with unittest.mock.patch.dict(os.environ, HOOK=f"{host}/{path}"):
+                planned = self.cli("route", "plan", self.config(text))
+                self.drain(text)
+            return planned
+
+        host = f"http://127.0.0.1:{free_port()}"
+        for first, second in ([f"{host}/?team=a"], [f"{host}/?team=b"]), (["${HOOK}"], ["${HOOK}", "b"]):
+            plan(*first)
+            self.assertIn("would not change", plan(*first))
+            self.assertIn("redirected", plan(*second))
+
+    def test_so_are_files_of_one_name_in_different_folders(self):
+        self.drain(BILLING)
+        self.folder /= "other"
+        self.folder.mkdir()
+        self.assertIn("redirected", self.cli("route", "plan", self.config(BILLING)))
 
     def test_neither_the_flag_nor_init_takes_the_route_of_a_file(self):
         self.cli("relay")
