@@ -36,7 +36,11 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
   for (bool is_repeated = false;; is_repeated = true) {
     auto limited = request;
     if (limited.routes) view_->limit(*limited.routes);
+    if (gives_way(request)) limited.at_most = 0;
     auto grant = POSTRIDER_TRY(take(limited));
+    const auto owned = std::ssize(grant.leases) + std::ssize(grant.foreign);
+    const bool are_all_owned = grant.routes && owned >= grant.routes->partitions;
+    free_since_ = are_all_owned ? std::nullopt : std::optional(free_since_.value_or(asked_at));
     const KnownLeases leases(grant);
     leased_until_ = asked_at + request.lease_time;
     // A route's lease can be revoked at any time, and partitions above the share are handed over.
@@ -52,6 +56,14 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
     grant.has_more = view_->has_work && clock_.steady() >= move_at_;
     return grant;
   }
+}
+
+// A suspended relay that got some of the partitions would interrupt the owner of the others, whose
+// messages in flight are then repeated. So it takes only those that nobody else comes for.
+bool RouteMember::gives_way(const LeaseRequest& request) const {
+  const bool waits = view_ && !view_->suspended.empty() && !view_->has_work;
+  return waits && options_.own.front().loops &&
+         (!free_since_ || clock_.steady() < *free_since_ + request.lease_time / 2);
 }
 
 Result<void> RouteMember::leave(Deadline deadline) {

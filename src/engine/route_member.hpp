@@ -59,6 +59,7 @@ class RouteMember {
     bool operator==(const KnownLeases&) const = default;
   };
 
+  [[nodiscard]] bool gives_way(const LeaseRequest& request) const;
   Result<void> renew_rows(bool is_reader, Deadline deadline);
   /// These two return whether they have outdated the relay's tokens.
   Result<bool> look(Deadline deadline);
@@ -79,7 +80,8 @@ class RouteMember {
   Instant look_at_;
   Instant move_at_;  ///< A transfer that has failed waits until then.
   Instant leased_until_;
-  bool has_rows_ = false;  ///< It is also set if the call that writes them has failed.
+  std::optional<Instant> free_since_;  ///< Some partition has had no owner since then.
+  bool has_rows_ = false;              ///< It is also set if the call that writes them has failed.
   /// Another process may be deciding without them, so the next decision has to wait for the lock.
   bool has_new_rows_ = false;
   std::optional<Instant> renew_at_;  ///< It is empty while a lease shows that the process runs.

@@ -199,7 +199,7 @@ class OnSqlite(Deployments, administered.OnSqlite):
                 self.drain(text)
             return planned
 
-        host = f"http://127.0.0.1:{free_port()}"
+        host = f"http://127.0.0.1:{self.enterContext(free_port())}"
         for first, second in ([f"{host}/?team=a"], [f"{host}/?team=b"]), (["${HOOK}"], ["${HOOK}", "b"]):
             plan(*first)
             self.assertIn("would not change", plan(*first))
