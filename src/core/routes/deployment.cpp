@@ -130,6 +130,8 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   policy.counts_absences = false;
 
   auto changes = reconcile(registry, policy);
+  registry.transfers.clear();  // Some changes wait for them.
+  std::ranges::copy(reconcile(registry, policy), std::back_inserter(changes));
   // Some changes wait for the transfers of others.
   registry.transfers.clear();
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));

@@ -29,6 +29,8 @@ class Reconciler {
   RouteChanges run() {
     follow_stored_routes();
     end_holders();
+    for (const auto& holder : registry_.holders)
+      drop_superseded_name(holder);
     add_routes();
     for (const auto& name : names()) {
       leave_former_owners(name);
@@ -107,6 +109,34 @@ class Reconciler {
                     place_of(registry_, each) == current->route.name &&
                     are_stored_alike(each.route, version);
            });
+  }
+
+  // A name that comes back as a rename has been owed the same events as its predecessor, which has
+  // worked on them meanwhile. Without those, this is an ordinary rename.
+  void drop_superseded_name(const RouteHolder& holder) {
+    const auto& name = holder.route.name;
+    const auto& former = holder.route.renamed_from;
+    if (!registry_.states.contains(name) || !registry_.states.contains(former)) return;
+    const auto& own = registry_.states.at(name);
+    const auto& other = registry_.states.at(former);
+    const bool has_left_first =
+        own.is_absent && (!other.is_absent || other.absent_after_seq > own.absent_after_seq);
+    if (!has_left_first || own.former_names.contains(former) || !is_running(registry_, holder) ||
+        is_in_transfer(registry_, name) || is_in_transfer(registry_, former))
+      return;
+    const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
+    const auto says_so = [&](const RouteHolder* each) {
+      return each->route.renamed_from == former;
+    };
+    if (!std::ranges::all_of(own.filters, agrees) || !std::ranges::all_of(other.filters, agrees) ||
+        !std::ranges::all_of(holders_of(registry_, name), says_so))
+      return;
+    const auto missed = other.missed_up_to.contains(name) ? other.missed_up_to.at(name) : 0;
+    registry_.transfers.push_back({.kind = Transfer::Kind::retire,
+                                   .from = name,
+                                   .boundary_seq = missed,
+                                   .after_seq = missed});
+    erase_route(registry_, name);
   }
 
   void add_routes() {

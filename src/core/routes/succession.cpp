@@ -131,7 +131,8 @@ const RouteHolder* Succession::successor() const {
   for (const auto* const each : holders_) {
     if (each->route.name == name() && keeps_target(each)) {
       incumbents.push_back(each);
-    } else if (may_replace(registry_, *each, name())) {
+    } else if (may_replace(registry_, *each, name()) &&
+               !is_in_transfer(registry_, each->route.name)) {
       others.push_back(each);
     }
   }
@@ -188,6 +189,13 @@ void Succession::sort_backlog(const std::string& former_target) {
   if (!std::ranges::all_of(state().filters, is_current)) {
     registry_.transfers.push_back(
         {Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
+    // The same deployment may have given the former target another route.
+    for (const auto& each : changes_) {
+      const bool has_new_target =
+          each.kind == RouteChange::Kind::added || each.kind == RouteChange::Kind::redirected;
+      const auto other = has_new_target ? find_in_force(registry_, each.route) : std::nullopt;
+      if (other && other->target == former_target) collect_side_places(registry_, each.route, true);
+    }
   }
   collect_side_places(registry_, name(), true);
 }

@@ -49,7 +49,10 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
     backlog.advice = runtime::absence_advice(name);
   } else {
     add_route_trouble(backlog, "No running process has this route, which is retired.");
-    backlog.advice = "Configure it again until it has sent its backlog, or " + discard;
+    backlog.advice =
+        "Unless another route has done its work, configure it again until it has sent its backlog. "
+        "Otherwise " +
+        discard;
   }
 }
 
@@ -83,7 +86,8 @@ observe::Backlog destinations_backlog(const core::NameConflict& conflict) {
           .advice = fmt::format(
               "Finish the deployment, or give one route a new name, without renamed_from. Then run "
               "`postrider replay --route NAME --since {}` for each route that has missed events. "
-              "Start earlier if there was a backlog at that time. A replay also repeats the events "
+              "Start earlier if there was a backlog at that time. A replay needs `relay --loop`, "
+              "and also repeats the events "
               "that have arrived.",
               timestamp_text(std::chrono::floor<std::chrono::seconds>(conflict.since)))};
 }

@@ -57,6 +57,12 @@ class RouteForgetting {
           "status` shows them, as relay.unrouted is \"{}\".\n",
           counted(progress_.untaken, "event"), to_string(unrouted_));
     }
+    if (progress_.first_unread) {
+      text += fmt::format(
+          "No relay has read the events from seq {} on, so they will not go to it. If it needs "
+          "them, configure it again before a relay runs.\n",
+          *progress_.first_unread);
+    }
     if (progress_.comes_back) text += "A running process still has it, and stores it again.\n";
     return text;
   }
@@ -73,6 +79,7 @@ class RouteForgetting {
     std::optional<Transfer> retirement;
     std::int64_t discarded = 0;
     std::int64_t untaken = 0;
+    std::optional<std::int64_t> first_unread;  ///< of those from before the route's last process
     bool comes_back = false;
   };
   using Step = Result<void> (RouteForgetting::*)(Tables&, RouteRegistry&);
@@ -129,6 +136,10 @@ class RouteForgetting {
     progress_.comes_back =
         core::find_in_force(registry, name) && !core::holders_of(registry, name).empty();
     if (flags_.discard) progress_.retirement = core::retirement_of(registry, name, unrouted_);
+    const auto unread = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
+    if (!progress_.comes_back &&
+        unread <= core::retirement_of(registry, name, unrouted_).boundary_seq)
+      progress_.first_unread = unread;
     core::forget_route(registry, name);
     if (flags_.discard) POSTRIDER_TRY(discard_page(tables, registry));
     return tables.audit(who_, "route_forget", name, "");

@@ -50,10 +50,10 @@ Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
 
 void note_other_filter(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
                        PlannedChange& planned) {
-  const auto stored = core::find_in_force(registry, planned.change.route);
   const auto differs = [&](const RouteHolder& each) {
-    return stored && each.route.name == stored->route.name &&
-           !have_same_filter(each.route, stored->route);
+    const auto stored = core::find_in_force(registry, core::place_of(registry, each));
+    return stored && each.route.name == planned.change.route &&
+           !core::has_target_of(each, *stored) && !have_same_filter(each.route, stored->route);
   };
   if (planned.waiting == 0 || std::ranges::none_of(own, differs)) return;
   planned.needs_attention = true;
@@ -87,7 +87,8 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
         change.kind == absent && std::ranges::count(flags.allowed_absent, change.route) == 0;
     if (planned.needs_attention)
       planned.detail += " If another service has it, add --allow-absent " + change.route + ".";
-    if (change.kind == redirected) note_other_filter(registry, own, planned);
+    if (change.kind == redirected || change.kind == renamed)
+      note_other_filter(registry, own, planned);
     if (change.kind == retired || change.kind == lapsed)
       POSTRIDER_TRY(note_older_backlog(tables, registry, planned));
     plan.push_back(std::move(planned));

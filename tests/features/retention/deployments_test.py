@@ -121,6 +121,29 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.drain(AUDIT + INVOICES)
         self.assertEqual((self.sent("billing"), self.counts("due")), ([1, 0], {}))
 
+    def test_so_can_the_way_back_from_a_rename_that_was_not_declared(self):
+        self.leave_backlog(AUDIT + BILLING, "billing", 0)
+        self.cli("route", "resume", "billing")
+        self.write(1)
+        self.drain(AUDIT + route("invoices", "billing"))
+        back = AUDIT + route("billing", more=renamed_from("invoices"))
+        self.assertIn("renamed", self.cli("route", "plan", self.config(back)))
+        self.drain(back)
+        self.assertEqual((self.sent("billing"), self.counts("due")), ([1, 0], {}))
+
+    def test_two_routes_that_swap_their_names_each_keep_their_backlog(self):
+        self.drain(AUDIT + route("x", "orders") + route("y", "users", "user.*"))
+        self.write(0)
+        self.emit("user.new", 1)
+        self.drain(AUDIT)
+        self.drain(AUDIT + route("y", "orders") + route("x", "users", "user.*"))
+        self.assertEqual((self.sent("orders"), self.sent("users"), self.counts("due")), ([0], [1], {}))
+
+    def test_forgetting_a_route_names_the_events_that_no_relay_has_read(self):
+        self.write(0, 1)
+        self.cli("relay", self.config("batch = 1\n" + AUDIT + FEE))
+        self.assertIn("events from seq 2 on", self.cli("route", "forget", "fee"))
+
     def test_events_that_only_an_absent_route_matches_go_to_a_new_one_once(self):
         users = route("users", events="user.*")
         self.drain(users + BILLING)
