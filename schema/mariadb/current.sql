@@ -435,6 +435,18 @@ CREATE TABLE `outbox_route_history` (
   PRIMARY KEY (`started_at`,`relay`)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 
+CREATE TABLE `outbox_route_holders` (
+  `process` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `route` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `destination` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `definition` mediumtext COLLATE utf8mb4_general_ci NOT NULL,
+  `started_at` datetime(6) NOT NULL,
+  `last_seen_at` datetime(6) NOT NULL,
+  `expires_at` datetime(6) NOT NULL,
+  `ended_at` datetime(6) DEFAULT NULL,
+  PRIMARY KEY (`process`,`route`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
 CREATE TABLE `outbox_route_leases` (
   `route` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
   `lacked_by` varchar(255) COLLATE utf8mb4_nopad_bin DEFAULT NULL,
@@ -508,6 +520,7 @@ CREATE TABLE `outbox_store_names` (
 CREATE TABLE `outbox_stored_routes` (
   `id` int(11) NOT NULL,
   `routes` mediumtext COLLATE utf8mb4_general_ci NOT NULL,
+  `states` mediumtext COLLATE utf8mb4_general_ci DEFAULT NULL,
   PRIMARY KEY (`id`)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 

@@ -435,6 +435,18 @@ CREATE TABLE `outbox_route_history` (
   PRIMARY KEY (`started_at`,`relay`)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
 
+CREATE TABLE `outbox_route_holders` (
+  `process` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `route` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `destination` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `definition` mediumtext COLLATE utf8mb4_0900_ai_ci NOT NULL,
+  `started_at` datetime(6) NOT NULL,
+  `last_seen_at` datetime(6) NOT NULL,
+  `expires_at` datetime(6) NOT NULL,
+  `ended_at` datetime(6) DEFAULT NULL,
+  PRIMARY KEY (`process`,`route`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
 CREATE TABLE `outbox_route_leases` (
   `route` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
   `lacked_by` varchar(255) COLLATE utf8mb4_0900_bin DEFAULT NULL,
@@ -508,8 +520,9 @@ CREATE TABLE `outbox_store_names` (
 CREATE TABLE `outbox_stored_routes` (
   `id` int NOT NULL,
   `routes` mediumtext COLLATE utf8mb4_0900_ai_ci NOT NULL,
+  `states` mediumtext COLLATE utf8mb4_0900_ai_ci,
   PRIMARY KEY (`id`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+) /*!50100 TABLESPACE `innodb_system` */ ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
 
 CREATE TABLE `outbox_targets` (
   `destination` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,

@@ -1679,6 +1679,19 @@ CREATE TABLE public.outbox_route_history (
 ALTER TABLE ONLY public.outbox_route_history
     ADD CONSTRAINT outbox_route_history_pkey PRIMARY KEY (started_at, relay);
 
+CREATE TABLE public.outbox_route_holders (
+    process text NOT NULL,
+    route text NOT NULL,
+    destination text NOT NULL,
+    definition text NOT NULL,
+    started_at timestamp with time zone NOT NULL,
+    last_seen_at timestamp with time zone NOT NULL,
+    expires_at timestamp with time zone NOT NULL,
+    ended_at timestamp with time zone
+);
+ALTER TABLE ONLY public.outbox_route_holders
+    ADD CONSTRAINT outbox_route_holders_pkey PRIMARY KEY (process, route);
+
 CREATE TABLE public.outbox_route_leases (
     route text NOT NULL,
     lacked_by text,
@@ -1757,7 +1770,8 @@ ALTER TABLE ONLY public.outbox_store_names
 
 CREATE TABLE public.outbox_stored_routes (
     id integer NOT NULL,
-    routes text NOT NULL
+    routes text NOT NULL,
+    states text
 );
 ALTER TABLE ONLY public.outbox_stored_routes
     ADD CONSTRAINT outbox_stored_routes_pkey PRIMARY KEY (id);

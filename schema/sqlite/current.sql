@@ -674,6 +674,18 @@ CREATE TABLE outbox_route_history (
   PRIMARY KEY (started_at, relay)
 ) STRICT, WITHOUT ROWID;
 
+CREATE TABLE outbox_route_holders (
+  process TEXT NOT NULL,
+  route TEXT NOT NULL,
+  destination TEXT NOT NULL,
+  definition TEXT NOT NULL,
+  started_at TEXT NOT NULL,
+  last_seen_at TEXT NOT NULL,
+  expires_at TEXT NOT NULL,
+  ended_at TEXT,
+  PRIMARY KEY (process, route)
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE outbox_route_leases (
   route TEXT NOT NULL,
   lacked_by TEXT,
@@ -744,7 +756,7 @@ CREATE TABLE outbox_store_names (
 
 CREATE TABLE outbox_stored_routes (
   id INTEGER NOT NULL,
-  routes TEXT NOT NULL,
+  routes TEXT NOT NULL, states TEXT,
   PRIMARY KEY (id)
 ) STRICT;
 
