@@ -197,7 +197,9 @@ Value value_from_text(const Key& key, std::string_view text) {
   // An empty variable is usually an accident, and must not turn retries off.
   if (key.type == KeyType::durations && !text.empty())
     return list_from_text(text == "none" ? "" : text);
-  if (key.type == KeyType::texts) return list_from_text(text);
+  const bool takes_empty_text = key.least > 0 || key.section.starts_with("routes");
+  if (key.type == KeyType::texts && (takes_empty_text || !text.empty()))
+    return list_from_text(text);
   return {std::string(text)};
 }
 

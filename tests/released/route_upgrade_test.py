@@ -22,7 +22,8 @@ class RouteUpgrade(Deployed):
     def upgrade_and_go_back(self, *texts):
         self.cli("migrate", "--down-to=34")
         relays = [self.released(text) for text in texts]
-        eventually(lambda: all(name in str(self.sql.run("SELECT * FROM outbox_stored_routes")) for name in ('"all"', '"fee"')))
+        for name in "all", "fee":
+            eventually(lambda name=name: f'"{name}"' in str(self.sql.run("SELECT routes FROM outbox_stored_routes")))
         with self.writing():
             self.await_a_new_event()
             self.cli("migrate")

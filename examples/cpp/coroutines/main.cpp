@@ -21,7 +21,7 @@
 #include "common/temporary_folder.hpp"
 
 namespace asio = boost::asio;
-using namespace std::chrono_literals;
+using namespace std::chrono_literals;  // NOLINT(google-global-names-in-headers)
 
 struct Reminder {
   int order;

@@ -22,7 +22,7 @@ CREATE TABLE {schema}{prefix}outbox_route_holders (
 ALTER TABLE {schema}{prefix}outbox_stored_routes ADD COLUMN states text;
 
 -- The grants of outbox_route_absences tell the roles apart: relays insert there, operators delete too,
--- and monitors only read. A rename moves a pause, and a retirement can leave events owed.
+-- and monitors only read. A rename moves a pause, and an operator may run a pass of the relay.
 DO $$
 DECLARE
   wanted record;
@@ -33,9 +33,10 @@ BEGIN
     FROM pg_catalog.pg_class AS c, pg_catalog.aclexplode(c.relacl) AS g, (VALUES
       ('SELECT', 'SELECT', '{schema}{prefix}outbox_route_holders'::regclass),
       ('SELECT', 'SELECT', '{schema}{prefix}outbox_stored_routes'::regclass),
-      ('INSERT', 'INSERT, UPDATE', '{schema}{prefix}outbox_route_holders'::regclass),
       ('INSERT', 'DELETE', '{schema}{prefix}outbox_routes'::regclass),
-      ('DELETE', 'DELETE', '{schema}{prefix}outbox_route_holders'::regclass),
+      ('DELETE', 'INSERT, UPDATE, DELETE', '{schema}{prefix}outbox_route_holders'::regclass),
+      ('DELETE', 'INSERT, UPDATE', '{schema}{prefix}outbox_route_absences'::regclass),
+      ('DELETE', 'INSERT, UPDATE', '{schema}{prefix}outbox_route_leases'::regclass),
       ('DELETE', 'INSERT', '{schema}{prefix}outbox_owed'::regclass)) AS w (held, privilege, target)
     WHERE c.oid = '{schema}{prefix}outbox_route_absences'::regclass
       AND g.privilege_type = w.held

@@ -1,5 +1,6 @@
 #include "runtime/routes/sharing_store.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <optional>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "runtime/routes/route_log.hpp"
 #include "runtime/routes/trial_pass.hpp"
 #include "runtime/upgrade/upgrade.hpp"
+#include "values/server_full.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -28,11 +30,18 @@ class RegisteredStore final : public SharingStore {
       auto options = POSTRIDER_TRY(admit(deadline));
       member_.emplace(*registry_, system_clock(), std::move(options));
     }
+    std::optional<LeaseGrant> taken;
     const auto take = [&](const LeaseRequest& limited) {
-      return lease_unlocked(limited, deadline);
+      auto leased = lease_unlocked(limited, deadline);
+      taken = leased ? std::optional(*leased) : std::nullopt;
+      return leased;
     };
     auto grant = member_->lease(request, take, deadline);
     is_reachable_ = grant.ok();
+    if (!grant && taken && is_server_full(grant.error())) {
+      const bool goes_on = POSTRIDER_TRY(add_stored_routes(*taken, deadline));
+      if (goes_on) grant = *std::move(taken);
+    }
     if (grant) sharing_.on_grant(request.owner, *grant);
     return grant;
   }
@@ -82,7 +91,10 @@ class RegisteredStore final : public SharingStore {
     POSTRIDER_TRY(store_->stored_routes(deadline));  // Its error names a missing grant.
     const auto registry = POSTRIDER_TRY(registry_->read(deadline));
     engine::RouteMemberOptions options{own_, route_policy(session_.settings(), sharing_.owner)};
-    options.on_look = std::bind_front(&RouteLog::follow, &log_);
+    options.on_look = [this](const RouteRegistry& seen, const core::RouteChanges& changes) {
+      last_seen_ = seen;
+      log_.follow(seen, changes);
+    };
     options.on_transfer_failed = std::bind_front(&RouteLog::transfer_failed, &log_);
     if (!sharing_.loops) options.work_time = session_.settings().relay.store_timeout;
     if (!sharing_.loops && has_route_from_flag(session_)) {
@@ -96,6 +108,23 @@ class RegisteredStore final : public SharingStore {
       return refusal_error(*refusal);
     log_.plan(registry, options.policy);
     return options;
+  }
+
+  /// The leases may keep the only connection that the server allows. The relay then follows the
+  /// routes that others store, for as long as its own stay in force. Returns whether they do.
+  Result<bool> add_stored_routes(LeaseGrant& grant, Deadline deadline) {
+    const auto text = POSTRIDER_TRY(store_->stored_routes(deadline));
+    auto registry = last_seen_;
+    registry.stored = POSTRIDER_TRY(decode_stored_routes(text));
+    const auto view = core::view_of(registry, own_, {});
+    const auto has_changed = [&](const RouteHolder& own) {
+      const auto& name = own.route.name;
+      const auto owes_it = [&](const auto& each) { return each.second.owed_jobs.contains(name); };
+      return is_stored_route(last_seen_.stored, name) != is_stored_route(registry.stored, name) ||
+             (own.loops && std::ranges::any_of(registry.stored, owes_it));
+    };
+    view.add_to(grant);
+    return view.suspended.empty() && std::ranges::none_of(own_, has_changed);
   }
 
   // If this fails, the entry ends with the leases or with its term, as after a crash.
@@ -132,6 +161,7 @@ class RegisteredStore final : public SharingStore {
       registry_store_of(session_, sharing_.owner);
   RouteLog log_{sharing_.log, own_, sharing_.loops};
   std::optional<engine::RouteMember> member_;
+  RouteRegistry last_seen_;
   bool is_reachable_ = false;
   std::atomic<bool> is_closing_ = false;
 };

@@ -104,7 +104,7 @@ class Grants:
             self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
         as_owner = f"--store={self.environment['POSTRIDER_STORE']}"
         self.act_as(self.login("relay"))
-        self.sql("INSERT INTO outbox_stored_routes VALUES (1, ?)", APP_ROUTES)
+        self.sql("INSERT INTO outbox_stored_routes (id, routes) VALUES (1, ?)", APP_ROUTES)
         self.emit()
         for command in "relay", "route forget app.message":
             self.assertIn("migrate --grants", self.cli(*command.split(), code=77))

@@ -16,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 
 class RouteRules : public ::testing::Test {
- protected:
+ public:
   using Change = RouteChange::Kind;
   using Names = std::vector<std::string>;
 

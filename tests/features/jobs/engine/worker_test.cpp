@@ -486,6 +486,7 @@ TEST_F(WorkerTest, Starting_and_stopping_at_any_moment_hangs_nowhere_and_loses_n
     for (int i = 0; i < 50 && !stop.stop_requested(); ++i)
       std::this_thread::yield();
     ++runs;
+    return JobOutcome::done();
   });
   const auto chance = seeded_random(11);
   for (int round = 0; round < 200; ++round) {
