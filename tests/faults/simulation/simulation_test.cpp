@@ -45,7 +45,8 @@ INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_
 
 // More seeds than nearly every mutant needs to be caught.
 TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
-  sweep(1, 500);
+  for (int first = 1; first <= 500; first += seeds_per_run)
+    sweep(first, seeds_per_run);
 }
 
 TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
