@@ -99,7 +99,11 @@ endfunction()
 #
 # For what is shipped: makes a memory error end the process instead of serving an attacker.
 function(postrider_harden target)
-  target_compile_options(${target} PRIVATE -fstack-protector-strong -fstack-clash-protection)
+  target_compile_options(${target} PRIVATE -fstack-protector-strong)
+  if(APPLE)
+    return() # Apple's compiler and linker lack the other flags.
+  endif()
+  target_compile_options(${target} PRIVATE -fstack-clash-protection)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     target_compile_options(${target} PRIVATE -fcf-protection)
   endif()
