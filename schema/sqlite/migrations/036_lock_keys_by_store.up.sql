@@ -1,0 +1,6 @@
+-- Changes advisory locks on PostgreSQL only. The step exists here so that a schema number
+-- means the same in every database.
+--
+-- Oldest version: 0.5.0
+-- Locks: none.
+SELECT 1;
