@@ -553,8 +553,11 @@ class Loader {
       return find_value(loaded_, *find_key("relay", name), -1) != nullptr;
     };
     auto& settings = loaded_.settings;
-    // A listener for each store would cost a connection, and the notifications of a whole server
-    // commit one by one. Hundreds of schemas are also too many to poll quickly.
+    loaded_.shares_listener =
+        request_->among_many && loaded_.shares_database &&
+        (!is_given("source") || settings.read.source == EventSource::automatic);
+    // A listener for each store would cost a connection, and hundreds of schemas are too many to
+    // poll quickly.
     if (request_->among_many && !is_given("source"))
       settings.read.source = loaded_.shares_database ? EventSource::poll : EventSource::adaptive;
     // Renewals go before deliveries, and would be most of what idle stores cost their database.

@@ -66,6 +66,7 @@ struct Loaded {
   /// only describe the process. With a `store_name`, this request loads a store from the same text.
   std::shared_ptr<const LoadRequest> for_each_store = {};
   bool shares_database = false;  ///< with other stores that the process serves
+  bool shares_listener = false;  ///< One listener wakes the relays of all those stores.
 };
 
 /// The value of a key, if it was set.

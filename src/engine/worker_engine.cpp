@@ -40,13 +40,14 @@ WorkerEngine::WorkerEngine(const JobStoreFactory& stores, const JobRunnerFactory
                            WorkerOptions options, const Clock& clock, Random& random,
                            Observer& observer, const TaskSourceFactory& source,
                            std::shared_ptr<const TaskStore> store,
-                           std::shared_ptr<SharedRunner::Share> share)
+                           std::shared_ptr<SharedRunner::Share> share, const WakerFactory& waker)
     : options_(std::move(options)),
       clock_(clock),
       random_(random),
       observer_(observer),
       task_store_(std::move(store)),
       share_(std::move(share)),
+      waker_(share_ && waker && !options_.queues.empty() ? waker(queues_of(options_)) : nullptr),
       host_(this_host()),
       ids_(clock, random),
       store_(stores()),
@@ -77,6 +78,7 @@ void WorkerEngine::request_stop() noexcept {
 }
 
 void WorkerEngine::close() {
+  if (waker_) waker_->stop();
   if (runner_) runner().close();
 }
 
@@ -154,6 +156,7 @@ Result<WorkerReport> WorkerEngine::work() {
   take_step({core::worker_input::Begin{source_ != nullptr}});
   while (!done_)
     await_inputs(patience());
+  if (waker_) waker_->stop();
   lanes_.reset();
   if (done_->error) return *std::move(done_->error);
   return done_->report;
@@ -164,6 +167,12 @@ void WorkerEngine::open_lanes() {
   lanes_.emplace(runner(), reports_,
                  share_ ? service::Threading::shared : service::Threading::dedicated);
   if (share_) share_->on_turn(wake);
+  if (waker_) {
+    const auto note_work = [this] {
+      if (!is_woken_.exchange(true)) reports_.interrupt();
+    };
+    waker_->start(note_work, observer_);
+  }
   if (record_store_) lanes_->records.emplace(wake);
   if (wait_store_ && !options_.queues.empty()) {
     lanes_->wait.emplace(*wait_store_, queues_of(options_), options_.poll, wake);
@@ -202,7 +211,8 @@ void WorkerEngine::add_answers(std::vector<core::WorkerInput>& inputs) {
   for (auto& extension : desk_.take_extensions())
     inputs.emplace_back(extension);
   if (lanes_->tickets) lanes_->tickets->add_inputs(inputs);
-  if (lanes_->wait && lanes_->wait->take_woken()) inputs.emplace_back(core::worker_input::Woken{});
+  if (lanes_->wait ? lanes_->wait->take_woken() : is_woken_.exchange(false))
+    inputs.emplace_back(core::worker_input::Woken{});
 }
 
 void WorkerEngine::add_stops(std::vector<core::WorkerInput>& inputs) {

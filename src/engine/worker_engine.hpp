@@ -4,11 +4,13 @@
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include <postrider/waker.hpp>
 #include <postrider/worker.hpp>
 
 #include "core/worker/worker_core.hpp"
@@ -24,12 +26,14 @@ namespace postrider::engine {
 
 class WorkerEngine {
  public:
+  using WakerFactory = std::function<std::shared_ptr<Waker>(std::vector<std::string> queues)>;
+
   /// Tasks name `store` as theirs. With `share`, the runner is that share's, there is no source,
-  /// and the engine polls, because a listener would cost a connection for each store.
+  /// and only `waker` ends a pause, because waiting in each store would cost it a connection.
   WorkerEngine(const JobStoreFactory& stores, const JobRunnerFactory& runner, WorkerOptions options,
                const Clock& clock, Random& random, Observer& observer,
                const TaskSourceFactory& source, std::shared_ptr<const TaskStore> store = {},
-               std::shared_ptr<SharedRunner::Share> share = {});
+               std::shared_ptr<SharedRunner::Share> share = {}, const WakerFactory& waker = {});
   ~WorkerEngine();
   WorkerEngine(const WorkerEngine&) = delete;
   WorkerEngine& operator=(const WorkerEngine&) = delete;
@@ -87,6 +91,7 @@ class WorkerEngine {
   Observer& observer_;
   const std::shared_ptr<const TaskStore> task_store_;
   const std::shared_ptr<SharedRunner::Share> share_;
+  const std::shared_ptr<Waker> waker_;  // It may be null.
   const HostIdentity host_;
   IdGenerator ids_;
   const std::unique_ptr<JobStore> store_;
@@ -105,6 +110,7 @@ class WorkerEngine {
   std::optional<core::worker_action::Done> done_;
   std::optional<Instant> wake_at_;  // as the core has said after its last step
   std::atomic<int> stops_asked_ = 0;
+  std::atomic<bool> is_woken_ = false;
   int stops_told_ = 0;
   bool responsive_ = true;  // what the core was last told
   bool ran_ = false;

@@ -38,6 +38,8 @@ Result<Backend> postgres_backend(const std::string& url, const StoreOptions& giv
   backend.migration_scripts = std::bind_front(postgres_migration_scripts, options);
   backend.pool = given.pool;
   backend.behind_transaction_pooler = std::bind_front(is_behind_transaction_pooler, options);
+  backend.shared_event_waker = std::bind_front(make_postgres_shared_event_waker, options);
+  backend.shared_job_waker = std::bind_front(make_postgres_shared_job_waker, options);
   return backend;
 }
 

@@ -74,6 +74,9 @@ struct Backend {
   std::function<std::shared_ptr<Waker>(const ReadOptions&)> log_waker = {};
   std::function<Result<Diagnosis>(Deadline)> examine_log = {};
   bool cheap_polls = false;  ///< See `RelayOptions::cheap_polls`.
+  /// These wakers share one connection among the stores of a URL. They may be empty.
+  std::function<std::shared_ptr<Waker>()> shared_event_waker = {};
+  std::function<std::shared_ptr<Waker>(std::vector<std::string> queues)> shared_job_waker = {};
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,

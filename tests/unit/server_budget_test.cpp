@@ -57,6 +57,17 @@ class ServerBudgetTest : public testing::Test {
   ServerBudget budget_{{.max_connections = 5, .scope = PoolScope::server}};
 };
 
+TEST_F(ServerBudgetTest, A_listener_is_spared_only_while_every_pool_has_enough_for_its_work) {
+  budget_.add(pools_[0]);
+  pools_[0].open = 1;
+  EXPECT_TRUE(budget_.can_spare_listeners({}));
+  pools_[0].offer.is_lent = true;
+  EXPECT_FALSE(budget_.can_spare_listeners({}));
+  pools_[0].offer.is_lent = false;
+  budget_.add(pools_[1]);
+  EXPECT_FALSE(budget_.can_spare_listeners({}));
+}
+
 TEST_F(ServerBudgetTest, The_largest_pool_gives_way_until_the_shares_are_equal) {
   hold({4});
   EXPECT_TRUE(opens(1) && opens(1));

@@ -6,6 +6,8 @@
 /// Nothing is connected before the first call.
 
 #include <memory>
+#include <string>
+#include <vector>
 
 #include <postrider/event_source.hpp>
 #include <postrider/roster.hpp>
@@ -19,6 +21,14 @@ namespace postrider {
 /// `RelayOptions::adaptive_polling`: busy writers send no notifications.
 [[nodiscard]] RelayStore make_postgres_relay_store(PostgresOptions options,
                                                    const ReadOptions& read);
+
+/// Wakes the relay of one of many stores in a database. All started wakers with the same pool and
+/// URL share one thread and one connection, which is open only while the pool can spare it. Its
+/// state is reported to one of their observers. `wake` must not block, or start or stop a waker.
+[[nodiscard]] std::shared_ptr<Waker> make_postgres_shared_event_waker(PostgresOptions options);
+/// Does the same for the jobs of these queues. Requires: `queues` is not empty.
+[[nodiscard]] std::shared_ptr<Waker> make_postgres_shared_job_waker(
+    PostgresOptions options, std::vector<std::string> queues);
 
 [[nodiscard]] std::unique_ptr<SourceSetup> make_postgres_source_setup(PostgresOptions options);
 

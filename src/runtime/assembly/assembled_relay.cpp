@@ -94,6 +94,11 @@ Destinations open_destinations(const Session& session, bool stdout_is_taken, Own
 
 RelayStore open_relay_store(const Session& session) {
   const auto& backend = session.backend();
+  if (session.loaded().shares_listener && backend.shared_event_waker) {
+    auto read = session.settings().read;
+    read.source = EventSource::poll;
+    return {backend.relay_store(read).store, backend.shared_event_waker()};
+  }
   if (backend.relay_store) return backend.relay_store(session.settings().read);
   const auto source = session.settings().read.source;
   if (source == EventSource::wal && backend.log_waker)

@@ -96,7 +96,8 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
       observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health,
                        copy_check(session_)),
       observe::metered(noting_slots, monitoring_.metrics), options, system_clock(), *worker_random_,
-      observer_, source, task_store_of(session_), std::move(share));
+      observer_, source, task_store_of(session_), std::move(share),
+      session_.backend().shared_job_waker);
   if (!slots) return slots;
   POSTRIDER_TRY(scheduler_->start());
   add_service(scheduler_);

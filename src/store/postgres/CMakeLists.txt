@@ -1,6 +1,6 @@
 postrider_library(store_postgres
   SOURCES postgres_factories.cpp
-  SUBJECTS connection inbox jobs outbox schema doctor wal
+  SUBJECTS connection inbox jobs listener outbox schema doctor wal
   DEPENDS base values store_common store_sql
   PRIVATE_DEPENDS store_adoption postrider_dep_libpq postrider_dep_fmt Threads::Threads)
 

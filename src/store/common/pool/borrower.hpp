@@ -41,6 +41,7 @@ class Borrower {
   [[nodiscard]] bool keeps_session() const noexcept {
     return !pool_ || request_.loan != Loan::ordinary;
   }
+  [[nodiscard]] bool can_spare_listener() const { return !pool_ || pool_->can_spare_listener(); }
   /// It differs between all borrowers of a pool.
   [[nodiscard]] std::uint64_t id() const noexcept { return request_.borrower; }
 

@@ -63,6 +63,8 @@ class LinkPool final : private ServerBudget::Pool {
   /// See `postrider::maintain`.
   void maintain(PoolReport& report);
   [[nodiscard]] bool serves_many_stores() const noexcept { return options_.serves_many_stores; }
+  /// See `ServerBudget::can_spare_listeners`.
+  [[nodiscard]] bool can_spare_listener() const;
 
  private:
   using Duration = Instant::duration;

@@ -37,6 +37,11 @@ LinkPool::~LinkPool() {
   budget_->remove(*this);
 }
 
+bool LinkPool::can_spare_listener() const {
+  const MutexLock lock(mutex_);
+  return budget_->can_spare_listeners(system_clock().steady());
+}
+
 bool LinkPool::is_admitted(Waiter& waiter, Instant now) {
   auto& request = waiter.for_budget;
   if (!may_open(waiter, now)) {

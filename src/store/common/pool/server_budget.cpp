@@ -15,6 +15,8 @@ namespace {
 constexpr milliseconds shortest_turn{250};
 constexpr std::int64_t least_server_share = 3;
 constexpr std::int64_t least_left_to_others = 2;
+/// One is reserved for urgent calls, and one slow statement must not stop all other stores.
+constexpr std::size_t least_shared_beside_listener = 3;
 
 /// Returns what stands between the scheme and the path.
 std::string authority_of_url(const std::string& url) {
@@ -148,6 +150,12 @@ void ServerBudget::withdraw(Request& request) {
 
 bool ServerBudget::allows_listener(Instant now) const {
   return pools_.size() == 1 || total(now).sessions < (limit() - 1) / 2;
+}
+
+bool ServerBudget::can_spare_listeners(Instant now) const {
+  const auto needed = pools_.size() * (least_shared_beside_listener + 1);
+  // The usage of hundreds of pools is added up only if it can change the answer.
+  return needed < limit() && needed + total(now).stuck < limit();
 }
 
 void ServerBudget::shrink(Instant now) {

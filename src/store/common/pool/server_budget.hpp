@@ -77,6 +77,9 @@ class ServerBudget {
   }
   /// Listeners never give way, so they get at most half of the connections.
   [[nodiscard]] bool allows_listener(Instant now) const;
+  /// Returns whether every pool could keep a listener and still have enough for its work. A
+  /// listener that nobody has configured asks this regularly, and closes if the answer is no.
+  [[nodiscard]] bool can_spare_listeners(Instant now) const;
 
   /// Both adapt the limit to what the server can spare, and close connections above it. The new
   /// connection must already count in its pool's usage, or be a check.

@@ -363,6 +363,14 @@ Result<void> PostgresConnection::run_script(std::string_view sql, std::string_vi
 
 Result<std::vector<std::string>> PostgresConnection::await_notification(int wake,
                                                                         Deadline deadline) {
+  const auto heard = POSTRIDER_TRY(await_channels(wake, deadline));
+  std::vector<std::string> said;
+  for (const auto& [channel, payloads] : heard)
+    said.insert(said.end(), payloads.begin(), payloads.end());
+  return said;
+}
+
+Result<PayloadsByChannel> PostgresConnection::await_channels(int wake, Deadline deadline) {
   constexpr std::string_view doing = "a notification";
   if (!link_) return lost(doing, Stage::before_commit);
   for (;;) {
@@ -376,10 +384,10 @@ Result<std::vector<std::string>> PostgresConnection::await_notification(int wake
   }
 }
 
-std::vector<std::string> PostgresConnection::notifications() {
-  std::vector<std::string> said;
+PayloadsByChannel PostgresConnection::notifications() {
+  PayloadsByChannel said;
   while (auto* const notification = PQnotifies(handle())) {
-    said.emplace_back(notification->extra);
+    said[notification->relname].emplace_back(notification->extra);
     PQfreemem(notification);
   }
   return said;

@@ -15,6 +15,7 @@
 /// Thread safety: one thread at a time.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -56,6 +57,8 @@ struct ServerIdentity {
   friend bool operator==(const ServerIdentity&, const ServerIdentity&) = default;
 };
 
+using PayloadsByChannel = std::map<std::string, std::vector<std::string>>;
+
 struct PostgresLink;
 
 class PostgresConnection {
@@ -69,6 +72,7 @@ class PostgresConnection {
 
   /// See `Borrower::keep_session`. `session_lock` and `Use::schema` imply it.
   void keep_session(Loan loan = Loan::session) noexcept { borrower_.keep_session(loan); }
+  [[nodiscard]] bool can_spare_listener() const { return borrower_.can_spare_listener(); }
 
   /// From now on every session that is kept takes the advisory lock `key`, which ends with it:
   /// others see at once that it is gone.
@@ -129,6 +133,8 @@ class PostgresConnection {
   /// Waits until the server tells something on a channel that this session listens to, and returns
   /// what was said; with nothing said, `wake` can be read or the deadline has passed.
   /// Errors: `unavailable` when the connection is gone, and what was said with it.
+  Result<PayloadsByChannel> await_channels(int wake, Deadline deadline);
+  /// Does the same for a caller that need not tell the channels apart.
   Result<std::vector<std::string>> await_notification(int wake, Deadline deadline);
 
   /// Requires: `open` has succeeded.
@@ -157,7 +163,7 @@ class PostgresConnection {
   [[nodiscard]] pg_conn* handle() const;
   [[nodiscard]] bool send_tuning(std::vector<Answer>& awaited);
   Result<void> lock_session(Deadline deadline);
-  [[nodiscard]] std::vector<std::string> notifications();
+  [[nodiscard]] PayloadsByChannel notifications();
   [[nodiscard]] Result<void> check_server() const;
   [[nodiscard]] bool in_transaction() const;
 
