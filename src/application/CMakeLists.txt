@@ -10,6 +10,7 @@ postrider_library(application
     native_connections.hpp native_connections.cpp
     run.hpp run.cpp
     run_stores.cpp
+    shared_transactions.hpp shared_transactions.cpp
     state.hpp state.cpp
     subscribing.cpp
     subscriptions.hpp subscriptions.cpp

@@ -1,9 +1,12 @@
 #include "application/handler_connections.hpp"
 
 #include <postrider/app/lending.hpp>
+#include <postrider/trace_scope.hpp>
 #include <stdexcept>
 #include <utility>
+#include <vector>
 #include "application/native_connections.hpp"
+#include "client/guard.hpp"
 #include "config/secret_files.hpp"
 
 namespace postrider::app_parts {
@@ -69,15 +72,14 @@ void blame_handler(const Result<void>& released) {
   throw std::runtime_error(released.error().message);
 }
 
-/// Returns `done` only if all that the handler wrote is in the open transaction. Otherwise, and
+/// Returns `done` only if the guard has outlasted all that the handler wrote. Otherwise, and
 /// after an exception, `may_have_committed` says whether a part of it could be stored.
 JobOutcome run_guarded(const Transaction& tx, const std::function<JobOutcome()>& handler,
                        bool& may_have_committed) {
-  client::set_guard(tx);
   try {
     auto outcome = handler();
     if (outcome.kind == JobOutcome::Kind::done) {
-      blame_handler(client::release_guard(tx));
+      blame_handler(client::release_guard_at_end(tx));
     } else {
       may_have_committed = has_left_guard(tx);
     }
@@ -147,22 +149,29 @@ void HandlerConnections::transact(const AppConnector& connector, const AppConnec
     return true;
   };
   bool is_lost = false;
-  run(connector.connect, mark, guarded, is_lost);
+  run(Caller::application, connector.connect, mark, guarded, is_lost);
 }
 
 void HandlerConnections::transact_unguarded(const AppConnector& connector,
                                             const AppConnection::Work& work, bool& is_lost) {
   const auto always = [](const Transaction&) { return true; };
-  run(connector.connect, always, work, is_lost);
+  run(Caller::handler, connector.connect, always, work, is_lost);
 }
 
 JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
                                      const std::optional<InboxMessage>& receipt) {
   auto outcome = JobOutcome::done();
   bool may_have_committed = false;
-  const auto is_new = [&](const Transaction& tx) { return !receipt || claim(tx, *receipt); };
+  bool is_marked = false;
+  const auto is_new = [&](const Transaction& tx) {
+    if (dialect_ == SqlDialect::postgres)
+      return client::claim_and_guard(tx, {receipt ? &*receipt : nullptr, receipt ? 1U : 0U});
+    if (receipt && !claim(tx, *receipt)) return false;
+    is_marked = receipt && client::mark_unfinished(tx, *receipt);
+    client::set_guard(tx);
+    return true;
+  };
   const auto work = [&](void* handle, const Transaction& tx) {
-    const bool is_marked = receipt && client::mark_unfinished(tx, *receipt);
     const auto handler = [&] { return effect.apply(handle, tx, event); };
     outcome = run_guarded(tx, handler, may_have_committed);
     if (outcome.kind != JobOutcome::Kind::done) return false;
@@ -171,7 +180,7 @@ JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
   };
   bool is_lost = false;
   try {
-    run(effect.connector.connect, is_new, work, is_lost);
+    run(Caller::handler, effect.connector.connect, is_new, work, is_lost);
   } catch (...) {
     outcome = outcome_of_thrown(std::current_exception());
   }
@@ -195,6 +204,35 @@ JobOutcome HandlerConnections::apply_job(const Effect& effect, const Event& even
   return apply(effect, event, client::receipt_of(attempt.job(), event));
 }
 
+JobOutcome HandlerConnections::apply_together(std::span<const Message> messages) {
+  auto outcome = JobOutcome::retry("duplicate");
+  const auto are_new = [&](const Transaction& tx) {
+    std::vector<InboxMessage> receipts;
+    for (const auto& message : messages)
+      receipts.push_back(*message.receipt);
+    return client::claim_and_guard(tx, receipts);
+  };
+  const auto work = [&](void* handle, const Transaction& tx) {
+    for (const auto& message : messages) {
+      if (&message != &messages.front()) client::check_guard(tx);
+      const TraceScope trace(message.event->headers);
+      outcome = HandlerScope::current->stop.stop_requested()
+                    ? JobOutcome::cancelled()
+                    : message.effect->apply(handle, tx, *message.event);
+      if (outcome.kind != JobOutcome::Kind::done) return false;
+    }
+    client::release_guard_at_end(tx).value();
+    return true;
+  };
+  try {
+    bool is_lost = false;
+    run(Caller::handler, messages.front().effect->connector.connect, are_new, work, is_lost);
+    return outcome;
+  } catch (...) {
+    return outcome_of_thrown(std::current_exception());
+  }
+}
+
 bool HandlerConnections::is_stored(const InboxMessage& receipt) {
   bool is_new = true;
   try {
@@ -213,7 +251,8 @@ std::shared_ptr<HandlerPool> HandlerConnections::replace_pool() {
   return std::exchange(pool_, std::make_shared<HandlerPool>(idle_timeout_, max_kept_));
 }
 
-void HandlerConnections::run(Driver driver, const std::function<bool(const Transaction&)>& prepare,
+void HandlerConnections::run(Caller caller, Driver driver,
+                             const std::function<bool(const Transaction&)>& prepare,
                              const AppConnection::Work& work, bool& is_lost) {
   is_lost = true;  // An interruption is no more the handler's fault than an outage.
   HandlerPool::Permit permit(*pool_);
@@ -225,8 +264,13 @@ void HandlerConnections::run(Driver driver, const std::function<bool(const Trans
     is_prepared = true;
     const client::LentHandle lent(handle, names_);
     const OpenTransaction noted(*this);
-    const bool commits = work(handle, tx);
-    permit.throw_if_interrupted();  // The work may have ignored its cancelled statement.
+    return work(handle, tx);
+  };
+  // The work may have ignored its cancelled statement.
+  const auto check_interruption = [&] { permit.throw_if_interrupted(); };
+  const auto checked = [&](void* handle, const Transaction& tx) {
+    const bool commits = noting_begin(handle, tx);
+    check_interruption();
     return commits;
   };
   // An idle connection may be closed, lead to a former primary, or have the settings of an earlier
@@ -234,12 +278,17 @@ void HandlerConnections::run(Driver driver, const std::function<bool(const Trans
   for (auto open = pool_->take_idle(driver, store_);; open = {}) {
     const bool was_idle = open.connection != nullptr;
     has_begun = false;
+    PipelinedConnection* pipelined = nullptr;
     try {
       if (!was_idle) open = connect(driver);
       permit.watch(open.connection);
-      open.connection->transact(noting_begin);
+      if (caller == Caller::handler)
+        pipelined = dynamic_cast<PipelinedConnection*>(open.connection.get());
+      pipelined != nullptr ? pipelined->transact_pipelined(noting_begin, check_interruption)
+                           : open.connection->transact(checked);
     } catch (...) {
       if (!permit.unwatch()) throw;
+      if (pipelined != nullptr && pipelined->has_failed_at_start()) is_prepared = false;
       if (was_idle && !is_prepared) continue;
       is_lost = !has_begun || has_lost_database(*open.connection, std::current_exception());
       if (!is_lost) pool_->keep(std::move(open));
@@ -256,11 +305,10 @@ HandlerPool::Open HandlerConnections::connect(Driver driver) const {
   auto address =
       login_.url_source ? login_.url_source(Deadline::after(timeout_)).value() : login_.url;
   if (native.address_of != nullptr) address = native.address_of(address);
-  return {(driver != nullptr ? driver : native.connect)(address, names_),
-          driver,
-          system_clock().steady() + connection_lifetime,
-          {},
-          store_};
+  auto connection = (driver != nullptr ? driver : native.connect)(address, names_);
+  if (native.add_pipeline != nullptr)
+    connection = native.add_pipeline(std::move(connection), names_);
+  return {std::move(connection), driver, system_clock().steady() + connection_lifetime, {}, store_};
 }
 
 }  // namespace postrider::app_parts

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <postrider/app/binding.hpp>
+#include <span>
 #include "application/handler_pool.hpp"
 #include "registry/rds_login.hpp"
 #include "runtime/session/session.hpp"
@@ -16,6 +17,12 @@ namespace postrider::app_parts {
 /// Thread safety: any thread.
 class HandlerConnections {
  public:
+  struct Message {
+    const Effect* effect;
+    const Event* event;
+    const InboxMessage* receipt;
+  };
+
   /// If the session has many stores, it only holds the pool, and the dialect of the handlers.
   explicit HandlerConnections(const runtime::Session& session);
   /// For one of those stores. Throws if the handlers belong to another database.
@@ -25,6 +32,7 @@ class HandlerConnections {
   void check(const AppConnector& connector);
   void transact(const AppConnector& connector, const AppConnection::Work& work);
   /// Leaves it to `work` to notice that its transaction has ended. `is_lost` is as for `run`.
+  /// If its first statement fails, `work` may be called again.
   void transact_unguarded(const AppConnector& connector, const AppConnection::Work& work,
                           bool& is_lost);
   /// Throws nothing. If the database was lost, the outcome is a snooze with database_failed.
@@ -32,6 +40,9 @@ class HandlerConnections {
   [[nodiscard]] JobOutcome apply(const Effect& effect, const Event& event,
                                  const std::optional<InboxMessage>& receipt = {});
   [[nodiscard]] JobOutcome apply_job(const Effect& effect, const Event& event, Attempt& attempt);
+  /// Commits all messages or none, and throws nothing. A failure may be that of any of them.
+  /// Requires: they have one connector, and the database is PostgreSQL.
+  [[nodiscard]] JobOutcome apply_together(std::span<const Message> messages);
 
   [[nodiscard]] std::optional<SqlDialect> dialect() const { return dialect_; }
   [[nodiscard]] HandlerPool& pool() { return *pool_; }
@@ -40,11 +51,13 @@ class HandlerConnections {
 
  private:
   using Driver = HandlerPool::Driver;
+  /// Only the application can use a commit ticket, or needs a transaction without a snapshot.
+  enum class Caller : bool { application, handler };
 
   [[nodiscard]] bool is_stored(const InboxMessage& receipt);
   /// `is_lost` says whether the database is the cause of what it throws. `prepare` is repeatable,
   /// and returns whether `work` follows in its transaction.
-  void run(Driver driver, const std::function<bool(const Transaction&)>& prepare,
+  void run(Caller caller, Driver driver, const std::function<bool(const Transaction&)>& prepare,
            const AppConnection::Work& work, bool& is_lost);
   [[nodiscard]] HandlerPool::Open connect(Driver driver) const;
 

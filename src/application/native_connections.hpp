@@ -3,16 +3,31 @@
 /// Connections of the databases' C libraries, for handlers. Each database has its own archive,
 /// which is found as registry/linked.hpp describes.
 
+#include <functional>
 #include <memory>
 #include <postrider/app/driver.hpp>
 #include <string>
 
 namespace postrider::app_parts {
 
+/// A connection on which `store::Session::send_together` saves round trips.
+class PipelinedConnection : public AppConnection {
+ public:
+  /// Like `transact`, but without a commit ticket. `work` must send a statement through its
+  /// `Transaction` before anybody uses the handle. `check` is called before the transaction ends,
+  /// and may throw.
+  virtual void transact_pipelined(const Work& work, const std::function<void()>& check) = 0;
+  /// Whether the last of those transactions has failed in its first round trip.
+  [[nodiscard]] virtual bool has_failed_at_start() const = 0;
+};
+
 struct NativeDriver {
   decltype(AppConnector::connect) connect = nullptr;
   /// Returns what `connect` and other drivers get instead of the URL. It may be null.
   std::string (*address_of)(const std::string& url) = nullptr;
+  /// Makes a `PipelinedConnection` of one that allows it. It may be null.
+  std::unique_ptr<AppConnection> (*add_pipeline)(std::unique_ptr<AppConnection> connection,
+                                                 const SchemaNames& names) = nullptr;
 };
 
 /// Requires: the program links this database.

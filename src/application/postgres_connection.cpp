@@ -7,7 +7,9 @@
 #include <utility>
 #include "application/native_connections.hpp"
 #include "registry/declaration.hpp"
+#include "store/postgres/connection/handler_pipeline.hpp"
 #include "store/postgres/connection/postgres_conninfo.hpp"
+#include "store/sql/factories.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -59,6 +61,7 @@ class LibpqAppConnection final : public AppConnection {
     PQcancel(cancel_.get(), error.data(), static_cast<int>(error.size()));
   }
   [[nodiscard]] int socket() const override { return PQsocket(handle_.get()); }
+  [[nodiscard]] pg_conn* libpq_connection() const override { return handle_.get(); }
 
  private:
   const std::shared_ptr<PGconn> handle_;
@@ -66,10 +69,57 @@ class LibpqAppConnection final : public AppConnection {
   const SchemaNames names_;
 };
 
+class PipelinedPostgres final : public PipelinedConnection {
+ public:
+  PipelinedPostgres(std::unique_ptr<AppConnection> plain, const SchemaNames& names)
+      : plain_(std::move(plain)), options_{names} {}
+
+  void transact_pipelined(const Work& work, const std::function<void()>& check) override {
+    const auto run = [&](void* handle) {
+      const Transaction tx(pipeline_.handle(), options_);
+      dynamic_cast<store::postgres::BorrowedPostgres&>(*store::session_behind(tx.session()))
+          .use(pipeline_);
+      const bool commits = work(handle, tx);
+      if (!pipeline_.has_committed()) check();
+      return commits;
+    };
+    // The transaction of another library sends its own BEGIN and COMMIT.
+    if (dynamic_cast<LibpqAppConnection*>(plain_.get()) == nullptr) {
+      pipeline_.join();
+      return plain_->transact([&](void* handle, const Transaction&) { return run(handle); });
+    }
+    pipeline_.start(check).value();
+    try {
+      run(pipeline_.handle()) ? pipeline_.commit().value() : pipeline_.roll_back();
+    } catch (...) {
+      pipeline_.roll_back();
+      throw;
+    }
+  }
+  [[nodiscard]] bool has_failed_at_start() const override {
+    return pipeline_.has_failed_at_start();
+  }
+
+  void transact(const Work& work) override { plain_->transact(work); }
+  void cancel_query() override { plain_->cancel_query(); }
+  [[nodiscard]] int socket() const override { return plain_->socket(); }
+
+ private:
+  const std::unique_ptr<AppConnection> plain_;
+  const OutboxOptions options_;
+  store::postgres::HandlerPipeline pipeline_{[this] { return plain_->libpq_connection(); }};
+};
+
+std::unique_ptr<AppConnection> add_postgres_pipeline(std::unique_ptr<AppConnection> connection,
+                                                     const SchemaNames& names) {
+  if (connection->libpq_connection() == nullptr) return connection;
+  return std::make_unique<PipelinedPostgres>(std::move(connection), names);
+}
+
 }  // namespace
 
 void postrider_link_application_postgres(NativeDriver& driver) {
-  driver = {connect_as<LibpqAppConnection>, conninfo_with_defaults};
+  driver = {connect_as<LibpqAppConnection>, conninfo_with_defaults, add_postgres_pipeline};
 }
 
 }  // namespace postrider::app_parts

@@ -108,7 +108,8 @@ JobOutcome Subscriptions::run_saga(const Event& event) const {
 }
 
 // The receipt ends all attempts, so the sagas come first. They recognise a repetition themselves.
-Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) const {
+Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery,
+                                          SharedTransactions& shared) const {
   auto event = saga_message(delivery.event);
   event.aggregate_version = delivery.event.aggregate_version;
   const auto* const for_saga = saga_handler(event.type);
@@ -117,7 +118,7 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) con
   const TraceScope trace(event.headers);
   auto outcome = for_saga != nullptr ? connections_.apply(*for_saga, event) : JobOutcome::done();
   if (for_saga == nullptr) {
-    outcome = POSTRIDER_TRY(apply_with_receipt(*for_message, event, delivery));
+    outcome = POSTRIDER_TRY(apply_with_receipt(*for_message, event, delivery, shared));
   } else if (for_message != nullptr && outcome.kind == JobOutcome::Kind::done) {
     outcome = connections_.apply(*for_message, event, delivery.identity);
   }
@@ -129,13 +130,14 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery) con
 
 /// Tells the receiver that it need not look for the receipt itself, before or afterwards.
 Result<JobOutcome> Subscriptions::apply_with_receipt(const Effect& effect, const Event& event,
-                                                     const receive::Delivery& delivery) const {
+                                                     const receive::Delivery& delivery,
+                                                     SharedTransactions& shared) {
   bool has_begun = false;
   const auto noting_begin = [&](void* handle, const Transaction& tx, const Event& message) {
     has_begun = true;
     return effect.apply(handle, tx, message);
   };
-  auto outcome = connections_.apply({effect.connector, noting_begin}, event, delivery.identity);
+  auto outcome = shared.apply({effect.connector, noting_begin}, event, delivery);
   if (outcome.kind == JobOutcome::Kind::done) {
     outcome.code = receipt_written_code;
   } else if (delivery.may_share && !has_begun && outcome.code == to_string(ErrorCode::conflict)) {

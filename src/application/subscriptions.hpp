@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 #include "application/handler_connections.hpp"
+#include "application/shared_transactions.hpp"
 #include "runtime/receiver/detached_inbox.hpp"
 
 namespace postrider::app_parts {
@@ -47,14 +48,17 @@ class Subscriptions {
   /// These two run the jobs of those routes.
   [[nodiscard]] JobOutcome run_message(const Event& event) const;
   [[nodiscard]] JobOutcome run_saga(const Event& event) const;
-  [[nodiscard]] Result<JobOutcome> receive(const receive::Delivery& delivery) const;
+  [[nodiscard]] Result<JobOutcome> receive(const receive::Delivery& delivery,
+                                           SharedTransactions& shared) const;
 
  private:
   using Effects = std::map<std::string, Effect>;
 
   void add(Effects& effects, const std::string& type, Effect effect) const;
-  [[nodiscard]] Result<JobOutcome> apply_with_receipt(const Effect& effect, const Event& event,
-                                                      const receive::Delivery& delivery) const;
+  [[nodiscard]] static Result<JobOutcome> apply_with_receipt(const Effect& effect,
+                                                             const Event& event,
+                                                             const receive::Delivery& delivery,
+                                                             SharedTransactions& shared);
   [[nodiscard]] Route route_for(const std::string& job, const std::set<std::string>& types) const;
   [[nodiscard]] JobOutcome without_handler(const std::string& route, const std::string& type) const;
   [[nodiscard]] const Effect* message_handler(const std::string& type) const;

@@ -4,6 +4,11 @@
 
 namespace postrider::app_parts {
 
+void Watchdog::watch_receiver(std::size_t threads) {
+  receiver_threads_ = threads;
+  shared_.emplace(state_.connections, state_.session.settings().receive, *state_.log);
+}
+
 Result<JobOutcome> Watchdog::receive(const receive::Delivery& delivery) {
   const auto begun = system_clock().steady();
   {
@@ -11,7 +16,7 @@ Result<JobOutcome> Watchdog::receive(const receive::Delivery& delivery) {
     messages_begun_.insert(begun);
   }
   HandlerScope handler(stop_receiving_.get_token());
-  auto outcome = state_.subscriptions.receive(delivery);
+  auto outcome = state_.subscriptions.receive(delivery, shared_.value());
   if (handler.was_interrupted) outcome = receive::try_again();
   const MutexLock lock(mutex_);
   messages_begun_.erase(messages_begun_.find(begun));

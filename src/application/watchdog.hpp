@@ -19,7 +19,7 @@ class Watchdog final : public service::Service {
 
   /// Requires for these two: the service has not started.
   void watch_worker(std::function<bool()> is_stuck) { is_worker_stuck_ = std::move(is_stuck); }
-  void watch_receiver(std::size_t threads) { receiver_threads_ = threads; }
+  void watch_receiver(std::size_t threads);
 
   /// Handles a broker's message. Thread safety: any thread.
   [[nodiscard]] Result<JobOutcome> receive(const receive::Delivery& delivery);
@@ -32,6 +32,7 @@ class Watchdog final : public service::Service {
   State& state_;
   std::function<bool()> is_worker_stuck_ = [] { return false; };
   std::size_t receiver_threads_ = 0;
+  std::optional<SharedTransactions> shared_;
   std::optional<Instant> stopping_since_;
   std::stop_source stop_receiving_;
   Mutex mutex_;

@@ -5,6 +5,7 @@ postrider_library(client
     driver_session.cpp
     enqueueing.hpp enqueueing.cpp
     events.hpp events.cpp
+    guard.hpp guard.cpp
     job_request.hpp job_request.cpp
     lending.cpp
     receipts.cpp

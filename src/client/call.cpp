@@ -37,12 +37,6 @@ constexpr std::array client_words = {
     store::Placeholder{"{job_info}", job_info_source, job_info_source, job_info_source},
     store::Placeholder{"{inserted}", "excluded.@", "excluded.@", "VALUES(@)"}};
 
-store::Session& unchecked_session(const Transaction& tx) {
-  auto* const session = store::session_behind(tx.session());
-  if (session == nullptr) refuse("this SqlSession is not Postrider's. Write a SqlDriver instead.");
-  return *session;
-}
-
 Result<void> check_open(store::Session& session) {
   auto* const borrowed = dynamic_cast<store::Borrowed*>(&session);
   if (borrowed == nullptr) return {};
@@ -67,6 +61,12 @@ struct ThreadEnd {
 
 void refuse(std::string message) {
   throw Exception(invalid_value(std::move(message)));
+}
+
+store::Session& unchecked_session(const Transaction& tx) {
+  auto* const session = store::session_behind(tx.session());
+  if (session == nullptr) refuse("this SqlSession is not Postrider's. Write a SqlDriver instead.");
+  return *session;
 }
 
 store::Session& session_of(const Transaction& tx) {

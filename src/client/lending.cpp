@@ -1,8 +1,7 @@
 #include <postrider/app/lending.hpp>
 
 #include <utility>
-#include "client/call.hpp"
-#include "store/sql/factories.hpp"
+#include "client/guard.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
 
 namespace postrider {
@@ -12,20 +11,13 @@ namespace {
 /// There are several if a handler calls `App::transact`.
 thread_local const LentHandle* innermost_handle = nullptr;
 
-/// It does not ask whether the transaction is open, which costs libpqxx a round trip.
 Result<void> run_guard(const Transaction& tx, std::string_view name) {
-  return statement(*store::session_behind(tx.session()), name).run();
+  return statement(unchecked_session(tx), name).run();
 }
 
 Result<void> end_guard(const Transaction& tx, std::string_view name) {
-  auto released = run_guard(tx, name);
-  if (released) return released;
-  const auto& error = released.error();
-  if (error.code == ErrorCode::unavailable) return released;
-  return Error{ErrorCode::no_transaction, Disposition::retry,
-               "the transaction has ended or failed while the function ran. Check each statement "
-               "for errors, read all its results, and leave COMMIT and ROLLBACK to the app.",
-               error.origin, error.native_code};
+  auto query = statement(unchecked_session(tx), name);
+  return guard_result(query);
 }
 
 Result<void> store_hash(const Transaction& tx, const InboxMessage& receipt) {

@@ -73,12 +73,6 @@ DeliveryId delivery_id_of(const InboxMessage& identity) {
   return DeliveryId(Uuid(bytes));
 }
 
-bool shares_transaction(const Delivery& delivery, const DispatchOptions& options) {
-  return delivery.may_share && std::ranges::any_of(options.shared_types, [&](const auto& type) {
-           return type == "*" || type == delivery.event.type;
-         });
-}
-
 /// In a shared transaction, another message may have used up the time.
 bool has_run_out_of_time(const Result<JobOutcome>& outcome) {
   return outcome && (outcome->code == job_code::timed_out || outcome->code == job_code::cancelled);
@@ -157,7 +151,7 @@ Result<std::size_t> MessageDispatcher::open(const JobRunnerFactory& make_runner)
 }
 
 Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
-  const bool shares = shares_transaction(delivery, options_);
+  const bool shares = shares_transaction(delivery, options_.shared_types);
   const auto task = task_of(delivery, options_, shares);
   int releases = 0;
   for (auto wait = milliseconds(0); pause(wait);

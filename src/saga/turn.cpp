@@ -93,7 +93,7 @@ bool Turn::prepare() {
     ledger_.record(Work::old, [&] { ledger_.turn_back(""); });
   } else if (settings.deadline && ledger_.entries().empty() &&
              ledger_.progress("deadline_ms").is_null()) {
-    ledger_.record(Work::old, [&, time = *settings.deadline] {
+    ledger_.fenced(Work::old, [&, time = *settings.deadline] {
       ledger_.set_progress("deadline_ms", time.count());
       ledger_.save(nullptr, {.history = {{"deadline", "", fmt::format("in {} ms", time.count())}}});
       client::write_job(ledger_.session(),

@@ -202,7 +202,7 @@ class TransactionStep final : public UserStep {
 
  private:
   void attempt(Entry entry) override {
-    ledger_.fenced(work(), [&] {
+    ledger_.guarded(work(), [&] {
       // Only PostgreSQL can refuse a commit of the user's. Elsewhere, that would store this mark.
       if (ledger_.session().dialect() != store::Dialect::postgres) {
         auto marked = entry;

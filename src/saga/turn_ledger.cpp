@@ -10,8 +10,8 @@
 #include "base/utf8.hpp"
 #include "client/enqueueing.hpp"
 #include "client/events.hpp"
+#include "client/guard.hpp"
 #include "saga/code_journal.hpp"
-#include "store/sql/factories.hpp"
 
 namespace postrider::saga_turns {
 namespace {
@@ -118,6 +118,7 @@ bool Ledger::load() {
     if (!can_run || (is_untouched() && progress("entries") == 0)) return;
     const auto current_store = std::exchange(store_, "");
     auto rows = statement("turn_steps");
+    session().send_together({&rows}, store::Then::commit).value();
     while (rows.next())
       remember(journal_row_in(rows));
     rows.result().value();
@@ -129,7 +130,8 @@ bool Ledger::load() {
 
 bool Ledger::read_instance() {
   auto row = statement("turn_instance");
-  const bool exists = row.bind(":saga", saga_.name()).next();
+  session().send_together({&row.bind(":saga", saga_.name())}, store::Then::more).value();
+  const bool exists = row.next();
   row.result().value();
   if (!exists) return false;
   instance_ = {row.text(0), row.optional_text(1), row.text(2),    row.text(3),
@@ -201,7 +203,7 @@ void Ledger::check_room_for_result(const std::string& step, const std::string& j
 }
 
 void Ledger::unfenced(const Body& body) {
-  has_user_code_ = blames_user_ = false;
+  has_user_code_ = blames_user_ = ends_with_write_ = false;
   std::exception_ptr decided;  // The host would check its connection after an exception.
   const auto work = [&](void* handle, const Transaction& tx) {
     handle_ = handle;
@@ -242,9 +244,12 @@ void Ledger::rethrow_failure(bool is_lost) const {
 
 void Ledger::commit(const Body& body) {
   const auto before = instance_;
-  written_.clear();
   try {
-    unfenced(body);
+    unfenced([&] {
+      instance_ = before;  // The host begins again if an idle connection turns out to be broken.
+      written_.clear();
+      body();
+    });
   } catch (...) {
     instance_ = before;
     throw;
@@ -254,33 +259,53 @@ void Ledger::commit(const Body& body) {
 }
 
 void Ledger::fenced(Work work, const Body& body) {
-  write_checks_cancellation_ = false;
   commit([&] {
-    const auto is_current = statement("turn_fence").first([&](const store::Query& row) {
-      is_cancelled_ = row.integer(1) != 0 && !is_past_pivot();
-      is_due_ = row.integer(2) != 0;
-      return row.integer(0) == instance_.row_version;
-    });
-    if (is_current.value() != true) throw postponed(fenced_code, fenced_delay);
-    if (work == Work::fresh && is_cancelled_) throw Stop{Stop::Kind::turn_back};
+    auto fence = statement("turn_fence");
+    session().send_together({&fence}, store::Then::more).value();
+    pass_fence(work, fence);
     body();
   });
+}
+
+void Ledger::guarded(Work work, const Body& body) {
+  commit([&] {
+    auto fence = statement("turn_fence");
+    auto guard = client::statement(session(), "guard_set");
+    session().send_together({&fence, &guard}, store::Then::more).value();
+    pass_fence(work, fence);
+    guard.run().value();
+    body();
+  });
+}
+
+void Ledger::pass_fence(Work work, store::Query& fence) {
+  write_checks_cancellation_ = false;
+  bool is_current = false;
+  while (fence.next()) {
+    is_current = fence.integer(0) == instance_.row_version;
+    is_cancelled_ = fence.integer(1) != 0 && !is_past_pivot();
+    is_due_ = fence.integer(2) != 0;
+  }
+  fence.result().value();
+  if (!is_current) throw postponed(fenced_code, fenced_delay);
+  if (work == Work::fresh && is_cancelled_) throw Stop{Stop::Kind::turn_back};
 }
 
 void Ledger::record(Work work, const Body& body) {
   write_checks_cancellation_ = work == Work::fresh && !is_past_pivot();
   try {
-    commit(body);
+    commit([&] {
+      ends_with_write_ = true;
+      body();
+    });
   } catch (const Stop& stop) {
     if (stop.outcome.code != fenced_code) throw;
     fenced(work, body);  // This finds out why nothing was written.
   }
 }
 
-// Unlike `client::session_of`, this does not ask libpqxx whether the transaction is open.
 store::Session& Ledger::session() const {
-  auto* const behind = store::session_behind(tx_->session());
-  return behind != nullptr ? *behind : client::session_of(*tx_);
+  return client::unchecked_session(*tx_);
 }
 
 store::AnyQuery Ledger::statement(std::string_view name) const {
@@ -324,10 +349,10 @@ void Ledger::fire_timer(const Json& timer) const {
 }
 
 void Ledger::run_user_code(const std::function<void(void* handle)>& code) {
-  client::set_guard(*tx_);
-  has_user_code_ = blames_user_ = true;
+  has_user_code_ = blames_user_ = ends_with_write_ = true;
   code(handle_);
-  client::release_guard(*tx_).value();
+  // On PostgreSQL, the end of the guard travels with the write.
+  if (session().dialect() != store::Dialect::postgres) client::release_guard(*tx_).value();
   blames_user_ = false;
 }
 
@@ -381,6 +406,7 @@ void Ledger::finish(const std::string& state, const std::optional<std::string>& 
   instance_.progress.erase("wait");
   Change change;
   if (result) change.rows.push_back({"local/result", *result});
+  ends_with_write_ = progress("announce") != true && !instance_.parent_id;
   write(state, std::move(change));
   announce(state, instance_.failure_code, result);
   if (!instance_.parent_id) return;
@@ -489,13 +515,15 @@ void Ledger::write(const std::string& state, Change change) {
   if (saga_.settings().announce) set_progress("announce", true);
   set_progress("history_size", progress("history_size").get<std::int64_t>() + std::ssize(history));
 
-  if (!send(change)) throw postponed(fenced_code, fenced_delay);
+  const bool is_last = ends_with_write_ && !change.timer && !is_newly_stuck;
+  if (!send(change, is_last ? store::Then::commit : store::Then::more))
+    throw postponed(fenced_code, fenced_delay);
   ++instance_.row_version;
   std::ranges::move(change.rows, std::back_inserter(written_));
   if (is_newly_stuck) announce("stuck", reason);
 }
 
-bool Ledger::send(const Change& change) const {
+bool Ledger::send(const Change& change, store::Then then) {
   auto seq = progress("history_size").get<std::int64_t>() - std::ssize(change.history);
   auto update = statement("turn_write");
   update.bind(":version", instance_.version).bind(":row_version", instance_.row_version);
@@ -514,9 +542,7 @@ bool Ledger::send(const Change& change) const {
     bind_column(update, ":whats", change.history, &HistoryLine::what);
     bind_column(update, ":subjects", change.history, &HistoryLine::step);
     bind_column(update, ":notes", change.history, &HistoryLine::note);
-    const bool is_written = update.bind(":last_seq", seq).next();
-    update.result().value();
-    return is_written;
+    return send_on_postgres(update.bind(":last_seq", seq), then);
   }
   if (!session().changed_by(update).value()) return false;
   for (const auto& row : change.rows) {
@@ -530,6 +556,23 @@ bool Ledger::send(const Change& change) const {
     insert.bind(":note", line.note).run().value();
   }
   return true;
+}
+
+// An error of the guard or of the commit is the step's. One of the write is not.
+bool Ledger::send_on_postgres(store::Query& update, store::Then then) {
+  update.bind(":has_user_code", std::int64_t{has_user_code_});
+  auto release = client::statement(session(), "guard_release");
+  const auto sent = has_user_code_ ? session().send_together({&release, &update}, then)
+                                   : session().send_together({&update}, then);
+  const auto blame_step = [this](const Result<void>& done) {
+    blames_user_ = has_user_code_ && !done;
+    done.value();
+  };
+  if (has_user_code_) blame_step(client::guard_result(release));
+  const bool is_written = update.next() && update.integer(0) != 0;
+  update.result().value();
+  blame_step(sent);
+  return is_written;
 }
 
 void Ledger::announce(std::string_view what, const std::string& code,

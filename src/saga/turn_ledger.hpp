@@ -134,7 +134,9 @@ class Ledger {
   void unfenced(const Body& body);
   /// The same behind the fence. If it rolls back, so does what the ledger remembers.
   void fenced(Work work, const Body& body);
-  /// The same for a body that only saves. The write checks the fence, which saves a round trip.
+  /// The same for a body that ends with `run_user_code` and one `save`.
+  void guarded(Work work, const Body& body);
+  /// The same for a body that only saves, once. The write checks the fence, and may commit.
   void record(Work work, const Body& body);
 
   // These need a transaction.
@@ -179,10 +181,12 @@ class Ledger {
   bool read_instance();
   void remember(const JournalRow& row);
   void commit(const Body& body);
+  void pass_fence(Work work, store::Query& fence);
   [[noreturn]] void rethrow_failure(bool is_lost) const;
   [[nodiscard]] std::string live_state(const std::string& stuck_reason) const;
   void write(const std::string& state, Change change);
-  [[nodiscard]] bool send(const Change& change) const;
+  [[nodiscard]] bool send(const Change& change, store::Then then);
+  [[nodiscard]] bool send_on_postgres(store::Query& update, store::Then then);
   void announce(std::string_view what, const std::string& code,
                 const std::optional<std::string>& result = {}) const;
   /// Locks a saga, and enqueues a turn if its progress asks for one.
@@ -212,6 +216,7 @@ class Ledger {
   bool is_cancelled_ = false;
   bool is_due_ = false;
   bool write_checks_cancellation_ = false;
+  bool ends_with_write_ = false;
   bool has_user_code_ = false;
   bool blames_user_ = false;
 };

@@ -13,12 +13,13 @@ import unittest
 import urllib.parse
 
 import contract_test
-from contract_test import DRIVERS, LANGUAGE, SOURCE, Fixture, eventually, start_actor
+from contract_test import DRIVERS, LANGUAGE, SOURCE, THROWN, Fixture, eventually, start_actor
 from round_trips import Wire
 from transaction_pooler import transaction_pooler
 
 FULL = bool(os.environ.get("POSTRIDER_TEST_FULL"))
-MERGING_DRIVERS = {"psycopg", "psycopg_async", "pg", "pgx"}
+MERGING_DRIVERS = {"psycopg", "psycopg_async", "pg", "pgx", "native", "pqxx"}
+UNDER_FAULTS = DRIVERS if LANGUAGE == "cpp" else DRIVERS[:1]
 GATE = "sql SELECT pg_advisory_xact_lock_shared(7)"
 ODD_ID = "msg-'\"\\ %s ? $1 :p0 @ é😀"
 
@@ -99,15 +100,17 @@ class RoundTrips(Receiving):
 
         # Each of the first four messages needs two, and the lookups grow with the fetches. It would be three each.
         about_messages = [trip for trips in self.wire.of_program for trip in trips if b"msg-" in trip]
-        of_handlers = len(messages) * (LANGUAGE == "cpp")  # An App's handlers log in as the program does.
-        self.assertLess(len(about_messages) - of_handlers, len(messages) / 2)
+        self.assertLess(len(about_messages), len(messages) / 2)
         if self.driver not in MERGING_DRIVERS:
             return
         own = [trip for trips in self.wire.of_client for trip in trips
-               if any(word in trip.upper() for word in (b"BEGIN", b"INBOX", b"SAVEPOINT", b"COMMIT"))]
+               if any(word in trip.upper() for word in (b"BEGIN", b"INBOX", b"SAVEPOINT", b"COMMIT", b"CLOSE POSTRIDER"))]
         if self.driver == "pgx" and any(b"commit\0" in trip for trip in own):  # Before 5.7.2, CLOSE travels alone.
             own = [trip for trip in own if b"CLOSE" not in trip]
-        self.assertEqual(len(own), 2 * len(messages))
+        per_message = 4 if self.driver == "pqxx" else 2  # It sends its own BEGIN and COMMIT.
+        self.assertEqual(len(own), per_message * len(messages))
+        if LANGUAGE == "cpp" and "ACTOR_POOLER" not in self.variables:
+            self.assertLessEqual(sum(b"inbox_receipts" in trip for trip in own), len(self.wire.of_client), "prepared")
 
     def test_a_receipt_that_appears_while_its_message_waits_is_respected(self):
         self.send(("copy", "b"), ("first", "b"))
@@ -128,6 +131,7 @@ class RoundTrips(Receiving):
 
 
 class Sharing(Receiving):
+    @contract_test.except_in_cpp
     def test_a_renamed_consumer_keeps_its_group_and_its_receipts(self):
         self.send(("before", "a"))
         with self.receiving():
@@ -155,12 +159,12 @@ class Sharing(Receiving):
         return [(f"{name}.slow", "slow", self.SLOW), *others[:2], (name, name, *steps), *others[2:]]
 
     def test_messages_share_transactions_and_a_failure_affects_only_its_own_message(self):
-        failures = {"retried": (["retry"], "again"), "broken": (["sql SELECT 1 / 0"], "exception"),
-                    "committed": (["sql COMMIT -- hidden"], "exception"),
-                    "undone": (["sql ROLLBACK -- hidden"], "exception"),
-                    "undone again": (["sql ROLLBACK -- hidden"], "exception")}  # The order in a group varies.
+        failures = {"retried": (["retry"], "again"), "broken": (["sql SELECT 1 / 0"], THROWN),
+                    "committed": (["sql COMMIT -- hidden"], THROWN),
+                    "undone": (["sql ROLLBACK -- hidden"], THROWN),
+                    "undone again": (["sql ROLLBACK -- hidden"], THROWN)}  # The order in a group varies.
         if self.driver != "asyncpg":  # It has no such method.
-            failures["discarded"] = (["rollback"], "exception")
+            failures["discarded"] = (["rollback"], THROWN)
         with self.receiving():
             handled = self.introduce_handler()
             self.send(*(batch := [("slow", "slow", self.SLOW), *((f"m{n}", f"key{n % 8}") for n in range(24))]))
@@ -254,9 +258,9 @@ def declare(name, driver, *bases):
     globals()[name] = type(name, (*bases, unittest.TestCase), {"driver": driver})
 
 
-for each in DRIVERS if FULL else DRIVERS[:1]:
+for each in DRIVERS if FULL or LANGUAGE == "cpp" else DRIVERS[:1]:
     declare(f"With_{each}", each, RoundTrips)
-    declare(f"Sharing_{each}", each, SharingUnderFaults if FULL and each == DRIVERS[0] else Sharing)
-if FULL:
-    declare("PooledSharing", DRIVERS[0], ThroughPgBouncer, SharingUnderFaults)
-    declare("Pooled", DRIVERS[0], ThroughPgBouncer, RoundTrips)
+    declare(f"Sharing_{each}", each, SharingUnderFaults if FULL and each in UNDER_FAULTS else Sharing)
+for each in UNDER_FAULTS if FULL else []:
+    declare(f"PooledSharing_{each}", each, ThroughPgBouncer, SharingUnderFaults)
+    declare(f"Pooled_{each}", each, ThroughPgBouncer, RoundTrips)

@@ -27,6 +27,9 @@ class AppConnection {
   virtual void cancel_query() {}
   /// Returns the socket, or -1. The app shuts it down if cancelling does not end the transaction.
   [[nodiscard]] virtual int socket() const { return -1; }
+  /// Returns libpq's connection under a library that has one, or null once that is closed. The app
+  /// then prepares its own statements there, and sends several of them in one round trip.
+  [[nodiscard]] virtual pg_conn* libpq_connection() const { return nullptr; }
 };
 
 struct AppConnector {

@@ -82,6 +82,10 @@ SELECT current_setting('A handler must not commit the transaction that Postrider
 -- Fails after an error, and in any later transaction.
 CLOSE postrider_handler;
 
+-- name: guard_check_postgres
+-- Fails as the release would, but keeps the guard.
+MOVE 0 IN postrider_handler;
+
 -- name: marker_set_postgres
 -- It takes no snapshot, and ends with the transaction.
 SET LOCAL postrider.in_transact = 'on';
@@ -89,6 +93,14 @@ SET LOCAL postrider.in_transact = 'on';
 -- name: marker_check_postgres
 -- Fails after an error, and in any later transaction, where the setting is empty.
 SELECT CAST(current_setting('postrider.in_transact') AS boolean);
+
+-- name: receipts_claim_postgres
+-- The order keeps two groups with the same messages from a deadlock. Primary key.
+INSERT INTO {schema}{prefix}inbox_receipts (consumer, source, message_id, content_hash)
+SELECT :consumer, r.source, r.id, decode(r.hash, 'hex')
+FROM unnest(:sources, :ids, :hashes) AS r (source, id, hash)
+ORDER BY r.source, r.id
+{if_absent};
 
 -- name: receipt_store_hash
 -- Primary key.

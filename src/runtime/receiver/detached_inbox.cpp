@@ -307,6 +307,12 @@ class DetachedInbox final : public InboxStore, public ReadAheadStore {
 
 }  // namespace
 
+bool shares_transaction(const Delivery& delivery, std::span<const std::string> types) {
+  return delivery.may_share && std::ranges::any_of(types, [&](const auto& type) {
+           return type == "*" || type == delivery.event.type;
+         });
+}
+
 Error try_again() {
   return {ErrorCode::busy, Disposition::retry, "The message cannot be handled right now.", "inbox",
           ""};

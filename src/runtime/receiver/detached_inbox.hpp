@@ -17,6 +17,8 @@
 
 #include <functional>
 #include <memory>
+#include <span>
+#include <string>
 
 #include <postrider/inbox_operations.hpp>
 #include <postrider/inbox_store.hpp>
@@ -35,6 +37,9 @@ struct Delivery {
   /// This is its first attempt, and its handler is known to commit the receipt itself.
   bool may_share = false;
 };
+
+/// `types` is `receive.share_transactions`.
+[[nodiscard]] bool shares_transaction(const Delivery& delivery, std::span<const std::string> types);
 
 /// Returns what `InboxStore::run_handler` returns.
 using DeliveryHandler = std::function<Result<JobOutcome>(const Delivery&)>;

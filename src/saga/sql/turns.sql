@@ -73,7 +73,8 @@ INSERT INTO {schema}{prefix}saga_history (instance_id, seq, recorded_at, what, s
 VALUES (:id, :seq, {now}, :what, :step, :note, '');
 
 -- name: turn_write_postgres
--- The three statements above in one round trip. It returns a row if it has written.
+-- The three statements above in one round trip. It returns whether it has written. After a step's
+-- own statements it fails instead, because the COMMIT may be on its way.
 WITH written AS (
   UPDATE {schema}{prefix}saga_instances
   SET version = :version, state = :state, progress = :progress, failure_code = :failure_code,
@@ -99,7 +100,11 @@ history AS (
   INSERT INTO {schema}{prefix}saga_history (instance_id, seq, recorded_at, what, step, note, actor)
   SELECT id, :last_seq + n, {statement_time}, what, step, note, ''
   FROM written, unnest(:whats, :subjects, :notes) WITH ORDINALITY AS h (what, step, note, n))
-SELECT 1 FROM written;
+SELECT CASE
+  WHEN EXISTS (SELECT 1 FROM written) THEN 1
+  WHEN :has_user_code = 0 THEN 0
+  ELSE length(current_setting('A step must not change the row of its own saga'))
+END;
 
 -- name: turn_touch
 -- A mere lock would let a turn at REPEATABLE READ keep an older snapshot. Primary key.

@@ -8,6 +8,7 @@
 /// Thread safety: one thread at a time per connection and what came from it.
 
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <span>
@@ -50,6 +51,12 @@ class Session {
   /// Writes events in their order, each under its id. Requires: a transaction is open.
   virtual Result<void> insert_events(std::span<const NewEvent> events,
                                      std::span<const EventId> ids) = 0;
+  /// On an `App`'s connection to PostgreSQL, it sends different bound statements in one round trip
+  /// and returns the first error. `Then::commit` lets it add the COMMIT. Elsewhere it does nothing,
+  /// and each statement runs when it is read, so read them all in this order.
+  virtual Result<void> send_together(std::initializer_list<Query*> /*queries*/, Then /*then*/) {
+    return {};
+  }
 
   /// Returns the shared statement of this name, or else the store's own.
   AnyQuery named(std::string_view name);
@@ -145,6 +152,8 @@ class Borrowed : public Session {
   [[nodiscard]] Result<void> check_names() const;
   /// Errors: `invalid_argument` without a connection; `no_transaction`.
   virtual Result<void> check_transaction() = 0;
+  /// Whether that check is sure to notice a ROLLBACK that was sent as a statement.
+  [[nodiscard]] virtual bool sees_raw_rollback() const { return false; }
 
   /// Runs `body`, which returns a Result, so that its error rolls back all that it wrote.
   template <class Body>

@@ -55,6 +55,8 @@ void run_script(App& app, const Transaction& tx, const Script& script, int attem
   for (const std::string_view step : script.steps) {
     if (step == "once retry") {
       if (attempt == 1) throw RetryableError("later", 1ms);
+    } else if (step == "retry") {
+      throw RetryableError("again");
     } else if (step == "pool") {
       // On SQLite, the handler has the only write lock.
       if (tx.session().dialect() != SqlDialect::sqlite) app.transact([](const Transaction&) {});
@@ -163,9 +165,14 @@ void serve_handlers(const std::string& mode, const std::string& driver) {
   App app(app_options(mode));
   if (mode == "receive") {
     app.message("*", [](const Transaction& tx, const Order& order) { take_effect(tx, order); });
-    app.message("typed", [&app](const Transaction& tx, const Script& script) {
+    const auto run = [&app](const Transaction& tx, const Script& script) {
       run_script(app, tx, script, 1);
-    });
+    };
+    if (driver == "pqxx") {
+      app.message("typed", [run](pqxx::work& tx, const Script& script) { run(tx, script); });
+    } else {
+      app.message("typed", run);
+    }
   } else {
     add_jobs(app, driver == "pqxx");
   }

@@ -7,7 +7,7 @@ postrider_test(app_test
   DEPENDS app base test_servers)
 if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
   target_sources(app_test PRIVATE app_guide_test.cpp)
-  target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx)
+  target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx postrider_dep_libpq)
   target_compile_definitions(app_test PRIVATE APP_TEST_POSTGRES)
   target_compile_options(app_test PRIVATE -Wno-deprecated-declarations)
   postrider_use_servers(app_test postgres)

@@ -23,6 +23,8 @@
 #include "support/patience.hpp"
 #include "support/servers/loopback.hpp"
 #ifdef APP_TEST_POSTGRES
+#include <libpq-fe.h>
+
 #include "stores/postgres_database.hpp"
 #endif
 #ifdef APP_TEST_MARIADB
@@ -449,6 +451,61 @@ INSTANTIATE_TEST_SUITE_P(Postgres, AppOnServer, ::testing::Values("postgres"), b
 
 class AppOnPostgres : public AppTest {};
 INSTANTIATE_TEST_SUITE_P(Postgres, AppOnPostgres, ::testing::Values("postgres"), by_database);
+
+TEST_P(AppOnPostgres, A_handler_may_leave_a_result_unread_but_not_a_failed_one) {
+  auto app = open();
+  app.job(note_job, [](pg_conn* db, const Placed& placed) {
+    note(db, placed);
+    PQsendQuery(db, placed.n == 1 ? "SELECT 1" : "SELECT 1 / 0");
+  });
+  enqueue_note(app, 1);
+  enqueue_note(app, 2);
+  expect_thrown([&] { run_jobs(app); }, "Check each statement");
+  EXPECT_THAT(notes_of(app), ElementsAre(1));
+}
+
+TEST_P(AppOnPostgres, A_handler_may_drop_the_prepared_statements) {
+  auto app = open();
+  app.job(note_job, [](pg_conn* db, const Placed& placed) {
+    note(db, placed);
+    execute(db, "DEALLOCATE ALL");
+  });
+  for (const int n : {1, 2, 3})
+    enqueue_note(app, n);
+  EXPECT_EQ(run_jobs(app).size(), 3U);
+  EXPECT_THAT(notes_of(app), ElementsAre(1, 2, 3));
+}
+
+TEST_P(AppOnPostgres, A_handler_that_was_interrupted_commits_nothing) {
+  auto app = open({{"worker.grace", "1ms"}});
+  std::stop_source stop;
+  app.job(note_job, [&](pg_conn* db, const Placed& placed) {
+    note(db, placed);
+    execute(db, "SAVEPOINT own");
+    stop.request_stop();
+    PQclear(PQexec(db, "SELECT pg_sleep(3600)"));
+    PQclear(PQexec(db, "ROLLBACK TO own"));
+  });
+  enqueue_note(app, 1);
+  app.run(stop.get_token());
+  EXPECT_THAT(notes_of(app), IsEmpty());
+}
+
+TEST_P(AppOnPostgres, A_saga_goes_on_after_its_idle_connection_has_closed) {
+  auto app = open();
+  const SagaType<int> patient{"patient"};
+  int turns = 0;
+  app.saga(patient, [&](SagaRun<>& run, int) {
+    if (++turns == 1) end_sessions();
+    run.transaction("note", [](const Transaction& tx) { note(tx, {1}); });
+    if (turns == 1) end_sessions();
+    run.pivot();
+  });
+  app.transact([&](const Transaction& tx) { start_saga(tx, patient, "1", 1); });
+  run_jobs(app, {.advance = 1min});
+  EXPECT_EQ(turns, 1);
+  EXPECT_THAT(notes_of(app), ElementsAre(1));
+}
 
 TEST_P(AppOnPostgres, A_write_is_refused_if_a_tenants_tables_hide_the_public_ones) {
   auto app = open();

@@ -9,6 +9,7 @@ from typing import Any
 
 import administered
 from own_servers import BUILD, PATIENCE, eventually, keep_log
+from round_trips import Wire
 
 
 class WithService(administered.Administered):
@@ -63,9 +64,19 @@ class OnEachDatabase(WithService):
 class OnServer(OnEachDatabase):
     SESSION: str
     SESSIONS: str
+    ROUND_TRIPS: int
 
     def blocked_queries(self) -> int:
         return sum(query == self.ENDLESS for _, query in self.sql.run(self.SESSIONS))
+
+    def test_a_transaction_needs_few_round_trips_besides_its_handlers(self) -> None:
+        wire = self.enterContext(Wire.before(self.database.url()))
+        for _ in range(3):
+            self.enqueue_query("SELECT 'counted'")
+        self.serve("run", POSTRIDER_STORE=wire.url, MAX_TRANSACTIONS="1")
+        eventually(lambda: self.jobs() == 3 * [("query", "completed", 0)], 0.1)
+        own = [at for trips in wire.of_client + wire.of_program for at, trip in enumerate(trips) if b"counted'" in trip]
+        self.assertEqual(own[2] - own[1] - 1, self.ROUND_TRIPS)
 
     def test_a_child_neither_uses_nor_closes_its_parents_connections(self) -> None:
         service = self.serve("migrate", self.SESSION, f"fork {self.SESSION}", "fork migrate", "fork health",
@@ -161,6 +172,7 @@ class Crashes(WithService, administered.OnSqlite):
 
 
 class OnPostgres(OnServer, administered.OnPostgres):
+    ROUND_TRIPS = 2
     ENDLESS = "SELECT pg_sleep(3600)"
     SESSION = "SELECT CAST(pg_backend_pid() AS text)"
     SESSIONS = "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database()"
@@ -178,6 +190,7 @@ class OnPostgres(OnServer, administered.OnPostgres):
 
 
 class OnMysqlOrMariadb(OnServer):
+    ROUND_TRIPS = 7
     ENDLESS = "SELECT CONCAT('slept ', SLEEP(3600))"
     SESSION = "SELECT CAST(CONNECTION_ID() AS CHAR)"
     SESSIONS = "SELECT id, info FROM information_schema.processlist WHERE db = DATABASE()"

@@ -1,5 +1,6 @@
 postrider_subject(connection
   SOURCES
+    handler_pipeline.hpp handler_pipeline.cpp
     libpq_driver.hpp libpq_driver.cpp
     postgres_connection.hpp postgres_connection.cpp
     postgres_conninfo.hpp postgres_conninfo.cpp

@@ -69,13 +69,11 @@ class PreparingDriver final : public PostgresDriver {
     const ResultHandle result(PQexecPrepared(connection_, *name,
                                              static_cast<int>(raw.values.size()), raw.values.data(),
                                              raw.lengths.data(), raw.formats.data(), 0));
-    if (error_field(result.get(), PG_DIAG_SQLSTATE) == unknown_statement) names_.clear();
+    if (error_field(result.get(), PG_DIAG_SQLSTATE) == unknown_statement_state) names_.clear();
     return read_answer(connection_, result.get(), call.name);
   }
 
  private:
-  static constexpr std::string_view unknown_statement = "26000";
-
   // Names are random: a session may have had other drivers, even those of other processes.
   Result<const char*> prepare(const PostgresCall& call) {
     if (const auto known = names_.find(call.sql); known != names_.end())
@@ -103,6 +101,13 @@ Error error_of(pg_conn* connection, const pg_result* result, std::string_view do
   }
   return postgres_error(state, error_field(result, PG_DIAG_MESSAGE_PRIMARY),
                         error_field(result, PG_DIAG_CONSTRAINT_NAME), doing);
+}
+
+Error commit_error_of(pg_conn* connection, const pg_result* result) {
+  const auto state = error_field(result, PG_DIAG_SQLSTATE);
+  if (state.empty()) return connection_lost(PQerrorMessage(connection), "COMMIT", Stage::commit);
+  return server_error(state, error_field(result, PG_DIAG_MESSAGE_PRIMARY),
+                      error_field(result, PG_DIAG_CONSTRAINT_NAME), "COMMIT", Stage::commit);
 }
 
 Result<void> check_idle_handle(pg_conn* connection) {

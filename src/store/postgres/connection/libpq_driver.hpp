@@ -20,6 +20,8 @@ using ResultHandle = std::unique_ptr<pg_result, ClearResult>;
 
 /// The error that a result of the application's connection stands for.
 [[nodiscard]] Error error_of(pg_conn* connection, const pg_result* result, std::string_view doing);
+/// The same for a COMMIT, whose outcome may be unknown.
+[[nodiscard]] Error commit_error_of(pg_conn* connection, const pg_result* result);
 
 /// What every call checks first. Errors: `invalid_argument` for a null handle, a running command or
 /// pipeline mode; `unavailable` when the connection is gone.

@@ -14,6 +14,8 @@ namespace postrider::store::postgres {
 /// What our own functions in the database raise.
 inline constexpr std::string_view lease_lost_state = "PR001";
 inline constexpr std::string_view refused_change_state = "PR002";
+/// The session has lost a prepared statement.
+inline constexpr std::string_view unknown_statement_state = "26000";
 
 /// A line of the table. `state` is a whole SQLSTATE or its class, the first two characters.
 struct ErrorRow {

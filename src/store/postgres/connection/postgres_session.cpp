@@ -8,8 +8,10 @@
 #include <map>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "store/common/outbox_writing.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/postgres/connection/handler_pipeline.hpp"
 #include "store/postgres/connection/libpq_driver.hpp"
 #include "store/postgres/connection/postgres_event_columns.hpp"
 #include "store/sql/schema.hpp"
@@ -194,17 +196,44 @@ Result<void> PostgresSession::run_reading(Deadline deadline, const Work& work) {
 }
 
 Result<void> BorrowedPostgres::check_transaction() {
-  return LibpqDriver(connection_).check_transaction();
+  if (pipeline_ != nullptr && pipeline_->owes_begin())
+    return check_client_encoding(pg_encoding_to_char(PQclientEncoding(handle())));
+  return LibpqDriver(handle()).check_transaction();
+}
+
+pg_conn* BorrowedPostgres::handle() const {
+  return pipeline_ != nullptr ? pipeline_->handle() : connection_;
+}
+
+Result<void> BorrowedPostgres::send_together(std::initializer_list<Query*> queries, Then then) {
+  if (pipeline_ == nullptr) return {};
+  is_gathering_ = true;
+  for (auto* const query : queries)
+    query->queue(Then::more);
+  is_gathering_ = false;
+  return pipeline_->send(then);
+}
+
+CallQueue::Answer BorrowedPostgres::send_later(const OwnedCall& call, Then /*then*/) {
+  if (!is_gathering_) return nullptr;
+  return pipeline_->add({call.statement, call.parameters, substitute_names(call.text, names())});
+}
+
+Result<Rows> BorrowedPostgres::rows_of(const CallQueue::Answer& answer) {
+  auto rows = answer->value();
+  if (rows) changes_ = rows->affected();
+  return rows;
 }
 
 Result<Rows> BorrowedPostgres::send(const Call& call) {
+  if (pipeline_ != nullptr) POSTRIDER_TRY(pipeline_->send(Then::more));  // BEGIN may be owed.
   const auto raw = call.parameters.raw();
-  ResultHandle result(PQexecParams(connection_, substitute_names(call.text, names()).c_str(),
+  ResultHandle result(PQexecParams(handle(), substitute_names(call.text, names()).c_str(),
                                    call.parameters.count(), nullptr, raw.values.data(),
                                    raw.lengths.data(), raw.formats.data(), /*resultFormat=*/1));
   const auto status = PQresultStatus(result.get());
   if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) {
-    return error_of(connection_, result.get(), call.statement);
+    return error_of(handle(), result.get(), call.statement);
   }
   Rows rows(result.release());
   changes_ = rows.affected();

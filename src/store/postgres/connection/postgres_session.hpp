@@ -94,12 +94,19 @@ class PostgresSession final : public Connection, private CallSender, private Cal
   std::int64_t changes_ = 0;
 };
 
+class HandlerPipeline;
+
 class BorrowedPostgres final : public Borrowed, private CallSender {
  public:
   BorrowedPostgres(pg_conn* connection, const SchemaNames& names)
       : Borrowed(names), connection_(connection) {}
 
+  /// Lets `send_together` work. Ownership: borrows the pipeline, which has the same connection.
+  void use(HandlerPipeline& pipeline) { pipeline_ = &pipeline; }
+  Result<void> send_together(std::initializer_list<Query*> queries, Then then) override;
+
   Result<void> check_transaction() override;
+  [[nodiscard]] bool sees_raw_rollback() const override { return true; }
   [[nodiscard]] Dialect dialect() const override { return Dialect::postgres; }
   std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
     return make_query(name, sql);
@@ -112,9 +119,14 @@ class BorrowedPostgres final : public Borrowed, private CallSender {
 
  private:
   Result<Rows> send(const Call& call) override;
+  CallQueue::Answer send_later(const OwnedCall& call, Then then) override;
+  Result<Rows> rows_of(const CallQueue::Answer& answer) override;
+  [[nodiscard]] pg_conn* handle() const;
   [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
 
   pg_conn* connection_;
+  HandlerPipeline* pipeline_ = nullptr;
+  bool is_gathering_ = false;  ///< Nothing else is queued, because a handler could overtake it.
   std::int64_t changes_ = 0;
 };
 

@@ -35,15 +35,7 @@ std::optional<std::uint64_t> parse_xid(std::string_view text) {
 
 /// The error with which COMMIT ended, with the ticket beside the server's own code.
 Error commit_failure(pg_conn* connection, const pg_result* result, const CommitTicket& ticket) {
-  const char* const state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
-  const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-  const char* const constraint = PQresultErrorField(result, PG_DIAG_CONSTRAINT_NAME);
-  const auto text = [](const char* field) { return field == nullptr ? "" : field; };
-  Error error =
-      state == nullptr
-          ? store::postgres::connection_lost(PQerrorMessage(connection), "COMMIT", Stage::commit)
-          : store::postgres::server_error(state, text(message), text(constraint), "COMMIT",
-                                          Stage::commit);
+  Error error = store::postgres::commit_error_of(connection, result);
   if (error.code != ErrorCode::commit_unknown) return error;
   if (!error.native_code.empty()) error.native_code += ", ";
   error.native_code += to_string(ticket);

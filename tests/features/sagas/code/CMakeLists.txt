@@ -66,10 +66,17 @@ foreach(cell IN ITEMS
 endforeach()
 
 foreach(cell IN ITEMS python.postgres python.mysql:sagas typescript.postgres:sagas
-                      typescript.mysql:sagas go.postgres:sagas go.mysql cpp.postgres)
+                      typescript.mysql:sagas go.postgres:sagas go.mysql cpp.postgres cpp.mysql:sagas)
   postrider_split_part(${cell} name part)
   string(REPLACE "." ";" pair ${name})
   code_saga_test(${name}.trips ${pair} "" PART "${part}" trips_test)
+endforeach()
+
+code_saga_test(cpp.postgres.native.trips cpp postgres native trips_test steps_test.EndOfTransaction)
+foreach(name IN ITEMS cpp.postgres.native cpp.postgres.pqxx python.postgres.psycopg_pool
+                      typescript.postgres.pg go.postgres.pgx)
+  string(REPLACE "." ";" triple ${name})
+  code_saga_test(${name}.kills ${triple} PART saga-faults kills_test)
 endforeach()
 
 # With a pool, PostgreSQL does not start a process for each turn.

@@ -326,7 +326,7 @@ class EarlierAttempts(Case):
             self.assertEqual(flow.calls.count("b"), 5)
 
 
-if KIND == "postgres" and LANGUAGE != "cpp":
+if KIND == "postgres":
     class EndOfTransaction(Case):
         """The guard's end, the journal's write and the commit may travel together. Each can fail."""
 
@@ -346,6 +346,15 @@ if KIND == "postgres" and LANGUAGE != "cpp":
             flow.until(lambda row: self.db.hurry() or row["state"] in ("completed", "compensated"))
             flow.ends("completed")
             self.assertEqual((flow.calls, flow.effects), (["a", "a"], ["a"]))
+
+        if LANGUAGE == "cpp":  # Its write always checks the fence.
+            def test_a_step_whose_write_misses_the_fence_commits_nothing(self):
+                queue = self.own_queue()
+                self.worker(queue)
+                flow = self.flow(transaction("a"), queue=queue)
+                flow.plan("a", ("sql", f"UPDATE box.app_saga_instances SET row_version = 99 WHERE id = '{flow.id}'"))
+                flow.start().until(lambda row: self.db.hurry() or row["state"] == "completed")
+                self.assertEqual((flow.calls, flow.effects), (["a", "a"], ["a"]))
 
         def test_an_announcement_commits_with_the_step_that_causes_it(self):
             flow = self.flow(transaction("a", retry_ms=[HOUR])).plan("a", "error").start()
