@@ -20,6 +20,7 @@ postrider_library(base
     keyed_calls.hpp keyed_calls.cpp
     mutex.hpp
     percent_encoding.hpp
+    prefetch.hpp
     random.cpp
     result.cpp
     repeated_headers.hpp

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 namespace postrider {
 
@@ -127,6 +128,8 @@ class IdTable {
     if (spare_cells_.empty()) spare_cells_.push_back(std::make_unique<Cell>());
     slot.swap(spare_cells_.back());
     spare_cells_.pop_back();
+    if (spare_cells_.size() >= prefetch_distance)
+      prefetch(spare_cells_[spare_cells_.size() - prefetch_distance].get());
     return *slot;
   }
 

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "base/check_warning.hpp"
+#include "base/prefetch.hpp"
 #include "connectors/kafka/kafka_durability.hpp"
 #include "connectors/kafka/kafka_errors.hpp"
 #include "connectors/kafka/kafka_outcome.hpp"
@@ -65,7 +66,8 @@ std::vector<const Message*> grouped_by_partition(std::span<const Message> messag
   const bool pays = count > 1 && messages.size() >= std::max(least_grouped, 2 * count);
   std::vector<std::vector<const Message*>> groups(pays ? count : 1);
   std::string key;
-  for (const auto& message : messages) {
+  for (auto ahead = prefetch_distance; const auto& message : messages) {
+    if (ahead < messages.size()) prefetch(messages[ahead++].event.get());
     const bool has_key = pays && publisher::write_partition_key(*message.event, format, key);
     const auto partition = has_key ? pinned_partition(nullptr, key, partitions) : 0;
     groups[static_cast<std::size_t>(partition)].push_back(&message);

@@ -5,6 +5,7 @@
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/route.hpp>
 
+#include "base/prefetch.hpp"
 #include "connectors/common/address_check.hpp"
 #include "connectors/common/envelope.hpp"
 #include "connectors/common/message_limits.hpp"
@@ -46,8 +47,10 @@ class KafkaPublisher final : public Publisher {
       if (auto up = connect(messages.front().timeout, deadline); !up) return up;
     }
     auto now = system_clock().steady();
-    for (const auto* next :
-         grouped_by_partition(messages, options_.format.kind, producer_->partitions())) {
+    const auto grouped =
+        grouped_by_partition(messages, options_.format.kind, producer_->partitions());
+    for (auto ahead = prefetch_distance; const auto* next : grouped) {
+      if (ahead < grouped.size()) prefetch(grouped[ahead++]->event.get());
       const auto& message = *next;
       if (!message.followers.empty() && batching_) {
         const bool is_sent = runs_.send(message, deadline);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 namespace postrider::core {
 
@@ -12,7 +13,13 @@ namespace postrider::core {
 
 void DeliveryResults::on_outcomes(std::vector<MessageOutcome>& outcomes,
                                   MessagesInFlight& in_flight) {
-  for (auto& arrived : outcomes) {
+  const auto sent_at = [&](std::size_t at) {
+    return at < outcomes.size() ? in_flight.find(outcomes[at].attempt) : nullptr;
+  };
+  for (auto ahead = prefetch_distance; auto& arrived : outcomes) {
+    prefetch(sent_at(ahead + prefetch_distance));
+    if (const auto* const later = sent_at(ahead++); later != nullptr && later->item)
+      prefetch(deliveries_.all().find(*later->item));
     if (const auto sent = in_flight.remove(arrived.attempt)) on_outcome(arrived, *sent);
   }
   for (auto& sender : senders_) {

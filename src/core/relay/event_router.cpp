@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/prefetch.hpp"
+
 namespace postrider::core {
 namespace {
 
@@ -18,7 +20,8 @@ void hold_back(RelayItem& item, RowInstead reason) {
 
 void EventRouter::add_new(const ClaimedBatch& batch, Reading::BatchNumber number) {
   const OpenHeads open_heads(batch.open_heads.begin(), batch.open_heads.end());
-  for (const auto& claimed : batch.events) {
+  for (auto ahead = prefetch_distance; const auto& claimed : batch.events) {
+    if (ahead < batch.events.size()) prefetch(batch.events[ahead++].event.get());
     auto& entry = events_.add(claimed);
     entry.batch = number;
     route_event(entry, claimed, open_heads);

@@ -35,6 +35,7 @@ class MessagesInFlight {
   [[nodiscard]] std::size_t messages(std::size_t route) const { return counts_[route].messages; }
   [[nodiscard]] std::size_t followers(std::size_t route) const { return counts_[route].followers; }
   [[nodiscard]] std::unordered_set<ItemId> follower_ids(std::size_t route) const;
+  [[nodiscard]] const Sent* find(AttemptId attempt) const { return sent_.find(attempt); }
   [[nodiscard]] ItemId item_of(AttemptId attempt) const { return sent_.at(attempt).item.value(); }
   [[nodiscard]] bool has_room_for(const RelayItem& item) const {
     return bytes_.may_send(item.route, item.bytes);

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 namespace postrider::core {
 
@@ -107,6 +108,10 @@ void OpenEvents::on_decided(RelayEntry& entry, ItemId item) {
 
 RelayEntry* OpenEvents::next_decided() {
   while (!decided_.empty()) {
+    if (decided_.size() > prefetch_distance) {
+      prefetch(unrouted_.find(decided_[prefetch_distance]));
+      if (const auto* const next = unrouted_.find(decided_[1])) prefetch(next->event.get());
+    }
     auto* const entry = find(decided_.front());
     decided_.pop_front();
     if (entry != nullptr && entry->undecided.empty() && !order_.must_wait(entry->id)) return entry;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/mutex.hpp"
+#include "base/prefetch.hpp"
 
 namespace postrider::store {
 namespace {
@@ -30,6 +31,7 @@ class Pool {
       const MutexLock lock(mutex_);
       if (first_ != nullptr) {
         bytes_ -= first_->bytes;
+        prefetch(first_->next);
         return std::unique_ptr<Node>(std::exchange(first_, first_->next));
       }
     }
