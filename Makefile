@@ -214,7 +214,7 @@ bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B=
 	scripts/install-deps run build test go
 	scripts/fetch-kafka
 	$(configure_tests)
-	$(build_targets) postrider bench-worker
+	$(build_targets) postrider bench-worker bench-consumer bench-app-sagas
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
 analyze: ## Sanitizers on core, engine, services, runners and stores, and clang's warnings on core and engine

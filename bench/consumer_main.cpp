@@ -1,4 +1,4 @@
-// The C++ contestants of receive.py: bench-consumer app|by_hand STORE_URL REDIS_URL
+// The C++ contestants of receive.py: bench-consumer app|shared|by_hand STORE_URL REDIS_URL
 
 #include <hiredis/hiredis.h>
 
@@ -74,13 +74,15 @@ void consume_by_hand(const std::string& store, int port, int number) {
   }
 }
 
-void consume_with_app(const std::string& store, const std::string& broker) {
-  App app({.store = store,
-           .settings = {{"receive.from", broker},
-                        {"receive.from_queue", "orders"},
-                        {"log.level", "error"}},
-           .relay = false},
-          "bench");
+void consume_with_app(const std::string& store, const std::string& broker, bool shares) {
+  AppOptions options{.store = store, .relay = false};
+  options.settings = {
+      {"receive.from", broker}, {"receive.from_queue", "orders"}, {"log.level", "error"}};
+  if (shares) {
+    options.settings["receive.share_transactions"] = "order.paid";
+    options.settings["receive.concurrency"] = "32";
+  }
+  App app(options, "bench");
   app.message("order.paid", [](PGconn* connection, const Event& event) {
     write_effect(connection, event.id.value().to_string());
   });
@@ -94,8 +96,8 @@ int main(int argc, char** argv) {
   namespace bench = postrider::bench;
   const std::vector<std::string> words(argv, argv + argc);
   const auto& broker = words.at(3);
-  if (words[1] == "app") {
-    bench::consume_with_app(words[2], broker);
+  if (words[1] != "by_hand") {
+    bench::consume_with_app(words[2], broker, words[1] == "shared");
     return 0;
   }
   const int port = std::stoi(broker.substr(broker.rfind(':') + 1));

@@ -141,11 +141,9 @@ class Bench:
 
     def measure(self) -> dict[str, list[tuple[float, float]]]:
         rounds = [{consumer: self.rate(consumer) for consumer in CONSUMERS} for _ in range(self.options.pairs)]
-        in_cpp = [(self.rate("cpp_by_hand"), self.rate("cpp_app")) for _ in rounds if self.cpp.exists()]
         self.store_line()
         return {"receive": [(each["by_hand"], each["postrider"]) for each in rounds],
                 "receive_shared": [(each["by_hand"], each["shared"]) for each in rounds],
-                **({"receive_cpp": in_cpp} if in_cpp else {}),
                 "receive_beside_line": [(each["postrider"], self.rate("postrider")) for each in rounds]}
 
 
@@ -156,6 +154,8 @@ def main() -> None:
     parser.add_argument("--messages", type=int, default=3_000, help="of each round")
     parser.add_argument("--waiting", type=int, default=1_000_000, help="messages behind the dead letter")
     parser.add_argument("--pairs", type=int, default=3)
+    parser.add_argument("--only", choices=[*CONSUMERS, "cpp_app", "cpp_shared", "cpp_by_hand"],
+                        help="print the rate of one round of this consumer")
     parser.add_argument("--consume", nargs=2, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.consume:
@@ -166,7 +166,8 @@ def main() -> None:
         Path(parent).chmod(0o755)
         broker = subprocess.check_output([server, "start", f"{parent}/redis"], text=True).strip()
         try:
-            figures = Bench(options, broker).measure()
+            bench = Bench(options, broker)
+            figures = bench.rate(options.only) if options.only else bench.measure()
         finally:
             subprocess.run([server, "stop", f"{parent}/redis"], check=True)
     print(json.dumps(figures))

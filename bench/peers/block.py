@@ -9,7 +9,7 @@ Figures = dict[str, float]
 
 @dataclass(frozen=True)
 class Goal:
-    """Our figure, divided by that of the best peer. Without peers, the figure is a ratio itself."""
+    """Our figure, divided by that of the best peer. Without peers, the bound applies to the figure itself."""
 
     workload: str
     figure: str
@@ -29,4 +29,4 @@ class Block:
     once: Sequence[str] = ()
     """These contestants run only in the first round, to save time."""
     profile: str = "local"
-    """The database on which it runs: "local" or "production". A profile is published only as a whole."""
+    """Its table in bench/README.md: "local", "production" or "application". A profile is published only as a whole."""

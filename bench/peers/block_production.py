@@ -11,11 +11,10 @@ from block_writers import pgbench, sustained
 from blocks import Bench
 from contestants import WORKERS
 from machine import BIN, call, flags, sql
-from production import Production
+from production import production_beside
 
 WRITERS = 16
 UNREAD = "plain table, not read"
-production_beside = functools.cache(Production)
 
 
 def event_writers(bench: Bench, name: str) -> Figures:

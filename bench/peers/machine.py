@@ -50,6 +50,7 @@ def build() -> None:
     call("mvn", "-q", "-B", "compile", "dependency:copy-dependencies", cwd=CACHE / "debezium")
     call("npm", "install", "--no-package-lock", "--no-audit", "--no-fund", cwd=CACHE / "node")
     call(ROOT / "scripts/build-typescript-client", CACHE / "node/postrider")
+    call(ROOT / "scripts/fetch-venv", "producers")
     if not PYTHON.exists():
         call(sys.executable, "-m", "venv", PYTHON.parents[1])
     call(PYTHON, "-m", "pip", "install", "--quiet", "--requirement", HERE / "python/requirements.txt")

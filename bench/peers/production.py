@@ -1,10 +1,11 @@
 """A database as production has it: at a distance, with a synchronous standby, an ordinary role and a history."""
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import cached_property
+from functools import cache, cached_property
 
+from block import Block, Figures, Goal
 from blocks import Bench, load
 from contestants import Worker
 from machine import BIN, LIVE, POSTRIDER, Process, call, flags, free_port, listens, postgres_program, sql, until
@@ -91,3 +92,14 @@ class Production(Bench):
                 segment.unlink()
             os.sync()
             yield db.replace(f":{self.port}/", f":{self.distant_port}/"), name
+
+
+production_beside = cache(Production)
+
+
+def on_both_databases(name: str, contestants: Sequence[str], measure: Callable[[Bench, str], Figures],
+                      goals: Sequence[Goal], once: Sequence[str] = ()) -> list[Block]:
+    """Returns the two blocks of a workload in the profile `application`."""
+    return [Block(name, contestants, measure, goals, once, "application"),
+            Block(f"production_{name}", contestants, lambda bench, who: measure(production_beside(bench), who), goals,
+                  once, "application")]

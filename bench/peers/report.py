@@ -12,7 +12,7 @@ from machine import ROOT
 
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
-PROFILES = ("production", "local")
+PROFILES = ("production", "local", "application")
 
 
 class Headline(NamedTuple):
@@ -41,6 +41,16 @@ ORDER = "Postrider also locks the aggregate, to keep its events in order."
 TWO_ROWS = "Postrider writes two rows for a job, and the others one."
 HEADERS = "By default, Postrider sends six headers. The poller sends two, and Debezium one."
 HISTORY = "graphile-worker keeps no finished job."
+ON_BOTH_DATABASES = [
+    ("subscriber_writers", "per_s", "Your commits per second, with three subscribers",
+     "Postrider writes one event, and River three jobs in one statement."),
+    ("subscriber_jobs", "per_s", "Jobs of three subscribers per second",
+     "Postrider also creates the jobs in this time. River's jobs already exist, and have no order."),
+    ("receive", "per_s", "Messages received per second", "The hand-written consumers keep no order."),
+    ("sagas", "per_s", "Sagas of three steps per second", "DBOS runs in Python, with SQLAlchemy."),
+    ("retention", "per_s", "Events purged per second", "The purge pauses for half of the time."),
+    ("retention", "new_per_s", "Events written per second meanwhile", "The writers aim at 20,000."),
+]
 # The rows of the benchmark page: the block, the figure, its plain name, and what differs between the contestants.
 PUBLISHED = [
     ("production_writers", "per_s", "Your commits per second, with an event", ORDER),
@@ -64,8 +74,10 @@ PUBLISHED = [
      "Postrider's TypeScript worker gets its jobs through a second process."),
     ("held_snapshot", "slowdown", "How many times slower jobs get beside a long transaction",
      "Postrider skips the index entries that PostgreSQL cannot remove yet."),
-    ("sagas", "per_s", "Sagas of three steps per second, in Python",
-     "DBOS uses SQLAlchemy, so compare it with that figure. The other two use psycopg."),
+    ("sleeping_sagas", "per_s", "Sagas per second beside sleeping ones", "A sleeping saga has no thread."),
+    *((prefix + block, figure, f"{label}, {database}", "As above." if prefix else difference)
+      for block, figure, label, difference in ON_BOTH_DATABASES
+      for prefix, database in (("", "local"), ("production_", "production"))),
 ]
 PLAIN_NAMES = {"Debezium, 1 ms": "Debezium, tuned", "poller, equal delay": "poller with the same latency",
                "plain table, not read": "outbox table without a reader", "Postrider, lean": "Postrider, lean format",
@@ -136,9 +148,9 @@ def headlines(found: Medians) -> str:
 
 def tables(found: Medians, blocks: dict[str, Block]) -> str:
     verdicts = {True: "yes", False: "**no**", None: ""}
-    goals = [[each.goal.workload, each.goal.ours, each.peer or "itself at first", f"{each.value:.2f}", each.goal.bound,
+    goals = [[f"`{each.block}`", each.goal.workload, each.goal.ours, each.peer, f"{each.value:.2f}", each.goal.bound,
               verdicts[each.met]] for each in ratios(found, blocks)]
-    parts = [table(["workload", "ours", "against", "ratio", "goal", "met"], goals)]
+    parts = [table(["block", "workload", "ours", "against", "ratio", "goal", "met"], goals)]
     for block, contestants in found.items():
         keys = list(dict.fromkeys(key for figures in contestants.values() for key in figures))
         rows = [[name, *(number(figures[key]) if key in figures else "" for key in keys)]

@@ -1,9 +1,10 @@
-"""Sagas of three transactions: postrider_sagas.py psycopg|sqlalchemy|sleep URL COUNT. Prints the seconds they took."""
+"""Sagas of three transactions: postrider_sagas.py psycopg|sqlalchemy|sleep URL COUNT STARTERS. Prints seconds."""
 
 import sys
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
@@ -14,12 +15,13 @@ from sqlalchemy.orm import sessionmaker
 
 import postrider
 
-mode, url, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
+mode, url, count, starters = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
 connect: Callable[[], Any]
 if mode == "sqlalchemy":
-    connect = sessionmaker(sqlalchemy.create_engine(url.replace("postgresql", "postgresql+psycopg", 1), pool_size=11))
+    connect = sessionmaker(sqlalchemy.create_engine(url.replace("postgresql", "postgresql+psycopg", 1),
+                                                    pool_size=10 + starters))
 else:
-    connect = psycopg_pool.ConnectionPool(url, min_size=11, open=True).connection
+    connect = psycopg_pool.ConnectionPool(url, min_size=10 + starters, open=True).connection
 worker = postrider.Worker()
 
 
@@ -41,10 +43,14 @@ def sleeper(saga: postrider.Saga[Any], n: int) -> None:
     saga.sleep("long", 30 * 86400)
 
 
+def start(n: int) -> None:
+    with connect() as db, db.begin() if mode == "sqlalchemy" else db.transaction():
+        postrider.start_saga(db, "sleeper" if mode == "sleep" else "three", n, n)
+
+
 def run(numbers: range, watcher: psycopg.Connection[Any]) -> None:
-    for n in numbers:
-        with connect() as db, db.begin() if mode == "sqlalchemy" else db.transaction():
-            postrider.start_saga(db, "sleeper" if mode == "sleep" else "three", n, n)
+    with ThreadPoolExecutor(starters) as threads:
+        list(threads.map(start, numbers))
     ended = "state = 'waiting'" if mode == "sleep" else "finished_at IS NOT NULL"
     while watcher.execute(f"SELECT count(*) FROM saga_instances WHERE {ended}").fetchall() != [(numbers.stop,)]:
         time.sleep(0.02)

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,6 +30,7 @@ var (
 	db        = flag.String("db", "", "")
 	useClient = flag.Bool("client", false, "write through the client, and not into the poller's table")
 	jobs      = flag.String("jobs", "", "write jobs of postrider, river or graphile")
+	copies    = flag.Int("copies", 1, "River's jobs in each transaction")
 	count     = flag.Int("writers", 8, "")
 	theirs    = Must(river.NewClient(riverpgxv5.New(nil), &river.Config{}))
 	seconds   = flag.Float64("seconds", 4, "")
@@ -56,6 +58,8 @@ func write(conn *pgx.Conn, end time.Time, written *atomic.Int64) {
 		switch {
 		case *jobs == "postrider":
 			Must(client.Enqueue(ctx, tx, postrider.NewJob{Name: "noop", Queue: "bench", Payload: job}))
+		case *jobs == "river" && *copies > 1:
+			Must(theirs.InsertManyTx(ctx, tx, slices.Repeat([]river.InsertManyParams{{Args: job}}, *copies)))
 		case *jobs == "river":
 			Must(theirs.InsertTx(ctx, tx, job, nil))
 		case *jobs == "graphile":
