@@ -52,12 +52,12 @@ async def aunsuppressed(manager: AbstractAsyncContextManager[T]) -> AsyncIterato
 
 @asynccontextmanager
 async def entered_by(run: Callable[[Callable[[], Any]], Awaitable[Any]],
-                     make: Callable[[], AbstractContextManager[object]]) -> AsyncIterator[None]:
+                     make: Callable[[], AbstractContextManager[object]]) -> AsyncIterator[object]:
     """Makes, enters and leaves a synchronous context manager in calls of `run`."""
     stack = ExitStack()
-    await run(lambda: stack.enter_context(make()))
+    value = await run(lambda: stack.enter_context(make()))
     try:
-        yield
+        yield value
     except BaseException as error:
         await run(functools.partial(stack.__exit__, type(error), error, error.__traceback__))
         raise
@@ -248,6 +248,9 @@ class AsyncSqlAlchemy:
 
     def savepoint(self) -> AbstractAsyncContextManager[object]:
         return self._entered(self.sync.savepoint)
+
+    def bypassing(self) -> AbstractAsyncContextManager[object]:
+        return self._entered(self.sync.bypassing)
 
     def _entered(self, make: Callable[[], AbstractContextManager[object]]) -> AbstractAsyncContextManager[object]:
         return entered_by(lambda call: self.connection.run_sync(lambda _: call()), make)

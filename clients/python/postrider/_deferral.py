@@ -9,7 +9,8 @@ from typing import Any
 
 from ._errors import TransactionEnded, hook_failed
 
-SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT postrider_commit" for verb in ("", "RELEASE ", "ROLLBACK TO "))
+SAVEPOINT = "postrider_commit"
+SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT {SAVEPOINT}" for verb in ("", "RELEASE ", "ROLLBACK TO "))
 
 
 class Calls:
@@ -126,6 +127,23 @@ def committing(session: Any, transaction: Any, *, is_final: bool) -> Iterator[No
                                        after_commit=after_commit if is_final else nothing))
     if errors:
         raise hook_failed(errors[0])
+
+
+def adopting_savepoint(bind: Any) -> AbstractContextManager[None]:
+    """Lets SQLAlchemy's first nested transaction use the savepoint that we have set, and leave its release to us.
+
+    A version of SQLAlchemy without these two methods would only set and release a savepoint of its own.
+    """
+    unused = [SAVEPOINT]
+
+    def create(*arguments: object) -> object:
+        return unused.pop() if unused else type(bind)._savepoint_impl(bind, *arguments)
+
+    def release(name: str) -> None:
+        if name != SAVEPOINT:
+            type(bind)._release_savepoint_impl(bind, name)
+
+    return replaced(bind, _savepoint_impl=create, _release_savepoint_impl=release)
 
 
 @contextmanager

@@ -11,9 +11,18 @@ from weakref import WeakKeyDictionary
 
 from . import _django
 from ._database_errors import explained
-from ._deferral import Calls, Proxy, SqliteProxy, committing, deferred_in_sqlalchemy, replaced, savepoint_methods
+from ._deferral import (
+    Calls,
+    Proxy,
+    SqliteProxy,
+    adopting_savepoint,
+    committing,
+    deferred_in_sqlalchemy,
+    replaced,
+    savepoint_methods,
+)
 from ._errors import Error, NoTransaction, hook_failed
-from ._merging import PSYCOPG_IDLE, Script, collecting, running
+from ._merging import COMMIT, PSYCOPG_IDLE, Script, collecting, running
 from ._statements import INSERT_IGNORE, Dialect, Rows, Statement, Statements, Steps
 
 T = TypeVar("T")
@@ -22,6 +31,8 @@ Operation = Callable[[Statements], Steps[T]]
 DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mariadb": "mysql", "sqlite": "sqlite"}
 PSYCOPG2_BROKEN = 2
 MYSQL_IN_TRANSACTION = 1
+SQLALCHEMY_EVENTS = ("before_execute", "before_cursor_execute", "savepoint", "release_savepoint", "commit")
+"""Their listeners can change a statement or refuse a commit."""
 _savepoint_numbers = itertools.count()
 _emit_functions = WeakKeyDictionary[object, dict[str, bool]]()
 
@@ -348,8 +359,8 @@ class Psycopg2(Driver):
         return super().run(operation)
 
     @contextmanager
-    def begin(self) -> Iterator[None]:
-        autocommit, self.connection.autocommit = self.connection.autocommit, False
+    def begin(self, is_single: bool = False) -> Iterator[None]:
+        autocommit, self.connection.autocommit = self.connection.autocommit, is_single
         try:
             yield
             self.connection.commit()
@@ -357,6 +368,18 @@ class Psycopg2(Driver):
             if not self.connection.closed:
                 self.connection.rollback()
                 self.connection.autocommit = autocommit
+
+    def single_statement(self) -> AbstractContextManager[None]:
+        """Inside of a `with connection:` block, psycopg2 begins a transaction even in autocommit mode."""
+        require_idle(self.in_transaction())
+        return self.begin(is_single=True)
+
+    def execute_together(self, statements: Sequence[Statement]) -> None:
+        """A final COMMIT needs a second round trip, because psycopg2 would not notice it in a script."""
+        if joined := [statement for statement in statements if statement != COMMIT]:
+            self.execute("; ".join(sql for sql, _ in joined), tuple(value for _, values in joined for value in values))
+        if COMMIT in statements:
+            self.connection.commit()
 
     @contextmanager
     def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
@@ -437,7 +460,25 @@ class SqlAlchemy(Driver):
 
     def watch(self) -> Callable[[], bool]:
         bind = self.bind()  # A session connects only now.
-        return lambda: bool(bind.invalidated)
+        raw = bind.connection.driver_connection if self.dialect == "postgres" else None
+        return lambda: bool(bind.invalidated) or is_broken(raw)
+
+    @contextmanager
+    def bypassing(self) -> Iterator[object]:
+        """In a new transaction, yields the connection of psycopg 2 or 3 if we may use and commit it, or else None."""
+        bind = self.bind()
+        raw = bind.connection.driver_connection
+        if (bind.dialect.driver not in ("psycopg", "psycopg2") or raw.info.transaction_status != PSYCOPG_IDLE
+                or (self.is_session and self.pool() is None)  # It may have joined the transaction of a connection.
+                or bind.dialect.dispatch.do_execute or any(getattr(bind.dispatch, name) for name in SQLALCHEMY_EVENTS)):
+            yield None
+            return
+        try:
+            yield raw
+        finally:
+            if raw.closed and not bind.invalidated:
+                with suppress(Exception):  # SQLAlchemy renews its pool only after a failure that it has seen itself.
+                    bind.exec_driver_sql("SELECT 1")
 
     def run(self, operation: Operation[T]) -> T:
         if self.is_session and getattr(self.connection, "autobegin", False):
@@ -485,9 +526,12 @@ class SqlAlchemy(Driver):
         transaction: AbstractContextManager[object] = self.connection.begin_nested() if joins else self.begin()
         return committing(self.connection, transaction, is_final=True) if self.is_session else transaction
 
-    def deferring_commits(  # type: ignore[override]
-            self, calls: Calls | None = None) -> AbstractContextManager[object]:
-        return deferred_in_sqlalchemy(self.connection, calls or Calls())
+    @contextmanager
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
+        calls = calls or Calls()
+        with (adopting_savepoint(self.bind()) if calls.has_savepoint else nullcontext(),
+              deferred_in_sqlalchemy(self.connection, calls) as target):
+            yield target
 
 
 SYNC: dict[str, type[Driver]] = {

@@ -6,10 +6,11 @@ from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from ._statements import Rows
+from ._statements import Rows, Statement
 
 PSYCOPG_IDLE = 0
 PSYCOPG_FATAL_ERROR = 7
+COMMIT: Statement = ("COMMIT", ())
 
 
 class Script(str):

@@ -177,9 +177,12 @@ class Journal:
                       (id,))
         return (rows[0][0], bool(rows[0][1])) if rows else (None, False)
 
-    def begin_fenced(self, id: str, begin: str) -> Steps[tuple[int | None, bool]]:
+    def begin_fenced(self, id: str, begin: str | None) -> Steps[tuple[int | None, bool]]:
         """With psycopg, `fence` in one round trip with BEGIN, the guard and the savepoint for the user's commits."""
         fence = next(self.fence(id))[0].replace("?", f"convert_from(decode('{id.encode().hex()}', 'hex'), 'UTF8')")
+        if begin is None:  # psycopg2 returns only the last result, but the lock must be taken before the savepoint.
+            rows = yield "; ".join([fence, COMMIT_GUARD.format(GUARD), SET, fence.removesuffix(self.for_update)]), ()
+            return (rows[0][0], bool(rows[0][1])) if rows else (None, False)
         _, (found,), *_ = yield Script("; ".join([begin, fence, COMMIT_GUARD.format(GUARD), SET])), ()
         return (int(found.get_value(0, 0)), found.get_value(0, 1) == b"t") if found.ntuples else (None, False)
 

@@ -7,10 +7,11 @@ from typing import Any, Protocol, TypeVar
 
 from .._calls import log
 from .._database_errors import codes_of, is_conflict, is_outage
+from .._deferral import RELEASE
 from .._error_text import error_text
 from .._errors import Error, NotStarted, Outcome, Postponed, Refused, WrongStore
 from .._inbox import ENDED_OR_FAILED, PSYCOPG_IN_ERROR
-from .._merging import merged_begin
+from .._merging import COMMIT
 from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Statement, Statements, Steps, transaction_ended
@@ -35,7 +36,6 @@ from .values import FINISHED, MAX_JOURNAL_BYTES, Entry, Instance, Line
 T = TypeVar("T")
 
 MAX_RECHECK_SECONDS = 30
-COMMIT: Statement = ("COMMIT", ())
 STUCK_STATES = {"unknown_version": "needs_version", "definition_changed": "needs_version", "undo_failed": "undo_failed"}
 RECHECKED = ("unknown_version", "definition_changed", "handler_failed", "refused_after_pivot")
 
@@ -102,7 +102,7 @@ class Ledger:
 
     async def load(self, id: str, *, dry: bool) -> bool:
         """Returns False if there is nothing to run."""
-        async with self.plain_transaction():
+        async with self.plain_transaction(is_single=not dry):  # The fence notices a change between these reads.
             instance = await self.sql(lambda journal: journal.instance_for_turn(id))
             if instance is None:
                 return False
@@ -202,7 +202,7 @@ class Ledger:
 
     def _fence(self, journal: Journal) -> Steps[tuple[int | None, bool]]:
         if self.runtime.is_merged:
-            return journal.begin_fenced(self.instance.id, merged_begin(self.runtime.driver.connection))
+            return journal.begin_fenced(self.instance.id, self.runtime.begin_statement())
         return journal.fence(self.instance.id)
 
     async def _end_merged(self, *statements: Statement) -> None:
@@ -212,7 +212,7 @@ class Ledger:
         except Exception as error:
             if codes_of(error) & ENDED_OR_FAILED:
                 raise transaction_ended() from error
-            if self.runtime.driver.connection.pgconn.transaction_status == PSYCOPG_IN_ERROR:
+            if self.runtime.direct.connection.info.transaction_status == PSYCOPG_IN_ERROR:
                 raise database_trouble(error) from None
             raise
 
@@ -346,7 +346,9 @@ class Ledger:
             return
         if self.runtime.is_merged:
             own = Journal(self.definition._client, Statements("postgres", self.runtime.tables, dict))
-            await self._end_merged((f"CLOSE {GUARD}", ()), *own.write(instance, timer, keep_timer, rows, lines),
+            # Inside of the savepoint, updating the row that the fence has locked would use up a multixact id.
+            await self._end_merged((f"CLOSE {GUARD}", ()), (RELEASE, ()),
+                                   *own.write(instance, timer, keep_timer, rows, lines),
                                    *[COMMIT] * (not is_newly_stuck))
         else:
             await self.sql(lambda journal: journal.write(instance, timer, keep_timer, rows, lines))

@@ -15,13 +15,13 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextma
 from typing import Any, TypeVar, cast
 
 from .. import _django
-from .._async_drivers import ASYNC, aunsuppressed
+from .._async_drivers import ASYNC, AsyncSqlAlchemy, aunsuppressed
 from .._attempt import Attempt
 from .._deferral import Calls
-from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
+from .._drivers import SYNC, Operation, Psycopg2, SqlAlchemy, adapt, no_transaction, try_adapt, unsuppressed
 from .._errors import Retry
 from .._inbox import can_merge
-from .._merging import has_pipelines
+from .._merging import has_pipelines, merged_begin
 from .._progress import HeldProgress
 from .._slots import aslot, slot, slots_of, slots_of_method, turn_of
 from .._statements import Statement
@@ -62,6 +62,8 @@ class Runtime:
     def __init__(self, attempt: Attempt, connect: Callable[[], Any], tables: str) -> None:
         self.attempt, self.connect, self.tables = attempt, connect, tables
         self.driver: Any = None
+        self.direct: Any = None
+        """Runs our own statements. It is `driver`, or the one below SQLAlchemy, which can join them."""
         self.connection: Any = None
         self.may_merge = self.is_merged = False
         """Whether the next transaction may leave BEGIN and COMMIT to its body, and whether the current one does."""
@@ -78,30 +80,40 @@ class Runtime:
         with ExitStack() as stack:
             stack.enter_context(slot(turn_of(self.driver.dialect, self.attempt), self.attempt))
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
-            stack.enter_context(self._without_begin(is_single)
+            stack.enter_context(self._use(self.driver, is_single)
                                 or self.driver.transaction(self.attempt._joins_transaction))
-            if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
-                raise no_transaction(NO_AUTOCOMMIT)
+            if isinstance(self.driver, SqlAlchemy):
+                if not self.driver.in_transaction():  # It begins lazily.
+                    raise no_transaction(NO_AUTOCOMMIT)
+                below = try_adapt(SYNC, stack.enter_context(self.driver.bypassing()), self.tables)
+                if below and (substitute := self._use(below, is_single)):
+                    stack.enter_context(substitute)
             yield
 
-    def _without_begin(self, is_single: bool) -> Any:
-        """Returns what takes the place of the driver's transaction, or None."""
-        self.is_merged = self.may_merge and can_merge(self.driver) and has_pipelines()
-        if is_single and hasattr(self.driver, "single_statement") and not self.attempt._joins_transaction:
-            return self.driver.single_statement()
-        return self.driver.rolling_back() if self.is_merged else None
+    def _use(self, direct: Any, is_single: bool) -> Any:
+        """Chooses the driver for our statements. Returns what takes the place of its transaction, or None."""
+        self.direct, is_psycopg2 = direct, isinstance(direct, Psycopg2)
+        self.is_merged = self.may_merge and (
+            not direct.in_transaction() if is_psycopg2 else can_merge(direct) and has_pipelines())
+        if is_single and hasattr(direct, "single_statement") and not self.attempt._joins_transaction:
+            return direct.single_statement()
+        return direct.rolling_back() if self.is_merged and direct is self.driver and not is_psycopg2 else None
+
+    def begin_statement(self) -> str | None:
+        """Returns the BEGIN of a merged transaction, or None if the driver insists on sending it."""
+        return None if isinstance(self.direct, Psycopg2) else merged_begin(self.direct.connection)
 
     async def execute_together(self, *statements: Statement) -> None:
-        await self.call(self.driver.execute_together, statements)
+        await self.call(self.direct.execute_together, statements)
 
     async def release(self) -> None:
         """Everything is committed or rolled back by now, so an error of a broken connection changes nothing."""
-        self.driver = self.connection = None
+        self.driver = self.direct = self.connection = None
         with suppress(Exception):
             self._stack.close()
 
     async def drive(self, operation: Operation[T]) -> T:
-        return cast(T, self.driver.drive(operation))
+        return cast(T, self.direct.drive(operation))
 
     async def watch(self) -> Callable[[], bool]:
         """In a transaction, returns a function that tells whether its connection has broken."""
@@ -165,21 +177,25 @@ class AsyncRuntime(Runtime):
             self.driver = adapt(ASYNC, self.connection, self.tables)
             if self.driver.dialect != "sqlite":
                 await self._async_stack.enter_async_context(aslot(slots_of(self.driver.pool()), self.attempt))
-        async with aslot(turn_of(self.driver.dialect, self.attempt), self.attempt):
-            with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
-                substitute = self._without_begin(is_single)
-                async with substitute or self.driver.transaction(self.attempt._joins_transaction):
-                    if not substitute and not await self.driver.in_transaction():
-                        raise no_transaction(NO_AUTOCOMMIT)
-                    yield
+        async with aslot(turn_of(self.driver.dialect, self.attempt), self.attempt), AsyncExitStack() as stack:
+            stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
+            await stack.enter_async_context(self._use(self.driver, is_single)
+                                            or self.driver.transaction(self.attempt._joins_transaction))
+            if isinstance(self.driver, AsyncSqlAlchemy):
+                if not await self.driver.in_transaction():
+                    raise no_transaction(NO_AUTOCOMMIT)
+                below = try_adapt(ASYNC, await stack.enter_async_context(self.driver.bypassing()), self.tables)
+                if below and (substitute := self._use(below, is_single)):
+                    await stack.enter_async_context(substitute)
+            yield
 
     async def release(self) -> None:
-        self.driver = self.connection = None
+        self.driver = self.direct = self.connection = None
         with suppress(Exception):
             await self._async_stack.aclose()
 
     async def drive(self, operation: Operation[T]) -> T:
-        return cast(T, await self.driver.drive(operation))
+        return cast(T, await self.direct.drive(operation))
 
     async def watch(self) -> Callable[[], bool]:
         return cast(Callable[[], bool], await self.driver.watch())

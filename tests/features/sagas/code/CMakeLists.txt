@@ -71,6 +71,10 @@ foreach(cell IN ITEMS python.postgres python.mysql:sagas typescript.postgres:sag
   string(REPLACE "." ";" pair ${name})
   code_saga_test(${name}.trips ${pair} "" PART "${part}" trips_test)
 endforeach()
+code_saga_test(python.postgres.drivers python postgres "" drivers_test)
+foreach(store IN ITEMS postgres mysql)
+  code_saga_test(python.${store}.sqlalchemy.trips python ${store} sqlalchemy PART sagas trips_test)
+endforeach()
 
 code_saga_test(cpp.postgres.native.trips cpp postgres native trips_test steps_test.EndOfTransaction)
 foreach(name IN ITEMS cpp.postgres.native cpp.postgres.pqxx python.postgres.psycopg_pool
@@ -118,6 +122,7 @@ code_saga_test(shop.postgres.thousand python postgres "" PART soak shop_kills_te
 # The other drivers. tests/clients runs a saga on each of TypeScript's other adapters.
 foreach(name IN ITEMS
     python.postgres.psycopg_async python.postgres.asyncpg python.postgres.sqlalchemy
+    python.postgres.sqlalchemy_async python.postgres.sqlalchemy_psycopg2
     python.postgres.django python.mysql.sqlalchemy python.mariadb.django python.sqlite.django
     python.sqlite.sqlalchemy_async typescript.postgres.drizzle typescript.mysql.drizzle
     go.postgres.sql go.mariadb.gorm cpp.postgres.native)

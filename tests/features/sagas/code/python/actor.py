@@ -66,11 +66,13 @@ def connector():
         return connect
     import sqlalchemy.ext.asyncio
     import sqlalchemy.orm
-    url = {"postgres": f"postgresql+psycopg://{URL.netloc}{URL.path}", "mysql": f"mysql+pymysql://{URL.netloc}{URL.path}",
+    url = {"postgres": f"postgresql+psycopg{'2' * DRIVER.endswith('psycopg2')}://{URL.netloc}{URL.path}",
+           "mysql": f"mysql+pymysql://{URL.netloc}{URL.path}",
            "sqlite": f"sqlite{'+aiosqlite' * IS_ASYNC}:///{URL.path}?timeout=60"}[DIALECT]
     if IS_ASYNC:
         return sqlalchemy.ext.asyncio.async_sessionmaker(sqlalchemy.ext.asyncio.create_async_engine(url))
-    return sqlalchemy.orm.sessionmaker(sqlalchemy.create_engine(url))
+    options = {"prepare_threshold": None} if os.environ.get("ACTOR_POOLER") else {}
+    return sqlalchemy.orm.sessionmaker(sqlalchemy.create_engine(url, connect_args=options))
 
 
 connect = connector()
