@@ -89,7 +89,7 @@ function(postrider_library name)
   # Applications link the archives into shared libraries too. Nobody replaces our functions at load
   # time, so the compiler may still inline them.
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
-  target_compile_options(${target} PRIVATE -fno-semantic-interposition)
+  target_compile_options(${target} PRIVATE $<$<NOT:$<PLATFORM_ID:Darwin>>:-fno-semantic-interposition>)
   if(POSTRIDER_OPTIMIZE_ONLY AND NOT name IN_LIST POSTRIDER_OPTIMIZE_ONLY)
     set(arg_OPTIMIZE -Og)
   endif()
@@ -131,9 +131,24 @@ endfunction()
 function(postrider_adapter name backend)
   postrider_library(${name} OPTIMIZE -Og ${ARGN} ${backend})
   set(flag "-Wl,--undefined=postrider_link_${name}")
+  if(APPLE)
+    set(flag "-Wl,-u,_postrider_link_${name}")
+  endif()
   target_link_libraries(postrider_${name} INTERFACE ${flag})
   set_target_properties(postrider_${name} PROPERTIES POSTRIDER_LINK_FLAG ${flag})
   set_property(TARGET postrider_${backend} APPEND PROPERTY POSTRIDER_ADAPTERS ${name})
+endfunction()
+
+# postrider_optional_adapters(<library> <backend>...)
+#
+# Names the adapters to which a library refers weakly. Apple's linker must be told that they may be
+# missing.
+function(postrider_optional_adapters library)
+  if(APPLE)
+    list(TRANSFORM ARGN PREPEND "-Wl,-U,_postrider_link_${library}_" OUTPUT_VARIABLE flags)
+    target_link_libraries(postrider_${library} INTERFACE ${flags})
+    set_property(TARGET postrider_${library} PROPERTY POSTRIDER_LINK_FLAG ${flags})
+  endif()
 endfunction()
 
 # postrider_subject(<name> [USES <subject>...] SOURCES <file>...)

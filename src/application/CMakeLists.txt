@@ -21,6 +21,7 @@ postrider_library(application
     postrider_dep_fmt postrider_dep_json postrider_dep_openssl)
 
 set(stores sqlite postgres mariadb)
+postrider_optional_adapters(application ${stores})
 set(sources sqlite_connection.cpp postgres_connection.cpp mariadb_connection.cpp)
 set(client_libraries sqlite3 libpq libmariadb)
 foreach(store source client_library IN ZIP_LISTS stores sources client_libraries)

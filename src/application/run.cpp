@@ -267,7 +267,7 @@ void App::migrate_until(const std::stop_token& stop) {
 void App::run(const std::stop_token& stop) {
   auto& state = app_parts::State::before_run(*this);
   const auto ended = std::move(state.run_promise);
-  state.run_thread = ::gettid();
+  state.run_thread = std::this_thread::get_id();
   state.has_started = true;
   const std::stop_callback forward_to_state(stop, [&state] { state.stop.request_stop(); });
   const std::unique_ptr<app_parts::State, decltype(&note_stopped)> stopping(&state, note_stopped);

@@ -20,8 +20,8 @@ std::shared_ptr<sqlite3> open_sqlite(const std::string& url) {
     throw_unreachable("sqlite",
                       path + " cannot be opened. Call migrate() first, or correct the path.");
   sqlite3_busy_timeout(raw, busy_timeout_ms);
-  sqlite3_exec(raw, "PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL", nullptr, nullptr,
-               nullptr);
+  sqlite3_exec(raw, "PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
+               nullptr, nullptr, nullptr);
   return database;
 }
 

@@ -9,6 +9,7 @@
 #include <postrider/app.hpp>
 #include <set>
 #include <string>
+#include <thread>
 #include <vector>
 #include "application/subscriptions.hpp"
 #include "observe/health.hpp"
@@ -79,7 +80,7 @@ class State {
 
   std::atomic<pid_t> process = 0;  ///< the one that owns the connections
   bool runs_in_parent = false;
-  std::atomic<pid_t> run_thread = 0;
+  std::atomic<std::thread::id> run_thread;
   std::promise<void> run_promise;  ///< `run` takes it, and destroys it last.
   std::future<void> run_ended = run_promise.get_future();
   std::stop_source stop;

@@ -4,13 +4,14 @@
 #include <algorithm>
 #include <cerrno>
 #include "application/state.hpp"
+#include "base/system.hpp"
 #include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::app_parts {
 namespace {
 
 std::string executable_name() {
-  const std::string name = program_invocation_short_name;
+  const std::string name = os::program_name();
   return name.empty() ? "app" : name;
 }
 

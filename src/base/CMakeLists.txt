@@ -6,6 +6,7 @@ postrider_library(base
     base64.hpp base64.cpp
     bell.hpp bell.cpp
     bounded_queue.hpp
+    byte_order.hpp
     check_warning.hpp
     clock.cpp
     derived_id.hpp
@@ -28,6 +29,7 @@ postrider_library(base
     shared_in_process.hpp
     sigpipe_guard.hpp
     stop_source.hpp
+    system.hpp system.cpp
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     try.hpp
@@ -37,3 +39,8 @@ postrider_library(base
     uuid_text.hpp
     worker_version.hpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)
+
+option(POSTRIDER_PORTABLE_SYSTEM "Use the library's portable system calls on Linux too" OFF)
+set_source_files_properties(system.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS $<$<BOOL:${POSTRIDER_PORTABLE_SYSTEM}>:POSTRIDER_PORTABLE_SYSTEM>)

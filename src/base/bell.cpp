@@ -1,28 +1,26 @@
 #include "base/bell.hpp"
 
-#include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "base/shortage.hpp"
+#include <array>
+#include <cstdint>
 
 namespace postrider {
 
-Bell::Bell()
-    : descriptor_(required_descriptor(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
-
-Bell::~Bell() {
-  close(descriptor_);
-}
-
 void Bell::ring() noexcept {
-  const eventfd_t one = 1;
-  // It can fail only when the counter is full, and then the bell rings already.
-  (void)eventfd_write(descriptor_, one);
+  const std::uint64_t one = 1;
+  const auto& end = channel_.writer ? channel_.writer : channel_.reader;
+  // It can fail only when the channel is full, and then the bell rings already.
+  [[maybe_unused]] const auto written = ::write(end.get(), &one, sizeof one);
 }
 
-void Bell::silence() noexcept {
-  eventfd_t count = 0;
-  (void)eventfd_read(descriptor_, &count);
+bool Bell::silence() noexcept {
+  std::array<char, 256> rings{};
+  auto size = ::read(descriptor(), rings.data(), rings.size());
+  const bool has_rung = size > 0;
+  while (size == std::ssize(rings))
+    size = ::read(descriptor(), rings.data(), rings.size());
+  return has_rung;
 }
 
 }  // namespace postrider

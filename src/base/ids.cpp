@@ -1,12 +1,11 @@
 #include <postrider/ids.hpp>
 
-#include <endian.h>
-
 #include <cstring>
 #include <optional>
 
 #include <postrider/clock.hpp>
 
+#include "base/byte_order.hpp"
 #include "base/uuid_text.hpp"
 
 namespace postrider {
@@ -98,5 +97,6 @@ Uuid IdGenerator::next() {
 std::size_t std::hash<postrider::Uuid>::operator()(const postrider::Uuid& uuid) const noexcept {
   std::array<std::uint64_t, 2> halves{};
   std::memcpy(halves.data(), uuid.bytes().data(), sizeof halves);
-  return be64toh(halves[1]) ^ be64toh(halves[0]) * 0x9E3779B97F4A7C15U;
+  using postrider::network_order;
+  return network_order(halves[1]) ^ network_order(halves[0]) * 0x9E3779B97F4A7C15U;
 }

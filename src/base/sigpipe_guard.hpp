@@ -3,7 +3,8 @@
 
 #include <cerrno>
 #include <csignal>
-#include <ctime>
+
+#include "base/system.hpp"
 
 namespace postrider {
 
@@ -19,12 +20,10 @@ class SigpipeGuard {
     was_pending_ = sigismember(&pending, SIGPIPE) == 1;
     pthread_sigmask(SIG_BLOCK, &pipe_, &before_);
   }
+  /// Code that also runs on macOS names the descriptor to which it writes.
+  explicit SigpipeGuard(int descriptor) : SigpipeGuard() { os::confine_sigpipe(descriptor); }
   ~SigpipeGuard() {
-    if (!was_pending_) {
-      const timespec at_once{};
-      while (sigtimedwait(&pipe_, nullptr, &at_once) == -1 && errno == EINTR) {
-      }
-    }
+    if (!was_pending_) os::discard_sigpipe();
     pthread_sigmask(SIG_SETMASK, &before_, nullptr);
   }
   SigpipeGuard(const SigpipeGuard&) = delete;

@@ -5,12 +5,12 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <fstream>
 #include <limits>
 #include <set>
 #include <string>
 
 #include "base/mutex.hpp"
+#include "base/system.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -19,35 +19,6 @@ std::string host_name() {
   std::array<char, 256> name{};
   if (gethostname(name.data(), name.size() - 1) != 0) return {};
   return name.data();
-}
-
-std::string first_line_of(const std::string& path) {
-  std::ifstream file(path);
-  std::string line;
-  std::getline(file, line);
-  return line;
-}
-
-/// The number in "pid:[4026531836]".
-std::string process_namespace() {
-  std::array<char, 64> link{};
-  const auto size = readlink("/proc/self/ns/pid", link.data(), link.size());
-  if (size <= 0) return {};
-  const std::string text(link.data(), static_cast<std::size_t>(size));
-  const auto open = text.find('[');
-  const auto close = text.find(']');
-  if (open == std::string::npos || close == std::string::npos || close < open) return {};
-  return text.substr(open + 1, close - open - 1);
-}
-
-// Dead and not yet collected by its parent: the state stands behind the name in parentheses, which
-// may hold anything.
-bool is_zombie(std::int64_t pid) {
-  const auto line = first_line_of("/proc/" + std::to_string(pid) + "/stat");
-  const auto name_end = line.rfind(") ");
-  if (name_end == std::string::npos || name_end + 2 >= line.size()) return false;
-  const char state = line[name_end + 2];
-  return state == 'Z' || state == 'X';
 }
 
 struct StartsHere {
@@ -70,8 +41,8 @@ bool is_of_this_process(WorkerId id) {
 
 HostIdentity this_host() {
   const auto name = host_name();
-  const auto boot = first_line_of("/proc/sys/kernel/random/boot_id");
-  const auto processes = process_namespace();
+  const auto boot = os::boot_id();
+  const auto processes = os::process_namespace();
   return {name + "/" + boot + "/" + processes,
           !name.empty() && !boot.empty() && !processes.empty()};
 }
@@ -85,7 +56,7 @@ bool is_gone(const WorkerInfo& other) {
   if (other.pid <= 0 || other.pid > std::numeric_limits<pid_t>::max()) return false;
   if (other.pid == this_process()) return !is_of_this_process(other.id);
   if (kill(static_cast<pid_t>(other.pid), 0) != 0) return errno == ESRCH;
-  return is_zombie(other.pid);
+  return os::is_zombie(other.pid);
 }
 
 OwnStart::~OwnStart() {

@@ -24,7 +24,7 @@ class LossySink final : public spdlog::sinks::base_sink<std::mutex> {
 
  private:
   void sink_it_(const spdlog::details::log_msg& message) override {
-    const SigpipeGuard guard;
+    const SigpipeGuard guard(STDERR_FILENO);
     if (dropped_ > 0 && write_line(report())) dropped_ = 0;
     if (dropped_ > 0 || !write_line({message.payload.data(), message.payload.size()})) ++dropped_;
   }

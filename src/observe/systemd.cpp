@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "base/descriptor.hpp"
+#include "base/system.hpp"
 
 namespace postrider::observe {
 namespace {
@@ -59,7 +60,7 @@ bool SystemdNotifier::send(std::string_view message) const {
   socket_path_.copy(address.sun_path, socket_path_.size());
   if (socket_path_.front() == '@') address.sun_path[0] = '\0';  // the abstract namespace
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_path_.size());
-  const Descriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const Descriptor socket(os::open_socket(AF_UNIX, SOCK_DGRAM, 0));
   return ::sendto(socket.get(), message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
                   reinterpret_cast<const sockaddr*>(&address), size) >= 0;
 }

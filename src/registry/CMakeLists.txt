@@ -37,6 +37,8 @@ postrider_library(registry
   DEPENDS config_spec
   PRIVATE_DEPENDS base values publisher_file postrider_dep_fmt)
 
+postrider_optional_adapters(registry ${stores} ${destinations} rds)
+
 set(backends "")
 set(definitions "")
 

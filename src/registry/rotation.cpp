@@ -10,6 +10,8 @@
 #include <span>
 #include <utility>
 
+#include "base/system.hpp"
+
 namespace postrider::registry {
 namespace {
 
@@ -23,8 +25,9 @@ std::string stamp_of(const std::vector<std::string>& files) {
   for (const auto& path : files) {
     struct stat status {};
     if (::stat(path.c_str(), &status) != 0) status = {};
-    stamp += fmt::format("{} {} {}.{};", status.st_ino, status.st_size, status.st_mtim.tv_sec,
-                         status.st_mtim.tv_nsec);
+    const auto modified = os::modified_at(status);
+    stamp += fmt::format("{} {} {}.{};", status.st_ino, status.st_size, modified.tv_sec,
+                         modified.tv_nsec);
   }
   return stamp;
 }

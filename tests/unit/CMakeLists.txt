@@ -42,7 +42,7 @@ if(TARGET postrider_values)
   postrider_test(values_unit_test
     SOURCES
       event_template_test.cpp id_table_test.cpp ids_test.cpp pass_report_test.cpp
-      relay_options_test.cpp route_test.cpp stderr_observer_test.cpp url_test.cpp
+      relay_options_test.cpp route_test.cpp stderr_observer_test.cpp system_test.cpp url_test.cpp
       values_test.cpp webhook_test.cpp
     DEPENDS base values)
 

@@ -1,7 +1,6 @@
 #include "connectors/file/file_publisher.hpp"
 
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,8 +9,7 @@
 #include <deque>
 #include <filesystem>
 
-#include "base/descriptor.hpp"
-#include "base/shortage.hpp"
+#include "base/bell.hpp"
 #include "connectors/common/run_tally.hpp"
 #include "connectors/file/file_errors.hpp"
 #include "values/event_line.hpp"
@@ -33,8 +31,7 @@ class FilePublisher final : public Publisher {
         path_(std::move(options.path)),
         regular_(!path_.empty()),
         sink_(regular_ ? make_path_sink(path_, calls)
-                       : make_stream_sink(STDOUT_FILENO, "standard output", calls)),
-        wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
+                       : make_stream_sink(STDOUT_FILENO, "standard output", calls)) {}
 
   PublisherTraits traits() const override {
     PublisherTraits traits;
@@ -62,11 +59,11 @@ class FilePublisher final : public Publisher {
       append(std::min({deadline, first_timeout()}, by_remaining));
       expire();
     } while (ready_.empty() && !deadline.passed() && !woken());
-    drain_wake();
+    wake_.silence();
     return runs_.fold(std::exchange(ready_, {}));
   }
 
-  void wake() noexcept override { [[maybe_unused]] const int rc = ::eventfd_write(wake_.get(), 1); }
+  void wake() noexcept override { wake_.ring(); }
 
   std::vector<MessageOutcome> close(Deadline) override {
     give_up(Outcome::unknown("closed", "The destination was closed before the line was written."));
@@ -109,7 +106,7 @@ class FilePublisher final : public Publisher {
 
   void append(Deadline deadline) {
     const auto rest = std::string_view(text_).substr(written_);
-    const auto appended = sink_->append(rest, deadline, wake_.get());
+    const auto appended = sink_->append(rest, deadline, wake_.descriptor());
     written_ += appended.accepted;
     while (!in_flight_.empty() && in_flight_.front().end <= written_)
       finish(Outcome::confirmed());
@@ -175,24 +172,19 @@ class FilePublisher final : public Publisher {
   }
 
   bool wait_for_wake(Deadline deadline) const {
-    pollfd watched{wake_.get(), POLLIN, 0};
+    pollfd watched{wake_.descriptor(), POLLIN, 0};
     const auto patience = std::min<std::int64_t>(deadline.remaining().count(), INT_MAX);
     return ::poll(&watched, 1, static_cast<int>(patience)) > 0;
   }
 
   bool woken() const { return wait_for_wake(Deadline::after(milliseconds::zero())); }
 
-  void drain_wake() {
-    eventfd_t count = 0;
-    [[maybe_unused]] const int rc = ::eventfd_read(wake_.get(), &count);
-  }
-
   publisher::RunTally runs_;
   const std::size_t window_;
   const std::string path_;
   const bool regular_;
   const std::unique_ptr<LineSink> sink_;
-  const Descriptor wake_;
+  Bell wake_;
   std::string text_;
   std::size_t written_ = 0;      // bytes of `text_` that the sink has accepted
   std::size_t front_begin_ = 0;  // where the first line without outcome starts

@@ -15,6 +15,7 @@
 #include <filesystem>
 
 #include "base/descriptor.hpp"
+#include "base/system.hpp"
 #include "connectors/file/file_errors.hpp"
 #include "connectors/file/line_sink.hpp"
 
@@ -117,7 +118,7 @@ class PathSink final : public LineSink {
     auto folder = std::filesystem::path(path_).parent_path();
     if (folder.empty()) folder = ".";
     const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!opened || ::fsync(opened.get()) != 0) {
+    if (!opened || os::sync_folder(opened.get()) != 0) {
       auto error = file_error(errno, folder.native());
       close();
       return error;

@@ -12,6 +12,7 @@
 
 #include "base/mutex.hpp"
 #include "base/sigpipe_guard.hpp"
+#include "base/system.hpp"
 #include "connectors/file/file_errors.hpp"
 #include "connectors/file/line_sink.hpp"
 
@@ -54,7 +55,7 @@ class StreamSink final : public LineSink {
   Result<void> open() override { return {}; }
 
   Appended append(std::string_view text, Deadline deadline, int wake_fd) override {
-    const SigpipeGuard guard;
+    const SigpipeGuard guard(descriptor_);
     Appended appended;
     if (!is_writing_ && await_turn(deadline, wake_fd)) {
       if (stream_->is_inside_line) appended.error = write_all("\n", deadline, wake_fd).error;
@@ -132,7 +133,7 @@ std::unique_ptr<LineSink> make_stream_sink(int descriptor, std::string shown_nam
 }
 
 FileCalls system_calls() noexcept {
-  return {::write, ::fdatasync, ::ftruncate};
+  return {::write, os::sync_file, ::ftruncate};
 }
 
 }  // namespace postrider::file

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "base/system.hpp"
 #include "connectors/http/http_errors.hpp"
 
 namespace postrider::http {
@@ -230,7 +231,7 @@ curl_socket_t Transfer::open_socket(void* self, curlsocktype /*purpose*/,
   transfer.opened_socket_ = true;
   // Only the first request of a connection can meet a refused certificate, and needs the messages.
   curl_easy_setopt(transfer.handle(), CURLOPT_VERBOSE, 1L);
-  return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+  return os::open_socket(address->family, address->socktype, address->protocol);
 }
 
 int Transfer::on_connected(void* self, char* /*their_address*/, char* /*our_address*/,

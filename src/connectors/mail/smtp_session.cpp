@@ -16,6 +16,7 @@
 #include "base/assert.hpp"
 #include "base/mutex.hpp"
 #include "base/percent_encoding.hpp"
+#include "base/system.hpp"
 
 namespace postrider::mail {
 namespace {
@@ -295,8 +296,7 @@ curl_socket_t SmtpSession::Impl::open_socket(void* self, curlsocktype /*purpose*
   session.has_connected_ = true;
   session.dialogue_ = {};  // libcurl may have said QUIT on an old connection first.
   if (session.is_cut_) return CURL_SOCKET_BAD;
-  const auto socket =
-      ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+  const auto socket = os::open_socket(address->family, address->socktype, address->protocol);
   if (socket != CURL_SOCKET_BAD) session.sockets_.insert(socket);
   return socket;
 }

@@ -56,7 +56,7 @@ ContentHash hash_of(const IncomingMessage& message) {
   return content_hash(content);
 }
 
-InboxPlace place_of(const ReceivedEvent& event, VersionPolicy versions) {
+InboxPlace inbox_place_of(const ReceivedEvent& event, VersionPolicy versions) {
   if (!event.aggregate) return {};
   const auto version = event.aggregate_version.value_or(InboxPlace::unchecked);
   const bool checked = versions != VersionPolicy::accept && version >= 0;
@@ -93,7 +93,7 @@ Arrival identify(IncomingMessage message, Result<ReceivedEvent> event,
     arrival.identity = {
         options.consumer, options.source, event->id,
         hash_of(*event, event->payload, content_headers(*event, message), tenant_of(message))};
-    arrival.place = place_of(*event, options.versions);
+    arrival.place = inbox_place_of(*event, options.versions);
     if (!event->id_scope.empty())
       arrival.place.receipt_source = name_for(options.source + '#' + event->id_scope);
     arrival.former_receipt = former_receipt_of(message, *event, options);

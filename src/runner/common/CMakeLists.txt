@@ -1,4 +1,7 @@
 # Child processes: started, supervised, and gone with all that they have started.
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  return()
+endif()
 postrider_library(runner_common
   SOURCES
     handler_process.hpp handler_process.cpp

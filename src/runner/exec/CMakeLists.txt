@@ -1,4 +1,7 @@
 # A command per job, in any language.
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  return()
+endif()
 postrider_library(runner_exec
   OPTIMIZE -Og
   SOURCES

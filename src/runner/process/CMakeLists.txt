@@ -1,4 +1,7 @@
 # C++ handlers in child processes, forked by a process that does nothing else.
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  return()
+endif()
 postrider_library(runner_process
   SOURCES
     child.hpp child.cpp

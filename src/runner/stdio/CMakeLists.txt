@@ -1,4 +1,7 @@
 # A long-lived handler process in any language, behind a pair of pipes.
+if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  return()
+endif()
 postrider_library(runner_stdio
   SOURCES
     conversation.hpp conversation.cpp

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <vector>
+#include "base/system.hpp"
 #include "config/secret_files.hpp"
 
 namespace postrider::runtime {
@@ -37,7 +38,7 @@ std::string_view unmet_requirement(const config::Settings& settings,
 
 std::vector<std::string> variable_names() {
   std::vector<std::string> names;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+  for (char** entry = os::environment(); entry != nullptr && *entry != nullptr; ++entry) {
     const std::string_view text(*entry);
     names.emplace_back(text.substr(0, text.find('=')));
   }

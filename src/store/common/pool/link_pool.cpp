@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/system.hpp"
 #include "values/server_full.hpp"
 
 namespace postrider::store {
@@ -370,7 +371,7 @@ Result<std::unique_ptr<Link>> LinkPool::connect(const OpenLink& open, bool prefe
 
 bool LinkPool::is_connected() const {
   for (const auto& entry : entries_) {
-    pollfd ended{entry.socket.get(), POLLRDHUP, 0};
+    pollfd ended{entry.socket.get(), os::peer_closed_events(), 0};
     if (server_.is(entry.link->server) && ::poll(&ended, 1, 0) == 0) return true;
   }
   return false;

@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <mutex>
 
+#include "base/system.hpp"
+
 namespace postrider::store::mariadb {
 namespace {
 
@@ -32,7 +34,7 @@ int MariadbLink::socket() const {
 /// Between two calls the server has nothing to say but that it leaves; under TLS there may be
 /// records of the protocol itself.
 bool MariadbLink::is_closed_by_server() {
-  pollfd ended{socket(), POLLRDHUP, 0};
+  pollfd ended{socket(), os::peer_closed_events(), 0};
   if (mysql_get_ssl_cipher(handle) == nullptr) ended.events |= POLLIN;
   return ended.fd < 0 || ::poll(&ended, 1, 0) > 0;
 }

@@ -1,6 +1,5 @@
 #include "store/postgres/connection/postgres_values.hpp"
 
-#include <endian.h>
 #include <libpq-fe.h>
 
 #include <algorithm>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/byte_order.hpp"
 
 namespace postrider::store::postgres {
 namespace {
@@ -39,12 +39,12 @@ std::string_view wire_uuid(const Uuid& uuid) {
 }  // namespace
 
 void Parameters::put_32(std::int32_t value) {
-  const auto wire = htobe32(static_cast<std::uint32_t>(value));
+  const auto wire = network_order(static_cast<std::uint32_t>(value));
   buffer_.append(reinterpret_cast<const char*>(&wire), sizeof wire);
 }
 
 void Parameters::put_64(std::int64_t value) {
-  const auto wire = htobe64(static_cast<std::uint64_t>(value));
+  const auto wire = network_order(static_cast<std::uint64_t>(value));
   buffer_.append(reinterpret_cast<const char*>(&wire), sizeof wire);
 }
 
@@ -225,7 +225,7 @@ std::uint64_t Rows::big_endian(int row, int column, int bytes) const {
   std::uint64_t value = 0;
   if (wire.size() == sizeof value) {
     std::memcpy(&value, wire.data(), sizeof value);
-    return be64toh(value);
+    return network_order(value);
   }
   for (const char byte : wire)
     value = value << 8U | static_cast<unsigned char>(byte);

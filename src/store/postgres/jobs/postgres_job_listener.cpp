@@ -1,15 +1,11 @@
 #include "store/postgres/jobs/postgres_job_listener.hpp"
 
 #include <poll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <thread>
 #include <utility>
-
-#include "base/shortage.hpp"
 
 namespace postrider::store::postgres {
 namespace {
@@ -29,24 +25,8 @@ bool concerns(const std::vector<std::string>& said, const std::vector<std::strin
 }  // namespace
 
 PostgresJobListener::PostgresJobListener(PostgresOptions options)
-    : connection_(std::move(options), Use::relay),
-      wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {
+    : connection_(std::move(options), Use::relay) {
   connection_.keep_session(Loan::listener);
-}
-
-PostgresJobListener::~PostgresJobListener() {
-  ::close(wake_);
-}
-
-void PostgresJobListener::wake() noexcept {
-  const std::uint64_t one = 1;
-  // Full means that a wake waits already.
-  [[maybe_unused]] const auto written = ::write(wake_, &one, sizeof one);
-}
-
-bool PostgresJobListener::take_wake() noexcept {
-  std::uint64_t times = 0;
-  return ::read(wake_, &times, sizeof times) == sizeof times;
 }
 
 Result<void> PostgresJobListener::listen(Deadline deadline) {
@@ -76,12 +56,12 @@ void PostgresJobListener::pace() {
 }
 
 Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, Deadline deadline) {
-  if (take_wake() || deadline.passed()) return {};
+  if (wake_.silence() || deadline.passed()) return {};
   if (only_polls_) {
-    pollfd waiting{wake_, POLLIN, 0};
+    pollfd waiting{wake_.descriptor(), POLLIN, 0};
     ::poll(&waiting, 1,
            static_cast<int>(std::min(deadline.remaining(), pooled_poll_interval).count()));
-    static_cast<void>(take_wake());
+    static_cast<void>(wake_.silence());
     return {};
   }
   if (!listening_) {
@@ -92,7 +72,7 @@ Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, 
   pace();
   for (;;) {
     const auto wait = rechecks_.limit(deadline.remaining(), system_clock().steady());
-    const auto said = connection_.await_notification(wake_, Deadline::after(wait));
+    const auto said = connection_.await_notification(wake_.descriptor(), Deadline::after(wait));
     if (!said) {
       listening_ = false;
       return listen(deadline);
@@ -101,7 +81,7 @@ Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, 
     const bool is_ours = concerns(*said, queues);
     if (announces_silent_writers(*said)) is_ours ? rechecks_.restart(now) : rechecks_.extend(now);
     const bool is_due = rechecks_.take_due(now);
-    if (take_wake() || is_ours || is_due || deadline.passed()) return {};
+    if (wake_.silence() || is_ours || is_due || deadline.passed()) return {};
   }
 }
 

@@ -12,6 +12,7 @@
 
 #include <postrider/clock.hpp>
 
+#include "base/bell.hpp"
 #include "store/postgres/connection/postgres_connection.hpp"
 #include "store/postgres/connection/postgres_rechecks.hpp"
 
@@ -20,19 +21,14 @@ namespace postrider::store::postgres {
 class PostgresJobListener {
  public:
   explicit PostgresJobListener(PostgresOptions options);
-  ~PostgresJobListener();
-  PostgresJobListener(const PostgresJobListener&) = delete;
-  PostgresJobListener& operator=(const PostgresJobListener&) = delete;
 
   /// See `JobStore::await_work`.
   Result<void> await(const std::vector<std::string>& queues, Deadline deadline);
   /// Thread safety: any thread.
-  void wake() noexcept;
+  void wake() noexcept { wake_.ring(); }
 
  private:
   Result<void> listen(Deadline deadline);
-  /// Whether somebody has called `wake` since the last time.
-  [[nodiscard]] bool take_wake() noexcept;
   void pace();
 
   PostgresConnection connection_;
@@ -40,7 +36,7 @@ class PostgresJobListener {
   bool only_polls_ = false;  // behind a pooler in transaction mode
   Instant next_wake_;
   Rechecks rechecks_;
-  int wake_;  // an eventfd
+  Bell wake_;
 };
 
 }  // namespace postrider::store::postgres

@@ -30,16 +30,19 @@ class SqliteCommitWatch {
   [[nodiscard]] bool works() const noexcept { return watch_ >= 0; }
 
   enum class Woken : std::uint8_t { by_write, by_wake, by_deadline };
+  /// A system without file watches ends the wait early, so that the caller polls `data_version`.
   Woken wait(milliseconds patience);
 
   /// Thread safety: any thread.
   void wake() noexcept { bell_.ring(); }
 
  private:
+  static constexpr milliseconds portable_poll_interval{25};
+
   bool take_events();
 
   Bell bell_;
-  Descriptor inotify_;
+  Descriptor watcher_;
   int watch_ = -1;
 };
 

@@ -334,6 +334,8 @@ Result<void> SqliteConnection::configure() {
   }
   if (access_ == Access::read_only) return {};
   if (auto done = execute("PRAGMA synchronous = FULL;", doing); !done) return done;
+  // Without this, macOS leaves a commit in the drive's cache. Other systems ignore it.
+  if (auto done = execute("PRAGMA fullfsync = ON;", doing); !done) return done;
   if (auto done = enter_wal(); !done) return done;
   return check_wal();
 }

@@ -6,13 +6,13 @@
 #include <sqlite3.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/vfs.h>
 
 #include <algorithm>
 #include <array>
 #include <limits>
 #include <utility>
 
+#include "base/system.hpp"
 #include "store/sql/doctor_checks.hpp"
 #include "store/sql/schema.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
@@ -260,11 +260,7 @@ bool has_wal_reset_bug(int version) noexcept {
 SqliteSurroundings surroundings_of(const std::string& path) {
   SqliteSurroundings around;
   around.library_version = sqlite3_libversion_number();
-  struct statfs about {};
-  // The kernel's number has 32 bits, and the member's sign depends on the machine.
-  if (::statfs(path.c_str(), &about) == 0) {
-    around.file_system = static_cast<std::uint32_t>(about.f_type);
-  }
+  around.file_system = os::file_system_type(path);
   return around;
 }
 

@@ -7,6 +7,7 @@
 
 #include <postrider/store/sqlite_scaling.hpp>
 
+#include "base/system.hpp"
 #include "store/common/wakeup_reporter.hpp"
 #include "store/sqlite/connection/sqlite_commit_watch.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
@@ -53,7 +54,7 @@ class CommitWaker final : public Waker {
     if (!version) return version.error();
     watch_.arm(connection_.log_path());
     if (std::exchange(version_, *version) != *version) wake_();
-    if (watch_.works()) return {};
+    if (watch_.works() || !os::can_watch_files()) return {};
     return Error{ErrorCode::unavailable, Disposition::retry,
                  "the database's log cannot be watched. Raise fs.inotify.max_user_instances.",
                  "sqlite", ""};
