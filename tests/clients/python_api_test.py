@@ -320,6 +320,10 @@ class Examples(unittest.TestCase):
         subprocess.run([sys.executable, "-m", "unittest", "how_to_test"], cwd=HERE.parents[1] / "examples/python",
                        timeout=300, check=True)
 
+    def test_the_webhooks_of_customers(self):
+        subprocess.run([sys.executable, "-m", "unittest", "webhooks_test"],
+                       cwd=HERE.parents[1] / "examples/python/webhooks", timeout=300, check=True)
+
 
 class Types(unittest.TestCase):
     def test_a_wrong_payload_field_or_option_is_a_type_error(self):
