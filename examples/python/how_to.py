@@ -14,6 +14,7 @@ worker = postrider.Worker()
 log = logging.getLogger(__name__)
 sent: list[str] = []
 copied: list[int] = []
+indexed: list[str] = []
 
 
 def deliver(address: str) -> None:
@@ -95,6 +96,17 @@ def unsubscribe(db: sqlite3.Connection, user: int) -> None:
 # [set-schedule]
 
 
+# [subscribers]
+@worker.job("confirm", on="order.placed")
+def confirm(event: postrider.Attempt) -> None:
+    deliver(event.payload["email"])
+
+@worker.job("reindex", on="order.*", ordered=False, queue="search")
+def reindex(event: postrider.Attempt) -> None:
+    indexed.append(event.type)
+# [subscribers]
+
+
 # [log]
 def add_job_to_logs(handler: logging.Handler) -> None:
     handler.addFilter(LogContext())
@@ -110,5 +122,5 @@ worker.use(opentelemetry())
 # [errors]
 @worker.on_error
 def report_to_sentry(error: BaseException, job: postrider.Attempt) -> None:
-    sentry_sdk.capture_exception(error, tags={"job": job.type, "attempt": str(job.number)})
+    sentry_sdk.capture_exception(error, tags={"job": job.job or job.type, "attempt": str(job.number)})
 # [errors]

@@ -34,11 +34,11 @@ class HandlerTest(unittest.TestCase):
     def test_a_mail_is_sent(self):
         attempt = make_attempt(SEND_MAIL, Mail("ada@example.org"))
         self.assertEqual(run_handler(worker, attempt), {"sent_to": "ada@example.org"})
+# [handler]
 
     def test_a_bad_address_is_not_retried(self):
         with self.assertRaises(postrider.Fail):
             run_handler(worker, make_attempt(SEND_MAIL, Mail("ada")))
-# [handler]
 
 
 def setUpModule():
@@ -75,6 +75,13 @@ class OtherSnippets(unittest.TestCase):
             how_to.cart_changed(self.db, 17, items)
         run_jobs(worker, self.db, advance=5)
         self.assertEqual(how_to.copied, [3])
+
+    def test_a_failing_subscriber_holds_up_no_other(self):
+        for kind in "order.placed", "order.paid":
+            postrider.emit(self.db, kind, {"email": "ada@down.example"}, aggregate=("order", 17))
+        self.assertEqual({(run.name, run.outcome) for run in run_jobs(worker, self.db)},
+                         {("confirm", "retry"), ("reindex", "done")})
+        self.assertCountEqual(how_to.indexed, ["order.placed", "order.paid"])
 
     def test_a_code_has_an_expiry(self):
         how_to.request_code(self.db, 17)

@@ -12,6 +12,7 @@ const DAY_MS = 86_400_000;
 export const worker = new Worker();
 export const sent: string[] = [];
 export const copied: number[] = [];
+export const indexed: string[] = [];
 export const logged: object[] = [];
 
 async function deliver(address: string): Promise<void> {
@@ -93,6 +94,13 @@ export async function unsubscribe(tx: Transaction, user: number): Promise<void> 
   await deleteSchedule(tx, `digest:${user}`);
 }
 // [set-schedule]
+
+// [subscribers]
+const confirm = defineJob<{ email: string }>("confirm");
+worker.job(confirm, (event) => deliver(event.payload.email), { on: "order.placed" });
+
+worker.job("reindex", (event) => indexed.push(event.type), { on: "order.*", ordered: false, queue: "search" });
+// [subscribers]
 
 // [log]
 worker.use(logContext);

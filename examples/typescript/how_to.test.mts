@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import Database from "better-sqlite3";
-import { enqueue, Fail, getJob } from "postrider";
+import { emit, enqueue, Fail, getJob } from "postrider";
 import { createTables, makeAttempt, runHandler, runJobs } from "postrider/testing";
 import * as app from "./how_to.mjs";
 import { sendMail, worker } from "./how_to.mjs";
@@ -15,11 +15,11 @@ test("a mail is sent", async () => {
   const attempt = makeAttempt(sendMail, { to: "ada@example.org" });
   assert.deepEqual(await runHandler(worker, attempt), { sentTo: "ada@example.org" });
 });
+// [handler]
 
 test("a bad address is not retried", async () => {
   await assert.rejects(runHandler(worker, makeAttempt(sendMail, { to: "ada" })), Fail);
 });
-// [handler]
 
 // [run-jobs]
 test("a mail is given up after eight attempts", async () => {
@@ -63,6 +63,12 @@ test("only the latest cart is exported, and a second export is skipped", async (
   assert.match(await app.requestExport(db, 1, [5]), /already/);
   await runJobs(worker, db, { advanceMs: 5000 });
   assert.deepEqual(app.copied.sort(), [3, 4]);
+});
+
+test("an event starts each of its subscribers", async () => {
+  for (const type of ["order.placed", "order.paid"]) emit(db, type, { email: "a@b" });
+  await runJobs(worker, db);
+  assert.deepEqual([app.sent, app.indexed.sort()], [["a@b"], ["order.paid", "order.placed"]]);
 });
 
 test("a code has an expiry", async () => {

@@ -24,14 +24,14 @@ func TestAMailIsSent(t *testing.T) {
 	}
 }
 
+// [handler]
+
 func TestABadAddressIsNotRetried(t *testing.T) {
 	run := postridertest.Call(t, &worker, SendMail.New(Mail{To: "ada"}), postridertest.Attempt{Number: 2})
 	if run.Outcome != postrider.OutcomeFail {
 		t.Fatalf("%+v", run)
 	}
 }
-
-// [handler]
 
 // [run-jobs]
 func begin(t *testing.T) *sql.Tx {

@@ -34,3 +34,12 @@ func handleInvoices(worker *postrider.Worker) {
 }
 
 // [handler]
+
+func subscribeToOrders(worker *postrider.Worker, confirm, reindex postrider.Handler) {
+	// [subscribers]
+	worker.Subscriber("confirm", postrider.Subscription{On: []string{"order.placed"}}, confirm)
+
+	worker.Subscriber("reindex", postrider.Subscription{
+		On: []string{"order.*"}, Unordered: true, Options: postrider.JobOptions{Queue: "search"}}, reindex)
+	// [subscribers]
+}

@@ -1,6 +1,7 @@
 package howto
 
 import (
+	"context"
 	"testing"
 
 	"postrider"
@@ -24,4 +25,21 @@ func TestAPaidOrderIsAnnouncedAndGetsAnInvoice(t *testing.T) {
 	if status != "paid" {
 		t.Fatalf("the order is %s", status)
 	}
+}
+
+func TestAnEventStartsEachOfItsSubscribers(t *testing.T) {
+	tx := begin(t)
+	var worker postrider.Worker
+	runs := map[string]int{}
+	count := func(_ context.Context, event *postrider.Attempt) error {
+		runs[event.Type]++
+		return nil
+	}
+	subscribeToOrders(&worker, count, count)
+	for _, kind := range []string{"order.placed", "order.paid"} {
+		_, err := client.Emit(ctx, tx, postrider.NewEvent{Type: kind, Payload: 17})
+		check(t, err)
+	}
+	postridertest.RunJobs(t, client, tx, &worker, postridertest.Options{})
+	expect(t, "map[order.paid:1 order.placed:2]", runs)
 }

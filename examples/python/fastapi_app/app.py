@@ -28,6 +28,7 @@ class Document(Base):
     __tablename__ = "documents"
     id: Mapped[int] = mapped_column(primary_key=True)
     text: Mapped[str]
+    title: Mapped[str | None]
     words: Mapped[int | None]
 
 
@@ -42,6 +43,13 @@ class Count(BaseModel):
 
 COUNT = postrider.Job("documents:count", Count, timeout=60)
 worker = postrider.Worker()
+
+
+@worker.job("documents:title", on="document.added")
+@postrider.inbox(sessions)
+async def set_title(event: postrider.Attempt, db: AsyncSession) -> None:
+    document = await db.get_one(Document, event.payload["id"])
+    document.title = document.text[:40]
 
 
 @worker.job(COUNT)
@@ -84,8 +92,9 @@ async def session() -> AsyncIterator[AsyncSession]:
 async def add_document(new: NewDocument, db: Annotated[AsyncSession, Depends(session)]) -> dict[str, str]:
     db.add(document := Document(text=new.text))
     await db.flush()
+    await postrider.aemit(db, "document.added", {"id": document.id})
     job = await postrider.aenqueue(db, COUNT, Count(document_id=document.id))
-    await db.commit()  # The document and its job commit together, before the response is sent.
+    await db.commit()  # The document, its event and its job commit together.
     return {"job": job}
 
 

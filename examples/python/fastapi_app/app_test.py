@@ -26,8 +26,9 @@ class Documents(unittest.IsolatedAsyncioTestCase):
         job = (await self.api.post("/documents", json={"text": "one two three"})).json()["job"]
         await arun_jobs(worker, self.db, raise_errors=True)
         self.assertEqual((await self.api.get(f"/jobs/{job}")).json(), {"status": "completed", "words": 3})
-        self.assertEqual((await self.db.get_one(Document, 1)).words, 3)
+        self.assertEqual((await self.db.get_one(Document, 1)).title, "one two three")
     # [test]
+        self.assertEqual((await self.db.get_one(Document, 1)).words, 3)
 
     async def test_an_unknown_job_is_not_found(self):
         self.assertEqual((await self.api.get("/jobs/0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c21")).status_code, 404)

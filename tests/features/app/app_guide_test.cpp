@@ -60,13 +60,11 @@ struct Mailer {
 void serve(const std::string& config_file, Mailer& mailer, const std::stop_token& stop) {
   // [app]
   postrider::App app(postrider::load_config(config_file), "shop");
+  app.on<OrderPlaced>("invoice", [](pqxx::work& tx, const OrderPlaced& order) {
+    tx.exec_params("INSERT INTO invoices VALUES ($1)", order.id);  // It takes effect once.
+  });
   app.job(send_mail, [&](const Mail& mail) { mailer.send(mail.to); });
   // [app]
-  // [message]
-  app.message([](pqxx::work& tx, const OrderPlaced& order) {  // It takes effect once.
-    tx.exec_params("INSERT INTO invoices VALUES ($1)", order.id);
-  });
-  // [message]
   // [schedule]
   app.schedule(send_mail, {"0 8 * * MON", "Europe/Berlin"}, {"team@example.org"});
   // [schedule]
@@ -101,6 +99,36 @@ TEST_F(AppGuide, An_order_gets_its_mail_and_its_invoice) {
   EXPECT_TRUE(postrider::testing::comes_true(
       [&] { return mailer.sent == 1 && sql->run("SELECT sum(id) FROM invoices") == "17"; }));
   EXPECT_EQ(sql->run("SELECT time_zone FROM outbox_job_schedules"), "Europe/Berlin");
+}
+
+TEST_F(AppGuide, A_message_handler_writes_an_invoice) {
+  postrider::App app({.store = url}, "shop");
+  // [message]
+  app.message([](pqxx::work& tx, const OrderPlaced& order) {  // It takes effect once.
+    tx.exec_params("INSERT INTO invoices VALUES ($1)", order.id);
+  });
+  // [message]
+  app.transact([](pqxx::work& tx) { postrider::add(tx, OrderPlaced{17}); });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(sql->run("SELECT sum(id) FROM invoices"), "17");
+}
+
+TEST_F(AppGuide, An_event_starts_each_of_its_subscribers) {
+  postrider::App app({.store = url}, "shop");
+  std::int64_t invoiced = 0;
+  int indexed = 0;
+  const auto write_invoice = [&](const OrderPlaced& order) { invoiced += order.id; };
+  const auto update_index = [&](const postrider::Event&) { ++indexed; };
+  // [subscribers]
+  app.on<OrderPlaced>("invoice", write_invoice);
+
+  const postrider::JobType<> reindex{"reindex", {.queue = "search"}};
+  app.on(reindex, update_index, {.events = {"order.*"}, .ordered = false});
+  // [subscribers]
+  app.transact([](pqxx::work& tx) { postrider::add(tx, OrderPlaced{17}); });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(invoiced, 17);
+  EXPECT_EQ(indexed, 1);
 }
 
 TEST_F(AppGuide, A_transaction_may_set_its_isolation_but_not_roll_back) {

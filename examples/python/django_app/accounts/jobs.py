@@ -14,11 +14,12 @@ class SignedUp:
     account_id: int
 
 
+SIGNED_UP = postrider.EventType("account.signed_up", SignedUp)
 WELCOME = postrider.Job("accounts:welcome", SignedUp, queue="mail", timeout=30)
 BONUS = postrider.Job("accounts:bonus", SignedUp)
 
 
-@worker.job(WELCOME)
+@worker.job(WELCOME, on=SIGNED_UP)
 def welcome(job: postrider.Attempt[SignedUp]) -> None:
     account = Account.objects.get(pk=job.payload.account_id)
     send_mail("Welcome", "Your account is ready.", None, [account.email])

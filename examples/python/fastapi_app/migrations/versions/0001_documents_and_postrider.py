@@ -12,4 +12,5 @@ def upgrade() -> None:
     postrider.alembic.upgrade(to=36)
 # [upgrade]
     op.create_table("documents", sa.Column("id", sa.Integer, primary_key=True),
-                    sa.Column("text", sa.String, nullable=False), sa.Column("words", sa.Integer))
+                    sa.Column("text", sa.String, nullable=False), sa.Column("title", sa.String),
+                    sa.Column("words", sa.Integer))

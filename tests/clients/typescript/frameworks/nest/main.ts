@@ -4,7 +4,7 @@ import {
 } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { Pool } from "pg";
-import { defineJob, enqueue, inbox, Worker } from "postrider";
+import { defineJob, emit, inbox, Worker } from "postrider";
 
 const welcome = defineJob<{ name: string }>("mail:welcome");
 
@@ -37,7 +37,7 @@ class JobRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
 
   onApplicationBootstrap(): void {
     this.working = new Worker({ logger: this.logger })
-      .job(welcome, inbox(this.database.pool, (job) => this.mailer.send(job.payload.name)))
+      .job(welcome, inbox(this.database.pool, (job) => this.mailer.send(job.payload.name)), { on: "user.signed_up" })
       .work({ signal: this.stop.signal }) // It finds the database in DATABASE_URL.
       .catch((error) => {
         this.logger.error(error);
@@ -59,7 +59,7 @@ async function main(): Promise<void> {
   const app = (await NestFactory.createApplicationContext(AppModule)).enableShutdownHooks();
   const client = await app.get(Database).pool.connect();
   await client.query("BEGIN");
-  await enqueue(client, welcome, { name: "Ada" });
+  await emit(client, "user.signed_up", { name: "Ada" });
   await client.query("COMMIT");
   client.release();
 }

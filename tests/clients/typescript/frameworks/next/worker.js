@@ -5,7 +5,7 @@ import { sendWelcome, welcome } from "./jobs.js";
 // worker.js
 const stop = new AbortController();
 new Worker({ logger: console })
-  .job(welcome, (job) => sendWelcome(job.payload))
+  .job(welcome, (job) => sendWelcome(job.payload), { on: "user.signed_up" })
   .work({ signal: stop.signal }) // It finds the database in DATABASE_URL.
   .then(() => process.exit(0), (error) => {
     console.error(error);

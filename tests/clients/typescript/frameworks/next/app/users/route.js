@@ -1,5 +1,5 @@
-import { enqueue } from "postrider";
-import { pool, welcome } from "../../jobs.js";
+import { emit } from "postrider";
+import { pool } from "../../jobs.js";
 
 // [route]
 // app/users/route.js
@@ -8,9 +8,9 @@ export async function POST(request) {
   const client = await pool.connect();
   try {
     await client.query("BEGIN"); // Insert the user in the same transaction.
-    const job = await enqueue(client, welcome, { name });
+    await emit(client, "user.signed_up", { name });
     await client.query("COMMIT");
-    return Response.json({ job });
+    return Response.json({ name });
   } catch (error) {
     await client.query("ROLLBACK");
     throw error;
