@@ -6,6 +6,7 @@
 ///
 ///     postrider::App app(postrider::load_config(), "shop");
 ///     app.job(send_mail, [](const Mail& mail) { … });
+///     app.on<OrderPlaced>("invoice", [](pqxx::work& tx, const OrderPlaced& order) { … });
 ///     app.message([](pqxx::work& tx, const OrderPlaced& order) { … });
 ///     app.saga(fulfil);
 ///     app.run(stop_token);
@@ -64,6 +65,13 @@ struct AppOptions {
 /// default is the file that POSTRIDER_CONFIG names, or else postrider.toml if that exists.
 [[nodiscard]] AppOptions load_config(std::string file = {});
 
+struct SubscriberOptions {
+  /// Types of events, or patterns such as "order.*". The default is the type of the payload.
+  std::vector<std::string> events = {};
+  bool ordered = true;            ///< It handles the events of one aggregate in order.
+  std::string renamed_from = {};  ///< The job's former name, whose waiting work it takes over.
+};
+
 struct AppHealth {
   bool live = true;    ///< False if the work has stalled or handlers hang, so a restart would help.
   bool ready = false;  ///< It runs, and reaches its database and the broker of its inbox.
@@ -109,6 +117,23 @@ class App {
     }
     return *this;
   }
+
+  /// Runs the job once for each of its events in this database's outbox, as `job` would. Any number
+  /// of jobs can subscribe to one event. The job's name is the subscriber's identity.
+  template <class Payload, handler_parts::HasSignature Function>
+  App& on(const JobType<Payload>& type, Function handler, SubscriberOptions options = {}) {
+    if constexpr (IntegrationEvent<Payload>) {
+      if (options.events.empty()) options.events.emplace_back(event_name<Payload>());
+    }
+    return add_subscriber(type, options).job(type, std::move(handler));
+  }
+  /// The same for a job with the default options.
+  template <JobPayload Payload, handler_parts::HasSignature Function>
+  App& on(const std::string& name, Function handler, SubscriberOptions options = {}) {
+    return on(JobType<Payload>(name), std::move(handler), std::move(options));
+  }
+  /// Ends the subscription of this job once no process has it. Its earlier jobs remain.
+  App& retire(const std::string& subscriber);
 
   /// Enqueues the job once at each time of `cron`, however many replicas run. The schedule has the
   /// job's name, and ends when no replica declares it any more.
@@ -178,6 +203,7 @@ class App {
   [[nodiscard]] std::vector<Route> routes() const;
 
   /// Creates or upgrades Postrider's tables, as `postrider migrate` does. Replicas may all call it.
+  /// It also registers the subscribers that have been added so far.
   /// It waits out an outage. With many stores, it throws only for a mistake that concerns all of
   /// them, and leaves those that fail or appear later to `run`.
   void migrate();
@@ -242,6 +268,7 @@ class App {
   }
 
   Handlers& handlers_for(const JobDefinition& type, const std::optional<AppConnector>& transaction);
+  App& add_subscriber(const JobDefinition& type, const SubscriberOptions& options);
   App& add_saga(app_parts::SagaBinding saga);
   App& add_message(const std::string& type, app_parts::Effect effect);
   App& add_command(const std::string& type, app_parts::Effect effect);

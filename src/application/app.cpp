@@ -2,6 +2,7 @@
 
 #include <utility>
 #include "application/app_stores.hpp"
+#include "client/job_request.hpp"
 #include "values/rename_check.hpp"
 
 namespace postrider {
@@ -62,6 +63,21 @@ App& App::schedule(ScheduledJob definition) {
   return *this;
 }
 
+App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& options) {
+  auto& state = State::to_register(*this);
+  auto defaults = type.defaults();
+  defaults.replace.reset();
+  const auto request = client::request_of(type.name(), defaults);
+  state.declared.subscribe(request, options.events, options.ordered, options.renamed_from).value();
+  state.must_subscribe = true;
+  return *this;
+}
+
+App& App::retire(const std::string& subscriber) {
+  State::to_register(*this).declared.retire(subscriber).value();
+  return *this;
+}
+
 App& App::saga(SagaDefinition definition) {
   State::to_register(*this).subscriptions.add_saga(std::move(definition));
   state_->must_subscribe = true;
@@ -79,7 +95,7 @@ App& App::route(Route definition, std::unique_ptr<Publisher> publisher) {
 }
 
 std::vector<Route> App::routes() const {
-  std::vector<Route> all;
+  auto all = state_->declared.subscribers;
   for (auto& each : state_->all_routes(state_->has_broker()))
     all.push_back(std::move(each.route));
   return all;

@@ -8,6 +8,7 @@
 #include "application/native_connections.hpp"
 #include "client/guard.hpp"
 #include "config/secret_files.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -201,7 +202,10 @@ JobOutcome HandlerConnections::apply_job(const Effect& effect, const Event& even
                                          Attempt& attempt) {
   attempt.in_transaction_ = true;
   attempt.locks_database_ = dialect_ == SqlDialect::sqlite;
-  return apply(effect, event, client::receipt_of(attempt.job(), event));
+  auto receipt = client::receipt_of(attempt.job(), event);
+  if (const auto own = subscriber_receipt(attempt.task_.job))
+    receipt = {own->consumer, own->source, own->message_id, receipt.content_hash};
+  return apply(effect, event, receipt);
 }
 
 JobOutcome HandlerConnections::apply_together(std::span<const Message> messages) {

@@ -13,24 +13,18 @@
 #include <string>
 #include <utility>
 #include "config/settings_check.hpp"
-#include "engine/worker_identity.hpp"
 #include "runner/thread/thread_runner.hpp"
 #include "runtime/assembly/runtime.hpp"
 #include "runtime/assembly/sources.hpp"
 #include "runtime/monitoring/logging.hpp"
+#include "runtime/routes/own_routes.hpp"
 #include "runtime/session/await_database.hpp"
 #include "runtime/session/identity_holder.hpp"
+#include "runtime/subscribers/registering.hpp"
 #include "store/common/schema_change.hpp"
 
 namespace postrider {
 namespace {
-
-/// Replicas share their configuration, and in containers even their process id.
-std::string replica_name() {
-  const auto host = engine::this_host().text;
-  return fmt::format("{:.56}-{:06x}", host.substr(0, host.find('/')),
-                     system_random()->next() >> 40U);
-}
 
 observe::LogOptions app_log_options(const app_parts::State& state) {
   const auto& settings = state.session.settings();
@@ -152,7 +146,8 @@ namespace app_parts {
 runtime::Session session_with_routes(const State& state) {
   auto loaded = state.session.loaded();
   loaded.settings.routes = state.all_routes(state.has_broker());
-  if (auto& name = loaded.settings.relay.name; name == RelayOptions().name) name = replica_name();
+  if (auto& name = loaded.settings.relay.name; name == RelayOptions().name)
+    name = runtime::replica_name();
   auto session = state.session;
   session.use(std::move(loaded), state.session.path());
   return session;
@@ -173,6 +168,12 @@ void warn_of_subscriptions(const State& state, const std::vector<std::string>& u
                 "another version of this app handles this type, so its jobs wait for that version. "
                 "If the handler is retired, run `postrider route forget` with --type."}});
   }
+}
+
+void add_app_subscribers(State& state, runtime::Runtime& work) {
+  auto declared = state.declared;
+  if (!state.queues.empty()) declared.jobs = state.all_handlers().jobs();
+  work.add_handlers(declared, state.options.relay).value();
 }
 
 void add_app_relay(State& state, const runtime::Session& session, runtime::Runtime& work) {
@@ -240,7 +241,9 @@ Result<void> migrate_store(const State& state) {
   // A migration has no useful deadline, so a short query finds a server that does not answer.
   const auto reached = tables_of(state.session).now();
   if (!reached && runtime::may_come_back(reached.error())) return reached.error();
-  return store::retry_schema_change(apply, {});
+  POSTRIDER_TRY(store::retry_schema_change(apply, {}));
+  POSTRIDER_TRY(runtime::register_subscribers(state.session, state.declared));
+  return {};
 }
 
 }  // namespace app_parts
@@ -289,6 +292,7 @@ void App::run(const std::stop_token& stop) {
   runtime::Runtime work(session, {log, state.metrics, state.health});
   add_app_worker(state, work, *watchdog, *max_transactions);
   add_app_relay(state, session, work);
+  add_app_subscribers(state, work);
   add_app_receiver(state, work, *watchdog);
   watching.start(watchdog).value();
   work.add_service(state.sampler);

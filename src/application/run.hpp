@@ -16,6 +16,8 @@ namespace postrider::app_parts {
 void warn_of_subscriptions(const State& state, const std::vector<std::string>& unhandled,
                            observe::Log& log);
 void add_app_relay(State& state, const runtime::Session& session, runtime::Runtime& work);
+/// Call it after the worker and the relay have been added.
+void add_app_subscribers(State& state, runtime::Runtime& work);
 /// Returns them as a handler's `hello` has them.
 [[nodiscard]] std::string declared_schedules(const State& state);
 /// Ownership: the runner borrows `state`, and the factory borrows `watchdog`.

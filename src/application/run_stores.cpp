@@ -75,6 +75,7 @@ class AppOfStores final : public runtime::StoreHost {
       static_cast<void>(parts.add_worker(share->runner(), options, {}, share).value());
     }
     add_app_relay(store, session, parts);
+    add_app_subscribers(store, parts);
     parts.add_service(store.sampler);
     parts.start().value();
     set_failure(run.name, {});

@@ -120,6 +120,7 @@ State::State(const State& all, runtime::Session store)
       queues(all.queues),
       schedules(all.schedules),
       routes(all.routes),
+      declared(all.declared),
       must_subscribe(all.must_subscribe.load()),
       sampler(make_sampler(&all.stores->sampling())) {
   subscriptions.copy_handlers(all.subscriptions);

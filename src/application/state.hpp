@@ -16,6 +16,7 @@
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
 #include "observe/sampler.hpp"
+#include "runtime/subscribers/declarations.hpp"
 
 namespace postrider::app_parts {
 
@@ -76,6 +77,7 @@ class State {
   std::map<std::string, int> max_attempts;  ///< of the jobs whose definitions limit them
   std::vector<ScheduledJob> schedules;
   std::vector<Route> routes;
+  runtime::Declarations declared;                                ///< the subscribers
   std::map<std::string, std::unique_ptr<Publisher>> publishers;  ///< by route
 
   std::atomic<pid_t> process = 0;  ///< the one that owns the connections

@@ -6,6 +6,7 @@
 #include "application/state.hpp"
 #include "base/system.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "runtime/subscribers/registering.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -111,6 +112,7 @@ Result<std::vector<std::string>> State::subscribe() {
       return {};
     });
   };
+  POSTRIDER_TRY(runtime::register_subscribers(session, declared));
   std::vector<std::string> unhandled;
   if (!handler_routes(*this).empty()) {
     auto stored = POSTRIDER_TRY(transact(session, store));

@@ -9,7 +9,7 @@
 #include <utility>
 #include "base/digest.hpp"
 #include "base/try.hpp"
-#include "runtime/routes/stored_routes.hpp"
+#include "runtime/subscribers/subscriber_jobs.hpp"
 #include "values/handler_receipts.hpp"
 
 namespace postrider::app_parts {
@@ -23,14 +23,6 @@ std::string app_name(const std::string& consumer) {
       consumer.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") == std::string::npos;
   return "app." +
          (fits ? consumer : fmt::format("{:02x}", fmt::join(sha256({consumer}), "")).substr(0, 16));
-}
-
-/// A newer replica may have the handler.
-JobOutcome await_handler() {
-  auto outcome = JobOutcome::snooze(Handlers::no_handler_delay);
-  outcome.code = job_code::no_handler;
-  outcome.detail = "this app has no handler for the event's type";
-  return outcome;
 }
 
 std::set<std::string> types_in(const std::map<std::string, Effect>& effects) {
@@ -96,14 +88,14 @@ std::vector<Route> Subscriptions::routes(bool has_broker) const {
 
 JobOutcome Subscriptions::run_message(const Event& event) const {
   const auto* const effect = message_handler(event.type);
-  if (effect == nullptr) return without_handler(message_job(), event.type);
+  if (effect == nullptr) return runtime::without_handler(session_, message_job(), event.type);
   const auto consumer = name() == unnamed_app ? message_job() : settings_.consumer;
   return connections_.apply(*effect, event, client::receipt_of(consumer, event, settings_.source));
 }
 
 JobOutcome Subscriptions::run_saga(const Event& event) const {
   const auto* const effect = saga_handler(event.type);
-  return effect == nullptr ? without_handler(saga_job(), event.type)
+  return effect == nullptr ? runtime::without_handler(session_, saga_job(), event.type)
                            : connections_.apply(*effect, event);
 }
 
@@ -167,19 +159,6 @@ Route Subscriptions::route_for(const std::string& job, const std::set<std::strin
   route.retry_delays = settings_.retry_delays;
   route.timeout = settings_.timeout;
   return route;
-}
-
-// No replica will come for a forgotten type, and its job delays the aggregate's later messages.
-JobOutcome Subscriptions::without_handler(const std::string& route, const std::string& type) const {
-  auto tables = tables_of(session_);
-  auto stored = runtime::read_stored_routes(tables);
-  const auto has_type = [&](const Route& each) {
-    return each.name == route && matches(each, type);
-  };
-  if (!stored || std::ranges::any_of((*stored)[name()].routes, has_type)) return await_handler();
-  return JobOutcome::fail("handler_retired",
-                          "no version of this app handles the event's type any more. Discard the "
-                          "job, or restore the handler and retry it.");
 }
 
 const Effect* Subscriptions::message_handler(const std::string& type) const {

@@ -60,7 +60,6 @@ class Subscriptions {
                                                              const receive::Delivery& delivery,
                                                              SharedTransactions& shared);
   [[nodiscard]] Route route_for(const std::string& job, const std::set<std::string>& types) const;
-  [[nodiscard]] JobOutcome without_handler(const std::string& route, const std::string& type) const;
   [[nodiscard]] const Effect* message_handler(const std::string& type) const;
   [[nodiscard]] const Effect* saga_handler(const std::string& type) const;
 

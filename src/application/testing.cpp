@@ -32,6 +32,8 @@ std::vector<RouteBinding> harmless_routes(const app_parts::State& state) {
       publisher = make_local_publisher([](const Event&, Deadline) { return Result<void>(); });
     }
   }
+  for (const auto& route : state.declared.subscribers)
+    bindings.push_back({route, nullptr});
   return bindings;
 }
 

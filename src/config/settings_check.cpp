@@ -37,9 +37,24 @@ void check_spelling(const Route& route, Loaded& loaded) {
   warn(check_url_placeholders(subject, route.destination));
 }
 
+// Routes for different events may mean to share a key, as for "placed" and "paid".
+void check_serial_keys(const Route& earlier, Route route, Loaded& loaded) {
+  if (!earlier.job || !route.job || route.job->serial_key.empty() ||
+      route.job->serial_key != earlier.job->serial_key)
+    return;
+  route.job->job = earlier.job->job;
+  if (!conflict(earlier, route)) return;
+  loaded.findings.push_back(
+      {"serial_key_shared", FindingSeverity::warning, "route " + route.name,
+       fmt::format("it takes the same events as the route {}, with the same queue and serial_key.",
+                   earlier.name),
+       "The jobs of both wait for each other, so one that keeps failing holds up the other.",
+       "Unless that is intended, begin each serial_key with the name of its route."});
+}
+
 void check_conflict(const Route& earlier, const Route& route, const std::string& origin,
                     Loaded& loaded) {
-  if (!conflict(earlier, route)) return;
+  if (!conflict(earlier, route)) return check_serial_keys(earlier, route, loaded);
   loaded.problems.push_back(
       {origin, fmt::format("the routes {} and {} both create the job {} in the queue {} from the "
                            "same events, but the database accepts only one such job per event. "

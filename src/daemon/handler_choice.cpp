@@ -103,6 +103,8 @@ Result<registry::RunnerChoice> choose_handler(const HandlerOptions& command, con
   choice.exec_retry_all = command.exec_retry_all;
   choice.stdio = !command.stdio.empty();
   choice.stdio_options = stdio_options(command.stdio, log, signals);
+  // One program can be the handler of a worker and of a receiver, which ignores its subscribers.
+  choice.stdio_options.declare_handlers = [](std::string_view /*json*/) {};
   choice.stdio_options.withheld = choice.exec_withheld;
   choice.stdio_options.keep_errors = session.settings().worker.keep_errors;
   choice.stdio_options.environment = choice.exec_environment;

@@ -46,6 +46,9 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
     // A route's lease can be revoked at any time, and partitions above the share are handed over.
     const bool hands_over = request.at_most == 0 && request.routes && request.routes->takes_more;
     POSTRIDER_TRY(renew_rows(!grant.leases.empty() && !hands_over, deadline));
+    // A relay that waits for the partitions changes no lease when it starts, or when it dies.
+    if (may_expect_relay() && (free_since_ || !grant.leases.empty()))
+      look_at_ = std::min(look_at_, asked_at + request.lease_time / 2);
     if (leases == known_ && clock_.steady() < look_at_) return grant;
 
     known_.reset();
@@ -61,9 +64,24 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
 // A suspended relay that got some of the partitions would interrupt the owner of the others, whose
 // messages in flight are then repeated. So it takes only those that nobody else comes for.
 bool RouteMember::gives_way(const LeaseRequest& request) const {
-  const bool waits = view_ && !view_->suspended.empty() && !view_->has_work;
+  if (leaves_reading()) return true;
+  const bool waits = may_expect_relay() || (!view_->suspended.empty() && !view_->has_work);
   return waits && options_.own.front().loops &&
          (!free_since_ || clock_.steady() < *free_since_ + request.lease_time / 2);
+}
+
+bool RouteMember::may_expect_relay() const {
+  return options_.reads == Reads::without_relay && (view_->expects_relay || view_->has_relay);
+}
+
+bool RouteMember::leaves_reading() const {
+  return options_.reads == Reads::never ||
+         (options_.reads == Reads::without_relay && view_ && view_->has_relay);
+}
+
+Result<void> RouteMember::visit(Deadline deadline) {
+  POSTRIDER_TRY(look(deadline));
+  return {};
 }
 
 Result<void> RouteMember::leave(Deadline deadline) {

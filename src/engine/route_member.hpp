@@ -19,6 +19,9 @@
 
 namespace postrider::engine {
 
+/// When a process takes partitions. A worker with subscribers leaves them to the relays.
+enum class Reads : std::uint8_t { always, without_relay, never };
+
 struct RouteMemberOptions {
   std::vector<RouteHolder> own;  ///< The member fills in the process and the times.
   core::RoutePolicy policy;
@@ -34,6 +37,7 @@ struct RouteMemberOptions {
       core::reconcile;
   std::function<core::TransferStep(RouteRegistry&, Transfer&, core::TransferPage)> advance =
       core::advance;
+  Reads reads = Reads::always;
 };
 
 /// Ownership: borrows the store and the clock. Thread safety: one thread at a time.
@@ -49,6 +53,10 @@ class RouteMember {
   /// Ends the process's rows. Call it before the leases are released, so that the next owner finds
   /// the routes as they will stay, and is not interrupted.
   Result<void> leave(Deadline deadline);
+  /// Decides once, for a process that takes no lease.
+  Result<void> visit(Deadline deadline);
+  /// Tells whether the process should hand over the partitions that it has.
+  [[nodiscard]] bool leaves_reading() const;
 
  private:
   /// While these stay the same, so does the routing.
@@ -60,6 +68,7 @@ class RouteMember {
   };
 
   [[nodiscard]] bool gives_way(const LeaseRequest& request) const;
+  [[nodiscard]] bool may_expect_relay() const;
   Result<void> renew_rows(bool is_reader, Deadline deadline);
   /// These two return whether they have outdated the relay's tokens.
   Result<bool> look(Deadline deadline);

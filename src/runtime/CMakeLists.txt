@@ -3,8 +3,8 @@
 postrider_library(runtime
   OPTIMIZE -Og
   SUBJECTS
-    session monitoring excerpts retention housekeeping upgrade routes replay adoption receiver assembly
-    stores
+    session monitoring excerpts retention housekeeping upgrade routes replay adoption receiver
+    subscribers assembly stores
   DEPENDS base config core engine observe registry service store_adoption tables
   PRIVATE_DEPENDS saga store_common values postrider_dep_fmt postrider_dep_json Threads::Threads)
 

@@ -44,11 +44,11 @@ class ScheduleFields {
   }
 
   /// Call it last, because it refuses the fields that have not been read.
-  [[nodiscard]] Result<void> finish() {
+  [[nodiscard]] Result<void> finish(std::string_view owner = "a schedule") {
     if (!fault_.empty()) return schedule_fault(fault_);
     for (const auto& field : object_.items()) {
       if (!known_.contains(field.key()) && !field.value().is_null())
-        return schedule_fault(fmt::format("a schedule has no {}.", clean_text(field.key(), 64)));
+        return schedule_fault(fmt::format("{} has no {}.", owner, clean_text(field.key(), 64)));
     }
     return {};
   }
@@ -98,33 +98,6 @@ Result<void> read_hooks(const nlohmann::json& object, JobHooks& hooks) {
   return fields.finish();
 }
 
-Result<void> read_options(const std::string& text, EnqueueRequest& request) {
-  const auto object = nlohmann::json::parse(text, nullptr, false);
-  ScheduleFields fields(object, "options");
-  auto& policy = request.policy;
-  fields.read("priority", policy.priority);
-  fields.read("retry_delays", request.retry_delays);
-  request.timeout = JobPolicy::default_timeout;
-  fields.read("timeout_ms", request.timeout);
-  policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);
-  fields.read("timeout_limit_ms", policy.timeout_limit);
-  std::string on_worker_death = "retry";
-  fields.read("on_worker_death", on_worker_death);
-  const auto known = parse_on_worker_death(on_worker_death);
-  if (!known) fields.refuse("on_worker_death must be retry or fail.");
-  policy.on_worker_death = known.value_or(OnWorkerDeath::retry);
-  if (known == OnWorkerDeath::fail) policy.max_deaths = 0;
-  fields.read("max_deaths", policy.max_deaths);
-  fields.read("serial_key", policy.serial_key);
-  fields.read("serial_limit", policy.serial_limit);
-  fields.read("unique_key", policy.unique_key);
-  fields.read("fairness_key", policy.fairness_key);
-  fields.read("expires_after_ms", policy.expires_after);
-  fields.read("headers", request.event.headers);
-  if (const auto* hooks = fields.find("hooks")) POSTRIDER_TRY(read_hooks(*hooks, policy.hooks));
-  return fields.finish();
-}
-
 Result<void> check_definition(const JobSchedule& schedule) {
   std::vector<std::string> faults;
   check_job_name(faults, schedule.name);
@@ -166,10 +139,38 @@ Error unusable_declaration(std::string message) {
 
 }  // namespace
 
+Result<void> read_job_options(const std::string& text, std::string_view owner,
+                              EnqueueRequest& request) {
+  const auto object = nlohmann::json::parse(text, nullptr, false);
+  ScheduleFields fields(object, "options");
+  auto& policy = request.policy;
+  fields.read("priority", policy.priority);
+  fields.read("retry_delays", request.retry_delays);
+  request.timeout = JobPolicy::default_timeout;
+  fields.read("timeout_ms", request.timeout);
+  policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);
+  fields.read("timeout_limit_ms", policy.timeout_limit);
+  std::string on_worker_death = "retry";
+  fields.read("on_worker_death", on_worker_death);
+  const auto known = parse_on_worker_death(on_worker_death);
+  if (!known) fields.refuse("on_worker_death must be retry or fail.");
+  policy.on_worker_death = known.value_or(OnWorkerDeath::retry);
+  if (known == OnWorkerDeath::fail) policy.max_deaths = 0;
+  fields.read("max_deaths", policy.max_deaths);
+  fields.read("serial_key", policy.serial_key);
+  fields.read("serial_limit", policy.serial_limit);
+  fields.read("unique_key", policy.unique_key);
+  fields.read("fairness_key", policy.fairness_key);
+  fields.read("expires_after_ms", policy.expires_after);
+  fields.read("headers", request.event.headers);
+  if (const auto* hooks = fields.find("hooks")) POSTRIDER_TRY(read_hooks(*hooks, policy.hooks));
+  return fields.finish(owner);
+}
+
 Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot) {
   POSTRIDER_TRY(check_definition(schedule));
   EnqueueRequest request;
-  POSTRIDER_TRY(read_options(schedule.options, request));
+  POSTRIDER_TRY(read_job_options(schedule.options, "a schedule", request));
   request.policy.job = schedule.job;
   request.policy.queue = schedule.queue;
   request.event.type = schedule.job;

@@ -25,6 +25,10 @@ struct JobSchedule {
   std::string payload = "{}";
 };
 
+/// Reads options in JSON, with the defaults of an enqueued job. `owner` begins an error's sentence.
+[[nodiscard]] Result<void> read_job_options(const std::string& text, std::string_view owner,
+                                            EnqueueRequest& request);
+
 /// Returns the job that `schedule` enqueues for a slot. It checks the whole schedule.
 ///
 /// Errors: `invalid_argument` and `limit_exceeded`. No message quotes the payload or a header.

@@ -51,6 +51,7 @@ postrider_library(values
     stderr_observer.cpp
     route_registry.hpp route_registry.cpp
     stored_routes.hpp stored_routes.cpp
+    subscriber.hpp subscriber.cpp
     target_state.cpp
     trace_scope.cpp
     typed_event.cpp

@@ -16,6 +16,10 @@ nlohmann::json registry_json(const Route& route) {
   return route_entry(route);
 }
 
+nlohmann::json registry_json(const std::optional<Route>& route) {
+  return route ? route_entry(*route) : nlohmann::json();
+}
+
 nlohmann::json registry_json(Timestamp time) {
   return time.time_since_epoch().count();
 }
@@ -41,6 +45,10 @@ void read_registry_json(const nlohmann::json& json, Route& route) {
   route = route_of_entry(json, program_relays);
 }
 
+void read_registry_json(const nlohmann::json& json, std::optional<Route>& route) {
+  if (!json.is_null()) read_registry_json(json, route.emplace());
+}
+
 void read_registry_json(const nlohmann::json& json, Timestamp& time) {
   time = Timestamp(Timestamp::duration(json.get<std::int64_t>()));
 }
@@ -60,8 +68,11 @@ auto field_writer(nlohmann::json& json) {
   return [&json](const char* key, const auto& value) { json[key] = registry_json(value); };
 }
 
+/// A field that an earlier version has not written keeps its default.
 auto field_reader(const nlohmann::json& json) {
-  return [&json](const char* key, auto& value) { read_registry_json(json.at(key), value); };
+  return [&json](const char* key, auto& value) {
+    if (json.contains(key)) read_registry_json(json.at(key), value);
+  };
 }
 
 void visit_route_state(auto& state, const auto& visit) {
@@ -78,6 +89,7 @@ void visit_route_state(auto& state, const auto& visit) {
   visit("filters", state.filters);
   visit("side_routes", state.side_routes);
   visit("turns", state.turns);
+  visit("registered_types", state.registered_types);
 }
 
 void visit_transfer(auto& transfer, const auto& visit) {
@@ -90,6 +102,7 @@ void visit_transfer(auto& transfer, const auto& visit) {
   visit("reads_deliveries", transfer.reads_deliveries);
   visit("after_seq", transfer.after_seq);
   visit("wanted_up_to", transfer.wanted_up_to);
+  visit("retired_route", transfer.retired_route);
 }
 
 void visit_left_work(auto& registry, const auto& visit) {

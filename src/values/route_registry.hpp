@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -59,6 +60,8 @@ struct RouteState {
   std::vector<Route> filters;      ///< The latest filters that have been in force.
   std::vector<Route> side_routes;  ///< What other destinations of this name ask for.
   std::vector<DestinationTurn> turns;
+  /// A subscriber takes these types for a version that has been registered, and has not run yet.
+  std::set<std::string> registered_types;
 };
 
 /// Work that moves between places, page by page. Its routes send nothing until it has finished.
@@ -71,7 +74,8 @@ struct Transfer {
     collect,    ///< What the route asks for moves back from a side place.
     offer,      ///< New routes get a copy of the owed events that no route has taken.
     retire,     ///< The owed events after `boundary_seq` are dropped, or follow `unrouted`.
-    make_jobs,  ///< Owed events become jobs. It is never stored, because it needs a process.
+    make_jobs,  ///< Owed events become jobs. It is stored only for a retired subscriber.
+    move_jobs,  ///< The open jobs of a subscriber move to its new queue.
   };
 
   Kind kind = Kind::hand_over;
@@ -83,6 +87,7 @@ struct Transfer {
   bool reads_deliveries = false;           ///< The owed events come first.
   std::int64_t after_seq = 0;
   std::int64_t wanted_up_to = 0;  ///< In a late rename, the former name had a process until here.
+  std::optional<Route> retired_route = {};  ///< It makes the jobs, as it is no longer stored.
 };
 
 /// For how long relays have run without a route. This is a row of `outbox_route_absences`.

@@ -60,6 +60,10 @@ struct StdioOptions {
   bool needs_stores = false;
   /// With `needs_stores`: all stores have one URL, so a handler may reach them through one pool.
   bool stores_share_database = false;
+
+  /// Receives the `subscribers`, `retired`, `jobs` and `messages` of each `hello` as a JSON object.
+  /// Without it, the handler is told that subscribers are not supported.
+  std::function<void(std::string_view json)> declare_handlers = {};
 };
 
 /// Starts or connects to the handler, and waits for its `hello` or for a shutdown.

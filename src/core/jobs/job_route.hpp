@@ -31,6 +31,7 @@ class JobRoute {
   EventTemplate serial_key_;
   EventTemplate unique_key_;
   EventTemplate fairness_key_;
+  std::string own_key_prefix_;  ///< It is empty unless the route is a subscriber.
 };
 
 /// Makes `delivery` one that has failed before any attempt.

@@ -4,6 +4,7 @@ postrider_subject(routes
     deployment.hpp deployment.cpp
     places.hpp places.cpp
     reconcile.hpp reconcile.cpp
+    registration.hpp registration.cpp
     route_view.hpp route_view.cpp
     succession.hpp succession.cpp
     transfers.hpp transfers.cpp)

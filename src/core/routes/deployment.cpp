@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/routes/places.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -78,6 +79,17 @@ std::optional<Timestamp> together_since(const RouteRegistry& registry,
   for (const auto* const each : holders_of(registry, current.route.name))
     (has_target_of(*each, current) ? in_force : other) = each->started_at;
   return other ? std::max(in_force, other) : std::nullopt;
+}
+
+/// A deployment ends, but two services that use one name for their subscribers stay.
+bool keeps_two_queues(const RouteRegistry& registry, const RouteInForce& current) {
+  constexpr std::chrono::minutes longest_deployment{15};
+  std::set<std::string> queues;
+  for (const auto* const each : holders_of(registry, current.route.name)) {
+    if (is_subscriber(each->route) && each->started_at + longest_deployment <= registry.now)
+      queues.insert(each->route.job->queue);
+  }
+  return queues.size() > 1;
 }
 
 std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
@@ -156,6 +168,8 @@ std::vector<NameConflict> name_conflicts(const RouteRegistry& registry, millisec
       conflicts.push_back(*std::move(of_owners));
     } else if (together && *together + grace <= registry.now) {
       conflicts.push_back({.kind = running_together, .route = name, .since = *together});
+    } else if (keeps_two_queues(registry, current)) {
+      conflicts.push_back({.kind = two_queues, .route = name});
     } else if (const auto since = taking_turns_since(registry, current)) {
       conflicts.push_back({.kind = taking_turns, .route = name, .since = *since});
     }

@@ -41,6 +41,7 @@ struct NameConflict {
     owners_destinations,  ///< The same with different destinations.
     running_together,     ///< Processes with different destinations have it now.
     taking_turns,         ///< Its destination keeps changing back.
+    two_queues,           ///< Processes have long had different queues for a subscriber.
   };
 
   Kind kind = Kind::owners_filters;

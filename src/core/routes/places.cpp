@@ -4,11 +4,18 @@
 #include <chrono>
 #include <tuple>
 
+#include "values/subscriber.hpp"
+
 namespace postrider::core {
 namespace {
 
 /// A term that ends later than this was written before the clock was set back.
 constexpr std::chrono::hours longest_holder_term{2};
+
+/// A subscriber's versions are one consumer under any name, so their filters are always united.
+std::string target_of_jobs(const Route& route) {
+  return is_subscriber(route) ? "(subscriber)" : route.job->job;
+}
 
 bool process_has(const RouteRegistry& registry, const std::string& process,
                  const std::string& name) {
@@ -49,11 +56,11 @@ std::optional<std::string> stored_name_of(const RouteRegistry& registry,
 }  // namespace
 
 std::string target_of(const RouteHolder& holder) {
-  return holder.route.job ? holder.route.job->job : holder.destination;
+  return holder.route.job ? target_of_jobs(holder.route) : holder.destination;
 }
 
 std::string target_of(const RouteGroup& group, const Route& route) {
-  if (route.job) return route.job->job;
+  if (route.job) return target_of_jobs(route);
   const auto digest = group.destinations.find(route.name);
   return digest == group.destinations.end() ? std::string() : digest->second;
 }
@@ -64,7 +71,7 @@ bool may_be_one_destination(const std::string& digest, const std::string& other)
 }
 
 bool has_target_of(const RouteHolder& holder, const RouteInForce& current) {
-  if (holder.route.job) return current.route.job && holder.route.job->job == current.target;
+  if (holder.route.job) return current.route.job && target_of(holder) == current.target;
   return !current.route.job && may_be_one_destination(holder.destination, current.target);
 }
 
@@ -143,6 +150,19 @@ bool has_older_sender(const RouteRegistry& registry, const std::string& name) {
   });
 }
 
+bool has_running_relay(const RouteRegistry& registry) {
+  return registry.has_older_relay || std::ranges::any_of(registry.holders, [&](const auto& each) {
+           return each.owner != subscribers_owner && each.loops && is_running(registry, each);
+         });
+}
+
+bool is_read_by_workers(const RouteRegistry& registry) {
+  return std::ranges::all_of(registry.readers, [&](const std::string& process) {
+    const auto holder = std::ranges::find(registry.holders, process, &RouteHolder::process);
+    return holder != registry.holders.end() && holder->owner == subscribers_owner;
+  });
+}
+
 std::string place_of(const RouteRegistry& registry, const RouteHolder& holder) {
   if (const auto name = stored_name_of(registry, holder)) return *name;
   // The former name may itself be waiting for its turn.
@@ -180,7 +200,8 @@ bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
   const auto& name = holder.route.name;
   const auto current = find_in_force(registry, name);
   if (!current) return place_of(registry, holder) == name;
-  if (has_target_of(holder, *current)) return true;
+  if (has_target_of(holder, *current))
+    return !is_subscriber(holder.route) || are_placed_alike(holder.route, current->route);
   if (holder.route.job || current->route.job || !may_replace(registry, holder, name)) return false;
   const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
   // The backlog may have been chosen by an earlier filter.

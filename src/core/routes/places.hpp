@@ -49,6 +49,10 @@ using RouteHolders = std::vector<const RouteHolder*>;
                                                const std::string& name);
 /// Tells whether one of those has no holders, as a process of 0.5.0 or a bare `Relay`.
 [[nodiscard]] bool has_older_sender(const RouteRegistry& registry, const std::string& name);
+/// Tells whether a process runs that has other routes than subscribers.
+[[nodiscard]] bool has_running_relay(const RouteRegistry& registry);
+/// Tells whether every owner of a partition has only subscribers.
+[[nodiscard]] bool is_read_by_workers(const RouteRegistry& registry);
 
 /// Returns the name of the stored route that the holder means, or its own name if there is none.
 [[nodiscard]] std::string place_of(const RouteRegistry& registry, const RouteHolder& holder);

@@ -7,6 +7,7 @@
 
 #include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -34,7 +35,8 @@ class Reconciler {
     add_routes();
     for (const auto& name : names()) {
       leave_former_owners(name);
-      if (is_held(name)) Succession(registry_, name, changes_).follow_holders(policy_.term);
+      is_held(name) ? Succession(registry_, name, changes_).follow_holders(policy_.term)
+                    : follow_registration(name);
     }
     for (const auto& name : names())
       follow_presence(name);
@@ -101,13 +103,22 @@ class Reconciler {
     });
   }
 
-  [[nodiscard]] bool has_holder_of(Route version, bool that_runs) const {
+  void follow_registration(const std::string& name) {
+    const auto& state = registry_.states.at(name);
+    if (state.registered_types.empty()) return;
+    auto current = find_in_force(registry_, name).value();
+    add_registered_types(state, current.route);
+    store_route(registry_.stored[current.owner], current.route, "");
+  }
+
+  [[nodiscard]] bool has_holder_of(const Route& version, bool that_runs) const {
     const auto current = find_in_force(registry_, version.name);
     return current && std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
-             version.name = each.route.name;
+             auto route = placed_like(each.route, version);
+             add_registered_types(registry_.states.at(version.name), route);
              return is_running(registry_, each) == that_runs && has_target_of(each, *current) &&
                     place_of(registry_, each) == current->route.name &&
-                    are_stored_alike(each.route, version);
+                    are_stored_alike(route, version);
            });
   }
 
@@ -164,6 +175,9 @@ class Reconciler {
     store_route(group, holder.route, holder.destination);
     add_state(name, holder.owner).is_from_flag = holder.is_from_flag;
     collect_side_places(registry_, name, true);
+    // Only a route that has been forgotten has filters already. Its queue may have been another.
+    if (is_subscriber(holder.route) && !registry_.states.at(name).filters.empty())
+      registry_.transfers.push_back(job_move_of(name));
     if (needs_backfill) {
       group.backfill.routes.push_back(name);
       group.backfill.last_seq = registry_.last_seq;
@@ -305,10 +319,19 @@ class Reconciler {
                         state.owner == policy_.owner && absence != registry_.absences.end() &&
                         absence->second.length >= policy_.lapse_after;
     if (!is_listed && !lapses) return;
-    if (registry_.owed.contains(name))
-      registry_.transfers.push_back(retirement_of(registry_, name, policy_.unrouted));
+    if (registry_.owed.contains(name)) end_backlog(name);
     forget_route(registry_, name);
     changes_.push_back({is_listed ? RouteChange::Kind::retired : RouteChange::Kind::lapsed, name});
+  }
+
+  // A subscriber's earlier events become jobs, which its handler can finish without subscribing.
+  void end_backlog(const std::string& name) {
+    const auto retirement = retirement_of(registry_, name, policy_.unrouted);
+    registry_.transfers.push_back(retirement);
+    if (const auto route = find_in_force(registry_, name)->route; is_subscriber(route)) {
+      registry_.transfers.push_back(
+          {.kind = Transfer::Kind::make_jobs, .from = name, .retired_route = route});
+    }
   }
 
   /// Writes what readers and older processes need to know into the stored routes.

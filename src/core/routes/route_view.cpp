@@ -5,6 +5,7 @@
 
 #include "core/routes/places.hpp"
 #include "core/routes/transfers.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -67,7 +68,9 @@ RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>&
   for (const auto& [owner, group] : registry.stored) {
     // An older replica has its handlers' routes too, but with fewer types.
     for (const auto& route : group.routes) {
-      if (group.has_handlers() || !has_route(served, route.name)) view.shared.push_back(route);
+      if (group.has_handlers() || is_subscriber(route) || !has_route(served, route.name))
+        view.shared.push_back(route);
+      view.expects_relay |= owner != subscribers_owner;
     }
     std::ranges::copy(versions_in_force(group), std::back_inserter(view.shared));
     std::ranges::copy_if(group.owed_jobs, std::back_inserter(view.owed_jobs),
@@ -75,6 +78,7 @@ RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>&
   }
   for (const auto& [name, state] : registry.states)
     std::ranges::copy(state.side_routes, std::back_inserter(view.shared));
+  view.has_relay = has_running_relay(registry);
   view.has_work = has_registry_work(registry);
   if (!view.has_work && view.suspended.empty())
     view.valid_for = validity_of(registry, served, policy);

@@ -20,7 +20,9 @@ struct RouteView {
   std::vector<std::string> suspended;
   /// When the relay has to look again even though no lease has changed, as a crash changes none.
   milliseconds valid_for{0};
-  bool has_work = false;  ///< A transfer or a backfill is under way.
+  bool has_work = false;       ///< A transfer or a backfill is under way.
+  bool expects_relay = false;  ///< Other routes than subscribers are stored.
+  bool has_relay = false;      ///< A process with such routes runs.
 
   /// Keeps the relay from taking the lease of a route that it may not serve.
   void limit(RouteLeaseRequest& request) const;

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "values/subscriber.hpp"
+
 namespace postrider::core {
 namespace {
 
@@ -74,7 +76,7 @@ void erase_route(RouteRegistry& registry, const std::string& name) {
 void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place) {
   // A rollback has brought the route back, so it keeps what has not been dropped yet.
   std::erase_if(registry.transfers, [&](const Transfer& each) {
-    return each.kind == Transfer::Kind::retire && each.from == place;
+    return (each.kind == Transfer::Kind::retire || each.retired_route) && each.from == place;
   });
   const auto own = side_place(place, find_in_force(registry, name).value().target);
   auto side = own;
@@ -85,6 +87,17 @@ void inherit_backlog(RouteRegistry& registry, const std::string& name, const std
     return true;
   });
   if (side != own) registry.transfers.push_back({Transfer::Kind::set_aside, name, {side}});
+}
+
+Transfer job_move_of(const std::string& name) {
+  return {.kind = Transfer::Kind::move_jobs, .from = name, .to = {name}, .reads_deliveries = true};
+}
+
+void add_registered_types(const RouteState& state, Route& route) {
+  if (state.registered_types.empty()) return;
+  auto types = state.registered_types;
+  types.insert(route.events.begin(), route.events.end());
+  route.events.assign(types.begin(), types.end());
 }
 
 void remember_filter(RouteState& state, const Route& route) {
@@ -114,15 +127,17 @@ void collect_side_places(RouteRegistry& registry, const std::string& name, bool 
 
 void Succession::follow_holders(milliseconds term) {
   if (const auto* const next = successor()) {
-    if (next->route.name != name()) rename_to(next->route.name);
+    if (next->route.name != name()) rename_to(next->route);
     if (!has_target_of(*next, current_)) redirect_to(*next);
   }
+  if (is_subscriber(current_.route)) move_subscriber();
   unite_filters(term);
   follow_owners();
 }
 
 const RouteHolder* Succession::successor() const {
-  if (is_in_transfer(registry_, name()) || has_older_sender(registry_, name())) return nullptr;
+  if (is_in_transfer(registry_, name())) return nullptr;
+  if (!is_subscriber(current_.route) && has_older_sender(registry_, name())) return nullptr;
   const auto senders = senders_of(registry_, name());
   const auto sends = [&](const RouteHolder* each) { return senders.contains(each->process); };
   const auto keeps_target = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
@@ -149,8 +164,28 @@ const RouteHolder* Succession::successor() const {
   return others.empty() ? nullptr : std::ranges::max(others, {}, rank);
 }
 
-void Succession::rename_to(const std::string& next) {
-  const auto former = std::exchange(current_.route.name, next);
+// Serial keys count within a queue, so a subscriber has one queue at a time.
+void Succession::move_subscriber() {
+  const auto has_name = [&](const RouteHolder* each) {
+    return each->route.name == name() && is_subscriber(each->route);
+  };
+  const auto stays = [&](const RouteHolder* each) {
+    return are_placed_alike(each->route, current_.route);
+  };
+  const auto next = std::ranges::find_if(holders_, has_name);
+  if (next == holders_.end() || std::ranges::any_of(holders_, stays) ||
+      is_in_transfer(registry_, name()))
+    return;
+  erase_versions(registry_.stored[current_.owner], name());
+  put_in_force(placed_like(current_.route, (*next)->route), current_.owner);
+  registry_.transfers.push_back(job_move_of(name()));
+  changes_.push_back({RouteChange::Kind::changed, name()});
+}
+
+void Succession::rename_to(const Route& successor_route) {
+  const auto& next = successor_route.name;
+  const auto former =
+      std::exchange(current_.route, placed_like(current_.route, successor_route)).name;
   auto moved = registry_.states.at(former);
   const auto destination = current_.route.job ? std::string() : current_.target;
   erase_route(registry_, former);
@@ -202,9 +237,13 @@ void Succession::sort_backlog(const std::string& former_target) {
 
 // The versions are stored with a term, because processes of 0.5.0 keep and read them so.
 void Succession::unite_filters(milliseconds term) {
+  std::erase_if(state().registered_types, [&](const std::string& type) {
+    return std::ranges::any_of(holders_, [&](auto* each) { return matches(each->route, type); });
+  });
   std::vector<Route> held;
   for (const auto* const each : holders_) {
-    auto route = named(each->route, name());
+    auto route = placed_like(each->route, current_.route);
+    add_registered_types(state(), route);
     if (has_target_of(*each, current_) && !has_alike(held, route)) held.push_back(std::move(route));
   }
   if (held.empty()) return;

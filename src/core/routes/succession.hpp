@@ -31,7 +31,8 @@ class Succession {
   [[nodiscard]] const std::string& name() const { return current_.route.name; }
   [[nodiscard]] RouteState& state() { return registry_.states.at(name()); }
   [[nodiscard]] const RouteHolder* successor() const;
-  void rename_to(const std::string& next);
+  void move_subscriber();
+  void rename_to(const Route& successor_route);
   void redirect_to(const RouteHolder& next);
   void sort_backlog(const std::string& former_target);
   void unite_filters(milliseconds term);
@@ -51,6 +52,10 @@ void erase_route(RouteGroup& group, const std::string& name);
 void erase_route(RouteRegistry& registry, const std::string& name);
 /// Lets a route in force take what a forgotten one has left in `place`, if it asks for it.
 void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place);
+/// Returns the transfer that brings the open jobs of a subscriber into its present queue.
+[[nodiscard]] Transfer job_move_of(const std::string& name);
+/// Adds the types that have been registered for a subscriber.
+void add_registered_types(const RouteState& state, Route& route);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteState& state, const Route& route);
 /// Lets the route collect what waits for its target. A route that has had that target before takes

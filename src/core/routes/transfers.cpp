@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/routes/places.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -19,6 +20,15 @@ bool name_asks_for(const std::vector<Route>& routes, const std::string& name,
                    const WaitingEvent& waiting) {
   return std::ranges::any_of(
       routes, [&](const Route& each) { return each.name == name && asks_for(each, waiting); });
+}
+
+std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer& transfer) {
+  if (transfer.retired_route) return transfer.retired_route;
+  if (transfer.kind == Transfer::Kind::make_jobs)
+    return find_in_force(registry, transfer.from)->route;
+  if (!transfer.reads_deliveries) return std::nullopt;
+  const auto next = find_in_force(registry, transfer.to.front());
+  return next && is_subscriber(next->route) ? std::optional(next->route) : std::nullopt;
 }
 
 class PageRules {
@@ -46,6 +56,8 @@ class PageRules {
       case Transfer::Kind::make_jobs:
         move.leaves = true;
         return;
+      case Transfer::Kind::move_jobs:
+        return send(move);
     }
   }
 
@@ -155,7 +167,7 @@ std::optional<Transfer> next_transfer(const RouteRegistry& registry) {
 TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page) {
   using enum Transfer::Kind;
   TransferStep step{transfer.from, transfer.reads_deliveries};
-  if (transfer.kind == make_jobs) step.job_route = find_in_force(registry, transfer.from)->route;
+  step.job_route = job_route_of(registry, transfer);
   PageRules rules(registry, transfer);
   if (transfer.after_seq == 0) {
     if (transfer.kind == offer) rules.begin_offer();
@@ -168,6 +180,7 @@ TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage p
     rules.keep_track(move);
     if (move.leaves || !move.to.empty()) step.moves.push_back(std::move(move));
   }
+  transfer.after_seq = std::max(transfer.after_seq, page.searched_up_to);
   if (page.has_more && (transfer.kind != offer || transfer.after_seq < transfer.boundary_seq))
     return step;
   const bool has_deliveries =

@@ -29,6 +29,7 @@ struct WaitingEvent {
 struct TransferPage {
   std::vector<WaitingEvent> events;  ///< in ascending order
   bool has_more = false;
+  std::int64_t searched_up_to = 0;  ///< It is set if the search went beyond the last event.
 };
 
 struct EventMove {
@@ -42,7 +43,7 @@ struct TransferStep {
   std::string from;
   bool moves_deliveries = false;
   std::vector<EventMove> moves = {};
-  std::optional<Route> job_route = {};  ///< The events that leave become its jobs.
+  std::optional<Route> job_route = {};  ///< The events or jobs that leave become its jobs.
   /// After the moves, the place's owed events above this number are discarded.
   std::optional<std::int64_t> discards_after = {};
   bool is_last = false;

@@ -10,5 +10,6 @@ postrider_feature(routes
     route_forgetting.cpp
     route_plan.cpp
     route_probe.hpp route_probe.cpp
+    route_subscribing.cpp
     route_testing.cpp
     target.cpp)

@@ -72,6 +72,16 @@ void add_route_plan_command(Command route) {
   plan.add_database();
 }
 
+void add_route_subscribe_command(Command route) {
+  auto subscribe = route.command(
+      "subscribe", "Register subscribers, so that their events wait for their first worker",
+      "  postrider route subscribe < subscribers.json\n\n"
+      "Standard input has the subscribers as in the frame hello. The clients run this command\n"
+      "for you. It only adds subscribers and event types, and can be repeated.");
+  subscribe.runs(run_route_subscribe);
+  subscribe.add_database();
+}
+
 void add_route(Command app) {
   auto route = app.command("route", "List, test, pause and resume routes",
                            "  postrider route list\n"
@@ -105,6 +115,7 @@ void add_route(Command app) {
   forget.flag("--dry-run", chosen.dry_run, "Only say what would happen").excludes(type);
   forget.flag("--yes", chosen.yes, "Do not ask for confirmation");
   add_route_plan_command(route);
+  add_route_subscribe_command(route);
   add_route_test_command(route);
 }
 

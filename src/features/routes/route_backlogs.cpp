@@ -93,6 +93,17 @@ observe::Backlog destinations_backlog(const core::NameConflict& conflict) {
 }
 
 observe::Backlog conflict_backlog(const core::NameConflict& conflict) {
+  if (conflict.kind == core::NameConflict::Kind::two_queues) {
+    return {.feature = "route_name",
+            .name = conflict.route,
+            .blocked = true,
+            .last_failure =
+                "Workers have this subscriber in different queues, and only one of those gets its "
+                "jobs.",
+            .advice =
+                "Finish the deployment. If they are different subscribers, give one a new name, "
+                "without renamed_from."};
+  }
   if (conflict.owner.empty()) return destinations_backlog(conflict);
   const bool is_of_filters = conflict.kind == core::NameConflict::Kind::owners_filters;
   return {.feature = "route_name",

@@ -130,6 +130,7 @@ class RouteForgetting {
     const auto& name = flags_.name;
     if (const auto& type = flags_.event.type; !type.empty()) {
       if (!forget_type(registry.stored, name, type)) return not_stored();
+      if (registry.states.contains(name)) registry.states.at(name).registered_types.erase(type);
       return tables.audit(who_, "route_forget", name, type);
     }
     POSTRIDER_TRY(check(registry));

@@ -78,6 +78,7 @@ Result<void> WorkerOfStores::work(const StoreRun& run, const Session& session) {
   auto runner = share->runner();
   POSTRIDER_TRY(add_store_duties(runner, store, session, run.log, traits.name == "stdio"));
   POSTRIDER_TRY(store.add_worker(runner, options_, {}, share));
+  POSTRIDER_TRY(store.add_handlers(declared_, may_read(session, has_relay_)));
   if (has_relay_) store.leave_housekeeping();
   POSTRIDER_TRY(store.start());
   run.monitor.set_failure({});

@@ -22,6 +22,11 @@ namespace postrider::cli {
                                             const Session& session, observe::Log& log,
                                             bool runs_sagas);
 
+/// A worker reads for its subscribers unless its process has a relay with routes.
+[[nodiscard]] inline bool may_read(const Session& session, bool has_relay) {
+  return !has_relay || session.settings().routes.empty();
+}
+
 /// Thread safety: `declare` and `request_stop` from any thread, and the rest from one.
 class WorkerOfStores {
  public:
@@ -30,6 +35,8 @@ class WorkerOfStores {
 
   /// Takes the `schedules` of the handler's `hello`, which fire in every store.
   void declare(std::string_view schedules);
+  /// Call it before `run`.
+  void declare_handlers(const runtime::Declarations& declared) { declared_ = declared; }
   /// Starts the handler, and returns how many jobs it runs at once.
   /// Errors: those of the runner and of the declared schedules.
   [[nodiscard]] Result<std::size_t> open(const JobRunnerFactory& runner,
@@ -51,6 +58,7 @@ class WorkerOfStores {
   Monitor& monitor_;
   const bool has_relay_;
   WorkerOptions options_;
+  runtime::Declarations declared_;
   std::stop_source stop_ = make_stop_source();
   std::stop_source end_grace_ = make_stop_source();
   Mutex mutex_;

@@ -127,6 +127,7 @@ class WorkerRun {
     choice->stdio_options.declare_schedules = [this](std::string_view json) {
       stores_ ? stores_->declare(json) : runtime_->scheduler().declare(json);
     };
+    choice->stdio_options.declare_handlers = std::bind_front(&WorkerRun::note_handlers, this);
     if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
         nullptr) {
       choice->stdio_options.slots = options.concurrency;
@@ -158,6 +159,7 @@ class WorkerRun {
     const auto slots = stores_ ? stores_->open(noting_desk, options)
                                : runtime_->add_worker(noting_desk, options, source_.source);
     if (!slots) return console_.fail("worker", slots.error());
+    if (const auto added = add_handlers(); !added) return console_.fail("worker", added.error());
     const auto& settings = session_.settings();
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
       return console_.fail("metrics.worker_listen", started.error());
@@ -188,6 +190,27 @@ class WorkerRun {
       return ExitCode::unavailable;
     }
     return report.clean() ? ExitCode::ok : ExitCode::temporary;
+  }
+
+  // A handler that is started again after a crash may have newer code.
+  void note_handlers(std::string_view json) {
+    if (!declared_) {
+      declared_ = runtime::parse_declarations(json);
+      return;
+    }
+    const auto again = runtime::parse_declarations(json);
+    if (!*declared_ || (again && again->subscribers == (*declared_)->subscribers)) return;
+    log_.write(Severity::warning, "subscribers_changed",
+               {{"detail", "the handler now declares other subscribers. Restart the worker."}});
+  }
+
+  Result<void> add_handlers() {
+    if (!declared_) return {};
+    if (!*declared_) return declared_->error();
+    if (runtime_)
+      return runtime_->add_handlers(**declared_, may_read(session_, relay_.is_wanted()));
+    stores_->declare_handlers(**declared_);
+    return {};
   }
 
   Result<WorkerReport> run_only_store() {
@@ -230,6 +253,8 @@ class WorkerRun {
 
   /// Without any job route in the configuration nothing is known.
   [[nodiscard]] bool has_route(const std::string& queue) const {
+    const auto feeds = [&](const Route& route) { return route.job->queue == queue; };
+    if (declared_ && std::ranges::any_of((*declared_)->subscribers, feeds)) return true;
     bool any = false;
     for (const auto& each : session_.settings().routes) {
       if (!each.route.job) continue;
@@ -264,6 +289,7 @@ class WorkerRun {
   StartCheck start_;
   std::atomic<bool> idled_in_outage_ = false;
   std::string runner_;
+  std::optional<Result<runtime::Declarations>> declared_;  // by the first hello
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
   // Exactly one of these two is set.

@@ -145,7 +145,8 @@ void Conversation::on(const Hello& frame) {
   phase_ = Phase::ready;
   hello_ = frame;
   if (options_.declare_schedules) options_.declare_schedules(frame.schedules);
-  outgoing_ += ready_frame(slots_, options_);
+  if (options_.declare_handlers) options_.declare_handlers(frame.handlers);
+  outgoing_ += ready_frame(slots_, options_, frame);
   for (auto& task : std::exchange(waiting_, {}))
     start(std::move(task));
 }

@@ -13,6 +13,7 @@
 #include "values/handler_faults.hpp"
 #include "values/handler_receipts.hpp"
 #include "values/name_check.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runner::stdio {
 namespace {
@@ -129,6 +130,19 @@ HandlerFrame starts_of(const FrameFields& fields, bool started) {
   return Starts{ids->get<std::vector<AttemptId>>(), started};
 }
 
+void read_handlers(FrameFields& fields, Hello& hello) {
+  auto handlers = json::object();
+  for (const auto* const name : {"subscribers", "retired", "jobs", "messages"}) {
+    const auto* const field = fields.find(name);
+    if (field == nullptr) continue;
+    if (!is_nested_within(*field, max_schedule_levels))
+      return fields.refuse(fmt::format("{} is nested too deeply.", name));
+    handlers[name] = *field;
+  }
+  hello.subscribes = handlers.contains("subscribers") || handlers.contains("retired");
+  hello.handlers = handlers.dump();
+}
+
 HandlerFrame hello_of(FrameFields& fields) {
   Hello hello;
   hello.protocol = fields.integer("protocol").value_or(0);
@@ -149,6 +163,7 @@ HandlerFrame hello_of(FrameFields& fields) {
       return Malformed{"schedules is nested too deeply. Give each payload as a string."};
     hello.schedules = schedules->dump();
   }
+  read_handlers(fields, hello);
   if (!fields.fault().empty()) return Malformed{fields.fault()};
   return hello;
 }
@@ -262,6 +277,11 @@ void append_identity(std::string& out, const Task& task) {
                    json_string(receipt->message_id), receipt->content_hash);
     return;
   }
+  if (const auto receipt = subscriber_receipt(task.job)) {
+    fmt::format_to(std::back_inserter(out),
+                   R"("job_receipt":{{"consumer":"{}","source":"{}","message_id":"{}"}},)",
+                   receipt->consumer, receipt->source, receipt->message_id);
+  }
   out.append(R"("job":)").append(json_string(task.job.job));
   out.append(R"(,"queue":)").append(json_string(task.job.queue));
   out.append(R"(,"delivery_id":")").append(task.job.id().value().to_string());
@@ -325,13 +345,14 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool k
   return {};
 }
 
-std::string ready_frame(std::size_t concurrency, const StdioOptions& options) {
+std::string ready_frame(std::size_t concurrency, const StdioOptions& options, const Hello& hello) {
   const auto* const stores = options.stores_share_database ? R"(,"stores":"one_database")"
                                                            : R"(,"stores":"many_databases")";
   return fmt::format(
       "{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{},"
-      "\"features\":[\"starts\",\"queue_concurrency\"]{}}}\n",
-      protocol_version, concurrency, options.needs_stores ? stores : "");
+      "\"features\":[\"starts\",\"queue_concurrency\"]{}{}}}\n",
+      protocol_version, concurrency, options.needs_stores ? stores : "",
+      hello.subscribes && options.declare_handlers ? R"(,"subscribers":true)" : "");
 }
 
 std::string cancel_frame(AttemptId id) {

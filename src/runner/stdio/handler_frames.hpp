@@ -33,6 +33,8 @@ struct Hello {
   bool reports_starts = false;
   std::map<std::string, std::size_t> queue_concurrency = {};
   bool keeps_stores_apart = false;
+  std::string handlers = {};  ///< see `StdioOptions::declare_handlers`
+  bool subscribes = false;
 };
 struct HandlerException {
   std::string type;
@@ -66,7 +68,8 @@ using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Start
 /// Errors: `invalid_argument` if JSON cannot hold the task. `out` is then unchanged.
 Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors = true,
                         AttemptId place = 0);
-[[nodiscard]] std::string ready_frame(std::size_t concurrency, const StdioOptions& options);
+[[nodiscard]] std::string ready_frame(std::size_t concurrency, const StdioOptions& options,
+                                      const Hello& hello);
 [[nodiscard]] std::string cancel_frame(AttemptId id);
 [[nodiscard]] std::string recall_frame(AttemptId id);
 [[nodiscard]] std::string state_frame(AttemptId id, const Result<AttemptState>& state);

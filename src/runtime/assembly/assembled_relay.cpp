@@ -124,19 +124,25 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   auto shared =
       sharing_routes(std::move(store.store), session,
                      {destinations.owner, context.loops, destinations.is_reloaded, context.log,
-                      std::bind_front(&inspect::RouteRecorder::note_grant, recorder_)});
+                      std::bind_front(&inspect::RouteRecorder::note_grant, recorder_),
+                      destinations.reads, destinations.on_look});
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
-  if (context.loops) {
+  const bool is_of_worker = destinations.reads != engine::Reads::always;
+  if (context.loops && !is_of_worker) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
                                 session.failures());
   }
-  auto jobs =
-      recovers_jobs ? housekeeping::patient_job_store(session, context.dead_after) : nullptr;
-  relay_.emplace(std::move(shared), std::move(destinations.bindings), relay_options(session),
+  auto jobs = recovers_jobs && !is_of_worker
+                  ? housekeeping::patient_job_store(session, context.dead_after)
+                  : nullptr;
+  auto options = relay_options(session);
+  options.share |= is_of_worker;
+  auto roster = is_of_worker ? shared->yielding_roster() : nullptr;
+  if (!roster && backend.roster) roster = backend.roster();
+  relay_.emplace(std::move(shared), std::move(destinations.bindings), std::move(options),
                  system_clock(), *random_, *recorder_, std::move(purger), std::move(jobs),
-                 relay_schedules(session),
-                 RelayScaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr});
+                 relay_schedules(session), RelayScaling{std::move(store.waker), std::move(roster)});
 }
 
 Result<void> AssembledRelay::close() {

@@ -28,6 +28,9 @@ struct Destinations {
   bool standard_output = false;           ///< A route writes there, so nothing else should.
   bool is_reloaded = false;               ///< See `RouteSharing`.
   std::vector<config::Problem> problems;  ///< With any of these, the rest cannot be used.
+  /// A relay that does not always read is a worker's, and leaves the housekeeping to that worker.
+  engine::Reads reads = engine::Reads::always;
+  std::function<void(const RouteRegistry&)> on_look = {};
 };
 
 /// The publishers that an application has made itself, by the names of their routes.

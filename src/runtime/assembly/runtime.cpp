@@ -18,8 +18,11 @@
 #include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
+#include "runtime/subscribers/handler_warnings.hpp"
+#include "runtime/subscribers/registering.hpp"
 #include "store/common/pool/server_budget.hpp"
 #include "values/message_decoding.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -87,11 +90,14 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
                                         std::shared_ptr<engine::SharedRunner::Share> share) {
   options.batch_bytes = session_.settings().relay.batch_bytes;
   Result<std::size_t> slots = options.concurrency;
-  const JobRunnerFactory noting_slots = [&](AttemptDesk& desk) {
+  JobRunnerFactory noting_slots = [&](AttemptDesk& desk) {
     auto made = runner(desk);
     slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
     return made;
   };
+  diverted_jobs_ = divert_jobs(noting_slots, "subscriber_jobs",
+                               std::bind_front(&SubscriberJobs::fit, &subscriber_jobs_));
+  queues_ = options.queues;
   worker_ = std::make_unique<engine::WorkerEngine>(
       observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health,
                        copy_check(session_)),
@@ -103,6 +109,31 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
   add_service(scheduler_);
   monitoring_.health.expect_calls(options.heartbeat + options.store_timeout);
   return slots;
+}
+
+Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) {
+  add_service(handler_warnings_service(session_, declared, queues_, monitoring_.log));
+  if (declared.subscribers.empty()) {
+    if (!declared.retired.empty()) add_service(retiring_service(session_, declared));
+    return {};
+  }
+  // This precedes any relay of the process. After an outage, the subscribers' relay stores them.
+  const auto registry = register_subscribers(session_, declared);
+  if (!registry && registry.error().disposition == Disposition::stop) return registry.error();
+  reads_for_subscribers_ = may_read && !relay_;
+  const auto& own = subscriber_session_.emplace(session_of_subscribers(session_, declared));
+  auto routes = open_destinations(own, false);
+  routes.owner = subscribers_owner;
+  routes.reads = reads_for_subscribers_ ? engine::Reads::without_relay : engine::Reads::never;
+  routes.on_look =
+      std::bind_front(&SubscriberJobs::follow, &subscriber_jobs_, declared.subscribers);
+  routes.on_look(registry ? *registry : RouteRegistry());
+  auto store =
+      reads_for_subscribers_ ? open_relay_store(own) : RelayStore{own.backend().store(), nullptr};
+  add_service(diverted_jobs_);
+  subscribers_.emplace(RelayContext{own, monitoring_.log, telemetry_, observer_}, std::move(store),
+                       std::move(routes), services_);
+  return {};
 }
 
 void Runtime::add_receiver(ReceiverParts parts) {
@@ -117,7 +148,7 @@ void Runtime::add_service(std::shared_ptr<service::Service> service) {
 }
 
 Result<void> Runtime::start() {
-  if (keeps_house_) add_housekeeping();
+  if (keeps_house_ || reads_for_subscribers_) add_housekeeping();
   const bool may_lack_role = !relay_ && (worker_ || receiver_);
   runner_.emplace(system_clock(),
                   service_reporter(monitoring_.log, session_.failures(),
@@ -131,6 +162,7 @@ Result<void> Runtime::run() {
   using Part = Result<void> (Runtime::*)();
   std::vector<Part> parts;
   if (relay_) parts.push_back(&Runtime::run_relay);
+  if (subscribers_) parts.push_back(&Runtime::run_subscribers);
   if (receiver_) parts.push_back(&Runtime::run_receiver);
   if (worker_) parts.push_back(&Runtime::run_worker);
   if (parts.empty()) return await_stop();
@@ -185,7 +217,9 @@ void Runtime::add_housekeeping() {
   auto& log = monitoring_.log;
   auto* const health =
       kind() == core::ProcessKind::relay_without_routes ? &monitoring_.health : nullptr;
-  std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health, &dead_after_),
+  const auto discount_workers = reads_for_subscribers_ ? discount_reading_workers : nullptr;
+  std::ranges::move(housekeeping::services(session_, kind(), log, observer_, health, &dead_after_,
+                                           discount_workers),
                     std::back_inserter(services_));
   add_service(failure_recorder(session_, process_name()));
   add_service(pool_service(session_, log));
@@ -195,6 +229,14 @@ void Runtime::add_housekeeping() {
 Result<void> Runtime::run_relay() {
   report_.relay = POSTRIDER_TRY(relay_->relay().run());
   return {};
+}
+
+// A worker that stops takes no more jobs, so its subscribers end without waiting for its grace.
+Result<void> Runtime::run_subscribers() {
+  const auto ran = subscribers_->relay().run();
+  if (!ran) begin_stop();
+  static_cast<void>(subscribers_->close());  // Otherwise its leases and rows expire.
+  return ran ? Result<void>() : ran.error();
 }
 
 Result<void> Runtime::run_worker() {
@@ -227,6 +269,7 @@ Result<void> Runtime::await_stop() {
 
 void Runtime::stop_engines() noexcept {
   if (relay_) relay_->relay().request_stop();
+  if (subscribers_) subscribers_->relay().request_stop();
   if (worker_) worker_->request_stop();
 }
 

@@ -17,6 +17,8 @@
 #include "observe/sampler.hpp"
 #include "runtime/assembly/assembled_relay.hpp"
 #include "runtime/receiver/detached_inbox.hpp"
+#include "runtime/subscribers/declarations.hpp"
+#include "runtime/subscribers/subscriber_jobs.hpp"
 
 namespace postrider::engine {
 class WorkerEngine;
@@ -73,6 +75,9 @@ class Runtime {
   [[nodiscard]] Result<std::size_t> add_worker(
       const JobRunnerFactory& runner, WorkerOptions options, const TaskSourceFactory& source,
       std::shared_ptr<engine::SharedRunner::Share> share = {});
+  /// Feeds the worker's subscribers. With `may_read`, it reads the outbox while no relay runs.
+  /// Requires: the worker and the relay have been added. Errors: only those of an operator.
+  [[nodiscard]] Result<void> add_handlers(const Declarations& declared, bool may_read);
   void add_receiver(ReceiverParts parts);
   void add_service(std::shared_ptr<service::Service> service);
   /// Leaves the housekeeping to another runtime of this process, which has the relay.
@@ -100,6 +105,7 @@ class Runtime {
   [[nodiscard]] std::string process_name() const;
   void add_housekeeping();
   Result<void> run_relay();
+  Result<void> run_subscribers();
   Result<void> run_worker();
   Result<void> run_receiver();
   Result<void> await_stop();
@@ -112,11 +118,17 @@ class Runtime {
   observe::MeteredObserver observer_;
   const std::shared_ptr<engine::JobScheduler> scheduler_;
   bool keeps_house_ = true;
+  bool reads_for_subscribers_ = false;
+  std::vector<QueueShare> queues_;
+  SubscriberJobs subscriber_jobs_{session_};
+  std::shared_ptr<service::Service> diverted_jobs_;
+  std::optional<Session> subscriber_session_;
   std::stop_source stop_;
   RunReport report_;
   service::Services services_;  ///< those that have not been started
   std::optional<service::Runner> runner_;
   std::optional<AssembledRelay> relay_;
+  std::optional<AssembledRelay> subscribers_;
   const std::unique_ptr<Random> worker_random_ = system_random();
   std::unique_ptr<engine::WorkerEngine> worker_;
   std::optional<ReceiverParts> receiver_;

@@ -36,7 +36,7 @@ milliseconds planning_interval(const config::Settings& settings) {
 class Planner final : public service::Service {
  public:
   Planner(DutyContext host, core::ProcessKind kind, service::Services duty_services,
-          std::atomic<milliseconds>* dead_after, observe::Health* health)
+          std::atomic<milliseconds>* dead_after, observe::Health* health, StateCorrection correct)
       : Service("housekeeping"),
         host_(std::move(host)),
         own_(registration_of(host_.session.loaded(), kind)),
@@ -44,7 +44,8 @@ class Planner final : public service::Service {
         interval_(planning_interval(host_.session.settings())),
         duty_services_(std::move(duty_services)),
         dead_after_(dead_after),
-        health_(health) {
+        health_(health),
+        correct_(correct) {
     if (health_ != nullptr) health_->expect_calls(interval_ + 2 * planning_timeout);
   }
 
@@ -102,6 +103,7 @@ class Planner final : public service::Service {
   Result<Round> plan_round(Database& database, Instant now, bool with_table) {
     const auto work = [&](Tables& tables) -> Result<Round> {
       auto state = POSTRIDER_TRY(read_leases(tables));
+      if (correct_ != nullptr && with_table) POSTRIDER_TRY(correct_(tables, state));
       const auto until = state.now + std::max(3 * interval_, minimum_registration_time);
       Round round;
       round.relay_has_lease = state.relay_has_lease;
@@ -231,6 +233,7 @@ class Planner final : public service::Service {
   const service::Services duty_services_;
   std::atomic<milliseconds>* const dead_after_;
   observe::Health* const health_;
+  const StateCorrection correct_;
   std::optional<Instant> settles_at_;
   Published published_;
   core::RetentionObstacle obstacle_ = core::RetentionObstacle::none;
@@ -243,7 +246,7 @@ class Planner final : public service::Service {
 
 service::Services services(const runtime::Session& session, core::ProcessKind kind,
                            observe::Log& log, Observer& observer, observe::Health* health,
-                           std::atomic<milliseconds>* dead_after) {
+                           std::atomic<milliseconds>* dead_after, StateCorrection correct) {
   const DutyContext context{session, log, observer, std::make_shared<Duties>()};
   const bool is_switched_on =
       session.settings().worker_housekeeping || kind == core::ProcessKind::relay_without_routes;
@@ -252,7 +255,7 @@ service::Services services(const runtime::Session& session, core::ProcessKind ki
     all = {job_recovery_service(context), schedule_service(context), retention_service(context)};
     std::erase(all, nullptr);
   }
-  all.push_back(std::make_shared<Planner>(context, kind, all, dead_after, health));
+  all.push_back(std::make_shared<Planner>(context, kind, all, dead_after, health, correct));
   context.duties->set_planner(all.back());
   return all;
 }

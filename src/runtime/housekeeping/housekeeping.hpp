@@ -16,6 +16,9 @@
 
 namespace postrider::housekeeping {
 
+/// Corrects what the leases alone say about relays.
+using StateCorrection = Result<void> (*)(Tables&, core::HousekeepingState&);
+
 /// Returns the services of a daemon of this kind. A relay with routes does the work in its engine,
 /// so it only registers its settings, as does a process with `worker.housekeeping = false`.
 ///
@@ -25,7 +28,8 @@ namespace postrider::housekeeping {
 [[nodiscard]] service::Services services(const runtime::Session& session, core::ProcessKind kind,
                                          observe::Log& log, Observer& observer,
                                          observe::Health* health = nullptr,
-                                         std::atomic<milliseconds>* dead_after = nullptr);
+                                         std::atomic<milliseconds>* dead_after = nullptr,
+                                         StateCorrection correct = nullptr);
 
 /// Whether one of these services has failed because the process's role is not meant for it. Another
 /// process may do that work, and `doctor` reports it if none does.

@@ -5,6 +5,7 @@ postrider_subject(routes
     backfill.hpp backfill.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
+    job_moves.cpp
     own_routes.hpp own_routes.cpp
     place_moves.cpp
     registry_tables.hpp registry_tables.cpp

@@ -4,9 +4,11 @@
 
 #include <fmt/format.h>
 
+#include "engine/worker_identity.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/trial_pass.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 
@@ -19,7 +21,7 @@ std::vector<RouteHolder> own_routes(const Session& session, const std::string& o
     holder.owner = owner;
     holder.route = each.route;
     holder.loops = loops;
-    holder.is_from_flag = has_route_from_flag(session);
+    holder.is_from_flag = owner != subscribers_owner && has_route_from_flag(session);
     holder.never_lapses = is_stated && session.settings().removed_routes.count() == 0;
     // The destination that a pass only tries out must not bind the name.
     if (loops || !holder.is_from_flag) holder.destination = destination_digest(each);
@@ -66,6 +68,25 @@ Result<void> check_routes_may_start(const Session& session) {
   return refusal ? refusal_error(*refusal) : Result<void>();
 }
 
+Result<void> check_may_subscribe(const Session& session) {
+  auto tables = tables_of(session);
+  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("registry_granted"));
+  if (granted == 1) return {};
+  return Error{
+      granted ? ErrorCode::permission_denied : ErrorCode::schema_mismatch, Disposition::stop,
+      granted ? "this user may not store subscribers. Run `postrider migrate --grants`, "
+                "and give it the role relay as well."
+              : "subscribers need the table outbox_route_holders. Run `postrider migrate`, "
+                "or the migrations of your client.",
+      "routes", ""};
+}
+
+std::string replica_name() {
+  const auto host = engine::this_host().text;
+  return fmt::format("{:.56}-{:06x}", host.substr(0, host.find('/')),
+                     system_random()->next() >> 40U);
+}
+
 std::string_view change_name(core::RouteChange::Kind kind) {
   constexpr std::array names{"added",  "changed",  "redirected", "renamed",
                              "absent", "returned", "retired",    "lapsed"};
@@ -95,6 +116,13 @@ std::string change_text(const core::RouteChange& change) {
 }
 
 std::string absence_advice(const std::string& route) {
+  if (route.starts_with(subscriber_prefix)) {
+    return fmt::format(
+        "Start a worker that has this subscriber. If it was renamed, give its successor "
+        "renamed_from. If it is gone for good, retire it in your code, or run `postrider route "
+        "forget {} --discard`.",
+        route);
+  }
   return fmt::format(
       "Start a process that has it. If it was renamed, add `renamed_from = \"{0}\"` to its "
       "successor. If it is retired, add `retired_routes = [\"{0}\"]` under [relay], or run "

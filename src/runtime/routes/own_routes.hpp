@@ -26,4 +26,9 @@ namespace postrider::runtime {
 [[nodiscard]] std::string change_text(const core::RouteChange& change);
 [[nodiscard]] std::string absence_advice(const std::string& route);
 
+/// Fails without migration 035 or its grants.
+[[nodiscard]] Result<void> check_may_subscribe(const Session& session);
+/// Names a relay. Replicas share their configuration, and in containers even their process id.
+[[nodiscard]] std::string replica_name();
+
 }  // namespace postrider::runtime

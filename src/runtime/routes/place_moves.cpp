@@ -140,6 +140,7 @@ Result<void> move_deliveries(Tables& tables, const core::TransferStep& step) {
 
 Result<void> move_waiting_events(Tables& tables, const core::TransferStep& step) {
   if (step.moves.empty()) return {};
+  if (step.moves_deliveries && step.job_route) return move_subscriber_jobs(tables, step);
   if (step.moves_deliveries) return move_deliveries(tables, step);
   POSTRIDER_TRY(add_rows_of_moves(tables, step));
   return move_owed_events(tables, step);

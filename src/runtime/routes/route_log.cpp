@@ -6,6 +6,7 @@
 
 #include "core/routes/places.hpp"
 #include "runtime/routes/own_routes.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 
@@ -64,6 +65,10 @@ void RouteLog::warn_of_other_definitions(const RouteRegistry& registry, const Ro
     warn("route_redefined", name,
          "another process has a different destination for this route, and each event goes to only "
          "one of them. If they are different routes, rename one.");
+  } else if (is_subscriber(own.route) && !are_placed_alike(own.route, current->route)) {
+    warn("route_redefined", name,
+         "another process has this subscriber in a different queue, and its jobs stay there until "
+         "that process has ended. If they are different subscribers, rename one.");
   } else if (std::ranges::any_of(core::definitions_in_force(registry.stored), has_other_filter)) {
     warn("route_redefined", name,
          "another process has a different filter for this route. While both run, the route takes "

@@ -38,16 +38,26 @@ auto read_owed_rows(Tables& tables, const std::string& place, const OwedAfter& a
       "places_rows", {{":route", place}, {":first_seq", after.first_seq}});
 }
 
-Result<core::TransferPage> list_waiting(Tables& tables, const Transfer& transfer) {
+// Finished jobs lie between the open ones, so a page also ends after a range of numbers.
+Result<core::TransferPage> list_deliveries(Tables& tables, const Transfer& transfer) {
+  constexpr std::int64_t max_searched_events = 20'000;
+  const SqlParameter after{":after", transfer.after_seq};
+  const auto range =
+      POSTRIDER_TRY(tables.select<std::int64_t, std::int64_t>("places_delivery_range", {after}));
+  const auto end = std::get<0>(range.at(0)) + max_searched_events;
+  const auto rows = POSTRIDER_TRY(tables.select<std::int64_t, std::string>(
+      "places_deliveries", {{":route", transfer.from}, after, {":last", end}}));
   core::TransferPage page;
-  if (transfer.reads_deliveries) {
-    const auto rows = POSTRIDER_TRY(tables.select<std::int64_t, std::string>(
-        "places_deliveries", {{":route", transfer.from}, {":after", transfer.after_seq}}));
-    for (const auto& [seq, kind] : rows)
-      page.events.push_back({.seq = seq, .event = nullptr, .is_job = kind == "job"});
-    page.has_more = rows.size() == max_page_events;
-    return page;
-  }
+  for (const auto& [seq, kind] : rows)
+    page.events.push_back({.seq = seq, .event = nullptr, .is_job = kind == "job"});
+  if (rows.size() < max_page_events) page.searched_up_to = end;
+  page.has_more = rows.size() == max_page_events || std::get<1>(range.at(0)) > end;
+  return page;
+}
+
+Result<core::TransferPage> list_waiting(Tables& tables, const Transfer& transfer) {
+  if (transfer.reads_deliveries) return list_deliveries(tables, transfer);
+  core::TransferPage page;
   const OwedAfter after(transfer.after_seq);
   const auto rows = POSTRIDER_TRY(read_owed_rows(tables, transfer.from, after));
   for (const auto& [first_seq, bits] : rows) {
@@ -77,6 +87,7 @@ Result<void> cut_page_by_bytes(Tables& tables, core::TransferPage& page) {
       bytes += static_cast<std::size_t>(std::get<std::int64_t>(row.at(0)));
   }
   page.has_more = page.has_more || kept < sizes.size();
+  if (kept < sizes.size()) page.searched_up_to = 0;
   page.events.resize(kept);
   return {};
 }

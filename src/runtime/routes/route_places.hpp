@@ -39,4 +39,7 @@ struct OwedExtent {
                                                              const Transfer& transfer);
 [[nodiscard]] Result<void> move_waiting_events(Tables& tables, const core::TransferStep& step);
 
+/// Carries out a step that moves the jobs of a subscriber.
+[[nodiscard]] Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step);
+
 }  // namespace postrider::runtime

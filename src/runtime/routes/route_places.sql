@@ -43,12 +43,18 @@ WHERE route = :route
 ORDER BY route, first_seq
 LIMIT 500;
 
+-- name: places_delivery_range
+-- The index on (event_seq, route, generation).
+SELECT coalesce((SELECT min(event_seq) FROM {schema}{prefix}outbox_deliveries WHERE event_seq > :after), 0),
+  coalesce((SELECT max(event_seq) FROM {schema}{prefix}outbox_deliveries WHERE event_seq > :after), 0);
+
 -- name: places_deliveries
 -- The index on (event_seq, route, generation). Jobs have no index by route.
 SELECT d.event_seq, d.kind
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.route = :route
   AND d.event_seq > :after
+  AND d.event_seq <= :last
   AND d.current = {true}
   AND d.status IN ('pending', 'dispatched', 'failed')
 ORDER BY d.event_seq
@@ -110,6 +116,46 @@ DELETE FROM {schema}{prefix}outbox_deliveries
 WHERE event_seq = :seq
   AND route = :former
   AND kind = 'publish';
+
+-- name: places_job
+-- The last column counts the jobs that the event already has under the new name. The same index.
+SELECT d.queue, coalesce(d.serial_key, ''), (
+  SELECT count(*)
+  FROM {schema}{prefix}outbox_deliveries AS o
+  WHERE o.event_seq = d.event_seq
+    AND o.route <> d.route
+    AND (o.route = :route OR (o.job = :job AND o.queue = :queue)))
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.event_seq = :seq
+  AND d.route = :former
+  AND d.kind = 'job'
+  AND d.current = {true};
+
+-- name: places_move_job_line
+-- All open jobs of a serial key move at once, or the later ones could start first. The index of
+-- serial keys.
+UPDATE {schema}{prefix}outbox_deliveries AS d
+SET queue = :queue, serial_key = :key
+WHERE d.queue = :former_queue
+  AND {has_open_serial_key}
+  AND d.{open_serial_key} = :former_key
+  AND d.route = :former;
+
+-- name: places_move_job
+-- It takes the earlier generations along. The index on (event_seq, route, generation).
+UPDATE {schema}{prefix}outbox_deliveries
+SET route = :route, job = :job, queue = :queue, serial_key = :key
+WHERE event_seq = :seq
+  AND route = :former;
+
+-- name: places_cancel_job
+-- The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET finished_at = {now}, cancel_requested_at = {now}, failure_code = 'cancelled',
+  failure_detail = 'the subscriber has this event under its new name', status = 'cancelled'
+WHERE event_seq = :seq
+  AND route = :former
+  AND status = 'pending';
 
 -- name: places_add_dead_letter
 -- Primary key.

@@ -12,12 +12,28 @@
 #include "runtime/routes/trial_pass.hpp"
 #include "runtime/upgrade/upgrade.hpp"
 #include "values/server_full.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 namespace {
 
 /// It bounds how long a stop waits for a silent database.
 constexpr milliseconds leave_timeout{1500};
+
+/// The relay calls it on the thread of its lease calls.
+class YieldingRoster final : public Roster {
+ public:
+  explicit YieldingRoster(const std::optional<engine::RouteMember>& member) : member_(member) {}
+
+  Result<Membership> attend(milliseconds /*valid_for*/, Deadline /*deadline*/) override {
+    constexpr std::size_t all_partitions = RouteLeaseRequest::first_number;
+    return Membership{0, 1, member_ && member_->leaves_reading() ? 0 : all_partitions};
+  }
+  void leave() noexcept override {}
+
+ private:
+  const std::optional<engine::RouteMember>& member_;
+};
 
 class RegisteredStore final : public SharingStore {
  public:
@@ -60,6 +76,10 @@ class RegisteredStore final : public SharingStore {
     return closed;
   }
 
+  [[nodiscard]] std::unique_ptr<Roster> yielding_roster() const override {
+    return std::make_unique<YieldingRoster>(member_);
+  }
+
   [[nodiscard]] StoreTraits traits() const override { return store_->traits(); }
   Result<void> check_schema(Deadline deadline) override { return store_->check_schema(deadline); }
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
@@ -88,13 +108,16 @@ class RegisteredStore final : public SharingStore {
  private:
   /// A process that may not store its routes must fail before it holds leases.
   Result<engine::RouteMemberOptions> admit(Deadline deadline) {
+    if (sharing_.owner == subscribers_owner) POSTRIDER_TRY(check_may_subscribe(session_));
     POSTRIDER_TRY(store_->stored_routes(deadline));  // Its error names a missing grant.
     const auto registry = POSTRIDER_TRY(registry_->read(deadline));
     engine::RouteMemberOptions options{own_, route_policy(session_.settings(), sharing_.owner)};
     options.on_look = [this](const RouteRegistry& seen, const core::RouteChanges& changes) {
       last_seen_ = seen;
       log_.follow(seen, changes);
+      if (sharing_.on_look) sharing_.on_look(seen);
     };
+    options.reads = sharing_.reads;
     options.on_transfer_failed = std::bind_front(&RouteLog::transfer_failed, &log_);
     if (!sharing_.loops) options.work_time = session_.settings().relay.store_timeout;
     if (!sharing_.loops && has_route_from_flag(session_)) {
@@ -106,7 +129,8 @@ class RegisteredStore final : public SharingStore {
     const auto refusal = core::refusal_of(registry, own_, options.policy);
     if (refusal && !(sharing_.is_reloaded && registry.knows_processes))
       return refusal_error(*refusal);
-    log_.plan(registry, options.policy);
+    // A plan assumes that the process replaces its like, but workers may differ in their handlers.
+    if (sharing_.owner != subscribers_owner) log_.plan(registry, options.policy);
     return options;
   }
 

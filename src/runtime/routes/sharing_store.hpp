@@ -4,9 +4,11 @@
 
 #include <functional>
 #include <memory>
+#include <postrider/roster.hpp>
 #include <postrider/store.hpp>
 #include <string>
 
+#include "engine/route_member.hpp"
 #include "observe/log.hpp"
 #include "runtime/session/session.hpp"
 
@@ -19,6 +21,8 @@ struct RouteSharing {
   observe::Log& log;
   /// Called with the owner of the leases and each grant, before the relay gets it.
   std::function<void(const std::string&, const LeaseGrant&)> on_grant;
+  engine::Reads reads = engine::Reads::always;
+  std::function<void(const RouteRegistry&)> on_look = {};
 };
 
 /// Its leases carry the routes in force, in place of `stored_routes`. Before the first lease, it
@@ -27,6 +31,9 @@ class SharingStore : public Store {
  public:
   /// Calls `close_relay`, and ends the process's entry in the registry before its leases.
   virtual Result<void> close(const std::function<Result<void>()>& close_relay) = 0;
+  /// Returns a roster that gives the relay all partitions or none, as `RouteSharing::reads` says.
+  /// Ownership: it borrows this store.
+  [[nodiscard]] virtual std::unique_ptr<Roster> yielding_roster() const = 0;
 };
 
 /// Ownership: borrows `session` and the log.

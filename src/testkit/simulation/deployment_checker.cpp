@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "values/subscriber.hpp"
+
 namespace postrider::simulation {
 
 template <class Predicate>
@@ -41,6 +43,7 @@ DeployedProcess& DeploymentChecker::on_start(const std::string& process,
                                              std::vector<DeployedRoute> routes) {
   // A former name with another target may be a new route that uses a name which has become free.
   for (const auto& route : routes) {
+    if (subscribes_ && route.makes_jobs()) continue;
     const auto differs_in = [&](auto field) {
       return any_route([&](const auto&, const auto& other) {
         return other.lineage() == route.lineage() && other.*field != route.*field;
@@ -111,6 +114,10 @@ void DeploymentChecker::on_commit(Instant informed_at) {
   for (const auto& [key, row] : tables_.deliveries()) {
     const auto* const job = tables_.find_job(row.id);
     if (job == nullptr || !jobs_.insert(row.id).second) continue;
+    if (subscribes_) {
+      on_subscriber_job(event_at(row.event_seq), informed_at);
+      continue;
+    }
     const auto& target = job->policy.job;
     on_arrived(target, event_at(row.event_seq));
     on_sent(target, event_at(row.event_seq));
@@ -121,10 +128,34 @@ void DeploymentChecker::on_commit(Instant informed_at) {
   }
 }
 
+// All versions of a subscriber count as one target, so its order holds across names and queues.
+void DeploymentChecker::on_subscriber_job(const Event& event, Instant informed_at) {
+  on_arrived("j", event);
+  if (!any_route([&](const auto&, const auto& route) {
+        return route.makes_jobs() && route.asks_for(event);
+      }))
+    run_.history.violate("G3", "the subscriber never asked for event {}", event.seq.value());
+  if (!retired_.contains('j') && !any_route([&](const auto& process, const auto& route) {
+        return route.makes_jobs() && process.may_count_until >= informed_at;
+      }))
+    run_.history.violate("G3", "a job is made, but no process has its subscriber");
+}
+
+void DeploymentChecker::check_subscriber_jobs(const DeployedRoute& route) {
+  if (!subscribes_ || !route.makes_jobs() || forked_.contains('j') || retired_.contains('j'))
+    return;
+  for (const auto* const row : tables_.open_deliveries()) {
+    const auto* const job = tables_.find_job(row->id);
+    if (job != nullptr && (job->policy.job != route.name || job->policy.queue != route.target))
+      run_.history.violate("G6", "the job of event {} is left behind", row->event_seq.value());
+  }
+}
+
 std::set<std::string> DeploymentChecker::places_of(Seq seq) const {
   std::set<std::string> places;
   for (const auto& [place, owed] : tables_.routes().owed) {
-    if (owed.contains(seq)) places.insert(place);
+    const auto skipped = place.starts_with(subscriber_prefix) ? subscriber_prefix.size() : 0;
+    if (owed.contains(seq)) places.insert(place.substr(skipped));
   }
   for (const auto* const row : tables_.open_deliveries()) {
     if (row->event_seq == seq && !jobs_.contains(row->id))
@@ -161,6 +192,8 @@ std::optional<Seq> DeploymentChecker::first_waiting_for(
 void DeploymentChecker::check_end(const std::vector<DeployedRoute>& routes) {
   if (const auto seq = first_waiting_for(routes))
     run_.history.violate("G6", "event {} still waits", seq->value());
+  for (const auto& route : routes)
+    check_subscriber_jobs(route);
   for (const auto& [seq, row] : tables_.events()) {
     auto served = arrived_[seq];
     for (const auto& place : places_of(seq))

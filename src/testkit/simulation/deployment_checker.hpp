@@ -38,11 +38,13 @@ struct DeployedProcess {
 
 class DeploymentChecker {
  public:
-  DeploymentChecker(Run& run, const testing::Tables& tables) : run_(run), tables_(tables) {}
+  DeploymentChecker(Run& run, const testing::Tables& tables, bool subscribes)
+      : run_(run), tables_(tables), subscribes_(subscribes) {}
 
   /// The world keeps the result up to date.
   DeployedProcess& on_start(const std::string& process, std::vector<DeployedRoute> routes);
   void on_heard(DeployedProcess& process);
+  void on_registered(const DeployedRoute& route) { heard_.insert(route.lineage()); }
   void on_retired(char lineage) { retired_.insert(lineage); }
   /// Nothing tells Postrider that two of the lineage's names are one route, so both may send.
   void on_forked(char lineage) { forked_.insert(lineage); }
@@ -71,12 +73,15 @@ class DeploymentChecker {
   [[nodiscard]] bool has_always_asked(char lineage, const Event& event) const;
   [[nodiscard]] bool is_untaken(const Event& event, char by_others_than) const;
   [[nodiscard]] std::set<std::string> places_of(Seq seq) const;
+  void on_subscriber_job(const Event& event, Instant informed_at);
+  void check_subscriber_jobs(const DeployedRoute& route);
   void on_routed(const Event& event);
   [[nodiscard]] bool has_to_take(const DeployedRoute& route, const Event& event,
                                  const std::string& place) const;
 
   Run& run_;
   const testing::Tables& tables_;
+  const bool subscribes_;  ///< The job route is a subscriber, and its target is its queue.
   std::map<std::string, DeployedProcess> processes_;
   std::set<char> heard_;
   std::set<char> retired_;

@@ -10,9 +10,11 @@
 
 #include "base/try.hpp"
 #include "core/relay/relay_core.hpp"
+#include "core/routes/registration.hpp"
 #include "testkit/simulation/deployment_checker.hpp"
 #include "testkit/simulation/deployment_mutants.hpp"
 #include "testkit/simulation/memory_registry.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::simulation {
 namespace {
@@ -78,6 +80,7 @@ class DeploymentWorld {
     Instant frozen_until;
     Instant leased_at;
     bool loops = true;
+    bool is_worker = false;  // It has only a subscriber.
     bool is_stopping = false;
     bool has_ended = false;
   };
@@ -115,7 +118,7 @@ class DeploymentWorld {
     if (kind == Edit::name || kind == Edit::name_silently) rename(*route, kind == Edit::name);
     if (kind != Edit::remove || routes.size() == 1) return;
     if (choices_.chance(50)) {
-      current_.retired.push_back(route->name);
+      current_.retired.push_back(stored_name(route->name));
       checker_.on_retired(lineage);
     }
     routes.erase(route);
@@ -136,6 +139,7 @@ class DeploymentWorld {
   }
 
   void deploy() {
+    if (subscribes_ && choices_.chance(30)) register_subscriber();
     if (choices_.chance(50)) write();
     if (choices_.chance(50)) run_for(1s);
     enum class Style : std::uint8_t { stop_first, canary, rolling };
@@ -151,6 +155,24 @@ class DeploymentWorld {
     run_for(0ms);
     start(current_);
     work();
+  }
+
+  void register_subscriber() {
+    const auto found = std::ranges::find_if(current_.routes, &DeployedRoute::makes_jobs);
+    if (found == current_.routes.end()) return;
+    Relay migration;
+    migration.name = "migration-" + std::to_string(++names_);
+    migration.leased_at = run_.now();
+    history_.note("{} registers {}: {}", migration.name, found->name, found->types);
+    checker_.on_start(migration.name, {*found}).may_count_until = Instant::min();
+    engine::RouteMemberOptions options{{}, {subscribers_owner, term}, false, 0ms};
+    options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
+      return core::register_subscribers(registry, {holder_of(*found, false).route}, policy);
+    };
+    acting_.push_back(&migration);
+    if (engine::RouteMember(registry_, run_.clock, options).visit(no_wait_))
+      checker_.on_registered(*found);
+    acting_.pop_back();
   }
 
   void start_another() {
@@ -320,7 +342,11 @@ class DeploymentWorld {
     return all.empty() ? nullptr : choices_.take_from(all);
   }
 
-  static RouteHolder holder_of(const DeployedRoute& deployed, bool loops) {
+  [[nodiscard]] std::string stored_name(const std::string& name) const {
+    return subscribes_ && name.starts_with('j') ? subscriber_route_name(name) : name;
+  }
+
+  [[nodiscard]] RouteHolder holder_of(const DeployedRoute& deployed, bool loops) const {
     RouteHolder holder;
     holder.owner = program_relays;
     holder.loops = loops;
@@ -328,12 +354,16 @@ class DeploymentWorld {
     if (deployed.makes_jobs()) {
       JobPolicy policy;
       policy.job = policy.queue = deployed.target;
+      if (subscribes_) {
+        policy.job = deployed.name;
+        holder.owner = subscribers_owner;
+      }
       route = job_route(deployed.name, {}, policy);
     } else {
       route.destination = holder.destination = deployed.target;
     }
-    route.name = deployed.name;
-    route.renamed_from = deployed.renamed_from;
+    route.name = stored_name(deployed.name);
+    route.renamed_from = stored_name(deployed.renamed_from);
     route.timeout = lease_time;
     route.retry_delays = {1s};
     route.events.clear();
@@ -352,6 +382,9 @@ class DeploymentWorld {
     engine::RouteMemberOptions member;
     member.policy = {program_relays, term, loops, configuration.retired};
     member.work_time = 0ms;
+    relay.is_worker = subscribes_ && loops &&
+                      std::ranges::all_of(configuration.routes, &DeployedRoute::makes_jobs);
+    if (relay.is_worker) member.reads = engine::Reads::without_relay;
     set_rule_hooks(run_, member);
     std::vector<Route> routes;
     for (const auto& each : configuration.routes) {
@@ -364,7 +397,7 @@ class DeploymentWorld {
     options.batch = batch_;
     options.lease_time = lease_time;
     options.probe_most = 2s;
-    options.share = shares_;
+    options.share = shares_ || relay.is_worker;
     relay.core = std::make_unique<core::RelayCore>(relay.name, options, routes, ids_, run_.random);
     relay.member = std::make_unique<engine::RouteMember>(registry_, run_.clock, std::move(member));
   }
@@ -478,9 +511,13 @@ class DeploymentWorld {
     relay.leased_at = run_.now();
     checker_.on_heard(*relay.seen);
     core::input::Leased leased{*std::move(grant), run_.now()};
-    if (asked.attend) {
+    if (relay.is_worker) {
+      leased.membership = Membership{0, 1, relay.member->leaves_reading() ? 0U : partitions};
+    } else if (asked.attend) {
       auto group = living();
-      std::erase_if(group, [](const Relay* each) { return !each->loops || !each->seen->is_heard; });
+      std::erase_if(group, [](const Relay* each) {
+        return !each->loops || each->is_worker || !each->seen->is_heard;
+      });
       const auto rank = static_cast<std::size_t>(std::ranges::find(group, &relay) - group.begin());
       leased.membership = Membership{rank, group.size(), partitions};
     }
@@ -500,6 +537,8 @@ class DeploymentWorld {
   const bool only_renames_ = choices_.chance(10);
   const bool shares_ = choices_.chance(30);
   const char focus_ = choices_.one_of({'p', 'p', 'j'});  // Most edits concern this lineage.
+  /// The job route is a subscriber, and its target is its queue.
+  const bool subscribes_ = focus_ == 'j' && choices_.chance(50);
   const bool ends_with_passes_ = choices_.chance(10);
   const std::size_t batch_ = choices_.one_of({100U, 2U});
   const unsigned fault_percent_ = only_renames_ ? 0 : choices_.one_of({0U, 0U, 3U});
@@ -512,7 +551,7 @@ class DeploymentWorld {
   testing::Tables& tables_ = tables_of(*database_);
   const std::unique_ptr<Store> store_ = testing::make_memory_store(database_);
   MemoryRegistry registry_{run_, tables_, [this] { return interrupt(); }};
-  DeploymentChecker checker_{run_, tables_};
+  DeploymentChecker checker_{run_, tables_, subscribes_};
 
   Configuration current_;
   Configuration previous_;

@@ -110,7 +110,7 @@ Result<void> MemoryRegistry::apply(const core::TransferStep& step, RouteRegistry
     for (const auto& place : move.to) {
       run_.history.note("  {} goes from {} to {}", seq.value(), step.from, place);
       if (step.moves_deliveries) {
-        move_delivery(seq, step.from, place);
+        move_delivery(seq, step, place);
       } else {
         owed[place].insert(seq);
       }
@@ -126,10 +126,11 @@ Result<void> MemoryRegistry::apply(const core::TransferStep& step, RouteRegistry
   return {};
 }
 
-void MemoryRegistry::move_delivery(Seq seq, const std::string& from, const std::string& to) {
-  auto row = tables_.deliveries().at({seq, from});
+void MemoryRegistry::move_delivery(Seq seq, const core::TransferStep& step, const std::string& to) {
+  auto row = tables_.deliveries().at({seq, step.from});
   const auto* const found = tables_.find_job(row.id);
-  const auto job = found != nullptr ? std::optional(*found) : std::nullopt;
+  auto job = found != nullptr ? std::optional(*found) : std::nullopt;
+  if (job && step.job_route) job->policy = step.job_route->job.value();
   tables_.erase_delivery(row.id);
   row.route = to;
   job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);

@@ -41,7 +41,7 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
 
   [[nodiscard]] RouteRegistry snapshot() const;
   void list_owed(RouteRegistry& registry) const;
-  void move_delivery(Seq seq, const std::string& from, const std::string& to);
+  void move_delivery(Seq seq, const core::TransferStep& step, const std::string& to);
   void make_job(Seq seq, const Route& route);
 
   Run& run_;

@@ -103,6 +103,18 @@ foreach(module job_expiry_test job_incident_test job_results_test job_schedules_
   endif()
 endforeach()
 
+postrider_database_test(subscribers_test.OnSqlite)
+postrider_database_test(subscribers_test.LedgerOnSqlite PART faults)
+if(POSTRIDER_HAS_POSTGRES)
+  postrider_database_test(subscribers_test.OnPostgres)
+  postrider_database_test(subscribers_test.LedgerOnPostgres)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_test(subscribers_test.OnMysql)
+  postrider_database_test(subscribers_test.LedgerOnMysql PART faults)
+  postrider_database_test(subscribers_test.OnMariadb PART mariadb)
+endif()
+
 postrider_python_test(one_process_test.OnSqlite)
 postrider_python_test(one_process_test.OnPostgres)
 if(POSTRIDER_HAS_MARIADB)

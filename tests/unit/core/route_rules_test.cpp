@@ -8,7 +8,9 @@
 
 #include "core/routes/deployment.hpp"
 #include "core/routes/places.hpp"
+#include "core/routes/registration.hpp"
 #include "core/routes/transfers.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -41,6 +43,15 @@ class RouteRules : public ::testing::Test {
     return made;
   }
 
+  [[nodiscard]] RouteHolder subscriber(const std::string& queue, const Names& types = {"a"}) const {
+    auto made = holder("subscriber.mail", "", types);
+    made.process = queue;
+    made.owner = subscribers_owner;
+    made.route.job.emplace().job = "mail";
+    made.route.job->queue = queue;
+    return made;
+  }
+
   RouteChanges run_only(const std::vector<RouteHolder>& holders) {
     registry.holders = holders;
     return reconcile(registry, policy);
@@ -70,6 +81,25 @@ class RouteRules : public ::testing::Test {
   RouteRegistry registry;
   RoutePolicy policy;
 };
+
+TEST_F(RouteRules, Two_queues_of_a_subscriber_are_a_conflict_once_no_deployment_explains_them) {
+  run_only({subscriber("shop"), subscriber("billing")});
+  registry.now += 14min;
+  EXPECT_TRUE(name_conflicts(registry, 10s).empty());
+  registry.now += 1min;
+  EXPECT_EQ(name_conflicts(registry, 10s).at(0).kind, NameConflict::Kind::two_queues);
+}
+
+TEST_F(RouteRules, A_registration_adds_new_types_and_changes_nothing_else) {
+  run_only({subscriber("old", {"a", "dropped"})});
+  run_only({subscriber("old")});
+  for (int repetitions = 0; repetitions < 2; ++repetitions) {
+    register_subscribers(registry, {subscriber("new", {"added", "dropped"}).route}, policy);
+    const auto route = find_in_force(registry, "subscriber.mail").value().route;
+    EXPECT_EQ(route.events, (Names{"a", "added"}));
+    EXPECT_EQ(route.job->queue, "old");
+  }
+}
 
 TEST_F(RouteRules, A_plan_tells_a_declared_rename_from_a_forgotten_one_and_from_a_retirement) {
   run_only({holder("old", "x")});

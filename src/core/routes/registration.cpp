@@ -1,0 +1,76 @@
+#include "core/routes/registration.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "core/routes/places.hpp"
+#include "values/subscriber.hpp"
+
+namespace postrider::core {
+namespace {
+
+constexpr const char* registering_process = "@registration";
+
+RouteHolder registering_holder(const RouteRegistry& registry, const Route& route) {
+  RouteHolder holder;
+  holder.process = registering_process;
+  holder.owner = subscribers_owner;
+  holder.route = route;
+  holder.loops = false;
+  holder.started_at = registry.now;
+  holder.expires_at = registry.now + milliseconds(1);
+  return holder;
+}
+
+// A replica of the former version must not bring back a type that the running one has dropped.
+void register_types(RouteRegistry& registry, const Route& route, const Route& in_force) {
+  auto& state = registry.states.at(in_force.name);
+  for (const auto& type : route.events) {
+    const auto has_it = [&](const Route& each) { return matches(each, type); };
+    if (state.is_absent ? !has_it(in_force) : std::ranges::none_of(state.filters, has_it))
+      state.registered_types.insert(type);
+  }
+}
+
+}  // namespace
+
+RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
+                                  const RoutePolicy& policy) {
+  auto changes = reconcile(registry, policy);
+  for (const auto& route : subscribers) {
+    const auto place = place_of_subscriber(registry, route);
+    // The same version has the name that succeeded this one, so this is no rollback.
+    const bool is_reused = place != route.name && has_route(subscribers, place);
+    if (is_reused) continue;
+    if (const auto current = find_in_force(registry, place)) {
+      register_types(registry, route, current->route);
+    } else {
+      registry.holders.push_back(registering_holder(registry, route));
+    }
+  }
+  std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  std::erase_if(registry.holders,
+                [](const RouteHolder& each) { return each.process == registering_process; });
+  std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  return changes;
+}
+
+std::string place_of_subscriber(const RouteRegistry& registry, const Route& route) {
+  return place_of(registry, registering_holder(registry, route));
+}
+
+std::set<std::string> other_names_of(const RouteRegistry& registry, const Route& route) {
+  const auto place = place_of_subscriber(registry, route);
+  std::set<std::string> names{place};
+  if (const auto state = registry.states.find(place); state != registry.states.end()) {
+    for (const auto& [former, target] : state->second.former_names) {
+      if (!is_stored_route(registry.stored, former)) names.insert(former);
+    }
+  }
+  for (const auto* const holder : holders_of(registry, place))
+    names.insert(holder->route.name);
+  names.erase(route.name);
+  return names;
+}
+
+}  // namespace postrider::core

@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// Stores subscribers before any process has them, so that their events wait.
+///
+/// Invariant: a registration only adds, because the processes of the former version still run.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/routes/reconcile.hpp"
+
+namespace postrider::core {
+
+/// Adds the subscribers and event types that are missing, and reconciles.
+RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
+                                  const RoutePolicy& policy);
+
+/// Returns the name under which the subscriber is stored, or its own name if it is not.
+[[nodiscard]] std::string place_of_subscriber(const RouteRegistry& registry, const Route& route);
+/// Returns the other names that open jobs of this subscriber may have.
+[[nodiscard]] std::set<std::string> other_names_of(const RouteRegistry& registry,
+                                                   const Route& route);
+
+}  // namespace postrider::core

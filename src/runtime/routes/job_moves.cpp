@@ -1,0 +1,75 @@
+// Gives the open jobs of a subscriber its new name and queue.
+#include <set>
+#include <string>
+#include <utility>
+
+#include "runtime/routes/route_places.hpp"
+#include "values/subscriber.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+class JobMover {
+ public:
+  JobMover(Tables& tables, const core::TransferStep& step)
+      : tables_(tables), former_(step.from), route_(step.job_route.value()) {}
+
+  [[nodiscard]] SqlParameters names_of(std::int64_t seq) const {
+    return {{":seq", seq},
+            {":former", former_},
+            {":route", route_.name},
+            {":job", route_.job->job},
+            {":queue", route_.job->queue}};
+  }
+
+  Result<void> move(std::int64_t seq, const std::string& queue, const std::string& key) {
+    const auto new_key = renamed_key(key, former_, route_.name);
+    const bool changes_line = !key.empty() && (new_key != key || queue != route_.job->queue);
+    if (changes_line && moved_lines_.emplace(queue, key).second) {
+      const SqlParameters line{{":queue", route_.job->queue},
+                               {":key", new_key},
+                               {":former", former_},
+                               {":former_queue", queue},
+                               {":former_key", key}};
+      POSTRIDER_TRY(tables_.execute_queued("places_move_job_line", line));
+    }
+    auto row = names_of(seq);
+    row.push_back({":key", key.empty() ? SqlValue() : SqlValue(new_key)});
+    return tables_.execute_queued("places_move_job", row);
+  }
+
+  Result<void> cancel(std::int64_t seq) {
+    return tables_.execute_queued("places_cancel_job", {{":seq", seq}, {":former", former_}});
+  }
+
+ private:
+  Tables& tables_;
+  const std::string& former_;
+  const Route& route_;
+  std::set<std::pair<std::string, std::string>> moved_lines_;
+};
+
+}  // namespace
+
+// If the rename was declared late, both names can have a job for one event. The new one counts.
+Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step) {
+  JobMover mover(tables, step);
+  std::vector<SqlParameters> each;
+  each.reserve(step.moves.size());
+  for (const auto& move : step.moves)
+    each.push_back(mover.names_of(move.waiting.seq));
+  const auto found = POSTRIDER_TRY(
+      tables.run_each("places_job", each, {SqlType::text, SqlType::text, SqlType::integer}));
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    if (found[i].rows.empty()) continue;
+    const auto& row = found[i].rows.front();
+    const auto seq = step.moves[i].waiting.seq;
+    const auto& queue = std::get<std::string>(row.at(0));
+    const auto& key = std::get<std::string>(row.at(1));
+    const bool has_twin = std::get<std::int64_t>(row.at(2)) > 0;
+    POSTRIDER_TRY(has_twin ? mover.cancel(seq) : mover.move(seq, queue, key));
+  }
+  return {};
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,121 @@
+#include "runtime/subscribers/declarations.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/try.hpp"
+#include "base/utf8.hpp"
+#include "runtime/session/session.hpp"
+#include "tables/job_schedule.hpp"
+#include "values/job_check.hpp"
+#include "values/subscriber.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+/// Each process has a row for each of them, which all relays read.
+constexpr std::size_t max_subscribers = 200;
+constexpr int max_declaration_depth = 8;
+
+Error unusable_subscriber(const std::string& job, std::string_view fault) {
+  return config_error(fmt::format("the subscriber '{}' cannot be used: {}", clean_text(job, 255),
+                                  clean_text(fault, 1000)));
+}
+
+Result<std::string> unused_route_name(const Declarations& declared, const std::string& job) {
+  std::vector<std::string> faults;
+  check_job_name(faults, job);
+  if (!faults.empty()) return unusable_subscriber(job, faults.front());
+  auto name = subscriber_route_name(job);
+  const auto has_it = [&](const Route& each) {
+    return each.name == name || each.renamed_from == name;
+  };
+  if (std::ranges::count(declared.retired, name) == 0 &&
+      std::ranges::none_of(declared.subscribers, has_it))
+    return name;
+  return unusable_subscriber(
+      job, "its name appears twice among the current, former and retired names. Remove one.");
+}
+
+/// Throws if the field has another type.
+template <class Value>
+Value declared_field(const nlohmann::json& object, const char* name, Value fallback) {
+  const auto found = object.find(name);
+  if (found != object.end() && !found->is_null()) fallback = found->get<Value>();
+  return fallback;
+}
+
+Result<void> read_subscriber(const nlohmann::json& object, Declarations& declared) {
+  EnqueueRequest job;
+  object.at("job").get_to(job.policy.job);
+  job.policy.queue = declared_field<std::string>(object, "queue", "default");
+  const auto options = declared_field(object, "options", nlohmann::json::object());
+  if (const auto read = tables::read_job_options(options.dump(), "a subscriber", job); !read)
+    return unusable_subscriber(job.policy.job, read.error().message);
+  return declared.subscribe(job, object.at("on").get<std::vector<std::string>>(),
+                            declared_field(object, "ordered", true),
+                            declared_field<std::string>(object, "renamed_from", ""));
+}
+
+Result<Declarations> read_declarations(nlohmann::json hello) {
+  using Names = std::vector<std::string>;
+  Declarations declared;
+  for (const auto& each : hello["subscribers"])
+    POSTRIDER_TRY(read_subscriber(each, declared));
+  for (const auto& job : declared_field(hello, "retired", Names()))
+    POSTRIDER_TRY(declared.retire(job));
+  if (!hello["jobs"].is_null()) declared.jobs = hello["jobs"].get<Names>();
+  declared.messages = declared_field(hello, "messages", Names());
+  return declared;
+}
+
+}  // namespace
+
+Result<void> Declarations::subscribe(const EnqueueRequest& job, std::vector<std::string> events,
+                                     bool is_ordered, const std::string& renamed_from) {
+  auto policy = job.policy;
+  const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
+  if (subscribers.size() == max_subscribers) {
+    return unusable_subscriber(
+        policy.job,
+        fmt::format("a worker can have {}. Move some to another worker.", max_subscribers));
+  }
+  if (is_ordered && policy.serial_key.empty())
+    policy.serial_key = own_key_prefix(name) + "{aggregate_type}/{aggregate_id}";
+  std::ranges::sort(events);
+  events.erase(std::unique(events.begin(), events.end()), events.end());
+  auto route = job_route(name, std::move(events), policy);
+  route.retry_delays = job.retry_delays;
+  route.timeout = job.timeout;
+  if (!renamed_from.empty())
+    route.renamed_from = POSTRIDER_TRY(unused_route_name(*this, renamed_from));
+  if (const auto faults = validate(route); !faults.empty())
+    return unusable_subscriber(policy.job, faults.front());
+  subscribers.push_back(std::move(route));
+  return {};
+}
+
+Result<void> Declarations::retire(const std::string& job) {
+  if (std::ranges::count(retired, subscriber_route_name(job)) > 0) return {};
+  retired.push_back(POSTRIDER_TRY(unused_route_name(*this, job)));
+  return {};
+}
+
+Result<Declarations> parse_declarations(std::string_view json) {
+  if (json.empty()) return Declarations();
+  const auto is_shallow = [](int depth, auto /*event*/, const auto& /*value*/) {
+    return depth <= max_declaration_depth;
+  };
+  try {
+    return read_declarations(nlohmann::json::parse(json, is_shallow));
+  } catch (const nlohmann::json::exception&) {
+    return config_error(
+        "the declared handlers cannot be read. Write them as in "
+        R"({"subscribers":[{"job":"invoice","on":["order.placed"]}],"retired":["mail"]}.)");
+  }
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,31 @@
+#pragma once
+/// \file
+/// What an application says about its handlers, in an `App` or in the frame `hello`.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/job_operations.hpp>
+#include <postrider/route.hpp>
+
+namespace postrider::runtime {
+
+struct Declarations {
+  std::vector<Route> subscribers;
+  std::vector<std::string> retired;              ///< the routes of retired subscribers
+  std::optional<std::vector<std::string>> jobs;  ///< all that have a handler, if that is known
+  std::vector<std::string> messages;             ///< the types that only a receiver can feed
+
+  /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
+  [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, std::vector<std::string> events,
+                                       bool is_ordered, const std::string& renamed_from);
+  [[nodiscard]] Result<void> retire(const std::string& job);
+};
+
+/// Reads a JSON object with the fields of `hello`. An empty text declares nothing.
+/// Errors: `config_invalid`.
+[[nodiscard]] Result<Declarations> parse_declarations(std::string_view json);
+
+}  // namespace postrider::runtime

@@ -1,0 +1,76 @@
+#include "runtime/subscribers/registering.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/routes/places.hpp"
+#include "core/routes/registration.hpp"
+#include "engine/route_member.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
+#include "values/subscriber.hpp"
+
+namespace postrider::runtime {
+namespace {
+
+Result<RouteRegistry> visit_registry(const Session& session, const Declarations& declared) {
+  POSTRIDER_TRY(check_may_subscribe(session));
+  const auto own = session_of_subscribers(session, declared);
+  RouteRegistry seen;
+  engine::RouteMemberOptions options{{}, route_policy(own.settings(), subscribers_owner), false};
+  options.policy.counts_absences = false;
+  options.on_look = [&](const RouteRegistry& registry, const auto&) { seen = registry; };
+  options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
+    return core::register_subscribers(registry, declared.subscribers, policy);
+  };
+  const auto store = registry_store_of(own, subscribers_owner);
+  engine::RouteMember visitor(*store, system_clock(), std::move(options));
+  POSTRIDER_TRY(visitor.visit(own.deadline()));
+  return seen;
+}
+
+}  // namespace
+
+Session session_of_subscribers(const Session& session, const Declarations& declared) {
+  auto loaded = session.loaded();
+  auto& settings = loaded.settings;
+  settings.routes.clear();
+  for (const auto& route : declared.subscribers)
+    settings.routes.emplace_back().route = route;
+  settings.retired_routes = declared.retired;
+  settings.removed_routes = {};
+  settings.schedules.clear();
+  settings.relay.name = replica_name();
+  // The replication slot belongs to the relay that has been configured for it.
+  if (settings.read.source == EventSource::wal) settings.read.source = EventSource::automatic;
+  auto own = session;
+  own.use(std::move(loaded), session.path());
+  return own;
+}
+
+Result<RouteRegistry> register_subscribers(const Session& session, const Declarations& declared) {
+  if (declared.subscribers.empty()) return RouteRegistry();
+  return visit_registry(session, {declared.subscribers, {}, {}, {}});
+}
+
+std::shared_ptr<service::Service> retiring_service(const Session& session,
+                                                   const Declarations& declared) {
+  const auto step = [&session, declared](const service::Context& context) -> Result<service::Next> {
+    const auto registry = POSTRIDER_TRY(visit_registry(session, declared));
+    const auto is_left = [&](const auto& name) { return is_stored_route(registry.stored, name); };
+    if (registry.transfers.empty() && std::ranges::none_of(declared.retired, is_left))
+      return service::Next::done();
+    return service::Next::at(context.now() + session.settings().relay.lease_time);
+  };
+  return service::make_service("retired_subscribers", step);
+}
+
+Result<void> discount_reading_workers(Tables& tables, core::HousekeepingState& state) {
+  const auto registry = POSTRIDER_TRY(read_registry(tables));
+  if (!core::is_read_by_workers(registry)) return {};
+  state.relay_has_lease = false;
+  if (precedes_relay(registry.stored)) state.relay_has_run = false;
+  return {};
+}
+
+}  // namespace postrider::runtime

@@ -1,0 +1,62 @@
+#include "runtime/subscribers/subscriber_jobs.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <postrider/handlers.hpp>
+
+#include "core/routes/places.hpp"
+#include "core/routes/registration.hpp"
+#include "runtime/routes/stored_routes.hpp"
+#include "values/subscriber.hpp"
+
+namespace postrider::runtime {
+
+// No process will come for a type that nobody asks for, and its job delays the aggregate's others.
+JobOutcome without_handler(const Session& session, const std::string& route,
+                           const std::string& type) {
+  auto tables = tables_of(session);
+  const auto stored = read_stored_routes(tables);
+  const auto asks = [&](const Route& each) { return each.name == route && matches(each, type); };
+  const bool is_being_renamed =
+      stored && route.starts_with(subscriber_prefix) && !is_stored_route(*stored, route);
+  if (stored && !is_being_renamed &&
+      std::ranges::none_of(core::definitions_in_force(*stored), asks)) {
+    return JobOutcome::fail("handler_retired",
+                            "no version of this app handles the event's type any more. Discard the "
+                            "job, or restore the handler and retry it.");
+  }
+  auto outcome = JobOutcome::snooze(Handlers::no_handler_delay);
+  outcome.code = job_code::no_handler;
+  outcome.detail = "this app has no handler for the event's type";
+  return outcome;
+}
+
+void SubscriberJobs::follow(const std::vector<Route>& subscribers, const RouteRegistry& registry) {
+  std::map<std::string, Route> found;
+  for (const auto& route : subscribers) {
+    found[route.name] = route;
+    for (const auto& name : core::other_names_of(registry, route))
+      found.try_emplace(name, route);
+  }
+  const MutexLock lock(mutex_);
+  by_any_name_ = std::move(found);
+}
+
+DivertedJob SubscriberJobs::fit(Task& task) {
+  if (!task.event || !is_subscriber(task.job)) return nullptr;
+  const MutexLock lock(mutex_);
+  const auto found = by_any_name_.find(task.job.route);
+  if (found == by_any_name_.end()) return nullptr;
+  const auto& own = found->second;
+  if (!matches(own, task.event->type)) {
+    return [&session = session_, route = task.job.route, type = task.event->type] {
+      return without_handler(session, route, type);
+    };
+  }
+  task.job.route = own.name;
+  task.job.job = own.job->job;
+  return nullptr;
+}
+
+}  // namespace postrider::runtime

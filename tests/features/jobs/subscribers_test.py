@@ -1,0 +1,247 @@
+"""Subscribers through kills, deployments and rollbacks, alone and beside a relay."""
+
+import json
+import os
+import signal
+import sys
+import unittest.mock
+from pathlib import Path
+
+import administered
+from deployed import Deployed, by_aggregate, job_route, route
+from own_servers import PATIENCE, PROGRAM, eventually
+
+HERE = Path(__file__).resolve().parent
+ALL = {"on": "a.*", "retry_delays": [0.05] * 20, "max_deaths": 20}
+BILL = ALL | {"name": "Bill", "renamed_from": "invoice"}
+RELAY = route("audit", events="*")
+
+
+class Subscribed(Deployed):
+    LEASE_TIME = "2s"
+    WRITE_INTERVAL = 0.15
+
+    def use(self, database):
+        super().use(database)
+        serial = "INTEGER" if "sqlite" in database.url() else "SERIAL"
+        self.sql.run(f"CREATE TABLE ledger (id {serial} PRIMARY KEY, account varchar(20), n integer)")
+        (self.folder / "postrider.toml").write_text(f'store = "{database.url()}"\n')
+        self.enterContext(unittest.mock.patch.dict(os.environ, {
+            "POSTRIDER": str(PROGRAM), "POSTRIDER_STORE": database.url(),
+            "PYTHONPATH": str(HERE.parents[2] / "clients/python")}))
+
+    def app(self, version, word):
+        return self.start("-B", HERE / "subscribers_app.py", json.dumps(version), word, program=sys.executable)
+
+    def processes(self):
+        return {row[0] for row in self.sql.run("SELECT process FROM outbox_route_holders")}
+
+    def worker(self, version, more=""):
+        """Returns once the worker has recorded its subscribers."""
+        before = self.processes()
+        process = self.app(version, self.config(
+            f'[metrics]\nworker_listen = "off"\n[worker]\nheartbeat = "500ms"\ndead_after = "4s"\n{more}'))
+        self.addCleanup(lambda: (process.terminate(), process.wait(PATIENCE)))
+        subscribes = any("on" in options for options in version.values())
+        eventually(lambda: process.poll() is not None
+                   or (self.processes() - before if subscribes else "worker_started" in process.log()), 0.05)
+        self.assertIsNone(process.poll(), process.log())
+        return process
+
+    def register(self, version):
+        process = self.app(version, "subscribe")
+        self.assertEqual(process.wait(PATIENCE), 0, process.log())
+
+    def booked(self, account):
+        return [int(n) for (n,) in self.sql.run(f"SELECT n FROM ledger WHERE account = '{account}' ORDER BY id")]
+
+    def skip_waits(self):
+        """A job that has met a worker without its handler waits for 15 seconds or more."""
+        for (job,) in self.sql.run("SELECT id FROM outbox_deliveries WHERE failure_code = 'no_handler' "
+                                   "AND status = 'pending'"):
+            self.sql.run(f"UPDATE outbox_deliveries SET available_at = (SELECT min(created_at) FROM outbox_events) "
+                         f"WHERE id = '{job}' AND status = 'pending'")
+
+    def await_booked(self, account, *numbers):
+        eventually(lambda: self.skip_waits() or set(numbers) <= set(self.booked(account)), 0.2)
+
+    def stored(self):
+        (text,), = self.sql.run("SELECT routes FROM outbox_stored_routes")
+        return {each["job"]: each["queue"] for each in json.loads(text).get("subscribers", {}).get("routes", [])}
+
+    def readers(self):
+        return {row[0] for row in self.sql.run("SELECT owner FROM outbox_partitions")}
+
+    def relay_reads(self):
+        return all((owner or "").startswith("relay") for owner in self.readers())
+
+
+class Ledger(Subscribed):
+    def kill(self, process):
+        children = [int(pid) for path in Path(f"/proc/{process.pid}/task").glob("*/children")
+                    for pid in path.read_text().split()]
+        process.send_signal(signal.SIGSTOP)
+        for pid in (*children, process.pid):
+            os.kill(pid, signal.SIGKILL)
+        process.wait()
+
+    def roll(self, version, end):
+        old, self.running = self.running, self.worker(version)
+        self.await_booked("stock", self.written + 1)
+        end(old)
+        wanted = {options.get("name", key): options.get("queue", "default")
+                  for key, options in version.items() if "on" in options}
+        eventually(lambda: wanted.items() <= self.stored().items()
+                   and not set(version.get("retired", [])) & set(self.stored()), 0.1)
+        self.await_booked("invoice", self.written + 1)
+
+    def test_every_effect_happens_once_and_in_order(self):
+        first = {"invoice": ALL, "stock": ALL}
+        added = first | {"mail": ALL}
+        moved = added | {"invoice": ALL | {"queue": "slow", "priority": 1}}
+        renamed = added | {"invoice": BILL}
+        retired = renamed | {"mail": {}, "retired": ["mail"]}
+        crash = self.kill if os.environ.get("POSTRIDER_TEST_FULL") else self.stop
+        self.running = self.worker(first)
+        with self.writing():
+            self.roll(added, self.kill)
+            mail_from = self.written + 1
+            for version, end in [(first, self.stop), (added, crash), (moved, crash), (added, self.stop)]:
+                self.roll(version, end)
+            relay = self.relay(RELAY)
+            for version, end in [(renamed, self.stop), (added, crash), (renamed, self.kill)]:
+                self.roll(version, end)
+            relay.kill()
+            mail_until = self.written
+            self.roll(retired, crash)
+            self.await_booked("stock", unwanted := self.written + 1)
+            self.roll(renamed, self.stop)
+            self.await_booked("mail", mail_again := self.written + 1)
+        for account in ("invoice", "stock"):
+            self.await_booked(account, *range(self.written))
+            self.assert_once_and_in_order(self.booked(account), self.written)
+        self.await_booked("mail", *range(mail_from, mail_until), *range(mail_again, self.written))
+        mails = self.booked("mail")
+        self.assertEqual(by_aggregate(mails), by_aggregate(sorted(set(mails))))
+        self.assertNotIn(unwanted, mails)
+        eventually(lambda: not self.sql.count("outbox_deliveries WHERE kind = 'job' AND status <> 'completed'"), 0.1)
+
+
+class Moves(Subscribed):
+    def test_open_jobs_take_their_order_and_their_receipts_to_a_new_name_and_queue(self):
+        (self.folder / "invoice.unconfirmed").touch()
+        old = self.worker({"invoice": ALL})
+        self.write(*range(600))  # It takes two pages to move them.
+        self.await_booked("invoice", 0, 1, 2)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 600)
+        self.worker({"invoice": BILL | {"queue": "slow"}})
+        self.assertEqual(self.stored(), {"invoice": "default"})
+        self.stop(old)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill' AND queue = 'slow'") == 600, 0.1)
+        self.write(600)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 601, 0.1)
+        self.assertEqual(len(self.sql.run("SELECT DISTINCT serial_key FROM outbox_deliveries")), 3)
+        self.assertEqual(sorted(self.booked("invoice")), [0, 1, 2])
+        (self.folder / "invoice.unconfirmed").unlink()
+        self.await_booked("invoice", *range(9))
+        self.assert_once_and_in_order([n for n in self.booked("invoice") if n < 9], 9)
+
+    def test_a_worker_reads_only_while_no_relay_runs(self):
+        self.worker({"invoice": ALL})
+        self.write(0)
+        self.await_booked("invoice", 0)
+        for number in (1, 3):
+            relay = self.relay(RELAY)
+            eventually(self.relay_reads, 0.1)
+            self.write(number)
+            self.await_booked("invoice", number)
+            eventually(lambda sent=number: len(self.sent("audit")) > sent)
+            self.stop(relay)
+            self.write(number + 1)
+            self.await_booked("invoice", number + 1)
+        self.assertEqual(sorted(self.sent("audit")), [0, 1, 2, 3])
+
+
+class OnSqlite(Moves, administered.OnSqlite):
+    def test_a_registered_type_waits_for_its_version_and_a_dropped_one_holds_up_nothing(self):
+        before, after = {"invoice": ALL | {"on": "a.b"}}, {"invoice": ALL | {"on": ["a.b", "a.new"]}}
+        self.relay(RELAY)
+        self.worker(before)
+        self.register(after)
+        self.emit("a.new", 1)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE failure_code = 'no_handler'"))
+        self.assertEqual(self.booked("invoice"), [])
+        (self.folder / "invoice.unconfirmed").touch()
+        new = self.worker(after)
+        self.await_booked("invoice", 1)
+        self.stop(new)
+        eventually(lambda: self.skip_waits() or "handler_retired" in self.cli("dead", "list"), 0.2)
+
+    def test_a_worker_with_some_handlers_retires_no_others_and_the_last_one_can_be_retired(self):
+        self.register({"invoice": ALL, "mail": ALL})
+        partial = self.worker({"invoice": ALL})
+        self.write(0)
+        self.await_booked("invoice", 0)
+        self.assertIn("Start a worker that has this subscriber", self.cli("status"))
+        other = self.worker({"mail": ALL | {"queue": "mail"}})
+        self.await_booked("mail", 0)
+        self.stop(other)
+        self.worker({"retired": ["invoice", "mail"]})
+        eventually(lambda: list(self.stored()) == ["invoice"])
+        self.stop(partial)
+        eventually(lambda: not self.stored())
+
+    def test_a_worker_that_reads_still_purges(self):
+        worker = self.worker({"invoice": ALL})
+        eventually(lambda: None not in self.readers())
+        leases = set()
+        eventually(lambda: leases.update(self.sql.run("SELECT purges_until FROM outbox_housekeeping")) or len(leases) > 3)
+        self.assertNotIn("unknown settings", worker.log())
+
+    def test_a_long_aggregate_id_is_no_dead_letter(self):
+        self.worker({"invoice": ALL})
+        self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
+                     f"VALUES ('order', 'x{'é' * 125}', 'a.b', '7')")
+        self.await_booked("invoice", 7)
+
+    def test_what_cannot_work_is_a_warning(self):
+        key = 'serial_key = "{aggregate_id}"'
+        routes = job_route("fee", more=key) + job_route("tax", more=key).replace("charge", "tax")
+        worker = self.worker({"tax": ALL | {"on": "b.#", "queue": "fees"}, "messages": ["order.placed"]}, routes)
+        eventually(lambda: "message_handler_not_fed" in worker.log())
+        for pattern in ("not_fed.*order.placed", "job_without_handler.*charge", "serial_key_shared", "misspelt"):
+            self.assertRegex(worker.log(), pattern)
+        self.assertEqual(worker.log().count("job_without_handler"), 1)
+
+    def test_a_contradiction_or_a_missing_migration_is_refused(self):
+        def refusal(version):
+            process = self.app(version, self.config(""))
+            self.assertNotEqual(process.wait(PATIENCE), 0)
+            return process.log()
+        self.assertIn("appears twice", refusal({"invoice": ALL, "bill": BILL}))
+        self.cli("migrate", "--down-to=34")
+        self.assertIn("subscribers need the table", refusal({"invoice": ALL}))
+
+
+class OnPostgres(Moves, administered.OnPostgres):
+    pass
+
+
+class OnMysql(Moves, administered.OnMysql):
+    pass
+
+
+class OnMariadb(Moves, Ledger, administered.OnMariadb):
+    pass
+
+
+class LedgerOnSqlite(Ledger, administered.OnSqlite):
+    pass
+
+
+class LedgerOnPostgres(Ledger, administered.OnPostgres):
+    pass
+
+
+class LedgerOnMysql(Ledger, administered.OnMysql):
+    pass
