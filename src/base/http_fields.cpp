@@ -31,7 +31,8 @@ std::optional<milliseconds> parse_seconds(std::string_view text, milliseconds mo
   if (fault != std::errc()) return std::nullopt;
   // Bounded before the multiplication.
   const auto whole = std::chrono::ceil<std::chrono::seconds>(most);
-  return std::min<milliseconds>(most, std::chrono::seconds(std::min(seconds, whole.count())));
+  return std::min<milliseconds>(
+      most, std::chrono::seconds(std::min<std::int64_t>(seconds, whole.count())));
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ class FileLock {
   FileLock(int descriptor, Deadline deadline, int wake_fd) : descriptor_(descriptor) {
     while (!(held_ = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0)) {
       pollfd wake{wake_fd, POLLIN, 0};
-      const auto left = std::min(deadline.remaining().count(), lock_retry_ms);
+      const auto left = std::min<std::int64_t>(deadline.remaining().count(), lock_retry_ms);
       if (left == 0 || ::poll(&wake, 1, static_cast<int>(left)) > 0) break;
     }
   }

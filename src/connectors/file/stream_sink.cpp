@@ -73,7 +73,7 @@ class StreamSink final : public LineSink {
   bool await_turn(Deadline deadline, int wake_fd) {
     while (!join_queue()) {
       pollfd wake{wake_fd, POLLIN, 0};
-      const auto left = std::min(deadline.remaining().count(), turn_retry_ms);
+      const auto left = std::min<std::int64_t>(deadline.remaining().count(), turn_retry_ms);
       if (left == 0 || ::poll(&wake, 1, static_cast<int>(left)) > 0) return false;
       if (!wait_writable(deadline, wake_fd)) return false;
     }
