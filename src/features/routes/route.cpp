@@ -13,6 +13,7 @@
 #include "features/routes/commands.hpp"
 #include "features/routes/find_route.hpp"
 #include "runtime/routes/destinations.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -99,12 +100,17 @@ bool is_known(const Session& session, const std::string& name, Console& console)
 }
 
 // Nothing leaves the relay on a job route: its jobs wait in their queue, and that can be paused.
-bool makes_jobs(const config::Settings& settings, const std::string& name, Console& console) {
-  for (const auto& each : settings.routes) {
-    if (each.route.name != name || !each.route.job) continue;
+bool makes_jobs(const Session& session, const std::string& name, Console& console) {
+  auto tables = tables_of(session);
+  auto stored = runtime::read_stored_routes(tables);
+  auto routes = stored ? (*stored)[subscribers_owner].routes : std::vector<Route>();
+  for (const auto& each : session.settings().routes)
+    routes.push_back(each.route);
+  for (const auto& route : routes) {
+    if (route.name != name || !route.job) continue;
     console.complain("route", fmt::format("{} creates jobs, so it cannot be paused or resumed. "
                                           "Pause its queue instead: `postrider queue pause {}`.",
-                                          name, each.route.job->queue));
+                                          name, route.job->queue));
     return true;
   }
   return false;
@@ -121,8 +127,8 @@ struct RouteChange {
 
 ExitCode change_route(const RouteChange& change, const RouteOptions& route, const Session& session,
                       Console& console) {
-  if (change.must_be_known && (!is_known(session, route.name, console) ||
-                               makes_jobs(session.settings(), route.name, console))) {
+  if (change.must_be_known &&
+      (makes_jobs(session, route.name, console) || !is_known(session, route.name, console))) {
     return ExitCode::data;
   }
   const auto operations = session.backend().operations();

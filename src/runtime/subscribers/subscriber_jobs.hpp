@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Fits the jobs that were made for any version of a subscriber to the version that this worker has.
+/// Fits the jobs that were made for any version of a subscriber to this worker's version.
 
 #include <map>
 #include <string>

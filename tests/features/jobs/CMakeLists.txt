@@ -104,14 +104,14 @@ foreach(module job_expiry_test job_incident_test job_results_test job_schedules_
 endforeach()
 
 postrider_database_test(subscribers_test.OnSqlite)
-postrider_database_test(subscribers_test.LedgerOnSqlite PART faults)
+postrider_database_test(subscribers_test.OnSqliteLedger PART faults)
 if(POSTRIDER_HAS_POSTGRES)
   postrider_database_test(subscribers_test.OnPostgres)
-  postrider_database_test(subscribers_test.LedgerOnPostgres)
+  postrider_database_test(subscribers_test.OnPostgresLedger)
 endif()
 if(POSTRIDER_HAS_MARIADB)
   postrider_database_test(subscribers_test.OnMysql)
-  postrider_database_test(subscribers_test.LedgerOnMysql PART faults)
+  postrider_database_test(subscribers_test.OnMysqlLedger PART faults)
   postrider_database_test(subscribers_test.OnMariadb PART mariadb)
 endif()
 

@@ -183,6 +183,7 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.write(0)
         self.await_booked("invoice", 0)
         self.assertIn("Start a worker that has this subscriber", self.cli("status"))
+        self.assertIn("queue pause default", self.cli("route", "pause", "subscriber.mail", code=65))
         other = self.worker({"mail": ALL | {"queue": "mail"}})
         self.await_booked("mail", 0)
         self.stop(other)
@@ -235,13 +236,13 @@ class OnMariadb(Moves, Ledger, administered.OnMariadb):
     pass
 
 
-class LedgerOnSqlite(Ledger, administered.OnSqlite):
+class OnSqliteLedger(Ledger, administered.OnSqlite):
     pass
 
 
-class LedgerOnPostgres(Ledger, administered.OnPostgres):
+class OnPostgresLedger(Ledger, administered.OnPostgres):
     pass
 
 
-class LedgerOnMysql(Ledger, administered.OnMysql):
+class OnMysqlLedger(Ledger, administered.OnMysql):
     pass
