@@ -130,7 +130,10 @@ func (a *Attempt) SetResult(value any) error {
 type jobResult struct{ json, code string }
 
 func (a *Attempt) receipt() receipt {
-	if a.run == nil || a.run.Receipt == nil {
+	if a.run != nil && a.run.JobReceipt != nil {
+		own := a.run.JobReceipt
+		return receipt{own.Consumer, own.Source, own.MessageID, a.contentHash(false)}
+	} else if a.run == nil || a.run.Receipt == nil {
 		return receipt{orDefault(a.Name, a.Type), "queue:" + a.Queue, a.ID, a.contentHash(false)}
 	}
 	given := a.run.Receipt

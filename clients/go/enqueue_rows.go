@@ -91,6 +91,11 @@ func (s *statements) insertJobEvents(jobs []preparedJob) {
 // insertJobs gives all jobs the options of the first. It returns false after an error, and if an open
 // job has the unique key.
 func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
+	return s.insertJobsAs("id, '@enqueue', type", nil, jobs, serialKey)
+}
+
+// insertJobsAs also takes the expressions for a job's ID, route and name, and their arguments.
+func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJob, serialKey string) bool {
 	job := jobs[0]
 	delays, _ := encodeJSON(job.retryDelaysMs())
 	var serialLimit, hooks any
@@ -106,9 +111,9 @@ func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
 		maxDeaths = orDefault(maxDeaths, 2)
 	}
 	availableAt, timeValue := s.time(orDefault(job.when, &due{}))
-	args := []any{job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath, maxDeaths, hooks,
+	args = append(args, job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath, maxDeaths, hooks,
 		orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey), orNull(serialKey),
-		serialLimit, timeValue}
+		serialLimit, timeValue)
 	lateColumns, lateValues, lateArgs := s.lateOptions(job)
 	args = append(args, lateArgs...)
 	for _, each := range jobs {
@@ -118,11 +123,12 @@ func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
 	if s.dialect == MySQL && len(jobs) > 1 { // A scan would lock other events.
 		hint = " FORCE INDEX (" + s.prefix + "outbox_events_id_key)"
 	}
-	target := "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, timeout_ms," +
+	target := "outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, timeout_ms," +
 		" timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key," +
-		" serial_key, serial_limit, available_at" + lateColumns + ")" +
-		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type, " + repeated("?", 11) + ", " +
-		availableAt + lateValues + " FROM @outbox_events" + hint + " WHERE id IN (" + repeated("?", len(jobs)) + ")"
+		" serial_key, serial_limit, available_at" + lateColumns + s.pick(", slot)", ")", ")") +
+		" SELECT " + identity + ", seq, id, 'pending', 'job', 'database', 'skip', " + repeated("?", 11) + ", " +
+		availableAt + lateValues + s.pick(", 0", "", "") + " FROM @outbox_events" + hint +
+		" WHERE id IN (" + repeated(s.cast("uuid"), len(jobs)) + ")"
 	if job.UniqueKey != "" {
 		return s.insertIfAbsent(target, args...)
 	}

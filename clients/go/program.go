@@ -53,7 +53,7 @@ func programCommand(ctx context.Context, words []string, schema, prefix, store s
 	if store, err = storeURL(store); err != nil {
 		return nil, err
 	}
-	args := append(program[1:], words[0])
+	args := append(program[1:], strings.Fields(words[0])...)
 	if schema != "" {
 		args = append(args, "--schema="+schema)
 	}

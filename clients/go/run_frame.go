@@ -82,6 +82,9 @@ func (s *runScanner) run(run *frame) bool {
 		case "receipt":
 			fields := s.texts()
 			run.Receipt = &frameReceipt{fields["consumer"], fields["source"], fields["message_id"], fields["content_hash"]}
+		case "job_receipt":
+			fields := s.texts()
+			run.JobReceipt = &frameReceipt{fields["consumer"], fields["source"], fields["message_id"], ""}
 		case "store":
 			fields := s.texts()
 			run.Store = Store{Name: fields["name"], Schema: fields["schema"], Prefix: fields["prefix"]}

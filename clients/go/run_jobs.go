@@ -31,7 +31,7 @@ type RunOptions struct {
 //
 // It follows the worker's rules for priorities, serial keys, retries, snoozes, timeouts, checkpoints and
 // results. It writes no hook events, fires no schedule, and ignores jitter, pauses and rate limits. A
-// job without a handler is an error.
+// job without a handler is an error. Subscribers get each event once.
 func (c *Client[Tx]) RunJobs(ctx context.Context, tx Tx, worker *Worker, options RunOptions) ([]JobRun, error) {
 	return (&testRunner{context.WithValue(ctx, testTxKey{}, tx), worker, options, func(step func(*statements)) error {
 		sql := c.statements(ctx, tx)
@@ -73,9 +73,12 @@ func (r *testRunner) run() (runs []JobRun, err error) {
 	if r.worker == nil || r.options.Advance < 0 || r.options.Advance > maxDelay || r.options.MaxRuns < 0 {
 		return nil, invalid("RunJobs needs a worker, an Advance from 0 to 10 years, and a MaxRuns that is not negative")
 	}
-	for {
+	for routedSeq := 0; ; {
 		var job *dueJob
-		if err := r.withSQL(func(sql *statements) { job = r.startNext(sql, len(runs)) }); err != nil || job == nil {
+		if err := r.withSQL(func(sql *statements) {
+			routedSeq = sql.routeEvents(r.worker.subscribers, routedSeq)
+			job = r.startNext(sql, len(runs))
+		}); err != nil || job == nil {
 			return runs, err
 		}
 		run, err := r.worker.runLocally(r.ctx, job.run, job.timeoutLimit)

@@ -40,7 +40,8 @@ type frame struct {
 	Share       bool   `json:"share"`
 	Store       Store  `json:"store"`
 
-	Receipt *frameReceipt `json:"receipt"`
+	Receipt    *frameReceipt `json:"receipt"`
+	JobReceipt *frameReceipt `json:"job_receipt"`
 
 	Event struct {
 		ID            string            `json:"id"`
@@ -60,6 +61,7 @@ type frame struct {
 	Error           string   `json:"error"`
 	Features        []string `json:"features"`
 	Stores          string   `json:"stores"`
+	Subscribers     bool     `json:"subscribers"`
 }
 
 type frameReceipt struct {
@@ -92,7 +94,7 @@ type outgoing struct {
 	Stores           bool           `json:"stores,omitempty"`
 	Starts           bool           `json:"starts,omitempty"`
 	QueueConcurrency map[string]int `json:"queue_concurrency,omitempty"`
-	Schedules        []*scheduleRow `json:"schedules,omitempty"`
+	*declarations
 
 	isUnreadable bool
 }
@@ -119,11 +121,11 @@ type session struct {
 
 // runSession returns when the input has ended, and so have the handlers that still ran. The program
 // is nil if it has started this process.
-func runSession(ctx context.Context, worker *Worker, program *os.Process, input io.Reader, output io.Writer) error {
+func runSession(ctx context.Context, worker *Worker, verb string, program *os.Process, input io.Reader, output io.Writer) error {
 	s := &session{worker: worker, values: ctx, wake: make(chan struct{}, 1),
 		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
 	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true,
-		Starts: true, Stores: true, QueueConcurrency: worker.QueueConcurrency, Schedules: worker.schedules}
+		Starts: true, Stores: true, QueueConcurrency: worker.QueueConcurrency, declarations: worker.declarations()}
 	if !worker.KeepProcess {
 		hello.Pid = os.Getpid()
 	}
@@ -132,16 +134,22 @@ func runSession(ctx context.Context, worker *Worker, program *os.Process, input 
 	go s.stopWhenDone(ctx, program)
 	defer s.close()
 	reader := bufio.NewReaderSize(input, 1<<16)
+	needsSubscribers := verb == "worker" && len(worker.subscribers)+len(worker.retired) > 0
+	var refusal error
 	for {
 		line, err := readLine(reader)
 		if err == io.EOF {
-			return nil
+			return refusal
 		} else if err != nil {
 			return err
 		}
 		received, err := decodeFrame(line)
 		if err != nil {
 			return fmt.Errorf("postrider: cannot read a frame: %w", err)
+		}
+		if received.Type == "ready" && needsSubscribers && !received.Subscribers {
+			refusal = fmt.Errorf("%w; upgrade it", errProgramTooOld)
+			s.send(&outgoing{Type: "stop"})
 		}
 		s.dispatch(received)
 	}

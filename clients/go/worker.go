@@ -2,6 +2,7 @@ package postrider
 
 import (
 	"context"
+	"errors"
 	"log"
 	"os"
 	"strings"
@@ -44,6 +45,8 @@ type Worker struct {
 	jobs, messages map[string]Handler
 	middleware     []Middleware
 	schedules      []*scheduleRow
+	subscribers    []*subscriber
+	retired        []string
 	queues         []string
 	sagas          map[string]*sagaHandler
 }
@@ -120,7 +123,7 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 		if err != nil {
 			return err
 		}
-		return runSession(ctx, w, nil, os.Stdin, output)
+		return runSession(ctx, w, words[0], nil, os.Stdin, output)
 	}
 	if w.Relay {
 		words = append(words, "--relay")
@@ -143,11 +146,11 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 	if err := command.Start(); err != nil {
 		return programError(words[0], err)
 	}
-	sessionErr := runSession(ctx, w, command.Process, input, output)
+	sessionErr := runSession(ctx, w, words[0], command.Process, input, output)
 	output.Close()
 	err = command.Wait()
 	hasStopped := ctx.Err() != nil && command.ProcessState.ExitCode() == exitJobsWereReleased
-	if err != nil && !hasStopped {
+	if err != nil && !hasStopped && !errors.Is(sessionErr, errProgramTooOld) {
 		return programError(words[0], err)
 	}
 	return sessionErr

@@ -32,7 +32,7 @@ from harness import BUILD, PATIENCE, Deployment, eventually, keep_log  # noqa: E
 LANGUAGE, KIND = os.environ["CLIENT_LANGUAGE"], os.environ["CLIENT_STORE"]
 WORK = BUILD / "tests/clients/work"
 APP = {"python": [sys.executable, "-B", HERE / "python/stores_app.py"], "typescript": ["node", WORK / "stores_app.mjs"],
-       "go": [WORK / "actor", "stores"], "java": [HERE / "java/actor", WORK / "java", "stores"]}[LANGUAGE]
+       "go": [WORK / "actor", "stores"], "java": [HERE / "java/actor", WORK / "java", "stores"]}.get(LANGUAGE)
 STEPS = ["book", "mail"] if LANGUAGE == "java" else ["book", "charge", "mail", "ship"]
 DRIVERS = ["plain", "async", "django"] if (LANGUAGE, KIND) == ("python", "postgres") else ["plain"]
 QUICK_RECOVERY = 'relay.lease_time = "5s"\nworker.heartbeat = "1s"\nworker.dead_after = "5s"'
@@ -43,6 +43,8 @@ ROUTES = '[[routes]]\nname = "notes"\nevents = ["done.*"]\nto = "file:{store}.js
 
 
 class Tenants(Deployment):
+    routes = ROUTES
+
     def setUp(self) -> None:
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.environment, self.entries = os.environ | {"ACTOR_SCHEMA": "", "ACTOR_PREFIX": ""}, []
@@ -73,7 +75,7 @@ class Tenants(Deployment):
         self.migrate("stores.urls = " + json.dumps([f"{store}={url}" for store, url in self.urls.items()]))
 
     def migrate(self, settings: str) -> None:
-        (self.folder / "postrider.toml").write_text(f'admin.listen = "127.0.0.1:0"\n{settings}\n{ROUTES}')
+        (self.folder / "postrider.toml").write_text(f'admin.listen = "127.0.0.1:0"\n{settings}\n{self.routes}')
         # Hundreds of stores take longer than `cli` waits.
         self.assertEqual(self.spawn(BUILD / "bin/postrider", "migrate", stderr=subprocess.DEVNULL).wait(), 0)
 

@@ -113,6 +113,9 @@ class Attempt(Event, Generic[AttemptPayload]):
         if given := self._run.get("receipt"):
             return Receipt(given["consumer"], given["source"], given["message_id"],
                            bytes.fromhex(given["content_hash"]))
+        if given := self._run.get("job_receipt"):
+            return Receipt(given["consumer"], given["source"], given["message_id"],
+                           content_hash(self, with_headers=False))
         return Receipt(self._run["job"], "queue:" + self._run["queue"], self.id, content_hash(self, with_headers=False))
 
     def update(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,

@@ -18,6 +18,7 @@ from ._made_up import MadeUpAttempt, handler_of
 from ._policy import DAY_MS, duration_ms, whole_number
 from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_of, time_of
 from ._stores import Scope, chosen_scope
+from ._subscribers import route_events
 from ._worker import Worker
 
 MAX_SNOOZES = 1000
@@ -114,8 +115,10 @@ class LocalQueue:
         self.max_runs = whole_number("max_runs", max_runs, 1, 10**9)
         self.runs: list[JobRun] = []
         self.waits: dict[str, Wait] = {}
+        self.routed_seq = 0
 
     def start_next(self, sql: Statements) -> Steps[Started | None]:
+        self.routed_seq = yield from route_events(sql, self.worker._pipeline.subscribers, self.routed_seq)
         while not (row := (yield from self._next_due(sql))):
             if not self.left_ms:
                 return None

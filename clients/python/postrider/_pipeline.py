@@ -11,6 +11,7 @@ from ._drivers import unsuppressed
 from ._errors import Fail, InvalidPayload
 from ._event_types import EventType
 from ._jobs import Job
+from ._subscribers import Subscriber
 
 Middleware = Callable[[Attempt], AbstractContextManager[object]]
 """Returns a context manager in which the handler runs, whether that is a plain or an `async` function."""
@@ -30,9 +31,10 @@ class Pipeline:
         self.error_hooks: list[ErrorHook] = []
         self.definitions: dict[str, Job[Any]] = {}
         self.event_types: dict[str, EventType[Any]] = {}
+        self.subscribers: dict[str, Subscriber] = {}
 
     def around(self, handler: Callable[[Attempt], Any]) -> Handler:
-        if not (self.middleware or self.error_hooks or self.definitions or self.event_types):
+        if not (self.middleware or self.error_hooks or self.definitions or self.event_types or self.subscribers):
             return handler
 
         def plain(attempt: Attempt) -> object:
@@ -61,8 +63,11 @@ class Pipeline:
 
     def _decode(self, attempt: Attempt) -> Exception | None:
         """Runs first, so that middleware sees the typed payload. The error is raised later, inside the middleware."""
+        definition, subscriber = self.definitions.get(attempt.job or ""), self.subscribers.get(attempt.job or "")
         try:
-            if definition := self.definitions.get(attempt.job or ""):
+            if subscriber and (event_type := subscriber.types.get(attempt.type)):
+                attempt.payload = event_type.decode(attempt)
+            elif definition and (definition._codec or not subscriber):
                 attempt.payload = definition._decode(attempt)
             elif attempt.job is None and (event_type := self.event_types.get(attempt.type)):
                 attempt.payload = event_type.decode(attempt)

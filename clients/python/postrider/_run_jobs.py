@@ -25,7 +25,7 @@ def run_jobs(worker: Worker, db: object, *, advance: Duration = 0, queues: Seque
     `db` is a connection like that of `enqueue`. If it has an open transaction, everything happens in that transaction.
     Handlers under `inbox` get `db` instead of a connection of their own. Priorities, serial keys, retries, checkpoints
     and results work as in a worker. Timeouts, jitter, pauses and rate limits do not apply, and neither hooks nor
-    schedules fire. A due job that has no handler raises LookupError.
+    schedules fire. A due job that has no handler raises LookupError. Subscribers get each event once.
 
     `advance` moves time on by making all waiting jobs due that much earlier. What falls due on the way runs in order,
     retries included. With `raise_errors`, an unexpected exception or one that fails the job is recorded and raised.

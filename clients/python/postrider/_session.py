@@ -55,6 +55,7 @@ class Session:
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
         self.pid = os.getpid()
         self.ready = self.closed = self.limits_queues = self.stop_was_requested = False
+        self.needs_subscribers = self.lacks_subscribers = False
 
     async def serve(self, input: IO[bytes], output: IO[bytes], hello: Frame) -> None:
         """`hello` has the worker's own fields of that frame."""
@@ -109,6 +110,9 @@ class Session:
             case "ready":
                 self.stores = frame.get("stores")
                 self.on_ready(frame.get("features") or [])
+                if self.needs_subscribers and not frame.get("subscribers"):
+                    self.lacks_subscribers = True
+                    self.stop()
 
     def on_ready(self, features: list[str]) -> None:
         self.ready, self.starts.is_enabled = True, "starts" in features

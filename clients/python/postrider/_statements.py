@@ -358,10 +358,13 @@ class Statements:
                     shared if event.headers is events[0].headers else headers_column(event), event.body.decode(),
                     *time_values)))
 
-    def jobs_target(self, job: NewJob, event_ids: Sequence[str]) -> Statement:
-        """On MySQL and SQLite, the rest of an INSERT that gives each of the events a job."""
+    def jobs_target(self, job: NewJob, event_ids: Sequence[str],
+                    identity: Statement = ("id, '@enqueue', type", ())) -> Statement:
+        """The rest of an INSERT that gives each of the events a job. `identity` selects its id, route and name."""
         policy, (time, time_values) = job.policy, self.time(job.due or Due())
-        late: dict[str, Statement] = {}  # An older schema lacks these columns.
+        late: dict[str, Statement] = {}  # Not every schema has these columns.
+        if self.dialect == "postgres":
+            late["slot"] = "0", ()
         if policy.fairness_key is not None:
             late["fairness_key"] = "?", (policy.fairness_key,)
         if policy.expires_after_ms is not None:
@@ -371,13 +374,13 @@ class Statements:
         # A scan would lock other events.
         hint = f" FORCE INDEX ({self.tables.rpartition('.')[2]}outbox_events_id_key)" * (
             self.dialect == "mysql" and len(event_ids) > 1)
-        return ("outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, queue,"
+        return ("outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, queue,"
                 " priority, unique_key, serial_key, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,"
                 f" max_deaths, serial_limit, hooks, {', '.join(['available_at', *late])})"
-                " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type,"
+                f" SELECT {identity[0]}, seq, id, 'pending', 'job', 'database', 'skip',"
                 f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events{hint}"
-                f" WHERE id IN ({', '.join('?' * len(event_ids))})",
-                (job.queue, job.priority, job.unique_key, job.serial_key, to_json(policy.retry_delays),
+                f" WHERE id IN ({', '.join([self.cast('uuid')] * len(event_ids))})",
+                (*identity[1], job.queue, job.priority, job.unique_key, job.serial_key, to_json(policy.retry_delays),
                  policy.timeout_ms, policy.timeout_limit_ms, policy.on_worker_death, policy.max_deaths,
                  policy.serial_limit, policy.hooks and to_json(policy.hooks), *time_values, *event_ids))
 

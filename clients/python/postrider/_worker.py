@@ -6,21 +6,22 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from . import _django, _program
+from . import _django, _program, _subscribers
 from ._attempt import Attempt, Frame, Handler
 from ._calls import is_async, log
-from ._errors import Duration, Error
+from ._errors import Duration, Error, ProgramError
 from ._event import to_json
 from ._event_types import EventType, type_of
 from ._jobs import Job, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
-from ._policy import whole_number
+from ._policy import JobDefaults, check_name, whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
 from ._sagas.api import SagaDecorator, SagaDefinition
 from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
 from ._stores import Scope, Store
+from ._subscribers import Events, Subscriber
 from ._transactions import Connect, Tx, is_transactional
 from ._writer import Writer
 
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     from zoneinfo import ZoneInfo
 
 MAX_SCHEDULES, MAX_SCHEDULES_BYTES = 1000, 900_000
+MAX_BYTES_WITH_NAMES = 100_000
 
 H = TypeVar("H", bound=Handler)
 P = TypeVar("P")
@@ -57,6 +59,7 @@ class Worker:
         self._pipeline = Pipeline()
         self._sagas: dict[str, SagaDefinition[Any, Any]] = {}
         self._schedules: dict[str, Schedule] = {}
+        self._retired: set[str] = set()
         self._max_attempts: dict[str, int] = {}
         """The limits that definitions state, until the worker has warned of a job that exceeds one."""
         self._jobs_left: int | None = None
@@ -64,35 +67,65 @@ class Worker:
         self._was_signalled = self._has_warned_of_middleware = False
 
     @overload
+    def job(self, name: Job[P] | Job[None] | str, *, on: EventType[P], ordered: bool = True,
+            renamed_from: str | None = None, **options: "Unpack[JobDefaults]",
+            ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
+    @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
+            on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
             **options: "Unpack[ScheduleOptions]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
+            on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
             **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
     def job(self, name: Job[Any] | str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
-            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]:
+            on: Events | EventType[Any] | None = None, ordered: bool = True, renamed_from: str | None = None,
+            **options: Any) -> Callable[[H], H]:
         """Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
 
         With `cron`, it also calls `schedule` with the job's name, the time zone and the options.
+
+        With `on`, the job is a subscriber: it runs for each event of these types or patterns, and an EventType decodes
+        the payload. It gets the events of one aggregate in order, unless `ordered` is False. Its name is its identity,
+        so give the former one in `renamed_from` when you change it, and call `retire` when you remove it.
         """
         text = name_of(name)
-        if cron is None and (options or timezone):
-            raise TypeError("Only a handler with `cron` takes options. A job's options are stored when it is enqueued,"
-                            f" so give them to enqueue or to a definition: postrider.Job({text!r}, timeout=30).")
+        if cron is None and (timezone or (options and on is None)):
+            raise TypeError("Only a handler with `cron` takes options, and one with `on` takes all but the time zone."
+                            " A job's options are stored when it is enqueued, so give them to enqueue or to a"
+                            f" definition: postrider.Job({text!r}, timeout=30).")
+        if on is None and (renamed_from or not ordered):
+            raise TypeError("Only a handler with `on` takes ordered and renamed_from.")
+        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, options)
         if cron is not None:
             self._declare(Schedule.of(text, name, None, cron, timezone or "UTC", options))
 
         def register(handler: H) -> H:
+            if subscriber and (self._sessions or text in self._pipeline.subscribers):
+                raise ValueError(f"Declare the subscriber {text} once, with all its events, before the worker starts.")
             self._register("job", text, handler)
+            if subscriber:
+                self._pipeline.subscribers[text] = subscriber
             if isinstance(name, Job):
                 self._pipeline.definitions[text] = name
                 limit, delays = name._defaults.get("max_attempts"), name._defaults.get("retry_delays")
-                if limit or delays is not None:
+                if (limit or delays is not None) and not (subscriber and options):
                     self._max_attempts[text] = limit or len(delays or ()) + 1
             return handler
 
         return register
+
+    def retire(self, name: Job[Any] | str) -> None:
+        """Ends a subscriber once no running worker declares it. Otherwise its events would wait for it."""
+        check_name("job", text := name_of(name))
+        self._retired.add(text)
+
+    def subscribe(self, store: str | None = None, args: Sequence[str] = ()) -> None:
+        """Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating."""
+        if subscribers := self._pipeline.subscribers:
+            command = _program.command(["route", "subscribe", *args], *self._names)
+            _subscribers.register(subscribers, command, _program.environment(store))
 
     @overload
     def schedule(self, name: str, job: Job[P], payload: P, *, cron: str, timezone: "str | ZoneInfo" = "UTC",
@@ -173,7 +206,7 @@ class Worker:
         has started this process with --stdio, all arguments are ignored.
 
         Without `queues`, it serves those of the setting `worker.queues`, or else "default" and the queues that its job
-        definitions, schedules and sagas name.
+        definitions, subscribers, schedules and sagas name.
 
         With `relay`, the same child also delivers events to the routes of its configuration.
         """
@@ -234,11 +267,26 @@ class Worker:
     def _named_queues(self) -> set[str]:
         return {"default",
                 *(job._defaults.get("queue") or "default" for job in self._pipeline.definitions.values()),
+                *(subscriber.job.queue for subscriber in self._pipeline.subscribers.values()),
                 *(schedule.queue for schedule in self._schedules.values()),
                 *(saga.queue or "default" for saga in self._sagas.values())}
 
     def _declared(self) -> list[Frame]:
         return [schedule._asdict() for schedule in self._schedules.values()]
+
+    def _job_names(self) -> list[str]:
+        return [name for kind, name in self._handlers if kind == "job"]
+
+    def _declarations(self) -> Frame:
+        """The fields of `hello`. The handlers' names only serve warnings, so a large frame goes without them."""
+        replies = {f"saga.{name}.reply" for name in self._sagas}
+        fields: Frame = {"schedules": self._declared(), "retired": sorted(self._retired),
+                         "subscribers": [each.declaration() for each in self._pipeline.subscribers.values()]}
+        names = {"jobs": self._job_names(),
+                 "messages": [name for kind, name in self._handlers if kind == "message" and name not in replies]}
+        if len(to_json(fields | names)) <= MAX_BYTES_WITH_NAMES:
+            fields |= names
+        return {name: value for name, value in fields.items() if value}
 
     def _wrapped_handler(self, run: Frame) -> Handler | None:
         handler = self._find(run)
@@ -311,10 +359,11 @@ class Worker:
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
+        session.needs_subscribers = words[0] == "worker" and bool(self._pipeline.subscribers or self._retired)
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, {
             "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,
-            "schedules": self._declared() or None}))
+            **self._declarations()}))
         cancellation = None
         try:
             while not serving.done():
@@ -329,5 +378,7 @@ class Worker:
             code = await asyncio.to_thread(child.process.wait) if child else 0
         if cancellation:
             raise cancellation
+        if session.lacks_subscribers:
+            raise ProgramError(_subscribers.TOO_OLD)
         if code != 0 and not (code == JOBS_WERE_RELEASED and session.stop_was_requested):
             raise _program.failure(words[0], code)

@@ -24,6 +24,7 @@ export interface RunFrame {
   share?: boolean;
   store?: Store | null;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
+  job_receipt?: { consumer: string; source: string; message_id: string };
   event: {
     id: string;
     type: string;
@@ -175,7 +176,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
 
   /** @internal */
   get receipt(): Receipt {
-    const { receipt, job = "", queue } = this.#run;
+    const { receipt, job_receipt: own, job = "", queue } = this.#run;
+    if (own) return [own.consumer, own.source, own.message_id, contentHash(this, false)];
     if (!receipt) return [job, `queue:${queue}`, this.id, contentHash(this, false)];
     return [receipt.consumer, receipt.source, receipt.message_id, Buffer.from(receipt.content_hash, "hex")];
   }

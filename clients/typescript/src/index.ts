@@ -43,6 +43,7 @@ export type { SagaDefinition, SagaInfo, SagaKey, SagaState, SendOutcome, StepInf
 export type { ScheduleOptions } from "./schedules.js";
 export { currentStore, perStore, withStore } from "./stores.js";
 export type { PerStore, Store } from "./stores.js";
+export type { SubscriberOptions } from "./subscribers.js";
 export { Worker } from "./worker.js";
 export type { ReceiveOptions, WorkerOptions, WorkOptions } from "./worker.js";
 

@@ -142,13 +142,15 @@ export class LocalQueue {
 }
 
 /** An expression for the time until the first of the jobs `d` is due, as text. */
-export function msUntilDue(sql: Statements): string {
-  const wait = {
+export const msUntilDue = (sql: Statements) => sql.text(`min(${waitInMs(sql)})`);
+
+/** An expression for the time until the row `d` is due. */
+export function waitInMs(sql: Statements): string {
+  return {
     postgres: "extract(epoch FROM d.available_at - clock_timestamp()) * 1000",
     mysql: "timestampdiff(MICROSECOND, utc_timestamp(6), d.available_at) / 1000",
     sqlite: "(julianday(d.available_at) - julianday('now')) * 86400000",
   }[sql.dialect];
-  return sql.text(`min(${wait})`);
 }
 
 /** The code and the detail, as docs/reference/handler-protocol.md says that they are stored. */

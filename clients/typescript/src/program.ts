@@ -43,7 +43,7 @@ export function start(words: string[], names: Names, variables: Record<string, s
   warnOfSharedSqlite(env.POSTRIDER_STORE);
   // On Windows, a detached child has no console to write to, and SIGTERM would kill it while handlers still run.
   const isWindows = process.platform === "win32";
-  const child = spawn(program, [...leading, command, ...options, ...rest], {
+  const child = spawn(program, [...leading, ...command.split(" "), ...options, ...rest], {
     env,
     stdio: ["pipe", "pipe", isWindows ? "pipe" : "inherit"],
     detached: true,

@@ -11,6 +11,7 @@ import { checkOptions, integerIn, numberIn } from "./options.js";
 import { isFailure } from "./pipeline.js";
 import { doneWith, finished, type Outcome, resultOf } from "./results.js";
 import { drive, type Steps } from "./steps.js";
+import { routeEvents } from "./subscribers.js";
 import type { Worker } from "./worker.js";
 
 const MAX_ADVANCE_MS = 10 * 365 * 86_400_000;
@@ -48,6 +49,7 @@ export interface JobRun {
  * If `db` has an open transaction, everything happens in that transaction, which handlers under `inbox` join.
  * Priorities, serial keys, retries, checkpoints and results work as in a worker. Timeouts, jitter, pauses and rate
  * limits do not apply, no hook event is written, and no schedule fires. It rejects if a due job has no handler.
+ * Subscribers get each event once.
  */
 export async function runJobs(worker: Worker, db: Transaction, options: RunJobsOptions = {}): Promise<JobRun[]> {
   if (typeof worker?.handlerOf !== "function") throw new TypeError("The first argument must be a Worker.");
@@ -58,7 +60,8 @@ export async function runJobs(worker: Worker, db: Transaction, options: RunJobsO
   const maxRuns = integerIn("maxRuns", options.maxRuns ?? 10_000, 1, Number.MAX_SAFE_INTEGER);
   const runner = new Runner(worker, db, queues, await hasTransaction(db));
   const runs: JobRun[] = [];
-  for (;;) {
+  for (let routedSeq = "0"; ;) {
+    routedSeq = await worker.client.runAnywhere(db, (sql) => routeEvents(sql, worker.subscribers, routedSeq));
     const job = await runner.inQueue((queue) => queue.next());
     if (job && runs.length >= maxRuns) {
       throw new PostriderError(`Jobs are still due after ${maxRuns} attempts, such as ${job.run.job}. Raise maxRuns.`);

@@ -22,7 +22,7 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; features?: string[]; stores?: string | null }
+  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
@@ -33,6 +33,7 @@ interface SessionOptions {
   idleTimeoutMs: number | undefined;
   keepProcess: boolean;
   limitsQueues: boolean;
+  needsSubscribers: boolean;
 }
 
 export class Session {
@@ -40,6 +41,7 @@ export class Session {
   /** Says how the stores differ, if the worker serves many. */
   stores: string | undefined;
   stopWasRequested = false;
+  lacksSubscribers = false;
   /** The attempts whose handlers have not been called, because an earlier one blocks the event loop. */
   private readonly queued = new Map<number, RunFrame>();
   private readonly running = new Map<number, Attempt>();
@@ -128,6 +130,8 @@ export class Session {
         return void this.queued.set(frame.id, frame);
       case "ready":
         this.stores = frame.stores ?? undefined;
+        this.lacksSubscribers = this.options.needsSubscribers && !frame.subscribers;
+        if (this.lacksSubscribers) this.stop();
         return this.onReady(frame.features ?? []);
       case "cancel":
       case "recall":

@@ -357,15 +357,15 @@ export class Statements {
   }
 
   /** The columns of a job but for its ids, with their expressions and the values of those. */
-  jobColumns(job: NewJob): [string, string, unknown[]] {
+  jobColumns(job: NewJob, route = "@enqueue"): [string, string, unknown[]] {
     const { due = 0, policy: { expires_after_ms: expiry, ...policy } } = job;
     const settings = { job: job.event.type, queue: job.queue, priority: job.priority, unique_key: job.uniqueKey,
-      serial_key: job.serialKey, ...policy };
+      serial_key: job.serialKey, ...policy, ...(this.dialect === "postgres" && { slot: 0 }) };
     const times = { available_at: this.time(due), ...(expiry && { expires_at: this.time(later(due, expiry)) }) };
     const expressions = [...Object.keys(settings).fill("?"), ...Object.values(times).map(([time]) => time)];
     return [
       `route, status, kind, transport, on_failed, ${Object.keys({ ...settings, ...times }).join(", ")}`,
-      `'@enqueue', 'pending', 'job', 'database', 'skip', ${expressions.join(", ")}`,
+      `'${route}', 'pending', 'job', 'database', 'skip', ${expressions.join(", ")}`,
       [...Object.values(settings), ...Object.values(times).flatMap((time) => time.slice(1))],
     ];
   }

@@ -3,10 +3,12 @@
 import { Attempt, type Handler } from "./attempt.js";
 import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
+import { ProgramError } from "./errors.js";
 import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
-import { checkFunction, checkOptionsLeniently, integerIn } from "./options.js";
+import { checkFunction, checkOptions, checkOptionsLeniently, integerIn } from "./options.js";
 import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
+import { checkJobName } from "./policy.js";
 import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import { defaultLogger, guarded, type Logger } from "./results.js";
@@ -17,11 +19,15 @@ import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js
 import { Session } from "./session.js";
 import { recallableIfTransactional } from "./slots.js";
 import { type PerStore, qualified } from "./stores.js";
+import { Subscriber, type SubscriberOptions } from "./subscribers.js";
 import type { Database, TransactionOf } from "./transactions.js";
 import type { AnyEventType, AnyJob } from "./writes.js";
 
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
+const MAX_BYTES_WITH_NAMES = 100_000;
+const USAGE_ERROR = 64;
+const TOO_OLD = "The postrider program is too old for subscribers";
 const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 
 export interface WorkerOptions extends Names {
@@ -72,6 +78,10 @@ export class Worker {
   readonly #messages = new Map<string, Handler>();
   readonly #pipeline = new Pipeline();
   readonly #schedules = new Map<string, Schedule>();
+  /** @internal */
+  readonly subscribers: Subscriber[] = [];
+  readonly #retired = new Set<string>();
+  #sessions = 0;
   /** The limits that definitions state, until the worker has warned of a job that exceeds one. */
   readonly #maxAttempts = new Map<Attempt["job"], number>();
   /** @internal */
@@ -94,21 +104,63 @@ export class Worker {
   /**
    * Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
    * `schedule` is short for a call of {@link schedule} with the job's name and an empty payload.
+   * With the option `on`, the job is a subscriber, which runs for each of these events.
    */
+  job<Payload>(
+    job: AnyJob, handler: Handler<Exactly<Payload>>, options: SubscriberOptions<EventType<never, Payload>>): this;
+  job<Payload>(job: Job<never, Payload>, handler: Handler<Exactly<Payload>>, options: SubscriberOptions<string>): this;
+  job<Payload = unknown>(name: string, handler: Handler<Payload>, options: SubscriberOptions<string>): this;
+  job(job: AnyJob, handler: Handler, options: SubscriberOptions): this;
   job<Payload>(job: Job<never, Payload>, handler: Handler<Exactly<Payload>>): this;
   job(job: Job<void>, handler: Handler<void>, schedule: ScheduleOptions): this;
   job<Payload = unknown>(name: string, handler: Handler<Payload>, schedule?: ScheduleOptions): this;
-  job(job: AnyJob, given: Handler<never>, schedule?: ScheduleOptions): this {
+  job(job: AnyJob, given: Handler<never>, options?: ScheduleOptions | SubscriberOptions): this {
     const name = typeof job === "string" ? job : job?.name;
     if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
     const handler = recallableIfTransactional(checkFunction("The handler", given) as Handler);
-    if (schedule) this.schedule(name, job as string, undefined, schedule);
+    if (options && "on" in options) return this.#addSubscriber(job, handler, new Subscriber(job, options));
+    if (options) this.schedule(name, job as string, undefined, options);
     if (typeof job === "string") return this.#register(this.#jobs, name, handler);
     if (job.defaults.queue) this.namedQueues.add(job.defaults.queue);
     const { maxAttempts, retryDelaysMs } = job.defaults;
     const limit = maxAttempts ?? (retryDelaysMs && retryDelaysMs.length + 1);
     if (limit) this.#maxAttempts.set(name, limit);
     return this.#register(this.#jobs, name, decoding((attempt) => decodeJob(job, attempt), handler));
+  }
+
+  #addSubscriber(job: AnyJob, handler: Handler, subscriber: Subscriber): this {
+    const { job: name, queue } = subscriber.declaration;
+    if (this.#sessions > 0) throw new RangeError(`Declare the subscriber ${name} before the worker starts.`);
+    const untyped = typeof job === "string" ? handler : decoding((attempt) => decodeJob(job, attempt), handler);
+    this.#register(this.#jobs, name, (attempt) => {
+      const type = subscriber.types.get(attempt.type);
+      return (type ? decoding(type.decode, handler) : untyped)(attempt);
+    });
+    this.subscribers.push(subscriber);
+    this.namedQueues.add(queue);
+    if (typeof job !== "string" && job.defaults.queue) this.namedQueues.add(job.defaults.queue);
+    return this;
+  }
+
+  /** Ends a subscriber once no running worker declares it. Otherwise its events would wait for it. */
+  retire(name: string): this {
+    checkJobName(name);
+    this.#retired.add(name);
+    return this;
+  }
+
+  /** Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating. */
+  async subscribe(options: Pick<ServeOptions, "store" | "args"> = {}): Promise<void> {
+    checkOptions(options, ["store", "args"]);
+    if (this.subscribers.length === 0) return;
+    const { child, exitCode, failure } =
+      start(["route subscribe", ...(options.args ?? [])], this.#options, { POSTRIDER_STORE: options.store });
+    const subscribers = this.subscribers.map(({ declaration }) => declaration);
+    child.stdin.on("error", () => undefined).end(JSON.stringify({ subscribers })); // The exit code says more.
+    child.stdout.resume();
+    const code = await exitCode;
+    if (code === USAGE_ERROR) throw new ProgramError(`${TOO_OLD}, or has refused one of the options.`);
+    if (code !== 0) throw failure(code);
   }
 
   /** Enqueues the job at the times of `options.cron`, once for all workers that declare the schedule `name`. */
@@ -229,6 +281,17 @@ export class Worker {
     return this;
   }
 
+  /** The fields of `hello`. The handlers' names only serve warnings, so a large frame goes without them. */
+  #declarations(): object {
+    const replies = [...this.sagas.keys()].map((name) => `saga.${name}.reply`);
+    const fields = { schedules: [...this.#schedules.values()], retired: [...this.#retired],
+      subscribers: this.subscribers.map(({ declaration }) => declaration) };
+    const messages = [...this.#messages.keys()].filter((type) => !replies.includes(type));
+    const all = { ...fields, jobs: [...this.#jobs.keys()], messages };
+    const chosen = JSON.stringify(all).length <= MAX_BYTES_WITH_NAMES ? all : fields;
+    return Object.fromEntries(Object.entries(chosen).filter(([, list]) => list.length > 0));
+  }
+
   async #serve(words: string[], options: WorkOptions & { broker?: string }, defaults?: string): Promise<void> {
     const { store, broker, args = [], signal } = options;
     const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker, POSTRIDER_DEFAULT_QUEUES: defaults };
@@ -250,11 +313,11 @@ export class Worker {
       idleTimeoutMs: program && options.idleTimeoutMs,
       keepProcess,
       limitsQueues: Object.keys(queueConcurrency ?? {}).length > 0,
+      needsSubscribers: words[0] === "worker" && this.subscribers.length + this.#retired.size > 0,
     });
-    const schedules = this.#schedules.size > 0 ? [...this.#schedules.values()] : undefined;
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
-      starts: true, stores: true, pid, schedules });
+      starts: true, stores: true, pid, ...this.#declarations() });
     const removeExitHook = atExit((isBySignal) => (isBySignal ? session.stop() : session.flush()));
     const signals = new StopSignals((hurry) => {
       if (hurry && session.ready) program?.hurry();
@@ -267,11 +330,14 @@ export class Worker {
     if (!signal) signals.listen();
     else if (signal.aborted) onAbort();
     else signal.addEventListener("abort", onAbort);
+    this.#sessions++;
     try {
       const [code = 0] = await Promise.all([program?.exitCode, session.read(program?.child.stdout ?? process.stdin)]);
+      if (session.lacksSubscribers) throw new ProgramError(`${TOO_OLD}. Upgrade it.`);
       const hasStopped = code === 0 || (code === JOBS_WERE_RELEASED && session.stopWasRequested);
       if (program && !hasStopped) throw program.failure(code);
     } finally {
+      this.#sessions--;
       signal?.removeEventListener("abort", onAbort);
       removeExitHook();
       signals.close();

@@ -1,4 +1,4 @@
-// The C++ client behind the requests and handlers of contract_test.py and jobs_test.py.
+// The C++ client behind the requests and handlers of the shared suites.
 
 #include <csignal>
 #include <filesystem>
@@ -156,12 +156,23 @@ auto run_test_kit(milliseconds advance) {
   return postrider::testing::run_jobs(app, {.advance = advance, .throw_failures = false});
 }
 
-void serve_handlers(const std::string& mode, const std::string& driver) {
+/// Call it before any thread starts.
+sigset_t block_sigterm() {
   sigset_t ending;
   sigemptyset(&ending);
   sigaddset(&ending, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &ending, nullptr);
+  return ending;
+}
 
+void run_until(App& app, const sigset_t& ending) {
+  const std::jthread working([&](const std::stop_token& stop) { app.run(stop); });
+  int number = 0;
+  sigwait(&ending, &number);
+}
+
+void serve_handlers(const std::string& mode, const std::string& driver) {
+  const auto ending = block_sigterm();
   App app(app_options(mode));
   if (mode == "receive") {
     app.message("*", [](const Transaction& tx, const Order& order) { take_effect(tx, order); });
@@ -176,9 +187,57 @@ void serve_handlers(const std::string& mode, const std::string& driver) {
   } else {
     add_jobs(app, driver == "pqxx");
   }
-  const std::jthread running([&](const std::stop_token& stop) { app.run(stop); });
-  int number = 0;
-  sigwait(&ending, &number);
+  run_until(app, ending);
+}
+
+struct OrderPlaced {
+  std::string name;
+};
+POSTRIDER_EVENT(OrderPlaced, "order.placed", name)
+
+void add_text(const Transaction& tx, const std::string& type, const std::string& text) {
+  NewEvent event;
+  event.type = type;
+  event.payload = json(text).dump();
+  add(tx, std::move(event));
+}
+
+void audit(const Transaction& tx, const Event& event, Attempt& attempt) {
+  if (event.type == "order.placed" && attempt.number() == 1) throw RetryableError("later");
+  add_text(tx, "noted",
+           event.type + " " + (event.aggregate ? event.aggregate->id : "") + " " +
+               (event.headers.contains("by") ? event.headers.at("by") : ""));
+}
+
+/// The application of subscribers_test.py, which describes it.
+void serve_subscribers(const std::string& mode) {
+  const auto ending = block_sigterm();
+  const bool is_next = !variable("APP_NEXT").empty();
+  App app(load_config());
+  app.on<OrderPlaced>("invoice", [](const Transaction& tx, const OrderPlaced& order) {
+    add_text(tx, "invoice.written", order.name);
+  });
+  app.on(
+      JobType<JsonText>(is_next ? "journal" : "audit", {.queue = "audits", .retry_delays = {50ms}}),
+      audit, {.events = {"order.*", "invoice.written"}, .renamed_from = is_next ? "audit" : ""});
+  if (is_next) {
+    app.retire("mail");
+  } else {
+    app.on(JobType<Order>("mail", {.max_attempts = 1}),
+           [](const Order&) { return JobOutcome::retry("down"); },
+           {.events = {"order.placed"}, .ordered = false});
+  }
+  const auto nothing = [](const JsonText&) {};
+  app.on(JobType<JsonText>("Cart:sum", {.unique_key = "{header:by}/{aggregate_id}"}), nothing,
+         {.events = {"cart.changed"}});
+  app.job(JobType<JsonText>("order.export"), nothing);
+  if (mode == "run_jobs") {
+    postrider::testing::run_jobs(app, {.advance = 1min, .throw_failures = false});
+  } else if (mode == "subscribe") {
+    app.subscribe();
+  } else {
+    run_until(app, ending);
+  }
 }
 
 }  // namespace
@@ -188,6 +247,8 @@ int main(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   if (words.at(1) == "requests") {
     actor::serve_requests(*actor::connect(words.at(2)), actor::run_test_kit);
+  } else if (words.at(1) == "subscribers") {
+    actor::serve_subscribers(words.at(2));
   } else {
     actor::serve_handlers(words.at(1), words.at(2));
   }

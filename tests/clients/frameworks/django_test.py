@@ -74,6 +74,26 @@ def held(job):
     while not os.path.exists("go_on"):
         time.sleep(0.05)
 """
+SUBSCRIBER = """
+from postrider.django import client, connect, worker
+from accounts.models import Account
+
+@worker.job("invite", on="friend.named", queue="invitations")
+@client.inbox(connect)
+def invite(job, db):
+    Account.objects.create(email=job.payload)
+"""
+SUBSCRIBER_TEST = """
+from django.db import connection
+from django.test import TestCase
+from postrider.django import client
+from postrider.django.testing import run_jobs
+
+class Subscribed(TestCase):
+    def test_once(self):
+        client.emit(connection, "friend.named", "ada@example.com")
+        self.assertEqual([(run.name, run.status) for run in run_jobs() + run_jobs()], [("invite", "completed")])
+"""
 ROUTER = """
 class Router:
     def allow_migrate(self, db, app_label, **_):
@@ -192,6 +212,21 @@ class Project(unittest.TestCase):
             except TaskResultDoesNotExist:
                 print("unknown")""").splitlines(), [f"SUCCESSFUL [{2**60}] 2 5 True",
                                             "FAILED 2 KeyError [True, True]", "unknown"])
+
+    def test_migrate_registers_subscribers_except_in_a_test_database_and_work_runs_them(self):
+        (self.project / "accounts/sagas.py").write_text(SUBSCRIBER)
+        (self.project / "subscriber_test.py").write_text(SUBSCRIBER_TEST)
+        self.configure("import logging, sys; logging.basicConfig(stream=sys.stdout)")
+        self.assertIn("Found 1 test", self.manage("test", "subscriber_test", "--noinput", POSTRIDER="false"))
+        self.manage("migrate", "accounts", POSTRIDER="false")
+        self.assertRegex(self.manage("migrate", POSTRIDER="missing"), "not registered.*Cannot find the program")
+        self.assertIn("not registered", self.manage("migrate", POSTRIDER="false", code=1))
+        self.manage("migrate")
+        table = ".".join(filter(None, [self.names.get("SCHEMA"), self.names.get("PREFIX", "") + "outbox_events"]))
+        self.db.sql(f"""INSERT INTO {table} (type, payload) VALUES ('friend.named', '"ada"')""")
+        self.manage("postrider", "relay", "--to=file:events.jsonl")
+        with self.working() as log:
+            eventually(lambda: log() and self.db.sql("SELECT email FROM accounts_account") == [("ada",)])
 
     def test_work_serves_the_queue_of_a_task_and_a_dead_connection_uses_no_attempt(self):
         (self.project / "accounts/tasks.py").write_text(RECONNECTING_JOBS)
@@ -319,6 +354,13 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
         self.manage("makemigrations", "customers", "notes")
         self.assertIn("Found 4 test(s)", self.manage("test", "tests", "--noinput", POSTRIDER="missing"))
         self.manage("migrate")
+        self.shell("""
+            from customers.models import Tenant
+            from django.db import transaction
+            with transaction.atomic():
+                Tenant.objects.create(schema_name="early")""")
+        for schema in ("public", "early"):
+            self.assertIn("subscriber.note_event", self.db.cli("route", "list", f"--schema={schema}"))
         with self.working() as log:
             self.shell("""
                 from customers.models import Tenant
@@ -329,12 +371,13 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
                 with transaction.atomic(), tenant_context(Tenant.objects.create(schema_name="acme")):
                     add_note.enqueue("task")
                     enqueue("note")
+                    client.emit(connection, "note.wanted", "event")
                     client.start_saga(connection, notes, "1", "step")
                 pass_on.enqueue("acme")""")
             with contextlib.suppress(AssertionError):  # The comparison says more.
-                eventually(lambda: log() and len(self.db.sql("SELECT text FROM acme.notes_note")) == 4)
+                eventually(lambda: log() and len(self.db.sql("SELECT text FROM acme.notes_note")) == 5)
             self.assertEqual(self.db.sql("SELECT text FROM acme.notes_note ORDER BY 1"),
-                             [("async in acme",), ("passed on",), ("step",), ("task",)], log())
+                             [("async in acme",), ("event",), ("passed on",), ("step",), ("task",)], log())
         self.assertEqual(self.db.sql("SELECT job FROM public.outbox_deliveries"), [("notes.tasks.pass_on",)])
         (self.project / "postrider.toml").unlink()
         self.assertIn("serves no tenant's schema", self.manage("work", "--queue-concurrency=mail=0", code=1))

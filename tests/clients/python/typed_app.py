@@ -44,6 +44,14 @@ postrider.EventType("sent", Mail, codec=postrider.JsonCodec(Order))  # type: ign
 def sent(message: postrider.Attempt[Order]) -> None: ...
 
 
+@worker.job("archive", on=SENT, max_attempts=1)
+def archive(job: postrider.Attempt[Mail]) -> None: ...
+
+
+@worker.job("count", on=SENT)  # type: ignore[arg-type]
+def count(job: postrider.Attempt[Order]) -> None: ...
+
+
 @worker.job(SEND)
 def send(job: postrider.Attempt[Mail]) -> str:
     return job.payload.too  # type: ignore[attr-defined, no-any-return]

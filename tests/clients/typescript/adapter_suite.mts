@@ -230,6 +230,15 @@ export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<No
       assert.deepEqual(seen, ["handler", "handler", "a", "handler", "handler", "a"]);
     });
 
+    test("runJobs gives an event once to the subscribers of each worker", async () => {
+      await commit((tx) => client.emit(tx, "order.paid", AWKWARD, { aggregate: { type: "order", id: 1 } }));
+      const results = async (name: string) => {
+        const worker = new Worker(names).job(name, ({ payload }) => payload, { on: "*", expiresAfterMs: 600_000 });
+        return (await runJobs(worker, db)).map(({ result }) => result);
+      };
+      assert.deepEqual([await results("a"), await results("b"), await results("a")], [[AWKWARD], [AWKWARD], []]);
+    });
+
     test("runJobs works in the library's transaction, and on its database", async () => {
       const payloads = [{ name: "a" }, { name: "failing" }];
       const run = async (on: Orm<Tx>) => assert.deepEqual(

@@ -46,6 +46,9 @@ class ProjectWorker(Worker):
 
         return handler_of(run["job"])
 
+    def _job_names(self) -> list[str]:
+        return [] if task_settings() else super()._job_names()  # A task is imported when its job arrives.
+
     def _named_queues(self) -> set[str]:
         return {*super()._named_queues(), *task_queues.values(),
                 *(queue for entry in task_settings() for queue in entry.get("QUEUES", ()))}

@@ -1,8 +1,9 @@
 from django.apps import AppConfig
 from django.db import connections
+from django.db.models.signals import post_migrate
 
 from .. import _django
-from . import _tenants
+from . import _subscribing, _tenants
 from ._settings import options
 
 
@@ -12,5 +13,6 @@ class PostriderConfig(AppConfig):
     verbose_name = "Postrider"
 
     def ready(self) -> None:
+        post_migrate.connect(_subscribing.after_migrate, sender=self)
         if _tenants.is_configured(connections[options().DATABASE]):
             _django.tenants = _tenants.SchemaTenants()

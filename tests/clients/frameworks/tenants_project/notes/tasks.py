@@ -26,3 +26,8 @@ async def note(job: postrider.Attempt[None], db: object) -> None:
 @worker.saga("notes", connect)
 def notes(saga: postrider.Saga, text: str) -> None:
     saga.step("on its own thread", lambda _key: Note.objects.create(text=text).pk, timeout=60)
+
+
+@worker.job("note_event", on="note.wanted")
+def note_event(job: postrider.Attempt[str]) -> None:
+    Note.objects.create(text=job.payload)

@@ -14,7 +14,7 @@ from postrider.django import _app, _settings, _supervisor, _tenants
 
 
 class Command(BaseCommand):
-    help = "Runs the jobs, tasks, schedules and sagas of the installed apps."
+    help = "Runs the jobs, tasks, subscribers, schedules and sagas of the installed apps."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("--queue", action="append", metavar="QUEUE[:WEIGHT]",

@@ -1,0 +1,144 @@
+package postrider
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+const (
+	exitUsage         = 64
+	maxBytesWithNames = 100_000
+)
+
+var (
+	eventPattern     = regexp.MustCompile(`^(\*|[^*]+(\.\*)?)$`)
+	errProgramTooOld = errors.New("postrider: the program is too old for subscribers")
+)
+
+// Subscription says which events start the job of a subscriber.
+type Subscription struct {
+	// On has types of events, or patterns such as "order.*" or "*".
+	On []string
+	// A subscriber gets the events of one aggregate in order, unless Unordered is set.
+	Unordered bool
+	// RenamedFrom is the job's former name. Without it, a new name is a new subscriber.
+	RenamedFrom string
+	// Options replace those of a Definition. They have no Delay, At, Replace or IdempotencyKey.
+	Options JobOptions
+}
+
+// subscriber is an entry of the frame hello.
+type subscriber struct {
+	Job         string    `json:"job"`
+	On          []string  `json:"on"`
+	Queue       string    `json:"queue"`
+	Options     jobFields `json:"options"`
+	Ordered     bool      `json:"ordered"`
+	RenamedFrom string    `json:"renamed_from,omitempty"`
+
+	template NewJob
+}
+
+// Subscriber registers the handler of a job that runs for each event of the subscription. Call it
+// before Work. It panics if the subscription is invalid, or if the job already has a handler.
+func (w *Worker) Subscriber(name string, subscription Subscription, handler Handler) {
+	w.declare(NewJob{Name: name}, subscription)
+	w.Job(name, handler)
+}
+
+// Subscriber is Worker.Subscriber with the definition's name, options and type of payload.
+func (d Definition[P]) Subscriber(worker *Worker, subscription Subscription, handler JobHandler[P]) {
+	worker.addQueue(d.defaults.Queue)
+	d.defaults = worker.declare(d.defaults, subscription)
+	d.Handle(worker, handler)
+}
+
+// Subscriber is Worker.Subscriber for this event, whose codec decodes the payload. The subscription
+// can name further types that have the same payload.
+func (d EventDefinition[P]) Subscriber(worker *Worker, name string, subscription Subscription, handler JobHandler[P]) {
+	subscription.On = append([]string{d.eventType}, subscription.On...)
+	worker.Subscriber(name, subscription, recallableIfTransactional(handler, func(ctx context.Context, attempt *Attempt) error {
+		payload, err := d.Decode(&Event{Type: d.eventType, Body: attempt.Body})
+		if err != nil {
+			return err
+		}
+		return handler(ctx, &Job[P]{attempt, payload})
+	}))
+}
+
+// Retire ends a subscriber once no running worker declares it. Otherwise its events would wait for it.
+func (w *Worker) Retire(name string) {
+	w.retired = append(w.retired, name)
+}
+
+// Subscribe registers the subscribers, so that they miss no event before a worker starts. Call it after
+// migrating. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
+func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
+	if len(w.subscribers) == 0 {
+		return nil
+	}
+	command, err := programCommand(ctx, append([]string{"route subscribe"}, args...), w.Schema, w.Prefix, w.Store)
+	if err != nil {
+		return err
+	}
+	declared, _ := encodeJSON(declarations{Subscribers: w.subscribers}) // It cannot fail for these fields.
+	command.Stdin = bytes.NewReader(declared)
+	if err = command.Run(); command.ProcessState.ExitCode() == exitUsage {
+		return fmt.Errorf("%w, or has refused one of the options", errProgramTooOld)
+	}
+	return programError("route subscribe", err)
+}
+
+// declare returns the job with the subscription's options.
+func (w *Worker) declare(job NewJob, given Subscription) NewJob {
+	job = job.with([]JobOptions{given.Options})
+	prepared, err := job.prepare()
+	isValid := len(given.On) > 0
+	for _, pattern := range given.On {
+		isValid = isValid && eventPattern.MatchString(pattern)
+	}
+	if !isValid {
+		err = invalid(`On needs types of events, or patterns such as "order.*" or "*"`)
+	} else if prepared.when != nil || job.Replace || job.IdempotencyKey != "" {
+		err = invalid("a subscriber cannot have Delay, At, Replace or IdempotencyKey")
+	}
+	if err != nil {
+		panic(fmt.Errorf("%w (in the subscriber %q)", err, job.Name))
+	}
+	options := prepared.fields()
+	options.Job, options.Queue, options.Headers = "", "", nil
+	w.subscribers = append(w.subscribers,
+		&subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options, !given.Unordered, given.RenamedFrom, job})
+	w.addQueue(job.Queue)
+	return job
+}
+
+// declarations has the fields of the frame hello that describe the worker's handlers.
+type declarations struct {
+	Schedules   []*scheduleRow `json:"schedules,omitempty"`
+	Subscribers []*subscriber  `json:"subscribers,omitempty"`
+	Retired     []string       `json:"retired,omitempty"`
+	Jobs        []string       `json:"jobs,omitempty"`
+	Messages    []string       `json:"messages,omitempty"`
+}
+
+// declarations leaves the handlers' names out of a large frame, because they only serve warnings.
+func (w *Worker) declarations() *declarations {
+	all := &declarations{Schedules: w.schedules, Subscribers: w.subscribers, Retired: w.retired}
+	for name := range w.jobs {
+		all.Jobs = append(all.Jobs, name)
+	}
+	for name := range w.messages {
+		if saga := strings.TrimSuffix(strings.TrimPrefix(name, "saga."), ".reply"); saga == name || w.sagas[saga] == nil {
+			all.Messages = append(all.Messages, name)
+		}
+	}
+	if encoded, _ := encodeJSON(all); len(encoded) > maxBytesWithNames {
+		all.Jobs, all.Messages = nil, nil
+	}
+	return all
+}

@@ -1,0 +1,57 @@
+"""The application of subscribers_test.py, which describes it."""
+
+import dataclasses
+import os
+import sys
+from typing import Any
+
+import sqlalchemy
+
+import postrider
+from postrider.testing import run_jobs
+
+MODE, IS_NEXT = sys.argv[1], "APP_NEXT" in os.environ
+scheme, rest = os.environ["APP_URL"].split(":", 1)
+connect = sqlalchemy.create_engine(
+    {"postgresql": "postgresql+psycopg:", "sqlite": "sqlite:///"}.get(scheme, "mysql+pymysql:") + rest).connect
+worker = postrider.Worker()
+
+
+@dataclasses.dataclass
+class Order:
+    name: str
+
+
+@worker.job("invoice", on=postrider.EventType("order.placed", Order))
+@postrider.inbox(connect)
+def invoice(job: postrider.Attempt[Order], tx: Any) -> None:
+    postrider.emit(tx, "invoice.written", job.payload.name)
+
+
+@worker.job("journal" if IS_NEXT else "audit", on=["order.*", "invoice.written"], queue="audits", retry_delays=[0.05],
+            renamed_from="audit" if IS_NEXT else None)
+@postrider.inbox(connect)
+def audit(job: postrider.Attempt, tx: Any) -> None:
+    if job.type == "order.placed" and job.number == 1:
+        raise postrider.Retry("later")
+    postrider.emit(tx, "noted", f"{job.type} {job.aggregate[1] if job.aggregate else ''} {job.headers.get('by', '')}")
+
+
+def mail(_job: postrider.Attempt) -> None:
+    raise postrider.Retry("down")
+
+
+if IS_NEXT:
+    worker.retire("mail")
+else:
+    worker.job(postrider.Job("mail", Order, max_attempts=1), on="order.placed", ordered=False)(mail)
+worker.job("Cart:sum", on="cart.changed", unique_key="{header:by}/{aggregate_id}")(lambda _job: None)
+worker.job("order.export")(lambda _job: None)
+
+if MODE == "run_jobs":
+    with connect() as db, db.begin():
+        run_jobs(worker, db, advance=60)
+elif MODE == "subscribe":
+    worker.subscribe()
+else:
+    worker.work()

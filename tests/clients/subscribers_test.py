@@ -1,0 +1,139 @@
+"""The subscribers of one client. CLIENT_LANGUAGE and CLIENT_STORE choose the client and the database.
+
+Each language has the same application on the database APP_URL. Its argument is `work`, `subscribe`, or `run_jobs`,
+which moves time on by a minute. It has the plain job order.export and these subscribers:
+
+- `invoice` takes the typed event order.placed, and writes invoice.written with the order's name.
+- `audit` takes order.* and invoice.written in the queue `audits`. It writes `noted` with the event's type, aggregate id
+  and header `by`, but its first attempt at an order.placed fails. With APP_NEXT it is renamed to `journal`.
+- `mail` takes order.placed without an order, and fails in its definition's only attempt. APP_NEXT retires it.
+- `Cart:sum` takes cart.changed, with the header `by` and the aggregate id as its unique key.
+"""
+
+import collections
+import contextlib
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from typing import Any
+
+from stores_test import BUILD, HERE, KIND, LANGUAGE, PATIENCE, WORK, Tenants, eventually
+
+import postrider
+
+APP = {"python": [sys.executable, "-B", HERE / "python/subscribers_app.py"],
+       "typescript": ["node", WORK / "subscribers_app.mjs"], "go": [WORK / "actor", "subscribers"],
+       "cpp": [BUILD / "tests/clients/cpp/cpp-actor", "subscribers"]}[LANGUAGE]
+JOBS_OF_AN_ORDER = {"invoice completed": 1, "audit completed": 3, "mail failed": 1}
+OLDER_PROGRAM = """[ "$1" = worker ] || exit 64
+read -r hello
+echo '{"type":"ready","protocol":1,"concurrency":1}'
+read -r stop
+"""
+
+
+def text(value: Any) -> str:
+    return value.decode() if isinstance(value, bytes) else value
+
+
+class Subscribers(Tenants):
+    routes = ""
+
+    def one_store(self) -> None:
+        self.shared = self.new_database("main")
+        self.sessions, self.names = {"main": self.enterContext(self.shared.session())}, {"main": {}}
+        self.migrate(f'store = "{self.shared.url()}"')
+
+    def command(self, mode: str, *variables: str) -> list[Any]:
+        return ["env", f"APP_URL={self.shared.url()}", *variables, *APP, mode]
+
+    def call(self, mode: str, *variables: str, code: int = 0) -> str:
+        done = subprocess.run(self.command(mode, *variables), cwd=self.folder, capture_output=True, text=True,
+                              timeout=2 * PATIENCE, check=False)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stderr
+
+    @contextlib.contextmanager
+    def working(self, *variables: str) -> Iterator[None]:
+        with self.log.open("a") as log:
+            app = self.spawn(*self.command("work", *variables), stderr=log)
+        try:
+            yield
+        finally:
+            self.stop_app(app)
+
+    def emit(self, *types: str, store: str = "main", **options: Any) -> None:
+        self.sql(store, "BEGIN IMMEDIATE" if KIND == "sqlite" else "BEGIN")
+        for each in types:
+            postrider.Client(**self.names[store]).emit(self.sessions[store].connection, each, {"name": store},
+                                                       aggregate=("order", 7), headers={"by": store}, **options)
+        self.sql(store, "COMMIT")
+
+    def written(self, event_type: str, store: str) -> list[str]:
+        rows = self.sql(store, f"SELECT payload FROM @outbox_events WHERE type = '{event_type}' ORDER BY seq")
+        return [json.loads(payload) for payload, in rows]
+
+    def jobs(self, store: str = "main") -> dict[str, int]:
+        rows = self.sql(store, "SELECT job, status FROM @outbox_deliveries WHERE kind = 'job'"
+                               " AND failure_code <> 'duplicate'")
+        return dict(collections.Counter(" ".join(map(text, row)) for row in rows))
+
+    def await_jobs(self, expected: dict[str, int], store: str = "main") -> None:
+        with contextlib.suppress(AssertionError):  # The comparison says more.
+            eventually(lambda: self.jobs(store) == expected)
+        self.assertEqual(self.jobs(store), expected, self.log.read_text()[-3000:])
+
+    def check_order(self, store: str = "main") -> None:
+        self.assertEqual(self.written("invoice.written", store), [store])
+        notes = self.written("noted", store)
+        notes.remove("invoice.written  ")
+        self.assertEqual(notes, [f"order.placed 7 {store}", f"order.paid 7 {store}"])
+        self.assertEqual(self.sql(store, "SELECT attempts, serial_key FROM @outbox_deliveries WHERE job = 'mail'"),
+                         [(1, None)])
+        self.assertEqual(self.sql(store, "SELECT count(*) FROM @outbox_deliveries WHERE queue = 'audits'"), [(3,)])
+
+    def test_a_worker_alone_runs_them_and_the_next_version_renames_and_retires(self) -> None:
+        self.one_store()
+        self.emit("order.placed", "order.paid")
+        with self.working():
+            self.await_jobs(JOBS_OF_AN_ORDER)
+        self.check_order()
+        self.assertEqual(self.sql("main", "SELECT count(*) FROM inbox_receipts WHERE consumer = 'subscriber'"), [(4,)])
+        with self.working("APP_NEXT=1"):
+            self.emit("order.paid")
+            eventually(lambda: len(self.written("noted", "main")) == 4)
+            self.emit("order.placed")
+            self.await_jobs(JOBS_OF_AN_ORDER | {"invoice completed": 2, "journal completed": 3})
+        self.assertEqual(self.sql("main", "SELECT count(*) FROM outbox_owed"), [(0,)])
+
+    def test_once_registered_in_many_stores_they_get_what_a_relay_has_read_before_the_first_worker(self) -> None:
+        self.share_database(stores := ["acme", "bolt"], "schema" if KIND == "postgres" else "prefix")
+        self.call("subscribe")
+        for store in stores:
+            self.emit("order.placed", "order.paid", store=store)
+        self.cli("relay", "--to=file:{store}.jsonl")
+        with self.working():
+            for store in stores:
+                self.await_jobs(JOBS_OF_AN_ORDER, store)
+                self.check_order(store)
+
+    def test_run_jobs_runs_them_once_for_each_event_without_the_program(self) -> None:
+        self.one_store()
+        self.cli("job", "enqueue", "order.export", "--queue=default")
+        self.emit("order.placed", "order.paid", "orders.counted", "cart.changed", "cart.changed")
+        expected = JOBS_OF_AN_ORDER | {"order.export completed": 1, "Cart:sum completed": 1}
+        self.call("run_jobs", "POSTRIDER=missing")
+        self.assertEqual(self.jobs(), expected)
+        self.check_order()
+        self.emit("order.shipped", delay=59)
+        self.emit("order.archived", delay=3600)
+        self.call("run_jobs", "POSTRIDER=missing")
+        self.assertEqual(self.jobs(), expected | {"audit completed": 4, "audit pending": 1})
+
+    if LANGUAGE != "cpp" and KIND == "sqlite":
+        def test_an_older_program_is_an_error(self) -> None:
+            self.shared = self.new_database("main")
+            (self.folder / "older").write_text(OLDER_PROGRAM)
+            for mode in ("work", "subscribe"):
+                self.assertIn("too old for subscribers", self.call(mode, "POSTRIDER=sh older", code=1))

@@ -1,0 +1,38 @@
+/** The application of subscribers_test.py, which describes it. */
+
+import Sqlite from "better-sqlite3";
+import mysql from "mysql2/promise";
+import pg from "pg";
+import { defineEvent, defineJob, emit, inbox, jsonCodec, Retry, Worker } from "postrider";
+import { runJobs } from "postrider/testing";
+
+const [mode, url, isNext] = [process.argv[2], process.env.APP_URL ?? "", "APP_NEXT" in process.env];
+const pool = url.startsWith("postgresql:") ? new pg.Pool({ connectionString: url })
+  : (url.startsWith("sqlite:") ? new Sqlite(url.slice(7)) : mysql.createPool(url)) as unknown as pg.Pool;
+const worker = new Worker();
+
+const json = jsonCodec<{ name: string }>();
+const placed = defineEvent("order.placed", {
+  codec: { ...json, decode: async (body) => ({ customer: (await json.decode(body)).name }) },
+});
+
+worker.job("invoice", inbox(pool, (job, tx) => emit(tx, "invoice.written", job.payload.customer)), { on: placed });
+worker.job(isNext ? "journal" : "audit", inbox(pool, async (job, tx) => {
+  if (job.type === "order.placed" && job.number === 1) throw new Retry("later");
+  await emit(tx, "noted", `${job.type} ${job.aggregate?.id ?? ""} ${job.headers.by ?? ""}`);
+}), {
+  on: ["order.*", "invoice.written"], queue: "audits", retryDelaysMs: [50], renamedFrom: isNext ? "audit" : undefined,
+});
+if (isNext) {
+  worker.retire("mail");
+} else {
+  worker.job(defineJob<{ name: string }>("mail", { maxAttempts: 1 }), (job) => {
+    if (job.payload.name) throw new Retry("down");
+  }, { on: "order.placed", ordered: false });
+}
+worker.job("Cart:sum", () => undefined, { on: "cart.changed", uniqueKey: "{header:by}/{aggregate_id}" });
+worker.job("order.export", () => undefined);
+
+if (mode === "run_jobs") await runJobs(worker, pool as unknown as pg.PoolClient, { advanceMs: 60_000 });
+else await (mode === "subscribe" ? worker.subscribe() : worker.work());
+process.exit();
