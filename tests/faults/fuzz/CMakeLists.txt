@@ -76,7 +76,7 @@ target_link_libraries(fuzzer PRIVATE "${POSTRIDER_LIBFUZZER}" postrider_dep_fmt 
                                      postrider_dep_toml postrider_registry_all)
 # Without PIE the addresses of code, and so the coverage and the whole run, are the same each time.
 target_link_options(fuzzer PRIVATE ${sanitizers} -no-pie LINKER:--allow-multiple-definition
-                                   LINKER:--wrap=__sanitizer_cov_trace_pc)
+                                   LINKER:--wrap=__sanitizer_cov_trace_pc -fuse-ld=bfd)
 set_target_properties(fuzzer PROPERTIES
   UNITY_BUILD_MODE GROUP RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 

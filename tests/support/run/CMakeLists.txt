@@ -4,15 +4,16 @@ postrider_test_folder()
 add_library(postrider_test_marks OBJECT run_marks.hpp run_marks.cpp)
 postrider_test_flags(postrider_test_marks)
 target_link_libraries(postrider_test_marks PUBLIC GTest::gmock)
-# Every test program has these objects, so here is the header that all of them reuse. None of ours
-# is in it: a change of that one would compile all tests again.
+# Every test program has these objects, so here is the header that all of them reuse. Of ours it
+# has only what most tests include anyway, because a change to these compiles all tests again.
 target_precompile_headers(postrider_test_marks PRIVATE
   <gmock/gmock.h> <gtest/gtest.h>
-  <chrono> <condition_variable> <filesystem> <fstream> <future> <random> <ranges> <span> <thread>)
+  <chrono> <condition_variable> <filesystem> <fstream> <future> <random> <ranges> <span> <thread>
+  <postrider/job_store.hpp> <postrider/store.hpp>)
 
 # Leaves things behind, so it is no test of CTest's.
 add_executable(planted-leftovers planted_leftovers.cpp)
-postrider_compile_flags(planted-leftovers)
+postrider_test_flags(planted-leftovers)
 target_link_libraries(planted-leftovers PRIVATE postrider_test_marks postrider::test_servers
                                                 GTest::gtest_main)
 set_target_properties(planted-leftovers
