@@ -3,16 +3,28 @@ project(postrider VERSION 0.6.0
         DESCRIPTION "Reliable events and jobs out of a SQL database"
         LANGUAGES CXX C)
 
-if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
-  message(FATAL_ERROR "Postrider runs on Linux only. On macOS or Windows, use its container image "
-                      "or a Linux virtual machine such as WSL 2.")
+# Only the library is for macOS too.
+set(postrider_everything OFF)
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  set(postrider_everything ${PROJECT_IS_TOP_LEVEL})
+elseif(NOT CMAKE_SYSTEM_NAME STREQUAL "Darwin")
+  message(FATAL_ERROR "Postrider does not support ${CMAKE_SYSTEM_NAME}. Use its container image, or a "
+                      "Linux virtual machine such as WSL 2.")
+elseif(POSTRIDER_BUILD_PROGRAM)
+  message(FATAL_ERROR "The program postrider runs on Linux only. Use its container image, or build "
+                      "only the C++ library with -DPOSTRIDER_BUILD_PROGRAM=OFF.")
+else()
+  message(STATUS "Postrider's library has been compiled for macOS, but has never been run on it.")
+  foreach(backend IN ITEMS MARIADB KAFKA NATS REDIS RABBITMQ HTTP)
+    set(POSTRIDER_WITH_${backend} OFF CACHE STRING "Build the backend: AUTO, ON or OFF")
+  endforeach()
 endif()
 
 # A parent project (FetchContent, add_subdirectory) gets the libraries and nothing else, and builds
 # only those that it links.
-option(POSTRIDER_BUILD_PROGRAM "Build the program postrider" ${PROJECT_IS_TOP_LEVEL})
-option(POSTRIDER_BUILD_EXAMPLES "Build the examples, and with them the demo" ${PROJECT_IS_TOP_LEVEL})
-option(POSTRIDER_BUILD_TESTS "Build the tests and the benchmarks" ${PROJECT_IS_TOP_LEVEL})
+option(POSTRIDER_BUILD_PROGRAM "Build the program postrider" ${postrider_everything})
+option(POSTRIDER_BUILD_EXAMPLES "Build the examples, and with them the demo" ${postrider_everything})
+option(POSTRIDER_BUILD_TESTS "Build the tests and the benchmarks" ${postrider_everything})
 option(POSTRIDER_INSTALL "Let `cmake --install` install Postrider" ${PROJECT_IS_TOP_LEVEL})
 
 set(CMAKE_CXX_STANDARD 20)
@@ -82,6 +94,10 @@ if(POSTRIDER_BUILD_PROGRAM)
        src/program)
 endif()
 list(APPEND postrider_folders packaging)
+
+if(NOT POSTRIDER_HAS_RELAY)
+  list(REMOVE_ITEM postrider_folders src/schedule src/core src/tables src/engine src/saga)
+endif()
 
 # A backend whose client library is missing or switched off is not built.
 if(NOT POSTRIDER_HAS_POSTGRES)

@@ -1,6 +1,6 @@
 // Drains a backlog from MySQL or MariaDB with a relay, and with a bare SKIP LOCKED poller, on the
 // same server and table. Prints the pairs of rates as one line of JSON.
-#include <mariadb/mysql.h>
+#include <mysql.h>
 
 #include <chrono>
 #include <cstdlib>

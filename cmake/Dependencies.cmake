@@ -1,45 +1,42 @@
 # Third-party libraries, each behind one target `postrider_dep_<name>`, so that no other file here
-# knows how a library is found. Client libraries of backends are optional, the rest is required.
+# knows how a library is found. A component is left out if one of its libraries is missing.
 #
 #   postrider_library(config SOURCES toml_file.cpp PRIVATE_DEPENDS postrider_dep_toml)
 
-# A parent project links our static libraries and with them the targets below, from a directory
-# that would not see them otherwise.
-set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)
 include(LinkedLibraries)
-find_package(PkgConfig REQUIRED)
-find_package(Threads REQUIRED)
 
-set(postrider_missing "")
-
-# postrider_linked_dependency(<name>)
+# postrider_find_libraries(<out> <name>...)
 #
-# A library that programs with our archives link: see LinkedLibraries.cmake. When it is not there it
-# is noted as missing and reported with all the others.
-#
-#   postrider_linked_dependency(fmt)
-function(postrider_linked_dependency name)
-  postrider_find_linked_library(${name})
-  if(NOT TARGET postrider_dep_${name})
-    set(postrider_missing ${postrider_missing} ${name} PARENT_SCOPE)
-  endif()
+# Finds rows of LinkedLibraries.cmake, and appends those that are missing to the list <out>.
+function(postrider_find_libraries out)
+  foreach(name IN LISTS ARGN)
+    postrider_find_linked_library(${name} GLOBAL)
+    if(NOT TARGET postrider_dep_${name})
+      list(APPEND ${out} ${name})
+    elseif(name MATCHES "^(json|boost|cli11)$")
+      # It is compiled into our archives, and whoever links them does not need it.
+      set_property(TARGET postrider_dep_${name} PROPERTY POSTRIDER_HEADER_ONLY ON)
+    endif()
+  endforeach()
+  set(${out} "${${out}}" PARENT_SCOPE)
 endfunction()
 
-# postrider_dependency(<name> <target> [HEADER_ONLY])
-#
-# Makes postrider_dep_<name> stand for <target>. A HEADER_ONLY library is compiled into our archives,
-# and whoever links them does not need it.
-#
-#   find_package(CLI11 QUIET)
-#   postrider_dependency(cli11 CLI11::CLI11 HEADER_ONLY)
-function(postrider_dependency name target)
-  if(TARGET ${target})
-    add_library(postrider_dep_${name} INTERFACE IMPORTED GLOBAL)
-    target_link_libraries(postrider_dep_${name} INTERFACE ${target})
-    set_property(TARGET postrider_dep_${name} PROPERTY POSTRIDER_HEADER_ONLY "${ARGN}")
-  else()
-    set(postrider_missing ${postrider_missing} ${name} PARENT_SCOPE)
+# Sets <out> to whether the target is, or links, something that the parent project has yet to build.
+function(postrider_is_built_here out target)
+  set(built OFF)
+  if(TARGET "${target}" AND NOT target IN_LIST ARGN)
+    get_target_property(imported ${target} IMPORTED)
+    get_property(links TARGET ${target} PROPERTY INTERFACE_LINK_LIBRARIES)
+    if(NOT imported)
+      set(built ON)
+    endif()
+    foreach(link IN LISTS links)
+      if(NOT built)
+        postrider_is_built_here(built "${link}" ${target} ${ARGN})
+      endif()
+    endforeach()
   endif()
+  set(${out} ${built} PARENT_SCOPE)
 endfunction()
 
 # postrider_is_usable(<out> <target> <header> <expression>)
@@ -49,13 +46,14 @@ endfunction()
 # headers are not. Only success is cached, so the next configure run notices a repaired library.
 function(postrider_is_usable out target header expression)
   string(MAKE_C_IDENTIFIER "POSTRIDER_USABLE_${header}" known)
-  if(NOT ${known})
+  postrider_is_built_here(trusted ${target})
+  if(NOT trusted AND NOT ${known})
     try_compile(works SOURCE_FROM_CONTENT check.cpp
                 "#include <${header}>\nint main() { (void)${expression}; }\n"
                 LINK_LIBRARIES ${target} NO_CACHE)
     set(${known} ${works} CACHE INTERNAL "")
   endif()
-  if(${known})
+  if(trusted OR ${known})
     set(${out} ON PARENT_SCOPE)
   else()
     set(${out} OFF PARENT_SCOPE)
@@ -80,10 +78,16 @@ function(postrider_backend_option name dependency header expression)
   set(has OFF)
   set(why "switched off")
   if(NOT wanted STREQUAL "OFF")
-    postrider_find_linked_library(${dependency})
+    postrider_find_linked_library(${dependency} GLOBAL)
     postrider_linked_library(${dependency} row)
     set(why "${row_module} was not found; the Debian package is ${row_debian}")
     if(TARGET postrider_dep_${dependency})
+      if(name STREQUAL "MARIADB")
+        # Its package may name only the folder above the headers.
+        postrider_headers_of(folders ${dependency} mariadb/mariadb_rpl.h mysql/mariadb_rpl.h)
+        list(TRANSFORM folders REPLACE "/[^/]+$" "")
+        target_include_directories(postrider_dep_${dependency} INTERFACE ${folders})
+      endif()
       postrider_is_usable(has postrider_dep_${dependency} "${header}" "${expression}")
       set(why "${row_module} is incomplete or too old; the Debian package is ${row_debian}")
     endif()
@@ -95,6 +99,22 @@ function(postrider_backend_option name dependency header expression)
   set(postrider_why_no_${name} "${why}" PARENT_SCOPE)
   set(postrider_missing ${postrider_missing} PARENT_SCOPE)
 endfunction()
+
+# A parent project may use the targets of these packages too. Those of the later ones stay in this
+# directory, where they cannot collide with targets that the parent defines afterwards.
+set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)
+find_package(Threads REQUIRED)
+set(postrider_missing "")
+set(postrider_missing_for_RELAY "")
+postrider_find_libraries(postrider_missing fmt openssl json)
+postrider_find_libraries(postrider_missing_for_RELAY boost date)
+set(postrider_missing_for_APP "${postrider_missing_for_RELAY}")
+if(CMAKE_DISABLE_FIND_PACKAGE_spdlog AND NOT TARGET spdlog::spdlog)
+  list(APPEND postrider_missing_for_APP spdlog) # Parent projects leave the App out in this way.
+else()
+  postrider_find_libraries(postrider_missing_for_APP spdlog)
+endif()
+set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL OFF)
 
 postrider_backend_option(POSTGRES libpq libpq-fe.h "PQenterPipelineMode(nullptr)")
 postrider_backend_option(MARIADB libmariadb mysql.h "mariadb_connection(nullptr)")
@@ -108,54 +128,60 @@ postrider_backend_option(RABBITMQ rabbitmq "${PROJECT_SOURCE_DIR}/src/connectors
 postrider_backend_option(HTTP curl curl/curl.h "curl_easy_setopt(nullptr, CURLOPT_QUICK_EXIT, 1L)")
 
 # Without it, a mail address with an international domain needs a server with SMTPUTF8.
-postrider_find_linked_library(idn2)
+postrider_find_linked_library(idn2 GLOBAL)
 
-postrider_linked_dependency(fmt)
-postrider_linked_dependency(openssl)
-postrider_linked_dependency(date)
-find_package(nlohmann_json QUIET)
-postrider_dependency(json nlohmann_json::nlohmann_json HEADER_ONLY)
-# CMake 3.30 dropped its own module for Boost in favour of the package's configuration file.
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)
-endif()
-find_package(Boost 1.74 QUIET)
-postrider_dependency(boost Boost::headers HEADER_ONLY)
-# Before 1.81, Beast's own string_view does not convert to the standard one.
-if(TARGET postrider_dep_boost AND Boost_VERSION VERSION_LESS 1.81)
-  target_compile_definitions(postrider_dep_boost INTERFACE BOOST_BEAST_USE_STD_STRING_VIEW)
-endif()
-
-# Only the component `app` and the program need these.
-set(POSTRIDER_HAS_APP ON)
-foreach(name IN ITEMS spdlog toml prometheus)
-  postrider_find_linked_library(${name})
-  if(NOT TARGET postrider_dep_${name})
-    postrider_linked_library(${name} row)
-    set(POSTRIDER_HAS_APP OFF)
-    set(postrider_why_no_APP "${row_module} was not found; the Debian package is ${row_debian}")
-    if(NOT POSTRIDER_BUILD_PROGRAM)
-      break() # A parent project gets no targets for libraries that nothing uses.
+if(TARGET postrider_dep_boost)
+  # Before 1.81, Beast's own string_view does not convert to the standard one.
+  postrider_version_of(boost_version boost BOOST_VERSION boost/version.hpp)
+  if(boost_version AND boost_version LESS 108100)
+    target_compile_definitions(postrider_dep_boost INTERFACE BOOST_BEAST_USE_STD_STRING_VIEW)
+  endif()
+  # Where a parent project builds Boost, each of its libraries has its own include path.
+  foreach(library IN ITEMS Boost::container Boost::unordered Boost::beast)
+    postrider_is_built_here(built ${library})
+    if(built)
+      target_link_libraries(postrider_dep_boost INTERFACE ${library})
     endif()
-    list(APPEND postrider_missing ${name})
+  endforeach()
+endif()
+
+# A parent project gets no targets for libraries that nothing uses.
+foreach(name IN ITEMS toml prometheus)
+  postrider_locate_library(target ${name})
+  if(NOT target)
+    list(APPEND postrider_missing_for_APP ${name})
+  elseif(NOT postrider_missing_for_APP)
+    postrider_find_linked_library(${name} GLOBAL)
   endif()
 endforeach()
 
+foreach(part IN ITEMS RELAY APP)
+  postrider_describe_libraries(missing ${postrider_missing_for_${part}})
+  string(COMPARE EQUAL "${missing}" "" POSTRIDER_HAS_${part})
+  set(postrider_why_no_${part} "not found: ${missing}")
+endforeach()
+
 if(POSTRIDER_BUILD_PROGRAM)
-  find_package(CLI11 QUIET)
-  postrider_dependency(cli11 CLI11::CLI11 HEADER_ONLY)
+  list(APPEND postrider_missing ${postrider_missing_for_APP})
+  postrider_find_libraries(postrider_missing cli11)
 endif()
 
 if(postrider_missing)
-  list(JOIN postrider_missing ", " missing)
+  postrider_describe_libraries(missing ${postrider_missing})
+  if(NOT POSTRIDER_HAS_APP AND NOT POSTRIDER_BUILD_PROGRAM)
+    string(APPEND missing ". Needed only for an App, and ${postrider_why_no_APP}")
+  endif()
   message(FATAL_ERROR "Libraries not found: ${missing}.\n"
-                      "Run `scripts/install-deps run build`. It installs them on Debian, and "
-                      "lists the packages on other systems.")
+                      "Install them, or add their folders to CMAKE_PREFIX_PATH. On Debian, "
+                      "`scripts/install-deps run build` installs them. For other systems, "
+                      "scripts/packages/conda.yml lists the packages of conda-forge.")
 endif()
 
 set(POSTRIDER_HAS_EXAMPLES OFF)
 set(postrider_why_no_EXAMPLES "switched off")
-if(POSTRIDER_BUILD_EXAMPLES)
+if(POSTRIDER_BUILD_EXAMPLES AND NOT POSTRIDER_HAS_RELAY)
+  set(postrider_why_no_EXAMPLES "they need the relay")
+elseif(POSTRIDER_BUILD_EXAMPLES)
   set(POSTRIDER_HAS_EXAMPLES ${POSTRIDER_HAS_SQLITE})
   set(postrider_why_no_EXAMPLES "they need the SQLite backend")
 endif()
@@ -178,11 +204,11 @@ endif()
 if(POSTRIDER_HAS_TESTS)
   include(GoogleTest)
   # Only the tests of <postrider/pqxx.hpp>, a header-only adapter, need libpqxx.
-  pkg_check_modules(POSTRIDER_PQXX QUIET IMPORTED_TARGET GLOBAL libpqxx)
-  if(POSTRIDER_PQXX_FOUND)
-    postrider_is_usable(has_pqxx PkgConfig::POSTRIDER_PQXX pqxx/connection "pqxx::connection()")
+  postrider_locate_library(target pqxx)
+  if(target)
+    postrider_is_usable(has_pqxx ${target} pqxx/connection "pqxx::connection()")
     if(has_pqxx)
-      postrider_dependency(pqxx PkgConfig::POSTRIDER_PQXX)
+      postrider_find_linked_library(pqxx GLOBAL)
     endif()
   endif()
 endif()
@@ -193,7 +219,7 @@ endif()
 function(postrider_print_summary)
   message(STATUS "Postrider ${PROJECT_VERSION}, ${CMAKE_BUILD_TYPE}, "
                  "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
-  foreach(name IN ITEMS POSTGRES MARIADB SQLITE KAFKA NATS REDIS RABBITMQ HTTP APP EXAMPLES TESTS)
+  foreach(name IN ITEMS POSTGRES MARIADB SQLITE KAFKA NATS REDIS RABBITMQ HTTP RELAY APP EXAMPLES TESTS)
     if(POSTRIDER_HAS_${name})
       message(STATUS "  ${name}: ON")
     else()

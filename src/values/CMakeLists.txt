@@ -59,5 +59,5 @@ postrider_library(values
     task_bytes.hpp
     worker_options.cpp
     handler_faults.hpp handler_faults.cpp
-  DEPENDS base
-  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
+  DEPENDS base postrider_dep_json
+  PRIVATE_DEPENDS postrider_dep_fmt)

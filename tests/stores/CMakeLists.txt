@@ -131,7 +131,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test_on_mysql(mariadb_binlog_test "*")
   postrider_test(mariadb_parts_test
     SOURCES mariadb_parts_test.cpp
-    DEPENDS store_mariadb)
+    DEPENDS store_mariadb postrider_dep_libmariadb)
 endif()
 
 # What people may do with jobs, on each store.

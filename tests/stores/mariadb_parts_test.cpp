@@ -5,10 +5,10 @@
 #include <tuple>
 #include <vector>
 
+#include <errmsg.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <mariadb/errmsg.h>
-#include <mariadb/mysqld_error.h>
+#include <mysqld_error.h>
 
 #include "store/mariadb/connection/mariadb_errors.hpp"
 #include "store/mariadb/connection/mariadb_query.hpp"

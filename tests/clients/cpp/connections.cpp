@@ -1,7 +1,7 @@
 #include "clients/cpp/connections.hpp"
 
 #include <libpq-fe.h>
-#include <mariadb/mysql.h>
+#include <mysql.h>
 #include <sqlite3.h>
 
 #include <cstdlib>

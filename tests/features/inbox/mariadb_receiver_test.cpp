@@ -1,4 +1,4 @@
-#include <mariadb/mysql.h>
+#include <mysql.h>
 
 #include <stdexcept>
 

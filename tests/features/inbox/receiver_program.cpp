@@ -12,7 +12,7 @@
 
 #ifdef WITH_DATABASE_SERVERS
 #include <libpq-fe.h>
-#include <mariadb/mysql.h>
+#include <mysql.h>
 #endif
 
 #include <postrider/receiver.hpp>

@@ -110,6 +110,8 @@ package_test(a_half_installed_library_switches_its_feature_off PART library
 set_tests_properties(package.a_half_installed_library_switches_its_feature_off PROPERTIES
   PASS_REGULAR_EXPRESSION "NATS: OFF .libnats is incomplete.*TESTS: OFF .GoogleTest with gmock.*Build files have been written")
 
+postrider_python_tests(dependencies_test Dependencies PART library)
+
 # Every header alone, and every component in one program.
 package_project(every_header_and_component_by_find_package everything PART library
   "-DCOMPONENTS=${components_with_commas}" TEST_COMMAND everything)
@@ -147,8 +149,11 @@ package_wish(the_app_brings_every_backend "app: TRUE" -DWISH=app)
 package_wish(the_app_comes_with_a_single_backend "app_sqlite: TRUE" -DWISH=app_sqlite)
 package_wish(a_later_version_does_not_fit
   "compatible with requested version .0\\.99" -DVERSION=0.99)
+package_wish(another_major_version_of_fmt_is_refused
+  "built with fmt [0-9]+, and cannot link with fmt 99" -DOWN_FMT_VERSION=990100)
 package_wish(a_missing_client_library_is_named_with_its_package
-  "'sqlite' needs sqlite3, which is not found.*libsqlite3-dev" -DWISH=sqlite)
+  "'sqlite' needs sqlite3, which is not found.*libsqlite3-dev" -DWISH=sqlite
+  -DCMAKE_DISABLE_FIND_PACKAGE_SQLite3=ON)
 set_tests_properties(package.a_missing_client_library_is_named_with_its_package
                      PROPERTIES ENVIRONMENT "PKG_CONFIG_LIBDIR=${work}/prefix/lib")
 

@@ -1,6 +1,6 @@
 #include "support/servers/mariadb_server.hpp"
 
-#include <mariadb/mysql.h>
+#include <mysql.h>
 #include <pwd.h>
 #include <signal.h>  // NOLINT(modernize-deprecated-headers): kill is POSIX
 #include <unistd.h>

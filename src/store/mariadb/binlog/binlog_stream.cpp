@@ -4,9 +4,9 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <mariadb/mysql.h>
+#include <mysql.h>
 // This header needs the one above.
-#include <mariadb/mariadb_rpl.h>
+#include <mariadb_rpl.h>
 #include <poll.h>
 #include <sys/socket.h>
 

@@ -1,8 +1,8 @@
 #include "store/mariadb/connection/mariadb_borrowed.hpp"
 
 #include <fmt/format.h>
-#include <mariadb/mysql.h>
-#include <mariadb/mysqld_error.h>
+#include <mysql.h>
+#include <mysqld_error.h>
 
 #include <charconv>
 #include <cstring>

@@ -1,7 +1,7 @@
 #include "store/mariadb/connection/mariadb_connection.hpp"
 
 #include <fmt/format.h>
-#include <mariadb/mysql.h>
+#include <mysql.h>
 #include <poll.h>
 #include <sys/socket.h>
 

@@ -1,7 +1,7 @@
 #include "store/mariadb/connection/mariadb_query.hpp"
 
 #include <fmt/format.h>
-#include <mariadb/mysql.h>
+#include <mysql.h>
 
 #include <algorithm>
 #include <array>

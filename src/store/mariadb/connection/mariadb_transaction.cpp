@@ -1,5 +1,5 @@
-#include <mariadb/mysql.h>
-#include <mariadb/mysqld_error.h>
+#include <mysql.h>
+#include <mysqld_error.h>
 
 #include <postrider/mariadb.hpp>
 
