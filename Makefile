@@ -14,6 +14,8 @@ P ?=
 F ?= *
 # For `make bench`: options such as --pairs 3 or --only writer.
 B ?=
+# For `make install`: the folder that gets bin, include, lib and share. DESTDIR works too.
+PREFIX ?= /usr/local
 # For `make soak`: how long faults go on.
 MINUTES ?= 60
 
@@ -36,23 +38,31 @@ configure := cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=OFF
 configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON
 build_targets := cmake --build --preset $(PRESET) --target
 
+# These run a command with the tools of a build folder, which are conda-forge's where apt cannot serve.
+with_tools := scripts/toolchain run build/$(PRESET)
+with_daily_tools := scripts/toolchain run build/$(daily)
+
 .DEFAULT_GOAL := build
-.PHONY: build demo dist dist-native deb reference schema docs check test test-all test-full soak bench
+.PHONY: build install demo dist dist-native deb reference schema docs check test test-all test-full soak bench
 .PHONY: test-deps test-build current-servers bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
-	$(configure)
-	$(build_targets) all
+	scripts/toolchain choose build/$(PRESET) --check run build
+	$(with_tools) $(configure)
+	$(with_tools) $(build_targets) all
+
+install: build ## Install the program and the C++ library; PREFIX=~/.local needs no root
+	$(with_tools) cmake --install build/$(PRESET) --prefix '$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
 # It builds a part of the library, in the folder of `make test`, which reuses it.
 demo: ## Install what is needed, build, and show two services, a relay between them, and faults
-	scripts/install-deps demo
-	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=OFF -DPOSTRIDER_BUILD_PROGRAM=OFF
-	cmake --build --preset $(daily) --target example_demo
+	scripts/toolchain choose build/$(daily) demo
+	$(with_daily_tools) cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=OFF -DPOSTRIDER_BUILD_PROGRAM=OFF
+	$(with_daily_tools) cmake --build --preset $(daily) --target example_demo
 	build/$(daily)/examples/demo
 	@echo
-	@echo 'Next, run `make dist`. It builds the postrider program and its packages, in about 15 minutes on'
-	@echo 'two cores. "Install" in README.md goes on from there.'
+	@echo 'Next, build the postrider program, in about 15 minutes on two cores. `make install PREFIX=~/.local`'
+	@echo 'installs it, and `make dist` makes its packages on Debian. "Install" in README.md goes on from there.'
 
 dist: dist-native ## Build the tarball, .deb, image and the clients' packages: build/dist; ARCH=arm64 adds arm64
 ifdef cross
@@ -73,20 +83,20 @@ dist-native:
 
 deb: ## Build Debian packages that use this system's libraries: build/release/packages
 	scripts/install-deps run build deb
-	$(MAKE) build
+	$(MAKE) build POSTRIDER_DEPS=system
 	cpack --config build/$(PRESET)/CPackConfig.cmake
 
 check: ## Build and run one test of any language: P=core_unit_test F='*lease*', or P=replay_test.OnSqlite
-	scripts/check '$(daily)' '$(P)' '$(F)'
+	$(with_daily_tools) scripts/check '$(daily)' '$(P)' '$(F)'
 
-test: ## Run the quick tests on SQLite and PostgreSQL; needs only apt. T=jobs,sagas for whole folders
+test: ## Run the quick tests on SQLite and PostgreSQL; T=jobs,sagas for whole folders
 ifdef T
 	$(MAKE) test-all PRESET=$(daily)
 else
-	scripts/install-deps run build quick
-	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
-	cmake --build --preset $(daily) --target tests_quick
-	scripts/run-tests --build-dir build/$(daily) --quick
+	scripts/toolchain choose build/$(daily) run build quick
+	$(with_daily_tools) cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
+	$(with_daily_tools) cmake --build --preset $(daily) --target tests_quick
+	$(with_daily_tools) scripts/run-tests --build-dir build/$(daily) --quick
 endif
 
 test-deps: ## Install the packages, servers and drivers that `make test-all` needs
@@ -146,6 +156,21 @@ part-arm64:
 	scripts/install-deps images
 	$(MAKE) dist ARCH=arm64
 	$(call run_part,arm64)
+
+with_conda := scripts/toolchain run build/portable
+
+part-portable:
+	POSTRIDER_DEPS=conda scripts/toolchain choose build/portable run build quick
+	$(with_conda) cmake --preset dev -B build/portable -DPOSTRIDER_PORTABLE_SYSTEM=ON \
+	  -DPOSTRIDER_WITH_SQLITE=ON -DPOSTRIDER_WITH_POSTGRES=ON -DPOSTRIDER_WITH_MARIADB=ON
+	$(with_conda) cmake --build build/portable --target tests_app
+	CI=true $(with_conda) scripts/run-tests --build-dir build/portable --named '^app_|On(Sqlite|Postgres)' app
+	scripts/install-deps run build test
+	scripts/check-portable
+
+part-rootless:
+	scripts/install-deps test
+	scripts/check-rootless
 
 part-sanitizers: analyze ;
 

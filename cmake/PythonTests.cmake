@@ -1,12 +1,15 @@
 # Tests that use the program from outside. They are in Python, so that they share no code with it.
 # Each runs in the folder of its declaration, and can import the modules of tests/support/python.
 
+# Debian's own, because another one in PATH would lack the drivers that apt has installed.
+set(POSTRIDER_PYTHON /usr/bin/python3 CACHE FILEPATH "The Python that runs the tests")
+
 function(postrider_add_unittest test name modules)
   cmake_parse_arguments(PARSE_ARGV 3 arg "" "PART;AGAIN_IN" "FIXTURES")
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "${test}: unexpected arguments: ${arg_UNPARSED_ARGUMENTS}")
   endif()
-  set(command "${PROJECT_SOURCE_DIR}/tests/support/run-unittest" /usr/bin/python3 -B -m unittest -v ${name})
+  set(command "${PROJECT_SOURCE_DIR}/tests/support/run-unittest" "${POSTRIDER_PYTHON}" -B -m unittest -v ${name})
   add_test(NAME ${test} COMMAND ${command} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
   postrider_part("${arg_PART}" ${test})
   if(arg_AGAIN_IN)

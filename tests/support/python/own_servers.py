@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import random
+import shutil
 import socket
 import sqlite3
 import subprocess
@@ -38,7 +39,7 @@ def database_server(kind, binary_log=False):
                                check=False)
         need(f"{found.stdout.strip()}/bin/mysqld" if found.returncode == 0 else "mysqld of scripts/fetch-mysql")
         kind, environment["POSTRIDER_TEST_ON_MYSQL"] = "mariadb", "1"
-    need({"postgres": "pg_ctlcluster", "mariadb": "/usr/sbin/mariadbd"}[kind])
+    need({"postgres": shutil.which("initdb") or "pg_ctlcluster", "mariadb": "/usr/sbin/mariadbd"}[kind])
     supervisor = BUILD / f"tests/{kind}-supervisor"
     with tempfile.TemporaryDirectory() as parent:
         folder = pathlib.Path(parent) / kind
