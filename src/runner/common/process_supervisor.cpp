@@ -141,7 +141,8 @@ void ProcessSupervisor::wait_and_serve() {
 void ProcessSupervisor::serve(const Source& source) {
   switch (source.pipe) {
     case Pipe::bell:
-      return bell_.silence();
+      bell_.silence();
+      return;
     case Pipe::input:
       return feed(*source.process);
     case Pipe::output:
