@@ -2,17 +2,17 @@
 
 import urllib.parse
 
-from stage import DIALECT, LANGUAGE, Case, step, transaction
+from stage import DIALECT, DRIVER, LANGUAGE, Case, step, transaction
 
 # isort: split
 from round_trips import Wire, assert_trips, take, without_pool
 from transaction_pooler import transaction_pooler
 
-LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 2, "cpp": 8},
-         "mysql": {"python": 12, "typescript": 12, "go": 12}}
-# Of a transaction, with the actor's own insert and event.
-TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4},
-                     "mysql": {"python": 13, "typescript": 17, "go": 14}}
+LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 2, "cpp": 6 if DRIVER == "pqxx" else 2},
+         "mysql": {"python": 12, "typescript": 12, "go": 12, "cpp": 10}}
+# Of a transaction, with the actor's own insert and event. With libpqxx, each of those also checks the transaction.
+TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4, "cpp": 8 if DRIVER == "pqxx" else 4},
+                     "mysql": {"python": 13, "typescript": 17, "go": 14, "cpp": 12}}
 STEPS = 30
 
 
