@@ -16,6 +16,7 @@ postrider_test(simulation_test
 add_dependencies(simulation_test postrider)
 
 postrider_test(mutants_test
+  PART simulation
   SOURCES mutants_test.cpp
   DEPENDS simulation test_program)
 add_dependencies(mutants_test postrider)

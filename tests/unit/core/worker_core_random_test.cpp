@@ -583,14 +583,14 @@ class World {
 };
 
 // Without a stop every job ends; with one nothing is left behind but what the net finds.
-TEST(WorkerCoreRandom, No_job_is_lost_and_no_dispatch_has_two_results) {
-  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+void expect_no_lost_job_and_no_second_result(std::uint64_t first_seed, std::uint64_t last_seed) {
+  for (auto seed = first_seed; seed <= last_seed; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     World world(seed);
     for (int i = 0; i < 10'000; ++i) {
       world.step();
       world.check();
-      if (HasFatalFailure()) return;
+      if (::testing::Test::HasFatalFailure()) return;
     }
     world.calm();
     ASSERT_TRUE(world.table_.all_final())
@@ -601,6 +601,14 @@ TEST(WorkerCoreRandom, No_job_is_lost_and_no_dispatch_has_two_results) {
     EXPECT_EQ(world.done_->report.unrecorded, 0U);
     EXPECT_EQ(world.core_.running(), world.can_kill_ ? 0U : world.running_.size());
   }
+}
+
+TEST(WorkerCoreRandom, No_job_is_lost_and_no_dispatch_has_two_results) {
+  expect_no_lost_job_and_no_second_result(1, 10);
+}
+
+TEST(WorkerCoreRandom, No_job_is_lost_and_no_dispatch_has_two_results_from_further_seeds) {
+  expect_no_lost_job_and_no_second_result(11, 50);
 }
 
 void add(WorkerReport& sum, const WorkerReport& report) {
