@@ -2,7 +2,8 @@
 
 The program gets only the named variables and three new pipes, whose bytes this process copies. It has its own session
 and working directory. Where the kernel permits it, it is also the first process of a PID namespace, with its own host
-name and an empty /tmp, into which the folders of -v are mounted. Like a container, it outlives this process.
+name and an empty temporary folder, into which the folders of -v are mounted. Like a container, it outlives this
+process.
 """
 
 import argparse
@@ -31,7 +32,7 @@ def isolate(volumes):
         return
     socket.sethostname(os.urandom(6).hex())
     opened = {volume: os.open(volume, os.O_PATH) for volume in volumes}
-    if mount("tmpfs", "/tmp", "tmpfs"):
+    if mount("tmpfs", os.environ.get("TMPDIR", "/tmp"), "tmpfs"):
         for volume, descriptor in opened.items():
             os.makedirs(volume, exist_ok=True)
             assert mount(f"/proc/self/fd/{descriptor}", volume, flags=MS_BIND | MS_REC)
