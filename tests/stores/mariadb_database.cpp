@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <map>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -24,6 +25,39 @@ std::vector<std::string> filled_tables(MariadbSession& session) {
   return tables;
 }
 
+/// Statements that create the tables, views and rows of a database on MySQL, which has no triggers.
+std::vector<std::string> dump_of(const MariadbDatabase& database) {
+  const auto session = database.open_session();
+  const auto definition = [&](const std::string& name) {
+    return session->rows("SHOW CREATE TABLE " + name).at(0).substr(name.size() + 1);
+  };
+  std::vector<std::string> statements = {"SET foreign_key_checks = 0"};
+  for (const auto& table : tables_of_type(*session, "BASE TABLE"))
+    statements.push_back(definition(table));
+  for (const auto& view : tables_of_type(*session, "VIEW")) {
+    const auto with_character_sets = definition(view);
+    statements.push_back(with_character_sets.substr(0, with_character_sets.find("|utf8")));
+  }
+  for (auto& insert : database.rows_as_inserts())
+    statements.push_back(std::move(insert));
+  return statements;
+}
+
+/// Migrating is slow on MySQL, so a process does it once, and copies the result for later tests.
+void copy_or_migrate(const MariadbDatabase& database) {
+  static std::map<std::string, std::vector<std::string>> dumps;
+  const auto& options = database.options();
+  auto& dump = dumps[options.names.prefix + "." + std::to_string(options.partitions)];
+  if (dump.empty()) {
+    database.migrate();
+    dump = dump_of(database);
+    return;
+  }
+  const auto session = database.open_session();
+  for (const auto& statement : dump)
+    session->run(statement);
+}
+
 }  // namespace
 
 MariadbDatabase::MariadbDatabase(MariadbOptions options, Mariadb* server)
@@ -31,7 +65,11 @@ MariadbDatabase::MariadbDatabase(MariadbOptions options, Mariadb* server)
       name_(server_->create_database()),
       options_(std::move(options)) {
   options_.url = server_->url(name_);
-  migrate();
+  if (server == nullptr && runs_on_mysql()) {
+    copy_or_migrate(*this);
+  } else {
+    migrate();
+  }
 }
 
 MariadbDatabase::~MariadbDatabase() {

@@ -20,6 +20,11 @@ unsigned check_violated() {
   return runs_on_mysql() ? 3819 : 4025;
 }
 
+/// A database whose server is named is never a copy.
+MariadbDatabase migrated_step_by_step() {
+  return MariadbDatabase({}, &shared_mariadb());
+}
+
 std::vector<ClaimedEvent> claim_everything(const MariadbDatabase& database) {
   ClaimRequest request;
   for (int partition = 0; partition < database.options().partitions; ++partition)
@@ -67,21 +72,21 @@ std::string schema_text(MariadbSession& session) {
 
 TEST(MariadbSchema, The_migrations_make_exactly_this) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   expect_golden(runs_on_mysql() ? "mysql_schema.txt" : "mariadb_schema.txt",
                 schema_text(*database.open_session()));
 }
 
 TEST(MariadbSchema, Taken_back_they_leave_nothing) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   value_of(make_mariadb_migrator(database.options())->down(0, true, soon()));
   EXPECT_THAT(database.open_session()->rows("SHOW TABLES"), IsEmpty());
 }
 
 TEST(MariadbShell, A_raw_insert_of_four_columns_is_a_complete_event) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto run = database.server().run_shell(database.name(), R"(
 INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload)
 VALUES ('order', '1', 'order.placed', '{"id":1}');
@@ -105,7 +110,7 @@ VALUES ('order', '1', 'order.placed', '{"id":1}');
 
 TEST(MariadbShell, Its_default_id_is_a_uuid_of_version_7_with_the_time_in_front) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   for (int i = 0; i < 200; ++i)
     session->run("INSERT INTO outbox_events (type) VALUES ('t')");
@@ -127,7 +132,7 @@ TEST(MariadbShell, Its_default_id_is_a_uuid_of_version_7_with_the_time_in_front)
 
 TEST(MariadbShell, Payloads_arrive_as_the_bytes_that_were_written) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto run = database.server().run_shell(database.name(), R"(
 INSERT INTO outbox_events (type, payload) VALUES ('text', 'a\\n''b" ü');
 INSERT INTO outbox_events (type, payload) VALUES ('blob', x'00ff0a');
@@ -147,7 +152,7 @@ INSERT INTO outbox_events (type, payload) VALUES ('spaces', '{ "b":1,  "a":1e2 }
 
 TEST(MariadbShell, The_compact_view_shows_and_takes_events) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto run = database.server().run_shell(database.name(), R"(
 INSERT INTO outbox (event_type, payload) VALUES ('order.created', '{}');
 SELECT id, event_type, payload, sent_at IS NULL FROM outbox;
@@ -161,7 +166,7 @@ SELECT sent_at FROM outbox;
 
 TEST(MariadbSchema, F53_aggregates_and_types_are_told_apart_byte_by_byte) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   for (const auto* id : {"abc", "ABC", "abc ", "äbc"}) {
     session->lock_aggregate("order", id);
@@ -179,7 +184,7 @@ TEST(MariadbSchema, F53_aggregates_and_types_are_told_apart_byte_by_byte) {
 
 TEST(MariadbSchema, F50_a_session_that_is_not_strict_cannot_cut_an_event) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   session->run("SET sql_mode = ''");
   session->run("INSERT INTO outbox_events (type, payload) VALUES ('t', repeat('a', 70000))");
@@ -199,7 +204,7 @@ TEST(MariadbSchema, F50_a_session_that_is_not_strict_cannot_cut_an_event) {
 /// The server keeps expressions of a table by the character set of whoever opened it first.
 TEST(MariadbSchema, Sessions_of_any_character_sets_may_write_one_after_the_other) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   const std::vector<std::string> sets = {"latin1", "gbk", "utf8mb3", "utf8mb4", "sjis"};
   for (const auto& first : sets) {
@@ -219,7 +224,7 @@ TEST(MariadbSchema, Sessions_of_any_character_sets_may_write_one_after_the_other
 
 TEST(MariadbSchema, F55_times_are_utc_whatever_the_session_says) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   session->run("SET time_zone = '-11:00'");
   session->run("INSERT INTO outbox_events (type) VALUES ('t')");
@@ -233,7 +238,7 @@ TEST(MariadbSchema, F55_times_are_utc_whatever_the_session_says) {
 
 TEST(MariadbTriggers, Events_and_the_audit_do_not_change) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   session->run("INSERT INTO outbox_events (type, payload) VALUES ('t', 'a')");
   EXPECT_EQ(session->refusal("UPDATE outbox_events SET payload = 'b'"), 1644U);
@@ -248,7 +253,7 @@ TEST(MariadbTriggers, Events_and_the_audit_do_not_change) {
 
 TEST(MariadbTriggers, A_number_is_the_triggers_to_give) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   session->run("INSERT INTO outbox_events (seq, type) VALUES (77, 't')");
   EXPECT_EQ(session->run("SELECT seq FROM outbox_events"), "1");
@@ -261,7 +266,7 @@ TEST(MariadbTriggers, A_number_is_the_triggers_to_give) {
 
 TEST(MariadbTriggers, Writers_of_one_aggregate_wait_for_each_other_and_others_do_not) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto first = database.open_session();
   const auto second = database.open_session();
   const auto insert = [](const char* id) {
@@ -283,7 +288,7 @@ TEST(MariadbTriggers, Writers_of_one_aggregate_wait_for_each_other_and_others_do
 
 TEST(MariadbTriggers, F45_a_writer_with_an_old_snapshot_is_not_refused_by_the_aggregates_row) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto first = database.open_session();
   const auto second = database.open_session();
   if (second->refusal("SET innodb_snapshot_isolation = ON") != 0) {
@@ -302,7 +307,7 @@ TEST(MariadbTriggers, F45_a_writer_with_an_old_snapshot_is_not_refused_by_the_ag
 
 TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   const auto migrator = make_mariadb_migrator(database.options());
   // As if it had died behind its last statement, and as if behind its first.
@@ -319,7 +324,7 @@ TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
 
 TEST(MariadbMigration, A_way_down_that_was_killed_midway_is_run_again_too) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto session = database.open_session();
   const auto before = schema_text(*session);
   const auto migrator = make_mariadb_migrator(database.options());
@@ -334,7 +339,7 @@ TEST(MariadbMigration, A_way_down_that_was_killed_midway_is_run_again_too) {
 
 TEST(MariadbMigration, Two_at_once_take_turns) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto taken = value_of(make_mariadb_migrator(database.options())->down(0, true, soon()));
   std::vector<std::thread> threads;
   std::vector<Result<std::vector<int>>> done(3, std::vector<int>());
@@ -356,7 +361,7 @@ TEST(MariadbMigration, Two_at_once_take_turns) {
 
 TEST(MariadbMigration, Its_printed_text_can_be_given_to_the_shell) {
   POSTRIDER_NEEDS_MARIADB();
-  MariadbDatabase database;
+  auto database = migrated_step_by_step();
   const auto migrator = make_mariadb_migrator(database.options());
   const auto steps = value_of(migrator->steps(soon()));
   std::string down;

@@ -8,7 +8,7 @@ import subprocess
 import threading
 
 import own_servers as servers
-from migrated_template import migrated_template
+from migrated_template import create_mysql_tables, migrated_template
 from own_servers import BUILD, PATIENCE, PROGRAM, ProgramTest, eventually, keep_log, running
 
 AGGREGATES = 3
@@ -125,4 +125,6 @@ class OnMariadb(Administered):
 class OnMysql(Administered):
     def setUp(self):
         super().setUp()
-        self.use(self.enterContext(servers.Mysql(self.fixture_port("mysql"))))
+        database = self.enterContext(servers.Mysql(self.fixture_port("mysql")))
+        create_mysql_tables(database.port, database.name)
+        self.use(database)

@@ -9,7 +9,7 @@ import psycopg2
 import pymysql
 
 from harness import Deployment
-from migrated_template import migrated_template
+from migrated_template import create_mysql_tables, migrated_template
 
 
 class ServerDeployment(Deployment):
@@ -108,6 +108,10 @@ class Mysql(Mariadb):
     """CTest names the folder of its MySQL in the variable of MariaDB."""
 
     SCHEME = "mysql"
+
+    def create(self):
+        super().create()
+        create_mysql_tables(self.port, self.name)
 
     def sql(self, statement, *values):
         """Stands in for the RETURNING of `emit`."""
