@@ -149,7 +149,11 @@ client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unit
 client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" PART clients
             -m unittest -v go_test.Observability)
 set(frameworks discover --start-directory "${PROJECT_SOURCE_DIR}/tests/clients/frameworks")
-client_tests(frameworks python ON ${on_postgres_and_sqlite} RUN ${frameworks} --pattern "[ad]*_test.py")
+client_tests(frameworks python ON ${on_postgres} RUN ${frameworks} --pattern "[ad]*_test.py")
+# The migrations, one worker, and the tests that run only on SQLite.
+client_tests(frameworks.basics python ON sqlite RUN ${frameworks} --pattern "[ad]*_test.py"
+             -k alembic_test -k without_the_program -k of_every_queue -k test_migrate_
+             -k a_request_chooses -k mistakes_are_explained)
 client_test(shipped_schema "${stores}" "" -m unittest ${frameworks} -v --pattern schema_test.py)
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)

@@ -34,9 +34,8 @@ if(TARGET postrider_application)
 endif()
 
 postrider_python_tests(interface_test Interface)
-# `make test-all` migrates the last release's databases, and one of each earlier release.
-set(quick_databases Sqlite.7 Sqlite.18 Sqlite.23 Sqlite.34_works_before_it_is_migrated Postgres.13
-                    Postgres.28 Postgres.34 Mysql.34)
+# `make test-all` migrates the last release's databases, and two old ones, which take all later steps.
+set(quick_databases Sqlite.7 Sqlite.34_works_before_it_is_migrated Postgres.13 Postgres.34 Mysql.34)
 foreach(class Sqlite Postgres Mysql Mariadb)
   string(TOLOWER ${class} store)
   string(REPLACE mysql mariadb library postrider_store_${store})
