@@ -293,6 +293,7 @@ CREATE FUNCTION public.outbox_events_before_insert() RETURNS trigger
     AS $_$
 DECLARE
   name text := NEW.aggregate_type || '/' || NEW.aggregate_id;
+  own_key integer := pg_catalog.hashtext(name) # '"public".outbox_events'::regclass::integer;
   broken_rule text;
   held text;
   entry text;
@@ -386,13 +387,13 @@ BEGIN
 
   -- The short way for a transaction's first aggregate, at the default settings.
   IF NEW.seq IS NULL
-    AND (pg_catalog.current_setting('postrider.locked_aggregates', true) <> '') IS NOT TRUE
+    AND (pg_catalog.current_setting('postrider.aggregate_locks', true) <> '') IS NOT TRUE
     AND pg_catalog.current_setting('postrider.ordering', true) IS NULL
     AND pg_catalog.current_setting('synchronous_commit') <> 'off'
     -- Without an aggregate, this takes no lock and is null.
-    AND pg_catalog.pg_advisory_xact_lock(1349743988, pg_catalog.hashtext(name)) IS NOT NULL
+    AND pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NOT NULL
     AND pg_catalog.set_config(
-      'postrider.locked_aggregates', (pg_catalog.hashtext(name) - 6000000000)::text, true)
+      'postrider.aggregate_locks', (own_key - 6000000000)::text, true)
       IS NOT NULL THEN
     NEW.xid := pg_catalog.pg_current_xact_id();
     NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer::smallint;
@@ -402,16 +403,16 @@ BEGIN
 
   IF name IS NULL THEN
     name := NEW.id::text;
-  ELSIF pg_catalog.current_setting('postrider.locked_aggregates', true)
-    IS DISTINCT FROM (pg_catalog.hashtext(name) - 6000000000)::text THEN
+  ELSIF pg_catalog.current_setting('postrider.aggregate_locks', true)
+    IS DISTINCT FROM (own_key - 6000000000)::text THEN
     -- This repeats outbox_lock_aggregate, which a writer may lack the privilege to call.
-    held := coalesce(pg_catalog.current_setting('postrider.locked_aggregates', true), '');
-    entry := (pg_catalog.hashtext(name) - 6000000000)::text;
+    held := coalesce(pg_catalog.current_setting('postrider.aggregate_locks', true), '');
+    entry := (own_key - 6000000000)::text;
     done := pg_catalog.strpos(held, entry) > 0
       OR pg_catalog.length(held) >= 11 * 512
       OR pg_catalog.current_setting('postrider.ordering', true) IS NOT DISTINCT FROM 'off'
-      OR pg_catalog.pg_advisory_xact_lock(1349743988, pg_catalog.hashtext(name)) IS NULL
-      OR pg_catalog.set_config('postrider.locked_aggregates', held || entry, true) IS NULL;
+      OR pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NULL
+      OR pg_catalog.set_config('postrider.aggregate_locks', held || entry, true) IS NULL;
   END IF;
   NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer;
 
@@ -693,27 +694,28 @@ CREATE FUNCTION public.outbox_lock_aggregate(lock_key integer) RETURNS void
     LANGUAGE plpgsql
     AS $$
 DECLARE
+  own_key integer := lock_key # '"public".outbox_events'::regclass::integer;
   held text;
   entry text;
 BEGIN
   IF pg_catalog.concat(
-    pg_catalog.current_setting('postrider.locked_aggregates', true),
+    pg_catalog.current_setting('postrider.aggregate_locks', true),
     pg_catalog.current_setting('postrider.ordering', true)) = '' THEN
     held := pg_catalog.set_config(
-      'postrider.locked_aggregates',
+      'postrider.aggregate_locks',
       pg_catalog.concat(
-        lock_key - 6000000000, pg_catalog.pg_advisory_xact_lock(1349743988, lock_key)),
+        own_key - 6000000000, pg_catalog.pg_advisory_xact_lock(1349743988, own_key)),
       true);
     RETURN;
   END IF;
-  held := coalesce(pg_catalog.current_setting('postrider.locked_aggregates', true), '');
-  entry := (lock_key - 6000000000)::text;
+  held := coalesce(pg_catalog.current_setting('postrider.aggregate_locks', true), '');
+  entry := (own_key - 6000000000)::text;
   IF pg_catalog.strpos(held, entry) = 0
      AND pg_catalog.length(held) < 11 * 512
      AND pg_catalog.current_setting('postrider.ordering', true) IS DISTINCT FROM 'off' THEN
     held := pg_catalog.set_config(
-      'postrider.locked_aggregates',
-      held || entry || pg_catalog.pg_advisory_xact_lock(1349743988, lock_key)::text,
+      'postrider.aggregate_locks',
+      held || entry || pg_catalog.pg_advisory_xact_lock(1349743988, own_key)::text,
       true);
   END IF;
 END
@@ -763,6 +765,14 @@ CREATE FUNCTION public.outbox_next_seq() RETURNS bigint
     LANGUAGE plpgsql
     AS $$
 BEGIN
+  IF pg_catalog.current_setting('postrider.locked_aggregates', true) <> '' THEN
+    PERFORM pg_catalog.pg_advisory_xact_lock(
+      1349743988,
+      (6000000000 - h.entry::bigint)::integer # '"public".outbox_events'::regclass::integer)
+    FROM pg_catalog.unnest(pg_catalog.string_to_array(
+      pg_catalog.current_setting('postrider.locked_aggregates'), '-')) AS h (entry)
+    WHERE h.entry <> '';
+  END IF;
   IF pg_catalog.pg_current_xact_id() IS NOT NULL
     AND pg_catalog.current_setting('synchronous_commit') = 'off' THEN
     PERFORM pg_catalog.set_config('synchronous_commit', 'local', true);
@@ -1018,6 +1028,7 @@ DECLARE
   new_seq bigint;
   new_event uuid := coalesce(given_id, "public".outbox_uuidv7());
   new_slot smallint := ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer;
+  key_hash integer;
   job_id uuid;
   setting text;
 BEGIN
@@ -1044,8 +1055,15 @@ BEGIN
 
   IF given_key IS NOT NULL THEN
     -- Callers with the same key take turns, so the second one sees the job of the first.
-    PERFORM pg_catalog.pg_advisory_xact_lock(
-      1349743999, pg_catalog.hashtext(given_type || ' ' || given_key));
+    key_hash := pg_catalog.hashtext(given_type || ' ' || given_key);
+    setting := CASE
+      WHEN pg_catalog.length(pg_catalog.current_setting('postrider.key_locks', true)) >= 64
+        THEN ''
+      ELSE pg_catalog.set_config('postrider.key_locks', pg_catalog.concat(
+        pg_catalog.current_setting('postrider.key_locks', true), '.',
+        pg_catalog.pg_advisory_xact_lock_shared(1349743999, key_hash)), true)
+    END || pg_catalog.pg_advisory_xact_lock(
+      1349743999, key_hash # '"public".outbox_events'::regclass::integer)::text;
     SELECT coalesce(
       (
         SELECT g.id
@@ -1181,7 +1199,14 @@ BEGIN
   -- Callers with the same key take turns. A large batch would fill the server's table of locks, so
   -- it relies on the unique index alone.
   IF pg_catalog.jsonb_array_length(jobs) <= 50 THEN
-    PERFORM pg_catalog.pg_advisory_xact_lock(1349743999, k.hash)
+    PERFORM CASE
+      WHEN pg_catalog.length(pg_catalog.current_setting('postrider.key_locks', true)) >= 64
+        THEN ''
+      ELSE pg_catalog.set_config('postrider.key_locks', pg_catalog.concat(
+        pg_catalog.current_setting('postrider.key_locks', true), '.',
+        pg_catalog.pg_advisory_xact_lock_shared(1349743999, k.hash)), true)
+    END || pg_catalog.pg_advisory_xact_lock(
+      1349743999, k.hash # '"public".outbox_events'::regclass::integer)::text
     FROM (
       SELECT DISTINCT pg_catalog.hashtext(
         ((options || j) ->> 'job') || ' ' || ((options || j) ->> 'unique_key')) AS hash

@@ -39,7 +39,7 @@ class OnPostgres(stores.OneDatabase):
         return False
 
     def start_blocked(self, *call: Any) -> Future[Any]:
-        result = self.threads.submit(*call)
+        result: Future[Any] = self.threads.submit(*call)
         eventually(lambda: result.done() or self.session.count(f"{LOCKS} AND NOT granted"))
         self.assertFalse(result.done())
         return result
