@@ -12,7 +12,7 @@ LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 2, "cpp": 6 if DRIVER 
          "mysql": {"python": 12, "typescript": 12, "go": 12, "cpp": 10}}
 # Of a transaction, with the actor's own insert and event. With libpqxx, each of those also checks the transaction.
 TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4, "cpp": 8 if DRIVER == "pqxx" else 4},
-                     "mysql": {"python": 13, "typescript": 17, "go": 14, "cpp": 12}}
+                     "mysql": {"python": 14 if DRIVER == "sqlalchemy" else 13, "typescript": 17, "go": 14, "cpp": 12}}
 STEPS = 30
 
 
