@@ -21,15 +21,11 @@ MariadbOptions with_prefix() {
   return {"", {"", "app_"}, 4};
 }
 
-struct OwnConnection {
-  MariadbConnection connection;
-};
-
-/// A statement on a connection of its own.
-class OneQuery : private OwnConnection, public MariadbQuery {
+/// A statement that connects first if it has to.
+class OneQuery : public MariadbQuery {
  public:
-  OneQuery(const MariadbDatabase& database, std::string_view text)
-      : OwnConnection{MariadbConnection(database.options())}, MariadbQuery(connection.query(text)) {
+  OneQuery(MariadbConnection& connection, std::string_view text)
+      : MariadbQuery(connection.query(text)) {
     expect_ok(connection.ready(Deadline::after(std::chrono::minutes(1))));
   }
 
@@ -56,7 +52,7 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
 
   bool plant_job(const NewDelivery& job, Timestamp now) override {
     const auto& policy = job.job->policy;
-    OneQuery row(database_, R"(
+    OneQuery row(connection_, R"(
       INSERT INTO app_outbox_deliveries
       SET id = :id, event_id = :event,
         event_seq = (SELECT seq FROM app_outbox_events WHERE id = :event),
@@ -85,7 +81,7 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
   }
 
   JobRow read_job(DeliveryId id) override {
-    OneQuery row(database_, R"(
+    OneQuery row(connection_, R"(
       SELECT status, attempts, deaths, snoozes, interruptions, dispatch_id, worker, available_at,
         dispatched_at, delivery_timeout_at, finished_at, serial_slot, cancel_requested_at, percent,
         note, checkpoint, result, failure_code, failure_detail
@@ -118,7 +114,7 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
   }
 
   void rule_queue(const QueueRule& rule, Timestamp now) override {
-    OneQuery row(database_, R"(
+    OneQuery row(connection_, R"(
       REPLACE INTO app_outbox_queues (queue, paused_at, paused_by, rate_limit, rate_period_ms)
       VALUES (:queue, :now, :who, :limit, :period))");
     if (rule.paused) row.bind(":now", now).bind(":who", "ann");
@@ -147,6 +143,7 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
  private:
   ReusedDatabase<MariadbDatabase> reused_{with_prefix()};
   const MariadbDatabase& database_ = *reused_;
+  MariadbConnection connection_{database_.options()};
 };
 
 constexpr const char* audit_lines =
@@ -169,7 +166,8 @@ class MariadbJobOperations final : public JobOperationsHarness {
   }
   std::vector<AuditedJobChange> audit() override {
     std::vector<AuditedJobChange> changes;
-    for (OneQuery rows(database_, audit_lines); rows.next();)
+    MariadbConnection connection(database_.options());
+    for (OneQuery rows(connection, audit_lines); rows.next();)
       changes.push_back({rows.text(0), rows.text(2), rows.text(3)});
     return changes;
   }
@@ -190,7 +188,8 @@ class MariadbSchedules final : public ScheduleStoreHarness {
   }
   std::vector<AuditedScheduleChange> audit() override {
     std::vector<AuditedScheduleChange> changes;
-    for (OneQuery rows(database_, audit_lines); rows.next();)
+    MariadbConnection connection(database_.options());
+    for (OneQuery rows(connection, audit_lines); rows.next();)
       changes.push_back({rows.text(0), rows.text(1), rows.text(2), rows.text(3)});
     return changes;
   }

@@ -90,7 +90,7 @@ bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
                                                std::to_string(policy.timeout_limit.count()),
                                                policy.fairness_key,
                                                expiry ? microseconds_of(*expiry) : ""};
-  return !database_.open_session()->run(sql, parameters).empty();
+  return !rows_session_->run(sql, parameters).empty();
 }
 
 JobRow PostgresJobStoreHarness::read_job(DeliveryId id) {
@@ -113,10 +113,9 @@ JobRow PostgresJobStoreHarness::read_job(DeliveryId id) {
                                             "coalesce(encode(result::bytea, 'hex'), '')",
                                             "encode(failure_code::bytea, 'hex')",
                                             "encode(convert_to(failure_detail, 'UTF8'), 'hex')"};
-  const auto session = database_.open_session();
   std::vector<std::string> values;
   for (const auto& column : columns) {
-    values.push_back(session->run(
+    values.push_back(rows_session_->run(
         "SELECT " + column + " FROM " + table("outbox_deliveries") + " WHERE id = $1::uuid",
         {id.value().to_string()}));
   }
@@ -188,6 +187,7 @@ bool PostgresJobStoreHarness::lose_connections() {
   session_.reset();
   database_.end_sessions();
   session_ = database_.open_session();
+  rows_session_ = database_.open_session();
   return true;
 }
 

@@ -44,6 +44,8 @@ class PostgresJobStoreHarness final : public JobStoreHarness, public RowLocks {
   ReusedDatabase<PostgresDatabase> reused_;
   const PostgresDatabase& database_ = *reused_;
   std::unique_ptr<PostgresSession> session_;
+  /// Writes and reads jobs, outside of any transaction that a test has begun on `session_`.
+  std::unique_ptr<PostgresSession> rows_session_ = database_.open_session();
 };
 
 }  // namespace postrider::testing
