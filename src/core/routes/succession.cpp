@@ -45,6 +45,13 @@ bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
   });
 }
 
+/// A relay of 0.5.0 has no subscribers, but would go on making their jobs during a transfer.
+bool must_stay(const RouteRegistry& registry, const Route& route) {
+  return is_in_transfer(registry, route.name) ||
+         (has_older_sender(registry, route.name) &&
+          (registry.has_older_relay || !is_subscriber(route)));
+}
+
 }  // namespace
 
 void store_route(RouteGroup& group, const Route& route, const std::string& destination) {
@@ -136,8 +143,7 @@ void Succession::follow_holders(milliseconds term) {
 }
 
 const RouteHolder* Succession::successor() const {
-  if (is_in_transfer(registry_, name())) return nullptr;
-  if (!is_subscriber(current_.route) && has_older_sender(registry_, name())) return nullptr;
+  if (must_stay(registry_, current_.route)) return nullptr;
   const auto senders = senders_of(registry_, name());
   const auto sends = [&](const RouteHolder* each) { return senders.contains(each->process); };
   const auto keeps_target = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
@@ -174,7 +180,7 @@ void Succession::move_subscriber() {
   };
   const auto next = std::ranges::find_if(holders_, has_name);
   if (next == holders_.end() || std::ranges::any_of(holders_, stays) ||
-      is_in_transfer(registry_, name()))
+      must_stay(registry_, current_.route))
     return;
   erase_versions(registry_.stored[current_.owner], name());
   put_in_force(placed_like(current_.route, (*next)->route), current_.owner);

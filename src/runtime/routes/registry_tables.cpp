@@ -107,11 +107,12 @@ Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
 
 class SqlRegistryTransaction final : public engine::RegistryTransaction {
  public:
-  SqlRegistryTransaction(Tables& tables, const Operator& who, std::int64_t last_seq)
-      : tables_(tables), who_(who), last_seq_(last_seq) {}
+  SqlRegistryTransaction(Tables& tables, const Operator& who, std::int64_t last_seq,
+                         std::size_t page_events)
+      : tables_(tables), who_(who), last_seq_(last_seq), page_events_(page_events) {}
 
   Result<core::TransferPage> read_page(const Transfer& transfer) override {
-    return read_waiting_events(tables_, transfer);
+    return read_waiting_events(tables_, transfer, page_events_);
   }
 
   Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) override {
@@ -180,7 +181,24 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
   Tables& tables_;
   const Operator& who_;
   std::int64_t last_seq_;
+  std::size_t page_events_;
 };
+
+Result<void> change_in_pages(Tables& tables, const Operator& who,
+                             const engine::RouteRegistryStore::Work& work,
+                             std::size_t page_events) {
+  RouteRegistry before;
+  RouteRegistry after;
+  POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
+    const bool knows_processes = POSTRIDER_TRY(may_know_processes(tables));
+    after = before = POSTRIDER_TRY(read_registry_parts(tables, knows_processes));
+    SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
+    POSTRIDER_TRY(work(after, transaction));
+    stored = after.stored;
+    return {};
+  }));
+  return write_registry_rows(tables, before, after);
+}
 
 class SqlRegistryStore final : public engine::RouteRegistryStore {
  public:
@@ -198,8 +216,10 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
     return read_registry_parts(tables, knows_processes_);
   }
 
+  // A page that is too large for a slow database would fail for ever, with all partitions locked.
   Result<void> change(const Work& work, Deadline deadline) override {
-    return write(deadline, [&](Tables& tables) {
+    const auto allowed = deadline.remaining();
+    auto changed = write(deadline, [&](Tables& tables) {
       const auto with_more_facts = [&](RouteRegistry& registry, auto& open) -> Result<void> {
         if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry.stored));
         const auto& settings = session_.settings();
@@ -209,8 +229,16 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
         }
         return work(registry, open);
       };
-      return change_registry(tables, {session_.settings().relay.name, ""}, with_more_facts);
+      return change_in_pages(tables, {session_.settings().relay.name, ""}, with_more_facts,
+                             page_events_);
     });
+    const auto taken = allowed - deadline.remaining();
+    if (taken > allowed / 4) {
+      page_events_ = std::max(page_events_ / 4, min_page_events);
+    } else if (changed && taken < allowed / 10) {
+      page_events_ = std::min(page_events_ + page_events_ / 2, max_page_events);
+    }
+    return changed;
   }
 
   Result<void> announce(const std::vector<RouteHolder>& holders, Deadline deadline) override {
@@ -251,6 +279,8 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   const Session& session_;
   const std::string owner_;
   bool knows_processes_ = false;
+  static constexpr std::size_t min_page_events = 16;
+  std::size_t page_events_ = max_page_events;
 };
 
 }  // namespace
@@ -269,17 +299,7 @@ Result<RouteRegistry> read_registry(Tables& tables) {
 
 Result<void> change_registry(Tables& tables, const Operator& who,
                              const engine::RouteRegistryStore::Work& work) {
-  RouteRegistry before;
-  RouteRegistry after;
-  POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
-    const bool knows_processes = POSTRIDER_TRY(may_know_processes(tables));
-    after = before = POSTRIDER_TRY(read_registry_parts(tables, knows_processes));
-    SqlRegistryTransaction transaction(tables, who, before.last_seq);
-    POSTRIDER_TRY(work(after, transaction));
-    stored = after.stored;
-    return {};
-  }));
-  return write_registry_rows(tables, before, after);
+  return change_in_pages(tables, who, work, max_page_events);
 }
 
 std::unique_ptr<engine::RouteRegistryStore> registry_store_of(const Session& session,

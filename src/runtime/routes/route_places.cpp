@@ -12,9 +12,6 @@
 namespace postrider::runtime {
 namespace {
 
-/// The statements that list a page have this limit too.
-constexpr std::size_t max_page_events = 500;
-
 /// Names the owed events above a number: the row of the next one, and its bits from there on.
 struct OwedAfter {
   explicit OwedAfter(std::int64_t after_seq)
@@ -77,6 +74,13 @@ std::vector<SqlParameters> seqs_of_page(const core::TransferPage& page) {
   return each;
 }
 
+void cut_page(core::TransferPage& page, std::size_t events) {
+  if (page.events.size() <= events) return;
+  page.events.resize(events);
+  page.has_more = true;
+  page.searched_up_to = 0;
+}
+
 Result<void> cut_page_by_bytes(Tables& tables, core::TransferPage& page) {
   const auto sizes =
       POSTRIDER_TRY(tables.run_each("places_event_size", seqs_of_page(page), {SqlType::integer}));
@@ -86,9 +90,7 @@ Result<void> cut_page_by_bytes(Tables& tables, core::TransferPage& page) {
     for (const auto& row : sizes[kept].rows)
       bytes += static_cast<std::size_t>(std::get<std::int64_t>(row.at(0)));
   }
-  page.has_more = page.has_more || kept < sizes.size();
-  if (kept < sizes.size()) page.searched_up_to = 0;
-  page.events.resize(kept);
+  cut_page(page, kept);
   return {};
 }
 
@@ -154,9 +156,11 @@ Result<std::int64_t> discard_owed(Tables& tables, const std::string& place, std:
   return std::int64_t{events};
 }
 
-Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer) {
+Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer,
+                                               std::size_t max_events) {
   auto page = POSTRIDER_TRY(list_waiting(tables, transfer));
   if (page.events.empty()) return page;
+  cut_page(page, max_events);
   POSTRIDER_TRY(cut_page_by_bytes(tables, page));
   auto rows =
       POSTRIDER_TRY(tables.select_each("places_event", seqs_of_page(page), waiting_columns));

@@ -16,6 +16,8 @@ namespace postrider::runtime {
 
 /// A page ends with the event that takes its headers beyond this size.
 inline constexpr std::size_t max_page_bytes = 8U << 20U;
+/// The statements that list a page have this limit too.
+inline constexpr std::size_t max_page_events = 500;
 
 struct OwedExtent {
   std::int64_t events = 0;
@@ -35,8 +37,8 @@ struct OwedExtent {
                                                 std::int64_t after_seq, const Operator& who);
 
 /// Requires: `tables` is a transaction.
-[[nodiscard]] Result<core::TransferPage> read_waiting_events(Tables& tables,
-                                                             const Transfer& transfer);
+[[nodiscard]] Result<core::TransferPage> read_waiting_events(
+    Tables& tables, const Transfer& transfer, std::size_t max_events = max_page_events);
 [[nodiscard]] Result<void> move_waiting_events(Tables& tables, const core::TransferStep& step);
 
 /// Carries out a step that moves the jobs of a subscriber.

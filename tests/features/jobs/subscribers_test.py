@@ -225,7 +225,16 @@ class OnSqlite(Moves, administered.OnSqlite):
 
 
 class OnPostgres(Moves, administered.OnPostgres):
-    pass
+    def test_a_backlog_becomes_jobs_although_a_full_page_takes_too_long(self):
+        self.register({"invoice": ALL})
+        self.write(*range(200))
+        self.drain(RELAY)
+        self.sql.run("CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql AS "
+                     "'BEGIN PERFORM pg_sleep(0.012); RETURN NEW; END'")
+        self.sql.run("CREATE TRIGGER slowly BEFORE INSERT ON outbox_deliveries FOR EACH ROW EXECUTE FUNCTION slowly()")
+        os.environ["POSTRIDER_RELAY_STORE_TIMEOUT"] = "2s"
+        self.worker({"invoice": ALL})
+        self.await_booked("invoice", 0)
 
 
 class OnMysql(Moves, administered.OnMysql):
