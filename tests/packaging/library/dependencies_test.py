@@ -9,6 +9,7 @@ from pathlib import Path
 
 from harness import SOURCE
 
+NO_PKG_CONFIG = "-DPKG_CONFIG_EXECUTABLE=/bin/false"
 UNUSED = [f"-DPOSTRIDER_WITH_{name}=OFF" for name in ("MARIADB", "KAFKA", "NATS", "REDIS", "RABBITMQ", "HTTP")]
 
 
@@ -43,7 +44,7 @@ class Dependencies(unittest.TestCase):
 
     def test_cmake_packages_are_enough_and_their_targets_stay_out_of_the_parent(self) -> None:
         own = "add_library(own INTERFACE)\nadd_library(SQLite::SQLite3 ALIAS own)"
-        self.configure("app_sqlite", *without("PkgConfig"), after=own)
+        self.configure("app_sqlite", NO_PKG_CONFIG, after=own)
         self.assertIn("libsqlite3.so", (self.folder / "build/build.ninja").read_text())
 
     def test_pkg_config_is_the_last_resort(self) -> None:
@@ -63,8 +64,8 @@ class Dependencies(unittest.TestCase):
         self.assertRegex(output, r"APP: OFF \(not found: Boost.*libhowardhinnant-date-dev")
 
     def test_one_message_names_all_that_is_missing(self) -> None:
-        missing = without("PkgConfig", "fmt", "nlohmann_json", "tomlplusplus", "prometheus-cpp")
-        output = self.configure("app_sqlite", *missing, status=1)
+        missing = without("fmt", "nlohmann_json", "tomlplusplus", "prometheus-cpp")
+        output = self.configure("app_sqlite", NO_PKG_CONFIG, *missing, status=1)
         self.assertRegex(output, "Libraries not found: fmt.*nlohmann_json.*tomlplusplus.*prometheus-cpp")
 
     def test_the_headers_of_mariadb_may_be_under_mysql(self) -> None:
