@@ -59,7 +59,7 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 	scripts/toolchain choose build/$(daily) demo
 	$(with_daily_tools) cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=OFF -DPOSTRIDER_BUILD_PROGRAM=OFF
 	$(with_daily_tools) cmake --build --preset $(daily) --target example_demo
-	build/$(daily)/examples/demo
+	$(with_daily_tools) build/$(daily)/examples/demo
 	@echo
 	@echo 'Next, build the postrider program, in about 15 minutes on two cores. `make install PREFIX=~/.local`'
 	@echo 'installs it, and `make dist` makes its packages on Debian. "Install" in README.md goes on from there.'
@@ -76,6 +76,7 @@ endif
 
 dist-native:
 	scripts/install-deps run build dist
+	POSTRIDER_DEPS=system scripts/toolchain choose build/$(PRESET) run build dist
 	scripts/fetch-librdkafka
 	$(configure)
 	$(build_targets) dist_inputs
