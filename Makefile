@@ -164,8 +164,9 @@ part-portable:
 	POSTRIDER_DEPS=conda scripts/toolchain choose build/portable run build quick
 	$(with_conda) cmake --preset dev -B build/portable -DPOSTRIDER_PORTABLE_SYSTEM=ON \
 	  -DPOSTRIDER_WITH_SQLITE=ON -DPOSTRIDER_WITH_POSTGRES=ON -DPOSTRIDER_WITH_MARIADB=ON
-	$(with_conda) cmake --build build/portable --target tests_app
-	CI=true $(with_conda) scripts/run-tests --build-dir build/portable --named '^app_|On(Sqlite|Postgres)' app
+	$(with_conda) cmake --build build/portable --target tests_app values_unit_test
+	CI=true $(with_conda) scripts/run-tests --build-dir build/portable \
+	  --named '^(app_|values_)|On(Sqlite|Postgres)' app,unit
 	scripts/install-deps run build test
 	scripts/check-portable
 
