@@ -6,6 +6,15 @@
 #include "base/assert.hpp"
 
 namespace postrider::core {
+namespace {
+
+std::size_t next_slice_rows(std::size_t rows, const PurgeSlice& slice, Instant::duration took) {
+  if (took > 2 * PurgePlan::quick_slice) return std::max(rows / 2, PurgePlan::slice_rows);
+  const bool grows = took < PurgePlan::quick_slice && std::cmp_greater_equal(slice.rows, rows);
+  return grows ? std::min(2 * rows, PurgePlan::largest_slice_rows) : rows;
+}
+
+}  // namespace
 
 PurgePlan::PurgePlan(const Retention& retention) {
   for (const auto kept : all_kept) {
@@ -27,7 +36,7 @@ PurgeRequest PurgePlan::ask(Instant now) {
   request.kept = kind.kept;
   request.older_than = kind.age;
   request.after = kind.after;
-  request.rows = slice_rows;
+  request.rows = kind.rows;
   return request;
 }
 
@@ -39,6 +48,7 @@ std::optional<Notice> PurgePlan::on_slice(const PurgeSlice& slice, Instant now) 
   auto notice = !slice.more || kind.untold >= most_untold ? told() : std::nullopt;
   if (slice.more) {
     kind.after = slice.last;
+    kind.rows = next_slice_rows(kind.rows, slice, now - *asked_at_);
     for (auto& other : kinds_) {
       if (other.finished_at && now >= *other.finished_at + sweep_interval)
         other.finished_at.reset();
@@ -75,6 +85,7 @@ std::optional<Notice> PurgePlan::told() {
 
 void PurgePlan::finish_kind(Instant now) {
   kinds_[current_].after = {};
+  kinds_[current_].rows = slice_rows;
   kinds_[current_].finished_at = now;
 }
 

@@ -25,6 +25,9 @@ class PurgePlan {
  public:
   /// 500 events without large payloads are a few milliseconds of a database's time.
   static constexpr std::size_t slice_rows = 500;
+  /// Slices grow while they are full and this quick, which saves a distant database's round trips.
+  static constexpr milliseconds quick_slice{30};
+  static constexpr std::size_t largest_slice_rows = 4000;
   static constexpr milliseconds shortest_pause{2};
   static constexpr milliseconds slice_pause{100};  ///< at most
   static constexpr milliseconds sweep_interval{60'000};
@@ -51,6 +54,7 @@ class PurgePlan {
     Seq after = {};
     std::int64_t untold = 0;
     std::optional<Instant> finished_at = {};  // in this sweep
+    std::size_t rows = slice_rows;
   };
 
   [[nodiscard]] std::optional<Notice> told();

@@ -58,6 +58,18 @@ TEST_F(PurgePlanTest, A_sweep_goes_over_each_kind_by_its_own_age_and_starts_agai
   EXPECT_EQ(due(plan).kept, Kept::events);
 }
 
+TEST_F(PurgePlanTest, Full_slices_grow_while_they_are_quick_and_shrink_when_they_are_slow) {
+  PurgePlan plan(events_only);
+  std::vector<std::size_t> sizes;
+  for (const int took_ms : {5, 5, 5, 5, 40, 90, 90, 90, 90, 90}) {
+    sizes.push_back(plan.ask(now()).rows);
+    clock_.advance(milliseconds(took_ms));
+    (void)plan.on_slice({static_cast<std::int64_t>(sizes.back()), {}, true}, now());
+  }
+  EXPECT_EQ(sizes,
+            (std::vector<std::size_t>{500, 1000, 2000, 4000, 4000, 4000, 2000, 1000, 500, 500}));
+}
+
 TEST_F(PurgePlanTest, What_is_kept_for_ever_is_not_asked_for) {
   EXPECT_FALSE(PurgePlan({off, off, off, off}).due_at());
   PurgePlan keys_only({off, seconds(1), off, off});
