@@ -104,7 +104,7 @@ class RoundTrips(Receiving):
         if self.driver not in MERGING_DRIVERS:
             return
         own = [trip for trips in self.wire.of_client for trip in trips
-               if any(word in trip.upper() for word in (b"BEGIN", b"INBOX", b"SAVEPOINT", b"COMMIT", b"CLOSE POSTRIDER"))]
+               if any(word in trip.upper() for word in (b"BEGIN", b"INBOX", b"SAVEPOINT", b"COMMIT", b"CLOSE "))]
         if self.driver == "pgx" and any(b"commit\0" in trip for trip in own):  # Before 5.7.2, CLOSE travels alone.
             own = [trip for trip in own if b"CLOSE" not in trip]
         per_message = 4 if self.driver == "pqxx" else 2  # It sends its own BEGIN and COMMIT.
