@@ -224,6 +224,19 @@ class BadInput(WithDatabase):
         self.assertRaisesRegex(postrider.Error, "Commit first", postrider.wait_for_job, self.db, job_id)
 
 
+class Subscribers(unittest.TestCase):
+    def test_a_wrong_declaration_is_refused(self):
+        for options in ({"on": []}, {"on": ""}, {"on": "order*"}, {"on": Size}, {"on": Job("a")}, {"ordered": False},
+                        {"on": "a", "delay": 1}, {"on": "a", "renamed_from": "b c"}, {"on": "a", "max_attempts": 0}):
+            with self.subTest(options), self.assertRaises((TypeError, ValueError)):
+                postrider.Worker().job("a", **options)
+
+    def test_a_typed_event_also_decodes_a_job_that_is_enqueued_by_name(self):
+        worker = postrider.Worker()
+        worker.job("a", on=postrider.EventType("day.closed", list[datetime.date]))(lambda job: job.payload)
+        self.assertEqual(run_handler(worker, make_attempt("a", ["2026-01-02"])), [datetime.date(2026, 1, 2)])
+
+
 class Middleware(unittest.TestCase):
     def setUp(self):
         self.worker, self.log = postrider.Worker(), []

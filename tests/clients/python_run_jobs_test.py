@@ -96,6 +96,15 @@ class InTransaction:
             runs = testing.run_jobs(self.worker, self.tx, **options)
         return [(run.payload, run.attempt, run.status) for run in runs]
 
+    async def test_the_subscribers_of_each_worker_get_an_event_once(self):
+        patched = postrider.EventType("user.patched", Patch)
+        await self.call("emit", patched, Patch(name="é"), aggregate=("user", 1))
+        self.worker.job("typed", on=patched, expires_after=600, fairness_key="{aggregate_id}")(lambda job: None)
+        self.assertEqual(await self.run_jobs() + await self.run_jobs(), [(Patch(name="é"), 1, "completed")])
+        self.worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        self.worker.job(postrider.Job("untyped"), on="*", ordered=False)(lambda job: None)
+        self.assertEqual(await self.run_jobs(), [({"name": "é", "email": None}, 1, "completed")])
+
     async def test_a_retry_holds_back_its_serial_key_until_time_has_moved_on(self):
         @self.worker.job("a")
         def handler(job):

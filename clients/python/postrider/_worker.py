@@ -12,7 +12,7 @@ from ._calls import is_async, log
 from ._errors import Duration, Error, ProgramError
 from ._event import to_json
 from ._event_types import EventType, type_of
-from ._jobs import Job, name_of
+from ._jobs import Job, name_of, options_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._policy import JobDefaults, check_name, whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
@@ -109,9 +109,10 @@ class Worker:
                 self._pipeline.subscribers[text] = subscriber
             if isinstance(name, Job):
                 self._pipeline.definitions[text] = name
-                limit, delays = name._defaults.get("max_attempts"), name._defaults.get("retry_delays")
-                if (limit or delays is not None) and not (subscriber and options):
-                    self._max_attempts[text] = limit or len(delays or ()) + 1
+            stated = options_of(name, options if subscriber else {})
+            limit, delays = stated.get("max_attempts"), stated.get("retry_delays")
+            if limit or delays is not None:
+                self._max_attempts[text] = limit or len(delays or ()) + 1
             return handler
 
         return register

@@ -8,7 +8,7 @@ import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, integerIn } from "./options.js";
 import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
-import { checkJobName } from "./policy.js";
+import { checkJobName, type JobDefaults } from "./policy.js";
 import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import { defaultLogger, guarded, type Logger } from "./results.js";
@@ -21,7 +21,7 @@ import { recallableIfTransactional } from "./slots.js";
 import { type PerStore, qualified } from "./stores.js";
 import { Subscriber, type SubscriberOptions } from "./subscribers.js";
 import type { Database, TransactionOf } from "./transactions.js";
-import type { AnyEventType, AnyJob } from "./writes.js";
+import { type AnyEventType, type AnyJob, withDefaults } from "./writes.js";
 
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
@@ -118,27 +118,27 @@ export class Worker {
     const name = typeof job === "string" ? job : job?.name;
     if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
     const handler = recallableIfTransactional(checkFunction("The handler", given) as Handler);
-    if (options && "on" in options) return this.#addSubscriber(job, handler, new Subscriber(job, options));
-    if (options) this.schedule(name, job as string, undefined, options);
-    if (typeof job === "string") return this.#register(this.#jobs, name, handler);
-    if (job.defaults.queue) this.namedQueues.add(job.defaults.queue);
-    const { maxAttempts, retryDelaysMs } = job.defaults;
+    const decoded = typeof job === "string" ? handler : decoding((attempt) => decodeJob(job, attempt), handler);
+    const isSubscriber = options && "on" in options;
+    if (options && !isSubscriber) this.schedule(name, job as string, undefined, options);
+    if (typeof job !== "string" && job.defaults.queue) this.namedQueues.add(job.defaults.queue);
+    const { maxAttempts, retryDelaysMs } = withDefaults<JobDefaults>(job, isSubscriber ? options : {});
     const limit = maxAttempts ?? (retryDelaysMs && retryDelaysMs.length + 1);
     if (limit) this.#maxAttempts.set(name, limit);
-    return this.#register(this.#jobs, name, decoding((attempt) => decodeJob(job, attempt), handler));
+    if (isSubscriber) return this.#addSubscriber(new Subscriber(job, options), handler, decoded);
+    return this.#register(this.#jobs, name, decoded);
   }
 
-  #addSubscriber(job: AnyJob, handler: Handler, subscriber: Subscriber): this {
+  /** `fallback` takes the events that have no definition. */
+  #addSubscriber(subscriber: Subscriber, handler: Handler, fallback: Handler): this {
     const { job: name, queue } = subscriber.declaration;
     if (this.#sessions > 0) throw new RangeError(`Declare the subscriber ${name} before the worker starts.`);
-    const untyped = typeof job === "string" ? handler : decoding((attempt) => decodeJob(job, attempt), handler);
     this.#register(this.#jobs, name, (attempt) => {
       const type = subscriber.types.get(attempt.type);
-      return (type ? decoding(type.decode, handler) : untyped)(attempt);
+      return (type ? decoding(type.decode, handler) : fallback)(attempt);
     });
     this.subscribers.push(subscriber);
     this.namedQueues.add(queue);
-    if (typeof job !== "string" && job.defaults.queue) this.namedQueues.add(job.defaults.queue);
     return this;
   }
 
