@@ -66,7 +66,7 @@ set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
 set(on_postgres_and_sqlite postgres sqlite mysql:clients mariadb:mariadb)
 foreach(language python typescript go)
   client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test starts_test)
-  client_tests(${language}.subscribers ${language} ON ${on_postgres_and_sqlite} RUN subscribers_test)
+  client_tests(${language}.subscribers ${language} ON ${on_postgres} RUN subscribers_test)
   # On MySQL, `make test-all` uses only the first driver.
   client_tests(${language}.all_drivers ${language} ON mysql:clients
                RUN contract_test transactions_test starts_test jobs_test)

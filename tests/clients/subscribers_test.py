@@ -131,7 +131,7 @@ class Subscribers(Tenants):
         self.call("run_jobs", "POSTRIDER=missing")
         self.assertEqual(self.jobs(), expected | {"audit completed": 4, "audit pending": 1})
 
-    if LANGUAGE != "cpp" and KIND == "sqlite":
+    if LANGUAGE != "cpp":
         def test_an_older_program_is_an_error(self) -> None:
             self.shared = self.new_database("main")
             (self.folder / "older").write_text(OLDER_PROGRAM)
