@@ -28,8 +28,9 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{now}", sqlite_now, "clock_timestamp()", "utc_timestamp(6)"},
     // Unlike clock_timestamp(), this can bound the scan of an index.
     {"{statement_time}", "{now}", "statement_timestamp()", "{now}"},
+    // Without the cast, PostgreSQL reads a parameter's bytes as a floating-point number.
     {"{now_plus_ms}", "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', (@ / 1000.0) || ' seconds')",
-     "{now} + @ * interval '1 ms'", "{now} + INTERVAL @ * 1000 MICROSECOND"},
+     "{now} + CAST(@ AS bigint) * interval '1 ms'", "{now} + INTERVAL @ * 1000 MICROSECOND"},
     {"{true}", "1", "true", "1"},
     {"{greatest}", "max", "greatest", "greatest"},
     {"{least}", "min", "least", "least"},

@@ -40,6 +40,16 @@ class Deployments(Deployed):
         eventually(lambda: len(self.jobs()) > MANY, 0.1)
         self.assert_once_and_in_order(self.jobs(), MANY + 1)
 
+    def test_a_standby_keeps_its_routes_beyond_its_first_term(self):
+        self.relay(AUDIT)
+        eventually(lambda: self.sql.count("outbox_partitions WHERE owner IS NOT NULL"))
+        self.LEASE_TIME = "1s"
+        self.relay(AUDIT + FEE)
+        query = "SELECT expires_at FROM outbox_route_holders WHERE route = 'fee'"
+        first = self.sql.run(query)
+        eventually(lambda: self.sql.run(query) != first, 0.1)
+        self.assertGreater(self.sql.run(query), first)
+
     def test_a_rename_and_its_rollback_move_the_backlog_the_dead_letters_and_the_pause(self):
         self.emit("a.b", MANY)
         self.drain(AUDIT + BILLING + 'record = "all"')
