@@ -76,7 +76,7 @@ func (r *testRunner) run() (runs []JobRun, err error) {
 	for routedSeq := 0; ; {
 		var job *dueJob
 		if err := r.withSQL(func(sql *statements) {
-			routedSeq = sql.routeEvents(r.worker.subscribers, routedSeq)
+			routedSeq = sql.routeEvents(r.worker.subscribed(), routedSeq)
 			job = r.startNext(sql, len(runs))
 		}); err != nil || job == nil {
 			return runs, err

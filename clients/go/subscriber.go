@@ -75,6 +75,21 @@ func (w *Worker) Retire(name string) {
 	w.retired = append(w.retired, name)
 }
 
+// subscribed leaves out the retired subscribers, which only finish their jobs.
+func (w *Worker) subscribed() []subscriber {
+	isRetired := map[string]bool{}
+	for _, name := range w.retired {
+		isRetired[name] = true
+	}
+	var active []subscriber
+	for _, each := range w.subscribers {
+		if !isRetired[each.Job] {
+			active = append(active, each)
+		}
+	}
+	return active
+}
+
 // Subscribe registers the subscribers, so that they miss no event before a worker starts. Call it after
 // migrating. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
 func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
@@ -85,7 +100,7 @@ func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
 	if err != nil {
 		return err
 	}
-	declared, _ := encodeJSON(declarations{Subscribers: w.subscribers}) // It cannot fail for these fields.
+	declared, _ := encodeJSON(declarations{Subscribers: w.subscribed()}) // It cannot fail for these fields.
 	command.Stdin = bytes.NewReader(declared)
 	if err = command.Run(); command.ProcessState.ExitCode() == exitUsage {
 		return fmt.Errorf("%w, or has refused one of the options", errProgramTooOld)

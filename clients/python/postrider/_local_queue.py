@@ -118,7 +118,7 @@ class LocalQueue:
         self.routed_seq = 0
 
     def start_next(self, sql: Statements) -> Steps[Started | None]:
-        self.routed_seq = yield from route_events(sql, self.worker._pipeline.subscribers, self.routed_seq)
+        self.routed_seq = yield from route_events(sql, self.worker._subscribed(), self.routed_seq)
         while not (row := (yield from self._next_due(sql))):
             if not self.left_ms:
                 return None

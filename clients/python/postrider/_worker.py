@@ -124,7 +124,7 @@ class Worker:
 
     def subscribe(self, store: str | None = None, args: Sequence[str] = ()) -> None:
         """Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating."""
-        if subscribers := self._pipeline.subscribers:
+        if subscribers := self._subscribed():
             command = _program.command(["route", "subscribe", *args], *self._names)
             _subscribers.register(subscribers, command, _program.environment(store))
 
@@ -264,6 +264,9 @@ class Worker:
             raise Error("The worker has already started. Use postrider.set_schedule to add a schedule at run time.")
         if self._schedules.setdefault(schedule.name, schedule) != schedule:
             raise ValueError(f"The worker already has a schedule with the name {schedule.name}.")
+
+    def _subscribed(self) -> dict[str, Subscriber]:
+        return {name: each for name, each in self._pipeline.subscribers.items() if name not in self._retired}
 
     def _named_queues(self) -> set[str]:
         return {"default",

@@ -78,8 +78,7 @@ export class Worker {
   readonly #messages = new Map<string, Handler>();
   readonly #pipeline = new Pipeline();
   readonly #schedules = new Map<string, Schedule>();
-  /** @internal */
-  readonly subscribers: Subscriber[] = [];
+  readonly #subscribers: Subscriber[] = [];
   readonly #retired = new Set<string>();
   #sessions = 0;
   /** The limits that definitions state, until the worker has warned of a job that exceeds one. */
@@ -137,9 +136,14 @@ export class Worker {
       const type = subscriber.types.get(attempt.type);
       return (type ? decoding(type.decode, handler) : fallback)(attempt);
     });
-    this.subscribers.push(subscriber);
+    this.#subscribers.push(subscriber);
     this.namedQueues.add(queue);
     return this;
+  }
+
+  /** @internal */
+  get subscribers(): Subscriber[] {
+    return this.#subscribers.filter(({ declaration }) => !this.#retired.has(declaration.job));
   }
 
   /** Ends a subscriber once no running worker declares it. Otherwise its events would wait for it. */

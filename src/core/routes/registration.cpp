@@ -22,13 +22,9 @@ RouteHolder registering_holder(const RouteRegistry& registry, const Route& route
   return holder;
 }
 
-// A replica of the former version must not bring back a type that the running one has dropped.
 void register_types(RouteRegistry& registry, const Route& route, const Route& in_force) {
-  auto& state = registry.states.at(in_force.name);
   for (const auto& type : route.events) {
-    const auto has_it = [&](const Route& each) { return matches(each, type); };
-    if (state.is_absent ? !has_it(in_force) : std::ranges::none_of(state.filters, has_it))
-      state.registered_types.insert(type);
+    if (!matches(in_force, type)) registry.states.at(in_force.name).registered_types.insert(type);
   }
 }
 

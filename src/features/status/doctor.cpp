@@ -19,7 +19,9 @@
 #include "runtime/adoption/reading_session.hpp"
 #include "runtime/housekeeping/findings.hpp"
 #include "runtime/routes/removed_routes.hpp"
+#include "runtime/routes/stored_routes.hpp"
 #include "tables/tables.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -66,8 +68,10 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
   const auto report = collect_backlogs(session.settings(), session.backend(), tables, nullptr);
   append(findings, backlog_findings(report));
-  // An application with only jobs or an inbox needs no route, also before its first job.
-  if (status && status->events.unrouted == 0 && !needs_relay(*status, {}))
+  // An application with only subscribers, jobs or an inbox needs no route.
+  const auto stored = runtime::read_stored_routes(tables);
+  if ((stored && stored->contains(subscribers_owner)) ||
+      (status && status->events.unrouted == 0 && !needs_relay(*status, {})))
     std::erase_if(findings, [](const Finding& finding) { return finding.code == "no_route"; });
   EventFilter latest;
   latest.limit = sample;

@@ -69,6 +69,13 @@ void RouteLog::warn_of_other_definitions(const RouteRegistry& registry, const Ro
     warn("route_redefined", name,
          "another process has this subscriber in a different queue, and its jobs stay there until "
          "that process has ended. If they are different subscribers, rename one.");
+  } else if (const auto& types = registry.states.at(name).registered_types; !types.empty()) {
+    warn("handler_missing", name,
+         fmt::format(
+             "a version that has not started yet has registered the type {0}. Its jobs wait, "
+             "and hold up their aggregates. If that version is withdrawn, run `postrider route "
+             "forget {1} --type {0}`.",
+             *types.begin(), name));
   } else if (std::ranges::any_of(core::definitions_in_force(registry.stored), has_other_filter)) {
     warn("route_redefined", name,
          "another process has a different filter for this route. While both run, the route takes "

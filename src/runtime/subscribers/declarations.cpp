@@ -77,6 +77,7 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 Result<void> Declarations::subscribe(const EnqueueRequest& job, std::vector<std::string> events,
                                      bool is_ordered, const std::string& renamed_from) {
   auto policy = job.policy;
+  if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) return {};
   const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
   if (subscribers.size() == max_subscribers) {
     return unusable_subscriber(
@@ -98,8 +99,11 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, std::vector<std:
   return {};
 }
 
+// The subscriber may stay in the code, with its queue and its types, until its jobs are done.
 Result<void> Declarations::retire(const std::string& job) {
-  if (std::ranges::count(retired, subscriber_route_name(job)) > 0) return {};
+  const auto name = subscriber_route_name(job);
+  std::erase(retired, name);
+  std::erase_if(subscribers, [&](const Route& each) { return each.name == name; });
   retired.push_back(POSTRIDER_TRY(unused_route_name(*this, job)));
   return {};
 }

@@ -28,7 +28,11 @@ JobOutcome without_handler(const Session& session, const std::string& route,
   }
   auto outcome = JobOutcome::snooze(Handlers::no_handler_delay);
   outcome.code = job_code::no_handler;
-  outcome.detail = "this app has no handler for the event's type";
+  outcome.detail =
+      route.starts_with(subscriber_prefix)
+          ? "only another version of this subscriber takes the event's type. Start it, or if it is "
+            "withdrawn, run `postrider route forget ROUTE --type TYPE`."
+          : "this app has no handler for the event's type";
   return outcome;
 }
 

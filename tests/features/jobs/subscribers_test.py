@@ -90,7 +90,7 @@ class Ledger(Subscribed):
         self.await_booked("stock", self.written + 1)
         end(old)
         wanted = {options.get("name", key): options.get("queue", "default")
-                  for key, options in version.items() if "on" in options}
+                  for key, options in version.items() if key not in ("retired", *version.get("retired", []))}
         eventually(lambda: wanted.items() <= self.stored().items()
                    and not set(version.get("retired", [])) & set(self.stored()), 0.1)
         self.await_booked("invoice", self.written + 1)
@@ -100,7 +100,7 @@ class Ledger(Subscribed):
         added = first | {"mail": ALL}
         moved = added | {"invoice": ALL | {"queue": "slow", "priority": 1}}
         renamed = added | {"invoice": BILL}
-        retired = renamed | {"mail": {}, "retired": ["mail"]}
+        retired = renamed | {"retired": ["mail"]}
         crash = self.kill if os.environ.get("POSTRIDER_TEST_FULL") else self.stop
         self.running = self.worker(first)
         with self.writing():
@@ -171,6 +171,7 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.emit("a.new", 1)
         eventually(lambda: self.sql.count("outbox_deliveries WHERE failure_code = 'no_handler'"))
         self.assertEqual(self.booked("invoice"), [])
+        self.assertIn("route forget", self.sql.run("SELECT failure_detail FROM outbox_deliveries")[0][0])
         (self.folder / "invoice.unconfirmed").touch()
         new = self.worker(after)
         self.await_booked("invoice", 1)
@@ -183,6 +184,7 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.write(0)
         self.await_booked("invoice", 0)
         self.assertIn("Start a worker that has this subscriber", self.cli("status"))
+        self.assertNotIn("no_route", self.cli("doctor", "--format=json", code=1))
         self.assertIn("queue pause default", self.cli("route", "pause", "subscriber.mail", code=65))
         other = self.worker({"mail": ALL | {"queue": "mail"}})
         self.await_booked("mail", 0)

@@ -96,7 +96,7 @@ TEST_F(RouteRules, A_registration_adds_new_types_and_changes_nothing_else) {
   for (int repetitions = 0; repetitions < 2; ++repetitions) {
     register_subscribers(registry, {subscriber("new", {"added", "dropped"}).route}, policy);
     const auto route = find_in_force(registry, "subscriber.mail").value().route;
-    EXPECT_EQ(route.events, (Names{"a", "added"}));
+    EXPECT_EQ(route.events, (Names{"a", "added", "dropped"}));
     EXPECT_EQ(route.job->queue, "old");
   }
 }

@@ -32,7 +32,7 @@ def after_migrate(using: str, plan: Sequence[tuple[object, bool]] | None = None,
 def register(connection: Any, tenant: str | None) -> None:
     schema, prefix, words = options().SCHEMA, options().PREFIX, ["route", "subscribe"]
     try:
-        if not (subscribers := _app.loaded_worker()._pipeline.subscribers):
+        if not (subscribers := _app.loaded_worker()._subscribed()):
             return
         environment = _program.environment(store_url())
         if _tenants.is_configured(connection):  # The other stores of the configuration may not be migrated yet.
