@@ -1,5 +1,7 @@
 // Jobs and schedules on MariaDB, against their three suites.
 
+#include <thread>
+
 #include <postrider/testing/job_store_conformance.hpp>
 #include <postrider/testing/schedule_store_conformance.hpp>
 
@@ -52,7 +54,10 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
 
   bool plant_job(const NewDelivery& job, Timestamp now) override {
     const auto& policy = job.job->policy;
-    OneQuery row(connection_, R"(
+    // Other threads race each other, so each needs a connection of its own.
+    MariadbConnection own(database_.options());
+    auto& connection = std::this_thread::get_id() == test_thread_ ? connection_ : own;
+    OneQuery row(connection, R"(
       INSERT INTO app_outbox_deliveries
       SET id = :id, event_id = :event,
         event_seq = (SELECT seq FROM app_outbox_events WHERE id = :event),
@@ -144,6 +149,7 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
   ReusedDatabase<MariadbDatabase> reused_{with_prefix()};
   const MariadbDatabase& database_ = *reused_;
   MariadbConnection connection_{database_.options()};
+  std::thread::id test_thread_ = std::this_thread::get_id();
 };
 
 constexpr const char* audit_lines =

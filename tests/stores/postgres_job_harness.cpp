@@ -90,6 +90,9 @@ bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
                                                std::to_string(policy.timeout_limit.count()),
                                                policy.fairness_key,
                                                expiry ? microseconds_of(*expiry) : ""};
+  // Other threads race each other, so each needs a connection of its own.
+  if (std::this_thread::get_id() != test_thread_)
+    return !database_.open_session()->run(sql, parameters).empty();
   return !rows_session_->run(sql, parameters).empty();
 }
 

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <thread>
 
 #include <postrider/testing/job_store_conformance.hpp>
 
@@ -46,6 +47,7 @@ class PostgresJobStoreHarness final : public JobStoreHarness, public RowLocks {
   std::unique_ptr<PostgresSession> session_;
   /// Writes and reads jobs, outside of any transaction that a test has begun on `session_`.
   std::unique_ptr<PostgresSession> rows_session_ = database_.open_session();
+  std::thread::id test_thread_ = std::this_thread::get_id();
 };
 
 }  // namespace postrider::testing
