@@ -76,12 +76,12 @@ func (w *Worker) Retire(name string) {
 }
 
 // subscribed leaves out the retired subscribers, which only finish their jobs.
-func (w *Worker) subscribed() []subscriber {
+func (w *Worker) subscribed() []*subscriber {
 	isRetired := map[string]bool{}
 	for _, name := range w.retired {
 		isRetired[name] = true
 	}
-	var active []subscriber
+	var active []*subscriber
 	for _, each := range w.subscribers {
 		if !isRetired[each.Job] {
 			active = append(active, each)
