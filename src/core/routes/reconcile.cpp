@@ -303,6 +303,15 @@ class Reconciler {
       transfers.push_back({Transfer::Kind::offer, held_place, offer.to});
   }
 
+  // A rollback registers a retired subscriber again while the workers that retire it still run.
+  [[nodiscard]] bool is_being_restored(const RouteState& state, const Route& route) const {
+    return std::ranges::is_permutation(state.registered_types, route.events) &&
+           std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
+             return each.owner == subscribers_owner && each.started_at < state.unheld_since &&
+                    is_running(registry_, each);
+           });
+  }
+
   void retire_if_asked(const std::string& name) {
     const auto& state = registry_.states.at(name);
     if (!state.is_absent || is_in_transfer(registry_, name)) return;
@@ -319,6 +328,7 @@ class Reconciler {
                         state.owner == policy_.owner && absence != registry_.absences.end() &&
                         absence->second.length >= policy_.lapse_after;
     if (!is_listed && !lapses) return;
+    if (is_being_restored(state, find_in_force(registry_, name)->route)) return;
     if (registry_.owed.contains(name)) end_backlog(name);
     forget_route(registry_, name);
     changes_.push_back({is_listed ? RouteChange::Kind::retired : RouteChange::Kind::lapsed, name});

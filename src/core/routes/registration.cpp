@@ -28,11 +28,18 @@ void register_types(RouteRegistry& registry, const Route& route, const Route& in
   }
 }
 
+bool was_retired(const RouteRegistry& registry, const Route& route) {
+  return std::ranges::any_of(registry.forgotten_filters, [&](const Route& each) {
+    return each.name.starts_with(side_place(route.name, ""));
+  });
+}
+
 }  // namespace
 
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
                                   const RoutePolicy& policy) {
   auto changes = reconcile(registry, policy);
+  std::vector<Route> restored;
   for (const auto& route : subscribers) {
     const auto place = place_of_subscriber(registry, route);
     // The same version has the name that succeeded this one, so this is no rollback.
@@ -42,9 +49,12 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
       register_types(registry, route, current->route);
     } else {
       registry.holders.push_back(registering_holder(registry, route));
+      if (was_retired(registry, route)) restored.push_back(route);
     }
   }
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  for (const auto& route : restored)
+    registry.states[route.name].registered_types.insert(route.events.begin(), route.events.end());
   std::erase_if(registry.holders,
                 [](const RouteHolder& each) { return each.process == registering_process; });
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));

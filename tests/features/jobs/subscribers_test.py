@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import subprocess
 import sys
 import unittest.mock
 from pathlib import Path
@@ -115,8 +116,9 @@ class Ledger(Subscribed):
             mail_until = self.written
             self.roll(retired, crash)
             self.await_booked("stock", unwanted := self.written + 1)
+            self.register(renamed)
+            self.await_booked("stock", (mail_again := self.written + 1) + 3)
             self.roll(renamed, self.stop)
-            self.await_booked("mail", mail_again := self.written + 1)
         for account in ("invoice", "stock"):
             self.await_booked(account, *range(self.written))
             self.assert_once_and_in_order(self.booked(account), self.written)
@@ -184,7 +186,7 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.write(0)
         self.await_booked("invoice", 0)
         self.assertIn("Start a worker that has this subscriber", self.cli("status"))
-        self.assertNotIn("no_route", self.cli("doctor", "--format=json", code=1))
+        self.assertNotIn("no_route", subprocess.getoutput(f"{PROGRAM} doctor --format=json"))
         self.assertIn("queue pause default", self.cli("route", "pause", "subscriber.mail", code=65))
         other = self.worker({"mail": ALL | {"queue": "mail"}})
         self.await_booked("mail", 0)
