@@ -22,9 +22,12 @@ RouteHolder registering_holder(const RouteRegistry& registry, const Route& route
   return holder;
 }
 
+// A type that the newest process lacks is about to be dropped, unless this is its rollback.
 void register_types(RouteRegistry& registry, const Route& route, const Route& in_force) {
+  const auto holders = holders_of(registry, in_force.name);
+  const auto& newest = holders.empty() ? in_force : holders.front()->route;
   for (const auto& type : route.events) {
-    if (!matches(in_force, type)) registry.states.at(in_force.name).registered_types.insert(type);
+    if (!matches(newest, type)) registry.states.at(in_force.name).registered_types.insert(type);
   }
 }
 

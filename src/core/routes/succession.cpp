@@ -243,9 +243,8 @@ void Succession::sort_backlog(const std::string& former_target) {
 
 // The versions are stored with a term, because processes of 0.5.0 keep and read them so.
 void Succession::unite_filters(milliseconds term) {
-  std::erase_if(state().registered_types, [&](const std::string& type) {
-    return std::ranges::any_of(holders_, [&](auto* each) { return matches(each->route, type); });
-  });
+  std::erase_if(state().registered_types,
+                [&](const std::string& type) { return matches(holders_.front()->route, type); });
   std::vector<Route> held;
   for (const auto* const each : holders_) {
     auto route = placed_like(each->route, current_.route);

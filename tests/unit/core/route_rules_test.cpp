@@ -101,6 +101,18 @@ TEST_F(RouteRules, A_registration_adds_new_types_and_changes_nothing_else) {
   }
 }
 
+TEST_F(RouteRules, A_type_that_a_rollback_registers_outlasts_the_last_old_process) {
+  const auto old = subscriber("old", {"a", "b"});
+  run_only({old});
+  registry.now += 1s;
+  const auto withdrawn = subscriber("new");
+  run_only({old, withdrawn});
+  register_subscribers(registry, {old.route}, policy);
+  registry.now += 5min;
+  run_only({withdrawn});
+  EXPECT_EQ(find_in_force(registry, "subscriber.mail").value().route.events, (Names{"a", "b"}));
+}
+
 TEST_F(RouteRules, A_plan_tells_a_declared_rename_from_a_forgotten_one_and_from_a_retirement) {
   run_only({holder("old", "x")});
   const auto plan = [&](const RouteHolder& own) {
