@@ -5,7 +5,7 @@ postrider_test_folder()
 postrider_python_test(verify_test.OnSqlite)
 postrider_python_test(verify_test.OnPostgres)
 postrider_python_test(lopsided_test.OnSqlite PART stores)
-postrider_python_test(lopsided_test.OnPostgres)
+postrider_python_test(lopsided_test.OnPostgres PART costs)
 postrider_python_test(accidents_test.OnSqlite PART stores)
 postrider_python_test(
   accidents_test.OnSqlite.test_a_running_relay_opens_a_file_that_has_replaced_its_own)

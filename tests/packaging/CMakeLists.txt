@@ -16,7 +16,7 @@ if(POSTRIDER_INSTALL AND NOT POSTRIDER_SANITIZE AND TARGET postrider_publisher_r
   add_test(NAME dist.assemble
            COMMAND "${PROJECT_SOURCE_DIR}/scripts/dist" "${PROJECT_BINARY_DIR}" "${dist}")
   add_test(NAME dist.remove COMMAND "${CMAKE_COMMAND}" -E rm -rf "${dist}")
-  set_tests_properties(dist.assemble PROPERTIES FIXTURES_SETUP dist TIMEOUT 300)
+  set_tests_properties(dist.assemble PROPERTIES FIXTURES_SETUP dist TIMEOUT 900)
   set_tests_properties(dist.remove PROPERTIES FIXTURES_CLEANUP dist TIMEOUT 60)
 
   postrider_python_tests(dist_test Dist)

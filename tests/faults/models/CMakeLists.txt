@@ -8,6 +8,7 @@ function(model_test model variant verdict)
                    ${variant})
   set_tests_properties(model.${model}.${variant} PROPERTIES
                        TIMEOUT 300 PASS_REGULAR_EXPRESSION "${verdict}")
+  postrider_part(simulation model.${model}.${variant})
 endfunction()
 
 foreach(model IN ITEMS lease dispatch)

@@ -61,7 +61,7 @@ if(POSTRIDER_HAS_MARIADB)
 endif()
 
 postrider_python_test(failover_test.Postgres)
-postrider_python_test(idle_test.Postgres)
+postrider_python_test(idle_test.Postgres PART costs)
 postrider_python_test(wal_bytes_test.Postgres)
 postrider_python_test(rotation_test.Postgres)
 if(POSTRIDER_HAS_MARIADB)

@@ -199,8 +199,8 @@ class OnSqlite(Moves, administered.OnSqlite):
     def test_a_worker_that_reads_still_purges(self):
         worker = self.worker({"invoice": ALL})
         eventually(lambda: None not in self.readers())
-        leases = set()
-        eventually(lambda: leases.update(self.sql.run("SELECT purges_until FROM outbox_housekeeping")) or len(leases) > 3)
+        leases, query = set(), "SELECT purges_until FROM outbox_housekeeping"
+        eventually(lambda: leases.update(self.sql.run(query)) or len(leases) > 3)
         self.assertNotIn("unknown settings", worker.log())
 
     def test_a_long_aggregate_id_is_no_dead_letter(self):

@@ -80,5 +80,6 @@ foreach(case IN LISTS cases)
   # The words decide, so the exit code need not: they stand only behind an `error:`.
   set_tests_properties(compile_fail.${name}.is_refused PROPERTIES
                        PASS_REGULAR_EXPRESSION "error: [^\n]*${expected}")
-  postrider_part(library compile_fail.${name}.compiles_without)
+  postrider_part(library compile_fail.${name}.compiles_without compile_fail.${name}.is_refused)
 endforeach()
+postrider_part(library compile_fail.precompile)

@@ -21,6 +21,7 @@ if(TARGET postrider_store_sqlite)
     SOURCES counted_sqlite.cpp ../sqlite_database.cpp
     DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
     ONE_PROCESS ON)
+  postrider_part(costs sqlite_cost_test)
   set_tests_properties(sqlite_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
@@ -31,6 +32,7 @@ if(TARGET postrider_store_postgres)
     DEPENDS cost_suite test_postgres_database
     ONE_PROCESS ON)
   postrider_use_servers(postgres_cost_test postgres)
+  postrider_part(costs postgres_cost_test)
   set_tests_properties(postgres_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
@@ -44,12 +46,12 @@ if(TARGET postrider_store_mariadb)
   # InnoDB always has statistics, and those of a new table are stale.
   set_property(TEST mariadb_cost_test APPEND PROPERTY
                ENVIRONMENT "GTEST_FILTER=-*_without_statistics/*")
-  postrider_test_on_mysql(mariadb_cost_test "*-Large/*:*_without_statistics/*")
+  postrider_test_on_mysql(mariadb_cost_test "*-Large/*:*_without_statistics/*" PART costs)
   set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
-postrider_database_test(trips_test.OnPostgres)
-postrider_database_test(trips_test.OnMysql)
+postrider_database_test(trips_test.OnPostgres PART costs)
+postrider_database_test(trips_test.OnMysql PART costs)
 postrider_database_test(trips_test.OnMariadb PART mariadb)
 postrider_database_test(slow_server_test.OnPostgres)
 postrider_database_test(slow_server_test.OnMysql PART stores)
