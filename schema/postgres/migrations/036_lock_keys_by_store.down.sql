@@ -1,5 +1,8 @@
 -- Gives all stores of a database the same advisory locks again.
 
+-- The block keeps the lock until the end, also if a tool runs the step without a transaction.
+DO $step$
+BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_lock_aggregate(lock_key integer)
@@ -439,3 +442,5 @@ BEGIN
   END IF;
 END
 $$;
+END
+$step$;

@@ -6,6 +6,9 @@
 
 -- Every transaction that has inserted under a former lock ends first, and every later insert sees
 -- the new functions.
+-- The block keeps the lock until the end, also if a tool runs the step without a transaction.
+DO $step$
+BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
 -- The list of a transaction's locks gets a new name, so that former locks do not count as held.
@@ -442,3 +445,5 @@ BEGIN
   END LOOP;
 END
 $$;
+END
+$step$;
