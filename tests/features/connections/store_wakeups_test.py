@@ -2,6 +2,7 @@
 
 import many_stores_test as stores
 import own_servers as servers
+from daemons import postgres_server
 from harness import Daemon, eventually
 
 ASKING = ("pg_locks JOIN pg_database AS d ON d.oid = database "
@@ -11,7 +12,7 @@ NO_POLLS = 'worker.poll = "1m"\nrelay.sleep = "1m"'
 
 class OnPostgres(stores.OneDatabase):
     def serve(self, settings: str) -> Daemon:
-        self.database = servers.Postgres(self.shared_port("POSTRIDER_TEST_POSTGRES"))
+        self.database = servers.Postgres(self.enterContext(postgres_server()))
         self.create(self.database, 2, settings)
         daemon = self.start("worker", "--relay", "--queue", "default",
                             "--exec", "sh", "-c", 'echo >> "jobs$POSTRIDER_STORE_NAME.jsonl"')
