@@ -1,7 +1,7 @@
 -- Gives all stores of a database the same advisory locks again.
 
 -- The block keeps the lock until the end, also if a tool runs the step without a transaction.
-DO $step$
+DO $locked$
 BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
@@ -443,4 +443,4 @@ BEGIN
 END
 $$;
 END
-$step$;
+$locked$;

@@ -7,7 +7,7 @@
 -- Every transaction that has inserted under a former lock ends first, and every later insert sees
 -- the new functions.
 -- The block keeps the lock until the end, also if a tool runs the step without a transaction.
-DO $step$
+DO $locked$
 BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
@@ -446,4 +446,4 @@ BEGIN
 END
 $$;
 END
-$step$;
+$locked$;
