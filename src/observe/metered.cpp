@@ -83,8 +83,6 @@ class CallMeter {
     });
   }
 
-  [[nodiscard]] Health& health() const { return health_; }
-
  private:
   void record(const Labels& labels, Instant begun, bool succeeded) {
     metrics_.histogram(call_duration, labels).Observe(in_seconds(now() - begun));
@@ -122,7 +120,6 @@ class MeteredStore final : public Store {
   }
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
     auto grant = meter_("lease", [&] { return inner_->lease(request, deadline); });
-    if (grant) meter_.health().set_storing_routes(false);
     owned_.Set(grant ? static_cast<double>(grant->leases.size()) : 0);
     return grant;
   }

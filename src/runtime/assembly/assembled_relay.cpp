@@ -125,7 +125,7 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
       sharing_routes(std::move(store.store), session,
                      {destinations.owner, context.loops, destinations.is_reloaded, context.log,
                       std::bind_front(&inspect::RouteRecorder::note_grant, recorder_),
-                      destinations.reads, destinations.on_look});
+                      destinations.reads, destinations.on_look, context.on_ready});
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
   const bool is_of_worker = destinations.reads != engine::Reads::always;

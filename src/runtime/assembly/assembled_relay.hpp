@@ -3,6 +3,7 @@
 /// A relay as its configuration describes it, for single passes and for a loop.
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -49,6 +50,7 @@ struct RelayContext {
   Observer& observer;
   bool loops = true;
   const std::atomic<milliseconds>* dead_after = nullptr;  ///< see `patient_job_store`
+  std::function<void()> on_ready = {};                    ///< see `RouteSharing`
 };
 
 class AssembledRelay {

@@ -81,7 +81,8 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
   add_service(adopted_rows_service(session_, log));
   add_service(replay_service(session_, log));
   add_service(removed_routes_service(session_, log, options.store_timeout));
-  relay_.emplace(RelayContext{session_, log, telemetry_, observer_, true, &dead_after_},
+  const auto on_ready = [this] { monitoring_.health.set_storing_routes(false); };
+  relay_.emplace(RelayContext{session_, log, telemetry_, observer_, true, &dead_after_, on_ready},
                  std::move(store), std::move(destinations), services_);
 }
 

@@ -41,24 +41,8 @@ class RegisteredStore final : public SharingStore {
       : store_(std::move(store)), session_(session), sharing_(std::move(sharing)) {}
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    if (!member_) {
-      if (!POSTRIDER_TRY(upgrade::complete(session_, deadline))) return stand_by(request, deadline);
-      auto options = POSTRIDER_TRY(admit(deadline));
-      member_.emplace(*registry_, system_clock(), std::move(options));
-    }
-    std::optional<LeaseGrant> taken;
-    const auto take = [&](const LeaseRequest& limited) {
-      auto leased = lease_unlocked(limited, deadline);
-      taken = leased ? std::optional(*leased) : std::nullopt;
-      return leased;
-    };
-    auto grant = member_->lease(request, take, deadline);
-    is_reachable_ = grant.ok();
-    if (!grant && taken && is_server_full(grant.error())) {
-      const bool goes_on = POSTRIDER_TRY(add_stored_routes(*taken, deadline));
-      if (goes_on) grant = *std::move(taken);
-    }
-    if (grant) sharing_.on_grant(request.owner, *grant);
+    auto grant = lease_with_routes(request, deadline);
+    if (grant && sharing_.on_ready) sharing_.on_ready();
     return grant;
   }
 
@@ -154,6 +138,28 @@ class RegisteredStore final : public SharingStore {
   // If this fails, the entry ends with the leases or with its term, as after a crash.
   void leave() {
     if (member_ && is_reachable_) static_cast<void>(member_->leave(Deadline::after(leave_timeout)));
+  }
+
+  Result<LeaseGrant> lease_with_routes(const LeaseRequest& request, Deadline deadline) {
+    if (!member_) {
+      if (!POSTRIDER_TRY(upgrade::complete(session_, deadline))) return stand_by(request, deadline);
+      auto options = POSTRIDER_TRY(admit(deadline));
+      member_.emplace(*registry_, system_clock(), std::move(options));
+    }
+    std::optional<LeaseGrant> taken;
+    const auto take = [&](const LeaseRequest& limited) {
+      auto leased = lease_unlocked(limited, deadline);
+      taken = leased ? std::optional(*leased) : std::nullopt;
+      return leased;
+    };
+    auto grant = member_->lease(request, take, deadline);
+    is_reachable_ = grant.ok();
+    if (!grant && taken && is_server_full(grant.error())) {
+      const bool goes_on = POSTRIDER_TRY(add_stored_routes(*taken, deadline));
+      if (goes_on) grant = *std::move(taken);
+    }
+    if (grant) sharing_.on_grant(request.owner, *grant);
+    return grant;
   }
 
   // A store skips partitions that an operator's change has locked. A loop gets them at its next

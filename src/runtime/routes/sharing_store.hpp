@@ -23,6 +23,8 @@ struct RouteSharing {
   std::function<void(const std::string&, const LeaseGrant&)> on_grant;
   engine::Reads reads = engine::Reads::always;
   std::function<void(const RouteRegistry&)> on_look = {};
+  /// Called when a whole lease call has succeeded, even if the relay only stands by.
+  std::function<void()> on_ready = {};
 };
 
 /// Its leases carry the routes in force, in place of `stored_routes`. Before the first lease, it
