@@ -48,7 +48,7 @@ ON_BOTH_DATABASES = [
      "Postrider also creates the jobs in this time. River's jobs already exist, and have no order."),
     ("receive", "per_s", "Messages received per second", "The hand-written consumers keep no order."),
     ("sagas", "per_s", "Sagas of three steps per second", "DBOS runs in Python, with SQLAlchemy."),
-    ("retention", "per_s", "Events purged per second", "The purge pauses for half of the time."),
+    ("retention", "per_s", "Events purged per second", "The purge pauses for a fifth of the time."),
     ("retention", "new_per_s", "Events written per second meanwhile", "The writers aim at 20,000."),
 ]
 # The rows of the benchmark page: the block, the figure, its plain name, and what differs between the contestants.

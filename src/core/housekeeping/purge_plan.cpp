@@ -91,7 +91,7 @@ void PurgePlan::finish_kind(Instant now) {
 
 void PurgePlan::next_kind(Instant now) {
   const auto took = now - std::exchange(asked_at_, std::nullopt).value_or(now);
-  due_at_ = now + std::clamp<Instant::duration>(took, shortest_pause, slice_pause);
+  due_at_ = now + std::clamp<Instant::duration>(took / 4, shortest_pause, slice_pause);
   for (std::size_t tried = 0; tried < kinds_.size(); ++tried) {
     current_ = (current_ + 1) % kinds_.size();
     if (!kinds_[current_].finished_at) return;

@@ -3,7 +3,7 @@
 /// When the next slice of what is older than its retention is deleted.
 ///
 /// A *sweep* goes over events, keys, receipts and workers, which take turns with one slice each.
-/// The pause after a slice is as long as the slice took, so that a long sweep takes a share of the
+/// The pause after a slice is a quarter of its duration, so that a long sweep takes a share of the
 /// database and never all of it. When no kind has more, the next sweep follows after an interval. A
 /// sweep that lasts longer than that returns to the kinds that it has finished.
 ///

@@ -105,9 +105,9 @@ TEST_F(PurgePlanTest, Slices_follow_each_other_with_a_pause_and_are_told_of_once
   EXPECT_EQ(due(plan).after, Seq(0));
 }
 
-TEST_F(PurgePlanTest, A_pause_is_as_long_as_its_slice_within_bounds) {
+TEST_F(PurgePlanTest, A_pause_is_a_quarter_of_its_slice_within_bounds) {
   PurgePlan plan(events_only);
-  for (const auto& [took, pause] : {std::pair{0, 2}, {12, 12}, {5000, 100}}) {
+  for (const auto& [took, pause] : {std::pair{0, 2}, {48, 12}, {5000, 100}}) {
     (void)due(plan);
     clock_.advance(milliseconds(took));
     (void)plan.on_slice({500, Seq(1), true}, now());
