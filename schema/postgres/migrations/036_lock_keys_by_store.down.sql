@@ -1,14 +1,14 @@
 -- Gives all stores of a database the same advisory locks again.
 
 -- The block keeps the lock until the end, also if a tool runs the step without a transaction.
-DO $locked$
+DO $$
 BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_lock_aggregate(lock_key integer)
 RETURNS void
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   held text;
   entry text;
@@ -34,12 +34,12 @@ BEGIN
       true);
   END IF;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_events_before_insert()
 RETURNS trigger
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   name text := NEW.aggregate_type || '/' || NEW.aggregate_id;
   broken_rule text;
@@ -190,7 +190,7 @@ BEGIN
   END IF;
   RETURN NEW;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   queue text,
@@ -205,7 +205,7 @@ CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   id uuid DEFAULT NULL)
 RETURNS uuid
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 #variable_conflict use_column
 DECLARE
   given_type ALIAS FOR $2;
@@ -300,12 +300,12 @@ BEGIN
   setting := pg_catalog.set_config('postrider.copying_job', '', true);
   RETURN job_id;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue_jobs(jobs jsonb, options jsonb DEFAULT '{}')
 RETURNS TABLE (id uuid, outcome text)
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   fields jsonb;
   has_keys boolean := false;
@@ -394,12 +394,12 @@ BEGIN
     END IF;
   END LOOP;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_next_seq()
 RETURNS bigint
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 BEGIN
   IF pg_catalog.pg_current_xact_id() IS NOT NULL
     AND pg_catalog.current_setting('synchronous_commit') = 'off' THEN
@@ -407,11 +407,11 @@ BEGIN
   END IF;
   RETURN pg_catalog.nextval('{schema}{prefix}outbox_events_seq'::regclass);
 END
-$$;
+$inner$;
 
 -- In the insert mode `direct`, a transaction may have locked its aggregates before this rollback,
 -- and insert after it. It needs their former locks then.
-DO $$
+DO $inner$
 BEGIN
   IF EXISTS (
     SELECT
@@ -441,6 +441,6 @@ BEGIN
     $body$;
   END IF;
 END
-$$;
+$inner$;
 END
-$locked$;
+$$;

@@ -7,7 +7,8 @@
 -- Every transaction that has inserted under a former lock ends first, and every later insert sees
 -- the new functions.
 -- The block keeps the lock until the end, also if a tool runs the step without a transaction.
-DO $locked$
+-- Its quotes have no tag, because some programs that split a script know no others.
+DO $$
 BEGIN
 LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 
@@ -15,7 +16,7 @@ LOCK TABLE {schema}{prefix}outbox_events IN SHARE MODE;
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_lock_aggregate(lock_key integer)
 RETURNS void
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   own_key integer := lock_key # '{schema}{prefix}outbox_events'::regclass::integer;
   held text;
@@ -42,12 +43,12 @@ BEGIN
       true);
   END IF;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_events_before_insert()
 RETURNS trigger
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   name text := NEW.aggregate_type || '/' || NEW.aggregate_id;
   own_key integer := pg_catalog.hashtext(name) # '{schema}{prefix}outbox_events'::regclass::integer;
@@ -199,14 +200,14 @@ BEGIN
   END IF;
   RETURN NEW;
 END
-$$;
+$inner$;
 
 -- In the insert mode `direct`, a transaction may have locked its aggregates before this step, and
 -- insert after it. It takes their new locks here, before its event gets a number.
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_next_seq()
 RETURNS bigint
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 BEGIN
   IF pg_catalog.current_setting('postrider.locked_aggregates', true) <> '' THEN
     PERFORM pg_catalog.pg_advisory_xact_lock(
@@ -222,7 +223,7 @@ BEGIN
   END IF;
   RETURN pg_catalog.nextval('{schema}{prefix}outbox_events_seq'::regclass);
 END
-$$;
+$inner$;
 
 -- A transaction that began before this step may still run the former function. Callers therefore
 -- share the former lock, which excludes only such a transaction. To spare the server's table of
@@ -240,7 +241,7 @@ CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   id uuid DEFAULT NULL)
 RETURNS uuid
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 #variable_conflict use_column
 DECLARE
   given_type ALIAS FOR $2;
@@ -343,12 +344,12 @@ BEGIN
   setting := pg_catalog.set_config('postrider.copying_job', '', true);
   RETURN job_id;
 END
-$$;
+$inner$;
 
 CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue_jobs(jobs jsonb, options jsonb DEFAULT '{}')
 RETURNS TABLE (id uuid, outcome text)
 LANGUAGE plpgsql
-AS $$
+AS $inner$
 DECLARE
   fields jsonb;
   has_keys boolean := false;
@@ -444,6 +445,6 @@ BEGIN
     END IF;
   END LOOP;
 END
-$$;
+$inner$;
 END
-$locked$;
+$$;

@@ -104,8 +104,9 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
     if (!part.empty()) created_parts_.emplace(object_in(line), Object{part, {}, "", step});
     if (part == "function") {
       auto rest = sql.substr(static_cast<std::size_t>(line.data() - sql.data()));
-      take_until(rest, "$$");
-      created_functions_.emplace(object_in(line), take_until(rest, "$$"));
+      take_until(rest, "AS $");
+      const auto quote = fmt::format("${}$", take_until(rest, "$"));
+      created_functions_.emplace(object_in(line), take_until(rest, quote));
     }
     if (table != nullptr && line.starts_with("  ")) {
       line.remove_prefix(line.starts_with("  `") || line.starts_with("  \"") ? 3 : 2);
