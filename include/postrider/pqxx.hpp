@@ -18,6 +18,7 @@
 #include <charconv>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <utility>
@@ -35,6 +36,17 @@ namespace postrider {
 namespace pqxx_parts {
 
 enum class Format : bool { text, binary };
+
+/// libpqxx 7.10.1 throws for a command without a count, such as SET. It also declares the function
+/// pure, so Clang would leave out the handler around a direct call.
+inline std::int64_t affected_rows(const pqxx::result& result) {
+  const volatile auto count = &pqxx::result::affected_rows;
+  try {
+    return static_cast<std::int64_t>((result.*count)());
+  } catch (const pqxx::conversion_error&) {
+    return 0;
+  }
+}
 
 /// Each major version passes a list of parameters in its own way.
 inline pqxx::result execute(pqxx::transaction_base& transaction, const std::string& sql,
@@ -113,7 +125,7 @@ class PqxxDriver final : public PostgresDriver {
  private:
   static PostgresAnswer read(const pqxx::result& result) {
     PostgresAnswer answer;
-    answer.affected = static_cast<std::int64_t>(result.affected_rows());
+    answer.affected = pqxx_parts::affected_rows(result);
     if (result.empty()) return answer;
     for (const auto& field : result.front()) {
       if (field.is_null()) {
@@ -154,7 +166,7 @@ class PqxxSqlDriver final : public SqlDriver {
 
   static Result<SqlTextRows> read(const pqxx::result& result) {
     SqlTextRows answer;
-    answer.affected = static_cast<std::int64_t>(result.affected_rows());
+    answer.affected = pqxx_parts::affected_rows(result);
     for (const auto& row : result) {
       auto& values = answer.rows.emplace_back();
       for (const auto& field : row) {
