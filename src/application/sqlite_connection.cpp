@@ -20,7 +20,9 @@ std::shared_ptr<sqlite3> open_sqlite(const std::string& url) {
     throw_unreachable("sqlite",
                       path + " cannot be opened. Call migrate() first, or correct the path.");
   sqlite3_busy_timeout(raw, busy_timeout_ms);
-  sqlite3_exec(raw, "PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
+  sqlite3_exec(raw,
+               "PRAGMA foreign_keys = ON; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; "
+               "PRAGMA secure_delete = ON",
                nullptr, nullptr, nullptr);
   return database;
 }

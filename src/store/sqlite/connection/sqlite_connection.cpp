@@ -336,6 +336,8 @@ Result<void> SqliteConnection::configure() {
   if (auto done = execute("PRAGMA synchronous = FULL;", doing); !done) return done;
   // Without this, macOS leaves a commit in the drive's cache. Other systems ignore it.
   if (auto done = execute("PRAGMA fullfsync = ON;", doing); !done) return done;
+  // An update can move a payload, and an erasure could not find the old copy.
+  if (auto done = execute("PRAGMA secure_delete = ON;", doing); !done) return done;
   if (auto done = enter_wal(); !done) return done;
   return check_wal();
 }
