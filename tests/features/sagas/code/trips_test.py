@@ -16,6 +16,13 @@ TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4, "cpp": 
 STEPS = 30
 
 
+def of_handlers(wire):
+    """On MySQL, the handlers of a C++ app log in as the program does. Only they reset the session's settings."""
+    if (LANGUAGE, DIALECT) != ("cpp", "mysql"):
+        return wire.of_client
+    return [trips for trips in wire.of_program if any(b"sql_mode = DEFAULT" in trip for trip in trips)]
+
+
 class RoundTrips(Case):
     def test_each_step_needs_the_same_few(self):
         self.check(step, LIMIT[DIALECT][LANGUAGE], self.db.url)
@@ -38,14 +45,15 @@ class RoundTrips(Case):
         first, last = flow.hold("s1"), flow.hold(f"s{STEPS + 1}")
         flow.start()
         first.wait()
-        take(wire.of_client)
+        connections = of_handlers(wire)
+        take(connections)
         first.release()
         last.wait()
-        trips = without_pool(take(wire.of_client))
+        trips = without_pool(take(connections))
         last.release()
         flow.ends("completed")
         # A driver also prepares each statement once for each connection.
         assert_trips(self, f"a {kind.__name__}", trips, limit + 0.5, times=STEPS)
         if kind is transaction:
             self.assertEqual(len(flow.effects), STEPS + 2)
-            self.assertLess(len(wire.of_client), 5, "connections")
+            self.assertLess(len(connections), 5, "connections")
