@@ -53,6 +53,12 @@ bool is_root() {
   return ::geteuid() == 0;
 }
 
+/// Returns the account under which root runs a server, or null. conda-forge's package creates none.
+const passwd* server_account() {
+  const auto* const own = ::getpwnam(server_user);
+  return own != nullptr ? own : ::getpwnam("nobody");
+}
+
 std::string content_of(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   return {std::istreambuf_iterator<char>(file), {}};
@@ -84,8 +90,8 @@ struct ResultOwner {
 
 std::string why_no_postgres() {
   if (bin_folder().empty()) return "PostgreSQL's server is not installed";
-  if (is_root() && ::getpwnam(server_user) == nullptr) {
-    return "root cannot run a PostgreSQL and there is no user `postgres`";
+  if (is_root() && server_account() == nullptr) {
+    return "root cannot run a PostgreSQL and there is no user `postgres` or `nobody`";
   }
   if (is_root() && find_program("setpriv").empty()) return "setpriv is not installed";
   return {};
@@ -118,8 +124,8 @@ PostgresServer::~PostgresServer() {
 std::vector<std::string> PostgresServer::as_server_user(std::vector<std::string> arguments) const {
   if (!is_root()) return arguments;
   std::vector<std::string> all = {find_program("setpriv"),
-                                  std::string("--reuid=") + server_user,
-                                  std::string("--regid=") + server_user,
+                                  "--reuid=" + std::to_string(server_account()->pw_uid),
+                                  "--regid=" + std::to_string(server_account()->pw_gid),
                                   "--init-groups",
                                   "--pdeathsig",
                                   "KILL",
@@ -130,7 +136,7 @@ std::vector<std::string> PostgresServer::as_server_user(std::vector<std::string>
 
 void PostgresServer::give_folder_to_server_user() const {
   if (!is_root()) return;
-  const auto* const user = ::getpwnam(server_user);
+  const auto* const user = server_account();
   if (user == nullptr || ::chown(folder().c_str(), user->pw_uid, user->pw_gid) != 0) {
     throw std::runtime_error("the folder cannot be given to the user postgres");
   }
