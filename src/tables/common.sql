@@ -63,10 +63,6 @@ WHERE name = 'search_path'
           ELSE has_schema_privilege(t.schemaname, 'USAGE')
         END));
 
--- name: overwrite_freed_pages_sqlite
--- Without it, erased bytes stay in the file until their page is used again.
-PRAGMA secure_delete = ON;
-
 -- name: latest_row_of_job
 -- The latest generation of the job that has or had this id. Primary key, and the index on
 -- (event_seq, route, generation).

@@ -64,11 +64,6 @@ Result<void> Tables::audit(const Operator& who, std::string action, std::string 
                                          {":detail", std::move(detail)}});
 }
 
-Result<void> Tables::overwrite_freed_pages() {
-  if (dialect() == SqlDialect::sqlite) POSTRIDER_TRY(execute("overwrite_freed_pages"));
-  return {};
-}
-
 SqlDialect Tables::dialect() const {
   return session_ != nullptr ? session_->dialect() : reader_->dialect();
 }

@@ -88,8 +88,6 @@ class Tables {
   Result<Timestamp> now();
   Result<void> audit(const Operator& who, std::string action, std::string object,
                      std::string detail);
-  /// Call it before erasing, so that no copy stays in SQLite's free pages.
-  Result<void> overwrite_freed_pages();
 
   [[nodiscard]] SqlDialect dialect() const;
   /// Requires for these two: this only reads.

@@ -122,10 +122,7 @@ Result<ErasureSlice> erase_slice(Database& database, const ErasureFilter& filter
     const auto found = find_candidates(tables, filter, after, Seq(*last));
     if (!found) return found.error();
     cleared = found->finished;
-    if (who) {
-      POSTRIDER_TRY(tables.overwrite_freed_pages());
-      POSTRIDER_TRY(delete_job_outputs(tables, filter, after, Seq(*last)));
-    }
+    if (who) POSTRIDER_TRY(delete_job_outputs(tables, filter, after, Seq(*last)));
     if (who && !found->finished.empty()) {
       if (auto done = clear_content(tables, found->finished, filter, *who); !done)
         return done.error();

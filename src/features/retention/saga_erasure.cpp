@@ -89,7 +89,6 @@ class SagaEraser {
     using saga_sql::Erasure;
     const auto outcome =
         transact(*database_, session_.deadline(), [&](Tables& open) -> Result<Erasure> {
-          if (who_) POSTRIDER_TRY(open.overwrite_freed_pages());
           saga_sql::SagaTables tables(open.session(), system_clock());
           auto done = saga_sql::CodeJournal(tables).erase(id, !who_);
           if (!done && done.error().code == ErrorCode::not_found) return Erasure::done_before;

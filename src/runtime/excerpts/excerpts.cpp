@@ -54,10 +54,7 @@ class ExcerptPurger final : public Purger {
 
 Result<void> delete_excerpts(Database& database, Deadline deadline,
                              const std::function<Result<void>(Tables&)>& work) {
-  auto done = transact(database, deadline, [&](Tables& tables) -> Result<void> {
-    POSTRIDER_TRY(tables.overwrite_freed_pages());
-    return work(tables);
-  });
+  auto done = transact(database, deadline, work);
   if (!done && done.error().code == ErrorCode::schema_mismatch) return {};
   return done;
 }

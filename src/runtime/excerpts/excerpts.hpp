@@ -36,7 +36,7 @@ Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpt
 Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const EventId& id,
                                            Deadline deadline);
 
-/// Runs a statement that deletes excerpts, and leaves no copy in SQLite's free pages.
+/// Runs a statement that deletes excerpts. A missing table is no error.
 Result<void> delete_excerpts(Database& database, Deadline deadline,
                              const std::function<Result<void>(Tables&)>& work);
 
