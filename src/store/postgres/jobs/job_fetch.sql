@@ -5,10 +5,11 @@
 -- piece: lanes
 -- The given lanes, each with the place before which nothing is read. With :finds_priorities, they
 -- stand behind the last priority of their queues, and the real ones follow. Such probes read an
--- index from its end, because the entries of finished jobs gather at the front.
+-- index from its end, because the entries of finished jobs gather at the front. In FROM, unnest would
+-- build a table for each array.
 lanes (name, priority, available_at, id) AS (
-  SELECT *
-  FROM unnest(:lane_names, :lane_priorities::smallint[], :lane_times::timestamptz[], :lane_ids)
+  SELECT unnest(:lane_names), unnest(:lane_priorities::smallint[]),
+    unnest(:lane_times::timestamptz[]), unnest(:lane_ids)
   UNION ALL
   SELECT l.name, h.priority, l.available_at, l.id
   FROM lanes AS l, LATERAL (
