@@ -213,8 +213,9 @@ std::optional<WalRecord> PgoutputDecoder::read_truncate(Cursor& in) const {
 
 std::string encode_feedback(Lsn confirmed, Timestamp now) {
   std::string message(1, 'r');
+  const std::int64_t time = (now - server_epoch).count();
   // Written, flushed, applied, and the time.
-  for (const std::int64_t value : {confirmed, confirmed, confirmed, (now - server_epoch).count()}) {
+  for (const std::int64_t value : {confirmed, confirmed, confirmed, time}) {
     for (int shift = 56; shift >= 0; shift -= 8)
       message += static_cast<char>(value >> shift);
   }
