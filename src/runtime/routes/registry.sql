@@ -75,6 +75,40 @@ WHERE NOT EXISTS (
 ORDER BY u.seq
 LIMIT 1;
 
+-- piece: unread_events
+-- The unrouted events `u` that are not held.
+FROM {schema}{prefix}outbox_unrouted AS u
+WHERE NOT EXISTS (
+  SELECT FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = u.seq AND d.route = ''
+  OFFSET 0)
+
+-- name: registry_first_unrouted_postgres
+-- No index has only the unrouted events, so it looks where a relay would go on: above the read
+-- marks, and in their transactions in flight. See postgres_read_mark.hpp. Primary key, and the index
+-- on xid.
+WITH in_flight AS MATERIALIZED (
+  SELECT DISTINCT string_to_array(split_part(t.entry, '@', 1), '-')::xid8[] AS ends
+  FROM {schema}{prefix}outbox_partitions AS p,
+    unnest(string_to_array(split_part(p.in_flight, '|', 2), ',')) AS t (entry))
+SELECT n.seq
+FROM (
+  (
+    SELECT u.seq
+    {{unread_events}}
+      AND u.seq > (
+        SELECT coalesce(min(coalesce(p.position, 0)), 0) FROM {schema}{prefix}outbox_partitions AS p)
+    ORDER BY u.seq
+    LIMIT 1)
+  UNION ALL
+  SELECT l.seq
+  FROM in_flight AS f, LATERAL (
+    SELECT u.seq
+    {{unread_events}}
+      AND u.xid BETWEEN f.ends[1] AND f.ends[cardinality(f.ends)]
+    OFFSET 0) AS l) AS n
+ORDER BY n.seq
+LIMIT 1;
+
 -- name: holders_list
 -- The table has a row for each route of each running process.
 SELECT process, destination, definition, started_at, expires_at,

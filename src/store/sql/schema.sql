@@ -155,10 +155,10 @@ SELECT
     FROM {schema}{prefix}outbox_workers AS w
     WHERE w.state = 'running'
       AND w.last_seen_at > {now_plus_ms -60000}) THEN 1 ELSE 0 END,
-  CASE WHEN EXISTS (
-    SELECT 1
-    FROM {unrouted_events})
-  AND NOT EXISTS (
+  CASE WHEN NOT EXISTS (
     SELECT 1
     FROM {schema}{prefix}outbox_partitions AS p
-    WHERE p.leased_until > {now}) THEN 1 ELSE 0 END;
+    WHERE p.leased_until > {now})
+  AND EXISTS (
+    SELECT 1
+    FROM {unrouted_events}) THEN 1 ELSE 0 END;

@@ -300,7 +300,24 @@ class OnSqlite(Deployments, administered.OnSqlite):
 
 
 class OnPostgres(Deployments, administered.OnPostgres):
-    pass
+    def event_rows_read(self):
+        sessions = "pg_stat_activity WHERE datname = current_database() AND application_name ~ '^postrider'"
+        eventually(lambda: not self.sql.count(sessions))
+        query = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'outbox_events'"
+        return self.sql.run(query)[0][0]
+
+    def test_a_late_commit_counts_as_unread_and_is_found_without_reading_the_history(self):
+        history = 5000
+        self.sql.run(f"INSERT INTO outbox_events (type, payload) SELECT 'old', '0' FROM generate_series(1, {history})")
+        with self.database.session() as late:
+            late.run("BEGIN")
+            self.write(0, session=late)
+            self.write(1)
+            self.drain(AUDIT + BILLING)
+            late.run("COMMIT")
+        before = self.event_rows_read()
+        self.assertIn(f"events from seq {history + 1} on", self.cli("route", "forget", "billing"))
+        self.assertLess(self.event_rows_read() - before, history / 10)
 
 
 class OnMariadb(Deployments, administered.OnMariadb):
