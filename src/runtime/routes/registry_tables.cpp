@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/urgent_scope.hpp"
 #include "runtime/routes/backfill.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/stored_routes.hpp"
@@ -207,6 +208,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
 
   // The migration can be applied, or rolled back, while the process runs.
   Result<RouteRegistry> read(Deadline deadline) override {
+    const auto urgent = ahead_of_background_work();
     Tables tables(session_.backend().table_reader(), deadline.remaining());
     if (knows_processes_) {
       auto registry = read_registry_parts(tables, true);
@@ -242,6 +244,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   }
 
   Result<void> announce(const std::vector<RouteHolder>& holders, Deadline deadline) override {
+    const auto urgent = ahead_of_background_work();
     return write(deadline, [&](Tables& tables) -> Result<void> {
       for (const auto& each : holders) {
         const SqlParameters row{
@@ -255,6 +258,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   }
 
   Result<bool> renew(const std::string& process, milliseconds term, Deadline deadline) override {
+    const auto urgent = ahead_of_background_work();
     std::int64_t rows = 0;
     const auto renewed = write(deadline, [&](Tables& tables) -> Result<void> {
       rows = POSTRIDER_TRY(tables.execute(
@@ -272,6 +276,12 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   }
 
  private:
+  /// A relay delivers nothing during these short calls, so they must not wait behind the background
+  /// work of all other stores.
+  [[nodiscard]] UrgentScope ahead_of_background_work() const {
+    return UrgentScope(session_.settings().pool.serves_many_stores);
+  }
+
   Result<void> write(Deadline deadline, const std::function<Result<void>(Tables&)>& work) const {
     return transact(*session_.backend().saga_store(), deadline, work);
   }
