@@ -81,7 +81,7 @@ dashboard:
     annotations: {}
 
 # Each entry is a Deployment. `args` follow `postrider worker`; `command` instead starts an
-# application that uses a client.
+# application that uses a client. With `autoscaled: true`, the chart sets no number of replicas.
 #
 #   workers:
 #     mail:

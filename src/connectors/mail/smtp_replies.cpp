@@ -38,7 +38,7 @@ struct ReplyRow {
 
 // The first row that matches decides. A phrase is needed where a server sends no enhanced status
 // code, or uses one for several causes. Each phrase has a space or a colon, so that it cannot come
-// from an address that the reply quotes. docs/integrations/mail.md names the sources.
+// from an address that the reply quotes. docs/internals/failures.md names the sources.
 constexpr auto reply_table = std::to_array<ReplyRow>({
     // Postfix reports what it has against the client, its name and the sender only at RCPT.
     {"", "sender address rejected", &bad_sender},
