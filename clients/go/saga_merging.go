@@ -21,8 +21,9 @@ func (t *sagaTurn) mergingFor(ctx context.Context, work workKind) *merging.Reque
 	if sql.err != nil {
 		return nil
 	}
-	fence := fmt.Sprintf("FROM @saga_instances AS i WHERE id = convert_from(decode('%x', 'hex'), 'UTF8') AND row_version = %d",
-		t.instance.id, t.instance.rowVersion)
+	// convert_from returns the collation "C", with which the comparison could not use the index.
+	id := fmt.Sprintf(`convert_from(decode('%x', 'hex'), 'UTF8') COLLATE "default"`, t.instance.id)
+	fence := fmt.Sprintf("FROM @saga_instances AS i WHERE id = %s AND row_version = %d", id, t.instance.rowVersion)
 	if work&newWork != 0 && !t.isPastPivot() {
 		fence += " AND NOT " + isCancelled
 	}

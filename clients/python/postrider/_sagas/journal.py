@@ -179,7 +179,9 @@ class Journal:
 
     def begin_fenced(self, id: str, begin: str | None) -> Steps[tuple[int | None, bool]]:
         """With psycopg, `fence` in one round trip with BEGIN, the guard and the savepoint for the user's commits."""
-        fence = next(self.fence(id))[0].replace("?", f"convert_from(decode('{id.encode().hex()}', 'hex'), 'UTF8')")
+        # convert_from returns the collation "C", with which the comparison could not use the index.
+        literal = f"convert_from(decode('{id.encode().hex()}', 'hex'), 'UTF8') COLLATE \"default\""
+        fence = next(self.fence(id))[0].replace("?", literal)
         if begin is None:  # psycopg2 returns only the last result, but the lock must be taken before the savepoint.
             rows = yield "; ".join([fence, COMMIT_GUARD.format(GUARD), SET, fence.removesuffix(self.for_update)]), ()
             return (rows[0][0], bool(rows[0][1])) if rows else (None, False)

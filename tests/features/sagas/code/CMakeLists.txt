@@ -66,7 +66,7 @@ foreach(cell IN ITEMS
 endforeach()
 
 foreach(cell IN ITEMS python.postgres python.mysql:sagas typescript.postgres:sagas
-                      typescript.mysql:sagas go.postgres:sagas go.mysql cpp.postgres cpp.mysql:sagas)
+                      typescript.mysql:sagas go.postgres go.mysql cpp.postgres cpp.mysql:sagas)
   postrider_split_part(${cell} name part)
   string(REPLACE "." ";" pair ${name})
   code_saga_test(${name}.trips ${pair} "" PART "${part}" trips_test)

@@ -1,8 +1,8 @@
-"""Counts the round trips of a saga's steps."""
+"""Counts the round trips of a saga's steps, and the rows that they read."""
 
 import urllib.parse
 
-from stage import DIALECT, DRIVER, LANGUAGE, Case, step, transaction
+from stage import DIALECT, DRIVER, LANGUAGE, PREFIX, Case, Database, eventually, step, transaction
 
 # isort: split
 from round_trips import Wire, assert_trips, take, without_pool
@@ -14,6 +14,7 @@ LIMIT = {"postgres": {"python": 2, "typescript": 2, "go": 2, "cpp": 6 if DRIVER 
 TRANSACTION_LIMIT = {"postgres": {"python": 4, "typescript": 4, "go": 4, "cpp": 8 if DRIVER == "pqxx" else 4},
                      "mysql": {"python": 14 if DRIVER == "sqlalchemy" else 13, "typescript": 17, "go": 14, "cpp": 12}}
 STEPS = 30
+OTHER_SAGAS = 5000
 
 
 def of_handlers(wire):
@@ -57,3 +58,29 @@ class RoundTrips(Case):
         if kind is transaction:
             self.assertEqual(len(flow.effects), STEPS + 2)
             self.assertLess(len(connections), 5, "connections")
+
+
+if DIALECT == "postgres":
+    class RowsRead(Case):
+        def test_steps_do_not_read_other_sagas(self):
+            self.db = Database()  # Its statistics count only this case.
+            self.db.sql(
+                "INSERT INTO @saga_instances (id, saga, version, fingerprint, saga_key, state, saga_data, progress,"
+                " failure_code, stuck_reason, row_version, started_at, updated_at, finished_at)"
+                " SELECT md5(n::text), 'other', 1, 'code', n, 'completed', '{}', '{}', '', '', 1, now(), now(), now()"
+                f" FROM generate_series(1, {OTHER_SAGAS}) AS n")
+            self.db.sql("ANALYZE @saga_instances")
+            queue = self.own_queue()
+            worker = self.worker(queue)
+            flow = self.flow(*(kind(f"{kind.__name__}{number}") for number in range(STEPS)
+                               for kind in (step, transaction)), queue=queue)
+            flow.start()
+            flow.ends("completed")
+            worker.kill()  # A connection reports its counts when it ends.
+
+            def counts():
+                return self.db.sql("SELECT n_tup_upd, seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables"
+                                   " WHERE relname = ?", f"{PREFIX}saga_instances")[0]
+
+            eventually(lambda: counts()[0] >= 2 * STEPS)
+            self.assertLess(counts()[1], OTHER_SAGAS)
