@@ -101,11 +101,11 @@ function adviceBanner(saga) {
     'saga answer': named(UNDONE) || named(DONE, REFUSED),
     'saga answer --value': named(REPLACE),
     'saga resume': '“Resume”',
+    ...Object.fromEntries(saga.steps.map(({ step }) => [`saga answer ID ${step} refused`, named(STOP_UNDO)])),
   };
   const advice = saga.advice.replace(/`(.+?)`/g, (_, command) => buttons[command] || `\`postrider ${command}\``);
   return h('div', { class: 'banner bad advice' }, h('strong', {}, `This saga is stuck: ${saga.stuck_reason.replaceAll('_', ' ')}.`),
-    h('p', {}, prose(advice), undoFailed && offered.includes(STOP_UNDO)
-      && ` Before you undo it by hand, use ${named(STOP_UNDO)}, or it may be undone twice.`));
+    h('p', {}, prose(advice)));
 }
 
 function stepBox(saga, step, definition) {

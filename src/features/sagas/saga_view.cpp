@@ -249,6 +249,20 @@ std::string_view remedy(std::string_view stuck_reason) {
   return "The saga can only go forward. Check the service that it waits for.";
 }
 
+/// An undo that is retried while an operator does the same by hand would take effect twice.
+std::string warnings_of_retried_undos(const Json& steps) {
+  std::string text;
+  for (const auto& step : steps) {
+    const bool is_undoing = step["state"] == "undoing" || step["state"] == "undo_failed";
+    if (!is_undoing || step["kind"] == "children" || step["waits_for"] == "an operator") continue;
+    text += fmt::format(
+        " The undo of {0} is still being retried. Before you undo it by hand, stop that with `saga "
+        "answer ID {0} refused`, or it may be undone twice.",
+        harmless(cell(step["step"])));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string SagaView::list(const std::vector<SagaInstance>& instances,
@@ -293,7 +307,8 @@ std::string SagaView::show(const SagaDetail& saga) const {
       options.with_data && json["saga_data"].is_object() && json["saga_data"].dump() != stored;
   if (verbatim) json["saga_data"] = stored;
   const auto& reason = saga.instance.stuck_reason;
-  const auto advice = code != nullptr ? code_remedy(reason) : remedy(reason);
+  std::string advice(code != nullptr ? code_remedy(reason) : remedy(reason));
+  if (reason == "undo_failed") advice += warnings_of_retried_undos(json["steps"]);
   if (options.format == "json") {
     if (!reason.empty()) json["advice"] = advice;
     auto document = printed(json);
@@ -318,13 +333,6 @@ std::string SagaView::show(const SagaDetail& saga) const {
                       children_text(json["steps"]),
                       table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
   if (!reason.empty()) text += fmt::format("\n{}\n", advice);
-  for (const auto& step : json["steps"]) {
-    if (reason != "undo_failed" || !cell(step["waits_for"]).starts_with("a retry of")) continue;
-    text += fmt::format(
-        "The undo of {0} is still being retried. Before you undo it by hand, stop that with `saga "
-        "answer ID {0} refused`.\n",
-        harmless(cell(step["step"])));
-  }
   return text;
 }
 

@@ -265,16 +265,19 @@ class Dashboard(Browser, Sharded):
         self.see("The step has changed in the meantime, so nothing was recorded.")
         self.escape()
 
-        self.see("This saga is stuck: undo failed.", "Before you undo it by hand, use “Stop retrying undo”")
+        self.see("This saga is stuck: undo failed.", "undo it by hand, stop that with “Stop retrying undo”")
         self.use('//div[contains(@class, "advice")]/following-sibling::section[h2="Timeline"]')
         self.assertEqual(self.evaluate("[...document.querySelectorAll('td button')].map((each) => each.textContent)"),
                          ["Retry undo", "Stop retrying undo", "Mark as undone"])
         self.photograph("saga-undo-failed")
         [saga] = self.cli_json("saga", "list")
-        self.assertIn("stop that with `saga answer ID charge refused`", self.cli("saga", "show", saga["id"]))
+        warning = "stop that with `saga answer ID charge refused`"
+        self.assertIn(warning, self.cli("saga", "show", saga["id"]))
+        self.assertIn(warning, self.cli_json("saga", "show", saga["id"])["advice"])
         self.click("Stop retrying undo (charge)")
         self.enter("Reason", "")
         self.use('//td[@data-label="Waits for"][.="an operator"]')
+        self.assertNotIn(warning, self.cli_json("saga", "show", saga["id"])["advice"])
         self.click("Mark as undone (charge)")
         self.enter("Reason", "refunded by phone")
         self.see("refunded by phone")
