@@ -38,10 +38,10 @@ class ReportTest(unittest.TestCase):
         self.assertIn("| `unknown` | u | 5 | 10 | 0.50 | one round |  |  |", self.printed)
 
     def test_the_page_has_the_version_and_selected_figures_under_plain_names(self) -> None:
-        page = self.publish({"relay_kafka": [[100, 70], [300, 90], [200, 10]], "takeover_killed": [[0, 58]],
+        page = self.publish({"relay_redis": [[100, 70], [300, 90], [200, 10]], "takeover_killed": [[0, 58]],
                              "publisher_mail": [[100, 654]]})
         self.assertIn("version 9.8.7", page)
-        self.assertIn("| Kafka | 70 u | 200 u |\n", page)
+        self.assertIn("| Redis | 70 u | 200 u |\n", page)
         self.assertIn("was killed | 58 u |\n", page)
         self.assertNotIn("654 u", page)
 

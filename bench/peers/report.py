@@ -66,7 +66,7 @@ PUBLISHED = [
     ("latency", "p50_ms", "From commit to Kafka, median in ms", "A commit wakes Postrider. Debezium reads the WAL."),
     ("drain", "per_s", "Backlog to Kafka, events per second", HEADERS),
     ("drain", "peak_mib", "The relay's memory during that backlog, in MiB",
-     "Debezium runs without Kafka Connect, and with the smallest of the heaps tried that suffices."),
+     "Debezium runs without Kafka Connect. Its memory follows its heap, and further rounds try smaller heaps."),
     ("enqueue_many", "per_s", "Jobs enqueued per second, in batches of 1,000",
      f"{TWO_ROWS} `InsertManyFast` returns no ids."),
     ("jobs", "per_s", "Jobs per second", f"{HISTORY} The defaults run from 1 to 100 jobs at once."),
@@ -159,12 +159,17 @@ def tables(found: Medians, blocks: dict[str, Block]) -> str:
     return "\n".join(parts)
 
 
+def heap_note(figures: dict[str, float], figure: str) -> str:
+    is_relevant = figure == "peak_mib" and "heap_mib" in figures
+    return f", with a heap of {number(figures['heap_mib'])}" if is_relevant else ""
+
+
 def summary(found: Medians, version: str) -> str:
     """For the benchmark page: every contestant's value of each published figure."""
     rows = []
     for block, figure, label, difference in PUBLISHED:
         if block in found:
-            values = [f"{PLAIN_NAMES.get(name, name)}: {number(each[figure])}"
+            values = [f"{PLAIN_NAMES.get(name, name)}: {number(each[figure])}{heap_note(each, figure)}"
                       for name, each in found[block].items() if figure in each]
             ours = [value.removeprefix("Postrider").lstrip(",: ") for value in values if value.startswith("Postrider")]
             others = [value for value in values if not value.startswith("Postrider")]
@@ -174,7 +179,7 @@ def summary(found: Medians, version: str) -> str:
     rounds = " to ".join(map(number, sorted({min(counts), max(counts)})))
     faults = [f"In `{block}`, {name} had {number(each[count])} {count}."
               for block, name, each in measured for count in WORST_COUNTS if each.get(count)]
-    return "\n".join([f"These figures come from one run of version {version}. Rounds per figure: {rounds}.",
+    return "\n".join([f"These figures are for version {version}. Rounds per figure: {rounds}.",
                       *(faults or ["No round counted a missing, repeated or reordered item."]), "",
                       table(["workload", "Postrider", "others", "what differs"], rows)])
 
