@@ -334,7 +334,7 @@ TEST_P(StoreConformance, A_search_of_deliveries_ends_after_so_many_rows_and_goes
   const auto wanted = store_delivery(*store_, relay, order_event("1"), on_route("audit"));
   for (int i = 0; i < 5; ++i)
     store_delivery(*store_, relay, order_event("2"));
-  for (const std::size_t examine : {1, 3}) {
+  for (const std::size_t examine : {1U, 3U}) {
     DeliveryFilter filter;
     filter.route = "audit";
     filter.examine = examine;

@@ -72,7 +72,7 @@ TEST(SqliteShell, Its_default_id_is_a_uuid_of_version_7_with_the_time_in_front) 
                 MatchesRegex("[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-"
                              "[0-9a-f]{12}"));
     std::int64_t ms = 0;
-    for (int i = 0; i < 6; ++i)
+    for (std::size_t i = 0; i < 6; ++i)
       ms = ms << 8 | claimed.event->id.value().bytes()[i];
     EXPECT_EQ(Timestamp(milliseconds(ms)), claimed.event->created_at);
   }

@@ -196,7 +196,7 @@ class MemoryJobOperations final : public JobOperations {
 
   Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
-    const auto& tables = database_->tables;
+    auto& tables = database_->tables;
     if (tables.find_job(id) == nullptr) return std::optional<JobDetail>();
     const auto generations = tables.generations_of(id);
     const auto& latest = *generations.back();

@@ -50,7 +50,7 @@ TEST(RouteQueue, Heads_that_are_given_back_leave_before_the_others) {
 
 TEST(RouteQueue, A_blocked_lane_hands_over_one_head_after_the_other) {
   RouteQueue queue;
-  for (const ItemId item : {1, 2, 3})
+  for (const ItemId item : {1U, 2U, 3U})
     queue.push(item, a);
   (void)queue.take_ready();
   EXPECT_EQ(queue.block(1, a), 2U);
@@ -100,7 +100,7 @@ TEST(RouteQueue, When_a_head_is_removed_the_next_one_moves_up) {
 
 TEST(RouteQueue, Removing_one_that_waits_changes_nothing_for_the_others) {
   RouteQueue queue;
-  for (const ItemId item : {1, 2, 3})
+  for (const ItemId item : {1U, 2U, 3U})
     queue.push(item, a);
   EXPECT_EQ(queue.remove(2, a), std::nullopt);
   EXPECT_EQ(take_all(queue), (std::vector<ItemId>{1}));
