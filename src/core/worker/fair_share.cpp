@@ -40,9 +40,11 @@ std::size_t FairShare::Part::room() const {
   const auto held = running_ + reserved_;
   auto free = whole_.slots_ - whole_.reserved_ - whole_.running_ - whole_.stuck_;
   auto of_server = whole_.room_of(server_->second);
+  // The stores that are ahead in line keep no more slots than their server may still take.
+  std::map<const Server*, std::size_t> ahead;
   for (const auto& [turn, server] : whole_.line_) {
     if (free == 0 || of_server == 0 || (held == 0 && turn >= turn_)) break;
-    if (whole_.room_of(*server) > 0) --free;
+    if (ahead[server]++ < whole_.room_of(*server)) --free;
     if (server == &server_->second) --of_server;
   }
   if (free == 0 || of_server == 0) return 0;

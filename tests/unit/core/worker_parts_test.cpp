@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "core/jobs/job_notices.hpp"
+#include "core/worker/fair_share.hpp"
 #include "unit/core/worker_script.hpp"
 
 namespace postrider::core {
@@ -319,6 +320,20 @@ TEST_F(BrokerConnectionTest, A_wrong_setting_is_fatal_only_if_the_broker_has_nev
   broker.open(4);
   broker.on_opened();
   EXPECT_FALSE(broker.on_failure(wrong));
+}
+
+TEST(FairShareTest, The_waiting_stores_of_one_server_leave_a_slot_to_another_server) {
+  FairShare share(2);
+  FairShare::Part first(share, "hung");
+  FairShare::Part second(share, "hung");
+  FairShare::Part elsewhere(share, "healthy");
+  for (auto* part : {&first, &second, &elsewhere}) {
+    part->on_fetched(1, true);
+    part->set_wanting(true);
+  }
+  EXPECT_EQ(first.allowance(), 1U);
+  EXPECT_EQ(second.allowance(), 0U);
+  EXPECT_EQ(elsewhere.allowance(), 1U);
 }
 
 }  // namespace
