@@ -47,6 +47,7 @@ void read_words(CLI::App& app, Wishes& wishes, int count, char** words) {
     sizes.large = 600;
     sizes.sagas = 10;
     sizes.sample_ms = 200;
+    sizes.kills = 1;
     sizes.pairs = 1;
   };
   app.add_flag_callback("--smoke", shrink, "Use a few hundred events, to check that it all works");

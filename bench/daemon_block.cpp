@@ -1,5 +1,6 @@
 // The program as it is deployed, with default settings and a file as destination: how soon it
 // delivers after its own start, and after the end of another relay.
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -78,33 +79,42 @@ std::string Run::url_of(const std::string& database) const {
   return "postgresql://postgres@127.0.0.1:" + std::to_string(postgres_.port()) + "/" + database;
 }
 
-void Run::measure_takeover(const std::string& name, int signal) {
-  Figure takeover{name, "ms", {}};
-  for (int round = 0; round < sizes_.pairs; ++round) {
-    const auto database = postgres_.create_database();
-    migrate(database);
-    testing::PostgresSession session(postgres_.conninfo(database));
-    session.run(write_one_event);
-    Program owner(programs_, url_of(database), {"relay", "--loop"});
-    owner.ms_until_delivery();
-    const Program standby(programs_, url_of(database), {"relay", "--loop"});
-    // Just after a renewal is the worst moment to fall silent.
-    const auto lease_end = [&] {
-      return session.run("SELECT max(leased_until) FROM outbox_partitions");
-    };
-    (void)ms_until([&, before = lease_end()] { return lease_end() != before; });
-    std::this_thread::sleep_for(std::chrono::milliseconds(100));  // The standby has just looked.
-    owner.signal(signal);
-    session.run(write_one_event);
-    takeover.pairs.push_back({0, standby.ms_until_delivery()});
-    drop(database);
-  }
-  report(takeover);
+double Run::ms_until_takeover(int signal, milliseconds after_renewal) {
+  const auto database = postgres_.create_database();
+  migrate(database);
+  testing::PostgresSession session(postgres_.conninfo(database));
+  session.run(write_one_event);
+  Program owner(programs_, url_of(database), {"relay", "--loop"});
+  owner.ms_until_delivery();
+  const Program standby(programs_, url_of(database), {"relay", "--loop"});
+  const auto lease_end = [&] {
+    return session.run("SELECT max(leased_until) FROM outbox_partitions");
+  };
+  (void)ms_until([&, before = lease_end()] { return lease_end() != before; });
+  std::this_thread::sleep_for(after_renewal);
+  owner.signal(signal);
+  session.run(write_one_event);
+  const auto took = standby.ms_until_delivery();
+  drop(database);
+  return took;
 }
 
 void Run::measure_takeovers() {
-  measure_takeover("takeover_killed", SIGKILL);
-  measure_takeover("takeover_silent", SIGSTOP);
+  Figure killed{"takeover_killed", "ms", {}};
+  Figure silent{"takeover_silent", "ms", {}};
+  for (int round = 0; round < sizes_.pairs; ++round) {
+    // A standby polls once a second, so the time depends on where in that second the owner dies.
+    double slowest = 0;
+    for (int kill = 1; kill <= sizes_.kills; ++kill) {
+      const milliseconds moment(1000 * kill / sizes_.kills);
+      slowest = std::max(slowest, ms_until_takeover(SIGKILL, moment));
+    }
+    killed.pairs.push_back({0, slowest});
+    // Just after a renewal is the worst moment to fall silent.
+    silent.pairs.push_back({0, ms_until_takeover(SIGSTOP, milliseconds(100))});
+  }
+  report(killed);
+  report(silent);
 }
 
 void Run::measure_start(const std::string& database) {

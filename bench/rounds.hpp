@@ -21,6 +21,7 @@ struct Sizes {
   std::int64_t large = 1'000'000;
   std::int64_t sagas = 500;
   int sample_ms = 1250;  ///< per pair, for each way of writing and each latency
+  int kills = 10;        ///< per pair; the slowest takeover counts
   int pairs = 3;
   std::vector<std::string> only;          ///< blocks; empty: all
   std::vector<std::string> destinations;  ///< empty: all
@@ -89,7 +90,7 @@ class Run {
   void measure_sqlite();
   // daemon_block.cpp
   [[nodiscard]] std::string url_of(const std::string& database) const;
-  void measure_takeover(const std::string& name, int signal);
+  [[nodiscard]] double ms_until_takeover(int signal, milliseconds after_renewal);
   void measure_takeovers();
   void measure_start(const std::string& database);
   void measure_replay();
