@@ -66,7 +66,7 @@ PUBLISHED = [
     ("latency", "p50_ms", "From commit to Kafka, median in ms", "A commit wakes Postrider. Debezium reads the WAL."),
     ("drain", "per_s", "Backlog to Kafka, events per second", HEADERS),
     ("drain", "peak_mib", "The relay's memory during that backlog, in MiB",
-     "Debezium runs without Kafka Connect. Its memory follows its heap, and further rounds try smaller heaps."),
+     "Debezium runs without Kafka Connect. Its memory follows its heap, so the benchmark tries several heaps."),
     ("enqueue_many", "per_s", "Jobs enqueued per second, in batches of 1,000",
      f"{TWO_ROWS} `InsertManyFast` returns no ids."),
     ("jobs", "per_s", "Jobs per second", f"{HISTORY} The defaults run from 1 to 100 jobs at once."),
