@@ -43,9 +43,8 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
     free_since_ = are_all_owned ? std::nullopt : std::optional(free_since_.value_or(asked_at));
     const KnownLeases leases(grant);
     leased_until_ = asked_at + request.lease_time;
-    // A route's lease can be revoked at any time, and partitions above the share are handed over.
-    const bool hands_over = request.at_most == 0 && request.routes && request.routes->takes_more;
-    POSTRIDER_TRY(renew_rows(!grant.leases.empty() && !hands_over, deadline));
+    // Only partitions count, because a route's lease can be revoked at any time.
+    POSTRIDER_TRY(renew_rows(!grant.leases.empty(), deadline));
     // A relay that waits for the partitions changes no lease when it starts, or when it dies.
     if (may_expect_relay() && (free_since_ || !grant.leases.empty()))
       look_at_ = std::min(look_at_, asked_at + request.lease_time / 2);
@@ -94,6 +93,22 @@ Result<void> RouteMember::leave(Deadline deadline) {
   return {};
 }
 
+// Rows that have expired cannot be renewed, so they are written anew.
+Result<void> RouteMember::prepare_release(std::span<const Lease> leases, Deadline deadline) {
+  if (!has_rows_ || renew_at_ > clock_.steady() || keeps_a_partition(leases)) return {};
+  known_.reset();
+  const auto registry = POSTRIDER_TRY(store_.read(deadline));
+  stamp_rows(registry.now);
+  return announce(deadline);
+}
+
+bool RouteMember::keeps_a_partition(std::span<const Lease> released) const {
+  const auto is_kept = [&](const Lease& own) {
+    return own.route.empty() && std::ranges::count(released, own.partition, &Lease::partition) == 0;
+  };
+  return known_ && std::ranges::any_of(known_->own, is_kept);
+}
+
 // The rows of a reader expire at once, so that its crash shows with the end of its lease.
 Result<void> RouteMember::renew_rows(bool is_reader, Deadline deadline) {
   const auto now = clock_.steady();
@@ -128,19 +143,27 @@ Result<bool> RouteMember::look(Deadline deadline) {
 }
 
 Result<void> RouteMember::announce_if_missing(const RouteRegistry& registry, Deadline deadline) {
-  started_at_ = started_at_.value_or(registry.now);
-  for (auto& each : options_.own) {
-    each.process = process_;
-    each.started_at = *started_at_;
-    each.expires_at = registry.now + options_.policy.term;
-    each.has_ended = has_left_;
-  }
+  stamp_rows(registry.now);
   has_rows_ = options_.stores_routes && registry.knows_processes;
   const auto is_current = [&](const RouteHolder& each) {
     return each.process == process_ && core::is_running(registry, each) &&
            (!renew_at_ || each.expires_at > registry.now);
   };
   if (!has_rows_ || has_left_ || std::ranges::any_of(registry.holders, is_current)) return {};
+  return announce(deadline);
+}
+
+void RouteMember::stamp_rows(Timestamp now) {
+  started_at_ = started_at_.value_or(now);
+  for (auto& each : options_.own) {
+    each.process = process_;
+    each.started_at = *started_at_;
+    each.expires_at = now + options_.policy.term;
+    each.has_ended = has_left_;
+  }
+}
+
+Result<void> RouteMember::announce(Deadline deadline) {
   has_new_rows_ = true;
   renew_at_ = clock_.steady();
   POSTRIDER_TRY(store_.announce(options_.own, deadline));

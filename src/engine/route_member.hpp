@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,9 @@ class RouteMember {
   /// Ends the process's rows. Call it before the leases are released, so that the next owner finds
   /// the routes as they will stay, and is not interrupted.
   Result<void> leave(Deadline deadline);
+  /// Call it before a process that goes on running releases leases. Without its last partition, a
+  /// reader would look dead, and the changes that follow would interrupt the next owner.
+  Result<void> prepare_release(std::span<const Lease> leases, Deadline deadline);
   /// Decides once, for a process that takes no lease.
   Result<void> visit(Deadline deadline);
   /// Tells whether the process should hand over the partitions that it has.
@@ -69,11 +73,14 @@ class RouteMember {
 
   [[nodiscard]] bool gives_way(const LeaseRequest& request) const;
   [[nodiscard]] bool may_expect_relay() const;
+  [[nodiscard]] bool keeps_a_partition(std::span<const Lease> released) const;
   Result<void> renew_rows(bool is_reader, Deadline deadline);
   /// These two return whether they have outdated the relay's tokens.
   Result<bool> look(Deadline deadline);
   Result<bool> store_changes(RouteRegistry& result, core::RouteChanges& changes, Deadline deadline);
   Result<void> announce_if_missing(const RouteRegistry& registry, Deadline deadline);
+  void stamp_rows(Timestamp now);
+  Result<void> announce(Deadline deadline);
   core::RouteChanges decide(RouteRegistry& registry) const;
   Result<bool> decide_and_move(RouteRegistry& registry, RegistryTransaction& transaction,
                                core::RouteChanges& changes, bool moves) const;

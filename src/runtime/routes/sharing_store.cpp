@@ -17,7 +17,7 @@
 namespace postrider::runtime {
 namespace {
 
-/// It bounds how long a stop waits for a silent database.
+/// It bounds how long a stop or a hand-over waits for a silent database.
 constexpr milliseconds leave_timeout{1500};
 
 /// The relay calls it on the thread of its lease calls.
@@ -47,9 +47,8 @@ class RegisteredStore final : public SharingStore {
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
-    if (!is_closing_) return store_->release(leases, deadline);
     const auto patience = deadline.remaining();
-    leave();
+    is_closing_ ? leave() : prepare_release(leases);
     return store_->release(leases, Deadline::after(patience));
   }
 
@@ -138,6 +137,13 @@ class RegisteredStore final : public SharingStore {
   // If this fails, the entry ends with the leases or with its term, as after a crash.
   void leave() {
     if (member_ && is_reachable_) static_cast<void>(member_->leave(Deadline::after(leave_timeout)));
+  }
+
+  // If this fails, the process looks dead until its next lease call. That loses nothing, whereas
+  // keeping the leases of a relay that cannot work would stop all others.
+  void prepare_release(std::span<const Lease> leases) {
+    if (member_)
+      static_cast<void>(member_->prepare_release(leases, Deadline::after(leave_timeout)));
   }
 
   Result<LeaseGrant> lease_with_routes(const LeaseRequest& request, Deadline deadline) {

@@ -5,6 +5,7 @@
 #include <deque>
 #include <list>
 #include <memory>
+#include <span>
 #include <utility>
 #include <variant>
 
@@ -499,8 +500,18 @@ class DeploymentWorld {
     return lease(relay, std::get<core::action::Lease>(asked));
   }
 
+  void hand_over(Relay& relay, std::span<const Lease> leases) {
+    const bool was_running = registry_.shows_running(relay.name);
+    const bool has_failed =
+        !run_.planted("hand_over_unprepared") && !relay.member->prepare_release(leases, no_wait_);
+    history_.note("{} hands over", relay.name);
+    (void)store_->release(leases, no_wait_);
+    if (was_running && !has_failed && !registry_.shows_running(relay.name))
+      history_.violate("G6", "{} looks dead, so its routes become absent", relay.name);
+  }
+
   core::Input lease(Relay& relay, const core::action::Lease& asked) {
-    (void)store_->release(asked.release, no_wait_);
+    if (!asked.release.empty()) hand_over(relay, asked.release);
     const auto take = [&](const LeaseRequest& request) -> Result<LeaseGrant> {
       POSTRIDER_TRY(interrupt());
       return store_->lease(request, no_wait_);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "core/routes/places.hpp"
 
 namespace postrider::simulation {
 
@@ -25,6 +26,13 @@ RouteRegistry MemoryRegistry::snapshot() const {
   }
   list_owed(registry);
   return registry;
+}
+
+bool MemoryRegistry::shows_running(const std::string& process) const {
+  const auto registry = snapshot();
+  return std::ranges::any_of(registry.holders, [&](const RouteHolder& each) {
+    return each.process == process && core::is_running(registry, each);
+  });
 }
 
 void MemoryRegistry::list_owed(RouteRegistry& registry) const {

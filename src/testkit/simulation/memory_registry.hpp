@@ -27,6 +27,7 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   Result<void> end(const std::string& process, Deadline deadline) override;
 
   [[nodiscard]] bool has_transfers() const { return !rows_.transfers.empty(); }
+  [[nodiscard]] bool shows_running(const std::string& process) const;
   [[nodiscard]] int transactions() const { return transactions_; }
 
  private:

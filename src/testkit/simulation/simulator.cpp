@@ -100,7 +100,8 @@ const std::vector<World>& all_worlds() {
        40,
        {"absent_route_makes_jobs", "targets_share_filters", "no_side_place",
         "backlog_follows_redirect", "unequal_filters_not_suspended", "rename_adds_route",
-        "new_route_not_offered", "retirement_drops_backlog", "routes_change_unfenced"},
+        "new_route_not_offered", "retirement_drops_backlog", "routes_change_unfenced",
+        "hand_over_unprepared"},
        250},
   };
   return worlds;

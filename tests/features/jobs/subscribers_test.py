@@ -196,6 +196,17 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.stop(partial)
         eventually(lambda: not self.stored())
 
+    def test_a_worker_does_not_look_dead_at_the_moment_when_it_hands_over(self):
+        self.worker({"invoice": ALL})
+        terms = "SELECT expires_at > last_seen_at FROM outbox_route_holders"
+        eventually(lambda: not self.sql.run(terms)[0][0])  # Only its lease shows that it runs.
+        self.sql.run("CREATE TABLE hand_overs (had_term integer)")
+        self.sql.run("CREATE TRIGGER hand_over AFTER UPDATE OF owner ON outbox_partitions WHEN new.owner IS NULL "
+                     f"BEGIN INSERT INTO hand_overs {terms} WHERE process = old.owner; END")
+        self.relay(RELAY)
+        eventually(self.relay_reads, 0.1)
+        self.assertEqual(self.sql.run("SELECT DISTINCT had_term FROM hand_overs"), [(1,)])
+
     def test_a_worker_that_reads_still_purges(self):
         worker = self.worker({"invoice": ALL})
         eventually(lambda: None not in self.readers())
