@@ -107,6 +107,18 @@ class RouteForgetting {
             "cli", ""};
   }
 
+  [[nodiscard]] Error being_moved() const {
+    return {ErrorCode::busy, Disposition::reject,
+            fmt::format("the work of {} is being moved. Let a relay finish that, and try again.",
+                        subject()),
+            "cli", ""};
+  }
+
+  /// A new route may still be waiting for its copy of the backlog.
+  [[nodiscard]] bool is_being_read(const RouteRegistry& registry) const {
+    return std::ranges::count(registry.transfers, flags_.name, &Transfer::from) > 0;
+  }
+
   [[nodiscard]] Result<void> check(const RouteRegistry& registry) const {
     const auto& name = flags_.name;
     const bool is_stored = is_stored_route(registry.stored, name);
@@ -116,13 +128,8 @@ class RouteForgetting {
                              (is_stored && core::has_older_sender(registry, name));
     if (lease != registry.route_leases.end() && !lease->second.empty()) return in_use();
     if (discards && has_process) return in_use();
-    if (core::is_in_transfer(registry, name) && !registry.transfers.empty()) {
-      return Error{ErrorCode::busy, Disposition::reject,
-                   fmt::format("the work of {} is being moved. Let a relay finish that, and try "
-                               "again.",
-                               subject()),
-                   "cli", ""};
-    }
+    if (core::is_in_transfer(registry, name) && !registry.transfers.empty()) return being_moved();
+    if (discards && is_being_read(registry)) return being_moved();
     return is_stored || discards ? Result<void>() : not_stored();
   }
 
@@ -149,6 +156,7 @@ class RouteForgetting {
   // The pages only set aside what no route has taken. The last one discards all the rest.
   Result<void> discard_page(Tables& tables, RouteRegistry& registry) {
     if (is_stored_route(registry.stored, flags_.name)) return in_use();
+    if (registry.owed.contains(flags_.name) && is_being_read(registry)) return being_moved();
     auto& retirement = progress_.retirement.value();
     auto page = POSTRIDER_TRY(runtime::read_waiting_events(tables, retirement));
     const auto step = core::advance(registry, retirement, std::move(page));

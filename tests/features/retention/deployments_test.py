@@ -162,6 +162,19 @@ class OnSqlite(Deployments, administered.OnSqlite):
             self.drain(users + version)
         self.assertEqual((self.sent("billing"), self.counts("due")), ([0], {}))
 
+    def test_they_are_not_discarded_before_the_new_route_has_got_them(self):
+        users, invoices = route("users", events="user.*"), route("invoices")
+        self.drain(users + BILLING)
+        self.write(0)
+        self.drain(users)
+        self.sql.run("CREATE TRIGGER stall BEFORE INSERT ON outbox_owed BEGIN SELECT raise(ABORT, 'not yet'); END")
+        self.stop(self.relay(users + invoices))
+        self.assertIn("being moved", self.cli("route", "forget", "billing", "--discard", code=75))
+        self.sql.run("DROP TRIGGER stall")
+        self.drain(users + invoices)
+        self.assertEqual(self.sent("invoices"), [0])
+        self.assertIn("discarded 1 event", self.cli("route", "forget", "billing", "--discard"))
+
     def test_they_are_held_when_that_route_is_retired(self):
         users = route("users", events="user.*")
         self.drain(users + BILLING)
