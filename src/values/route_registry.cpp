@@ -20,6 +20,12 @@ nlohmann::json registry_json(const std::optional<Route>& route) {
   return route ? route_entry(*route) : nlohmann::json();
 }
 
+nlohmann::json registry_json(const KnownFilter& filter) {
+  auto entry = route_entry(filter.route);
+  entry["last_seq"] = filter.last_seq;
+  return entry;
+}
+
 nlohmann::json registry_json(Timestamp time) {
   return time.time_since_epoch().count();
 }
@@ -47,6 +53,11 @@ void read_registry_json(const nlohmann::json& json, Route& route) {
 
 void read_registry_json(const nlohmann::json& json, std::optional<Route>& route) {
   if (!json.is_null()) read_registry_json(json, route.emplace());
+}
+
+void read_registry_json(const nlohmann::json& json, KnownFilter& filter) {
+  read_registry_json(json, filter.route);
+  filter.last_seq = json.value("last_seq", filter.last_seq);
 }
 
 void read_registry_json(const nlohmann::json& json, Timestamp& time) {

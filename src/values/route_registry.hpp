@@ -43,6 +43,13 @@ struct DestinationTurn {
   Timestamp at;
 };
 
+/// A filter that a route has or has had.
+struct KnownFilter {
+  static constexpr std::int64_t in_force = std::numeric_limits<std::int64_t>::max();
+  Route route;
+  std::int64_t last_seq = in_force;  ///< It has taken no later event of any backlog.
+};
+
 /// What has to be remembered of a stored route after the rows of its processes have gone.
 struct RouteState {
   std::string owner;  ///< If several owners have stored the name, this one's route is in force.
@@ -57,8 +64,8 @@ struct RouteState {
   /// For each place that had a backlog when the route was added, the last event of that backlog
   /// which the route has not got. A late rename hands over only up to there.
   std::map<std::string, std::int64_t> missed_up_to;
-  std::vector<Route> filters;      ///< The latest filters that have been in force.
-  std::vector<Route> side_routes;  ///< What other destinations of this name ask for.
+  std::vector<KnownFilter> filters;  ///< The latest filters that have been in force.
+  std::vector<Route> side_routes;    ///< What other destinations of this name ask for.
   std::vector<DestinationTurn> turns;
   /// A subscriber takes these types for a version that has been registered, and has not run yet.
   std::set<std::string> registered_types;
@@ -83,8 +90,8 @@ struct Transfer {
   std::vector<std::string> to = {};
   std::int64_t boundary_seq = all_events;
   Unrouted unrouted = Unrouted::hold;
-  std::vector<Route> former_filters = {};  ///< The routes of `to` have had these filters.
-  bool reads_deliveries = false;           ///< The owed events come first.
+  std::vector<KnownFilter> former_filters = {};  ///< The routes of `to` have had these filters.
+  bool reads_deliveries = false;                 ///< The owed events come first.
   std::int64_t after_seq = 0;
   std::int64_t wanted_up_to = 0;  ///< In a late rename, the former name had a process until here.
   std::optional<Route> retired_route = {};  ///< It makes the jobs, as it is no longer stored.

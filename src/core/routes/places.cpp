@@ -206,7 +206,8 @@ bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
   const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
   // The backlog may have been chosen by an earlier filter.
   const auto state = registry.states.find(name);
-  if (state != registry.states.end() && !std::ranges::all_of(state->second.filters, agrees))
+  if (state != registry.states.end() &&
+      !std::ranges::all_of(state->second.filters, agrees, &KnownFilter::route))
     return false;
   return std::ranges::all_of(holders_of(registry, name), agrees, &RouteHolder::route) &&
          std::ranges::all_of(definitions_in_force(registry.stored),

@@ -48,6 +48,7 @@ class Reconciler {
       }
       for (const auto& name : names())
         retire_if_asked(name);
+      end_former_filters();
     } else {
       registry_.transfers.clear();  // No other process would know of them.
     }
@@ -139,7 +140,8 @@ class Reconciler {
     const auto says_so = [&](const RouteHolder* each) {
       return each->route.renamed_from == former;
     };
-    if (!std::ranges::all_of(own.filters, agrees) || !std::ranges::all_of(other.filters, agrees) ||
+    if (!std::ranges::all_of(own.filters, agrees, &KnownFilter::route) ||
+        !std::ranges::all_of(other.filters, agrees, &KnownFilter::route) ||
         !std::ranges::all_of(holders_of(registry_, name), says_so))
       return;
     const auto missed = other.missed_up_to.contains(name) ? other.missed_up_to.at(name) : 0;
@@ -275,13 +277,38 @@ class Reconciler {
           std::ranges::count(offer.to, route.name) == 0) {
         offer.to.push_back(route.name);
         for (const auto& filter : state.filters) {
-          if (!is_new(route.name)) offer.former_filters.emplace_back(filter).name = route.name;
+          if (!is_new(route.name))
+            offer.former_filters.emplace_back(filter).route.name = route.name;
         }
         if (!is_new(route.name)) collect_side_places(registry_, route.name, false);
       }
       remember_filter(state, route);
     }
     if (!offer.to.empty()) queue_offers(std::move(offer));
+  }
+
+  // If such a filter returns, it is offered the events that have been routed in between.
+  void end_former_filters() {
+    const auto routes = definitions_in_force(registry_.stored);
+    for (auto& state : registry_.states) {
+      for (auto& filter : state.second.filters) {
+        const auto has_it = [&](const Route& each) {
+          return each.name == state.first && have_same_filter(each, filter.route);
+        };
+        if (filter.last_seq == KnownFilter::in_force && std::ranges::none_of(routes, has_it))
+          filter.last_seq = last_routed_in_backlogs();
+      }
+    }
+  }
+
+  /// Returns a bound on the routed events that a backlog has, or that a backfill can add to one.
+  [[nodiscard]] std::int64_t last_routed_in_backlogs() const {
+    const auto relays = registry_.stored.find(program_relays);
+    if (relays == registry_.stored.end()) return registry_.last_seq;
+    auto last = relays->second.backfill.last_seq;
+    for (const auto& [place, last_seq] : registry_.owed)
+      last = std::max(last, last_seq);
+    return last;
   }
 
   void queue_offers(Transfer offer) {
@@ -389,7 +416,7 @@ void forget_route(RouteRegistry& registry, const std::string& name) {
     auto& forgotten = registry.forgotten_filters;
     for (const auto& filter : registry.states.at(name).filters) {
       if (forgotten.size() >= max_forgotten_filters) forgotten.erase(forgotten.begin());
-      forgotten.emplace_back(filter).name = side_place(name, current->target);
+      forgotten.emplace_back(filter.route).name = side_place(name, current->target);
     }
   }
   erase_route(registry, name);

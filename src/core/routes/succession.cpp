@@ -109,9 +109,13 @@ void add_registered_types(const RouteState& state, Route& route) {
 
 void remember_filter(RouteState& state, const Route& route) {
   const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
-  if (std::ranges::any_of(state.filters, is_it)) return;
+  const auto known = std::ranges::find_if(state.filters, is_it, &KnownFilter::route);
+  if (known != state.filters.end()) {
+    known->last_seq = KnownFilter::in_force;
+    return;
+  }
   if (state.filters.size() >= max_remembered_filters) state.filters.erase(state.filters.begin());
-  state.filters.push_back(route);
+  state.filters.push_back({route});
 }
 
 void collect_side_places(RouteRegistry& registry, const std::string& name, bool has_new_target) {
@@ -227,7 +231,7 @@ void Succession::redirect_to(const RouteHolder& next) {
 // The backlog was chosen by earlier filters, which the present destination may not share.
 void Succession::sort_backlog(const std::string& former_target) {
   const auto is_current = [&](const Route& each) { return have_same_filter(each, current_.route); };
-  if (!std::ranges::all_of(state().filters, is_current)) {
+  if (!std::ranges::all_of(state().filters, is_current, &KnownFilter::route)) {
     registry_.transfers.push_back(
         {Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
     // The same deployment may have given the former target another route.
@@ -331,7 +335,7 @@ void Succession::take_former_places(Unrouted unrouted) {
       changes_.push_back({RouteChange::Kind::renamed, name(), former});
     if (!old) continue;
     for (const auto& filter : registry_.states.at(former).filters)
-      remember_filter(state(), filter);
+      remember_filter(state(), filter.route);
     erase_route(registry_, former);
     target != current_.target ? sort_backlog(target)
                               : collect_side_places(registry_, name(), false);

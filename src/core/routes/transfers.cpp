@@ -22,6 +22,13 @@ bool name_asks_for(const std::vector<Route>& routes, const std::string& name,
       routes, [&](const Route& each) { return each.name == name && asks_for(each, waiting); });
 }
 
+bool name_has_had(const std::vector<KnownFilter>& filters, const std::string& name,
+                  const WaitingEvent& waiting) {
+  return std::ranges::any_of(filters, [&](const KnownFilter& each) {
+    return each.route.name == name && waiting.seq <= each.last_seq && asks_for(each.route, waiting);
+  });
+}
+
 std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer& transfer) {
   if (transfer.retired_route) return transfer.retired_route;
   if (transfer.kind == Transfer::Kind::make_jobs)
@@ -90,7 +97,8 @@ class PageRules {
  private:
   std::int64_t* missed_by_new_route(const std::string& name) {
     const auto state = registry_.states.find(name);
-    if (state == registry_.states.end() || has_route(transfer_.former_filters, name))
+    const auto is_own = [&](const KnownFilter& each) { return each.route.name == name; };
+    if (state == registry_.states.end() || std::ranges::any_of(transfer_.former_filters, is_own))
       return nullptr;
     return &state->second.missed_up_to[transfer_.from];
   }
@@ -99,7 +107,7 @@ class PageRules {
   [[nodiscard]] bool may_be_missed(const WaitingEvent& waiting) const {
     if (waiting.seq <= transfer_.boundary_seq) return true;
     const auto has_had = [&](const Route& former) { return asks_for(former, waiting); };
-    return !std::ranges::all_of(transfer_.former_filters, has_had) &&
+    return !std::ranges::all_of(transfer_.former_filters, has_had, &KnownFilter::route) &&
            (waiting.seq <= transfer_.wanted_up_to ||
             name_asks_for(routes_, transfer_.to.front(), waiting));
   }
@@ -121,13 +129,23 @@ class PageRules {
 
   [[nodiscard]] bool is_untaken(const WaitingEvent& waiting) const {
     if (transfer_.from == held_place) return true;
-    const auto has_had = [&](const Route& former) { return asks_for(former, waiting); };
     const auto has_taken = [&](const Route& each) {
-      return std::ranges::count(transfer_.to, each.name) == 0 && asks_for(each, waiting) &&
+      if (const auto* const offer = open_offer_to(each.name))
+        return name_has_had(offer->former_filters, each.name, waiting);
+      return asks_for(each, waiting) &&
              !(is_absent(registry_, each.name) && waiting.owed_to.contains(each.name));
     };
-    return std::ranges::none_of(transfer_.former_filters, has_had) &&
-           std::ranges::none_of(routes_, has_taken);
+    return std::ranges::none_of(routes_, has_taken);
+  }
+
+  /// Until that offer has ended, the route's present filter says nothing about this backlog.
+  [[nodiscard]] const Transfer* open_offer_to(const std::string& name) const {
+    const auto is_it = [&](const Transfer& each) {
+      return each.kind == Transfer::Kind::offer && each.from == transfer_.from &&
+             std::ranges::count(each.to, name) > 0;
+    };
+    const auto found = std::ranges::find_if(registry_.transfers, is_it);
+    return found == registry_.transfers.end() ? nullptr : &*found;
   }
 
   void offer(EventMove& move) {

@@ -65,7 +65,7 @@ class RouteRules : public ::testing::Test {
       auto& transfer = registry.transfers.front();
       TransferPage page;
       if (transfer.from == place && transfer.reads_deliveries == is_delivery)
-        page.events.push_back({1, event});
+        page.events.push_back({1, event, "", {place}});
       const auto step = advance(registry, transfer, page);
       for (const auto& move : step.moves)
         place = move.to.empty() ? "" : move.to.front();
@@ -205,6 +205,30 @@ TEST_F(RouteRules, A_late_rename_hands_over_only_what_the_new_name_has_not_got) 
   EXPECT_EQ(move_event("old", "a"), "");
   registry = before;
   EXPECT_EQ(move_event("old", "b"), "new");
+}
+
+TEST_F(RouteRules, A_second_new_route_does_not_keep_an_open_offer_from_the_first) {
+  run_only({holder("old", "x")});
+  registry.last_seq = registry.owed["old"] = 1;
+  run_only({holder("first", "y")});
+  run_only({holder("first", "y"), holder("second", "z")});
+  EXPECT_EQ(move_event("old", "a"), "first");
+}
+
+TEST_F(RouteRules, A_filter_that_returns_is_offered_only_what_was_routed_without_it) {
+  const auto offered_to = [&](std::int64_t owed_before_the_change) {
+    registry = {};
+    run_only({holder("wide", "x", {"a", "b"}), holder("gone", "y", {"b"})});
+    registry.last_seq = 1;
+    if (owed_before_the_change > 0) registry.owed["gone"] = owed_before_the_change;
+    run_only({holder("wide", "x")});
+    registry.transfers.clear();
+    registry.owed["gone"] = 1;
+    run_only({holder("wide", "x", {"a", "b"})});
+    return move_event("gone", "b");
+  };
+  EXPECT_EQ(offered_to(0), "wide");
+  EXPECT_EQ(offered_to(1), "gone");
 }
 
 TEST_F(RouteRules, A_dead_letter_in_a_side_place_follows_its_target_to_another_name) {
