@@ -117,9 +117,18 @@ class PageRules {
     move.leaves = true;
   }
 
+  /// A route from `--to` gets no offer, so it lacks the backlogs that are older than itself.
+  [[nodiscard]] bool may_have_got(const Route& route, const WaitingEvent& waiting) const {
+    if (!asks_for(route, waiting)) return false;
+    const auto state = registry_.states.find(route.name);
+    if (state == registry_.states.end() || !state->second.is_from_flag) return true;
+    const auto& missed = state->second.missed_up_to;
+    return !missed.contains(transfer_.from) || waiting.seq > missed.at(transfer_.from);
+  }
+
   void keep_if_untaken(EventMove& move) const {
     const auto& waiting = move.waiting;
-    const auto takes = [&](const Route& each) { return asks_for(each, waiting); };
+    const auto takes = [&](const Route& each) { return may_have_got(each, waiting); };
     if (!waiting.event || waiting.owed_to.size() > 1 || std::ranges::any_of(routes_, takes)) return;
     if (transfer_.unrouted == Unrouted::discard) return;
     move.leaves = true;
@@ -132,7 +141,7 @@ class PageRules {
     const auto has_taken = [&](const Route& each) {
       if (const auto* const offer = open_offer_to(each.name))
         return name_has_had(offer->former_filters, each.name, waiting);
-      return asks_for(each, waiting) &&
+      return may_have_got(each, waiting) &&
              !(is_absent(registry_, each.name) && waiting.owed_to.contains(each.name));
     };
     return std::ranges::none_of(routes_, has_taken);

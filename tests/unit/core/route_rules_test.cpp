@@ -231,6 +231,22 @@ TEST_F(RouteRules, A_filter_that_returns_is_offered_only_what_was_routed_without
   EXPECT_EQ(offered_to(1), "gone");
 }
 
+TEST_F(RouteRules, A_route_from_the_flag_has_not_taken_a_backlog_that_is_older_than_itself) {
+  auto trial = holder("all", "t");
+  trial.is_from_flag = true;
+  run_only({holder("old", "x")});
+  run_only({});
+  registry.last_seq = registry.owed["old"] = 1;
+  run_only({trial});
+  const auto before = registry;
+  run_only({trial, holder("new", "y")});
+  EXPECT_EQ(move_event("old", "a"), "new");
+  registry = before;
+  policy.retired = {"old"};
+  run_only({trial});
+  EXPECT_EQ(move_event("old", "a"), held_place);
+}
+
 TEST_F(RouteRules, A_dead_letter_in_a_side_place_follows_its_target_to_another_name) {
   run_only({holder("all", "x")});
   run_only({holder("all", "y", {"b"})});
