@@ -231,6 +231,10 @@ CREATE INDEX outbox_jobs_fairness
   ON outbox_deliveries (queue, fairness_key, transport, priority, available_at, id)
   WHERE fairness_key IS NOT NULL AND status = 'pending';
 
+CREATE INDEX outbox_jobs_halted
+  ON outbox_deliveries (serial_key, queue, event_seq)
+  WHERE status = 'failed' AND on_failed = 'halt' AND current = 1 AND serial_key IS NOT NULL;
+
 CREATE INDEX outbox_jobs_hand_out
   ON outbox_deliveries (route, available_at, id)
   WHERE status = 'pending' AND transport = 'broker';

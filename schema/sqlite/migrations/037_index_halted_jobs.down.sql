@@ -1,0 +1,2 @@
+-- Locks: the database for writing, for a moment.
+DROP INDEX IF EXISTS {prefix}outbox_jobs_halted;
