@@ -70,6 +70,9 @@ struct SubscriberOptions {
   std::vector<std::string> events = {};
   bool ordered = true;            ///< It handles the events of one aggregate in order.
   std::string renamed_from = {};  ///< The job's former name, whose waiting work it takes over.
+  /// With `halt`, a dead letter holds up its aggregate's later events until it is retried or
+  /// discarded.
+  OnFailed on_failed = OnFailed::skip;
 };
 
 struct AppHealth {

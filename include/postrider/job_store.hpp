@@ -59,14 +59,16 @@ class JobStore {
   ///
   /// Order: by priority, due time and id within a queue, except that the keys of one priority take
   ///   turns over the calls of one object. Of one serial key at most `serial_limit` are dispatched,
-  ///   and none before an earlier open one. Nobody waits for rows that another worker is taking,
-  ///   but takers of a queue with a rate, or of one key with a limit above 1, may come one after
-  ///   the other. A worker that has been declared dead, or is unknown, takes nothing.
+  ///   none before an earlier open one, and none behind a dead letter with `OnFailed::halt` of an
+  ///   earlier event. Nobody waits for rows that another worker is taking, but takers of a queue
+  ///   with a rate, or of one key with a limit above 1, may come one after the other. A worker that
+  ///   has been declared dead, or is unknown, takes nothing.
   /// Expiry: a job whose time has passed is dispatched with `Task::expired`, also by `start` and
   ///   `hand_out`. The caller ends it without running it.
   /// Cost: of what is returned, whatever waits, is delayed or has ended. A store may remember a
-  ///   backlog that waits behind serial keys and skip it. A job that is written with a due time
-  ///   inside that backlog is then found late, when the store checks the backlog again.
+  ///   backlog that waits behind serial keys or belongs to passed routes, and skip it. A job that
+  ///   is written with a due time inside that backlog, or that a discard releases there, is then
+  ///   found late, when the store checks the backlog again.
   virtual Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) = 0;
 
   /// The same for one dispatch that a relay has made and a broker has delivered. Its deadline

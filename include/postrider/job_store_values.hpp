@@ -76,6 +76,8 @@ struct HeartbeatAnswer {
 struct QueueTake {
   std::string queue;
   std::size_t at_most = 0;
+  /// The jobs of these routes are left for other workers. They keep their places in their keys.
+  std::vector<std::string> passed_routes = {};
 };
 
 struct TakeRequest {

@@ -90,8 +90,9 @@ struct Route {
   /// takes it from its publisher's traits, out of the part of `window` that the publisher leaves.
   std::size_t send_ahead = 0;
 
-  /// Makes this a job route: `order` is then none and `on_failed` skip, `timeout` covers waiting
-  /// for a worker, the run and a margin, up to 7 days, and `window` and `record` say nothing.
+  /// Makes this a job route: `order` is then none, and `on_failed` is skip, or halt to hold up the
+  /// dead letter's serial key. `timeout` covers waiting for a worker, the run and a margin, up to
+  /// 7 days, and `window` and `record` say nothing.
   std::optional<JobPolicy> job;
 
   /// If this is not empty, the route takes only events whose aggregate has one of these types.

@@ -68,7 +68,10 @@ App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& opt
   auto defaults = type.defaults();
   defaults.replace.reset();
   const auto request = client::request_of(type.name(), defaults);
-  state.declared.subscribe(request, options.events, options.ordered, options.renamed_from).value();
+  state.declared
+      .subscribe(request,
+                 {options.events, options.ordered, options.renamed_from, options.on_failed})
+      .value();
   state.must_subscribe = true;
   return *this;
 }

@@ -316,11 +316,12 @@ std::vector<Key> route_keys() {
       key(routes("timeout",
                  "The timeout of one attempt. The maximum is 1h unless the route has a job."),
           K::duration, 100 * ms, 7 * day, MEMBER(route->route.timeout)),
-      publish_only(choice(routes("on_failed",
-                                 "What happens after a dead letter: later events of its aggregate "
-                                 "wait (halt) or continue (skip), or the whole route stops."),
-                          std::vector{OnFailed::halt, OnFailed::skip, OnFailed::stop},
-                          parse_on_failed, MEMBER(route->route.on_failed))),
+      choice(routes("on_failed",
+                    "What happens after a dead letter: later events of its aggregate wait (halt) "
+                    "or continue (skip), or the whole route stops. A job route skips by default, "
+                    "and can halt its serial_key."),
+             std::vector{OnFailed::halt, OnFailed::skip, OnFailed::stop}, parse_on_failed,
+             MEMBER(route->route.on_failed)),
       publish_only(choice(
           routes("on_unknown", "What happens when it is unknown whether a message has arrived."),
           std::vector{OnUnknown::retry, OnUnknown::retry_once, OnUnknown::hold,
@@ -493,6 +494,7 @@ bool applies(const Key& key, const Route& route) noexcept {
 std::string default_text(const Key& key, const Route& route) {
   if (route.job && key.name == "timeout") return shown(JobPolicy::default_timeout);
   if (key.section != "routes") return key.default_value;
+  if (route.job && key.name == "on_failed") return shown(std::string(to_string(OnFailed::skip)));
   const auto defaults = registry::route_defaults(route.destination);
   if (key.name == "timeout") return shown(defaults.timeout);
   if (key.name == "window") return std::to_string(defaults.window);

@@ -544,6 +544,7 @@ class Loader {
     made.retry_delays = route.retry_delays;
     made.outage_counts = route.outage_counts;
     made.timeout = timeout;
+    if (names.contains("on_failed")) made.on_failed = route.on_failed;
     route = std::move(made);
   }
 

@@ -41,10 +41,13 @@ void check_ordering(std::vector<std::string>& faults, const Route& route) {
         "order is {} on a job route. Set it to none; give jobs an order by a serial_key.",
         to_string(route.order)));
   }
-  if (route.on_failed != OnFailed::skip) {
-    faults.push_back(fmt::format(
-        "on_failed is {} on a job route. Set it to skip: a failed job does not block other jobs.",
-        to_string(route.on_failed)));
+  if (route.on_failed == OnFailed::stop) {
+    faults.emplace_back(
+        "on_failed is stop on a job route. Set it to skip, or to halt with a serial_key.");
+  } else if (route.on_failed == OnFailed::halt && route.job->serial_key.empty()) {
+    faults.emplace_back(
+        "on_failed is halt on a job route without a serial_key. Set it to skip, or give the "
+        "serial_key that a dead letter should hold up.");
   }
 }
 

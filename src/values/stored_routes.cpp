@@ -93,6 +93,9 @@ std::string stored_text(const nlohmann::json& document) {
 nlohmann::json route_entry(const Route& route) {
   nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
   visit_stored_fields(route, [&](const char* key, const auto& value) { entry[key] = value; });
+  // Version 0.6.0 reads no routes at all if a job route has another `on_failed` than skip.
+  if (route.job && route.on_failed == OnFailed::halt)
+    entry.update({{"on_failed", OnFailed::skip}, {"halts_key", true}});
   return entry;
 }
 
@@ -101,6 +104,7 @@ Route route_of_entry(const nlohmann::json& entry, const std::string& owner) {
   if (entry.contains("job")) route.job.emplace();
   if (entry.at("sends").get<bool>()) route.destination = owner;
   visit_stored_fields(route, [&](const char* key, auto& value) { entry.at(key).get_to(value); });
+  if (entry.value("halts_key", false)) route.on_failed = OnFailed::halt;
   return route;
 }
 

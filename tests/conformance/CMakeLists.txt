@@ -30,6 +30,7 @@ postrider_suite(job_store_conformance
     job_store_accidents.cpp
     job_store_attempts.cpp
     job_store_expiry.cpp
+    job_store_passing.cpp
     job_store_queues.cpp
     job_store_record.cpp
     job_store_serial.cpp

@@ -177,6 +177,11 @@ JobChange serial(std::string key, int limit) {
   };
 }
 
+JobChange halting(std::string key, int limit) {
+  return with(
+      {serial(std::move(key), limit), [](NewDelivery& job) { job.on_failed = OnFailed::halt; }});
+}
+
 JobChange unique(std::string key) {
   return [key = std::move(key)](NewDelivery& job) { job.job->policy.unique_key = key; };
 }

@@ -35,6 +35,8 @@ using JobChange = std::function<void(NewDelivery&)>;
 [[nodiscard]] JobChange in_queue(std::string queue);
 [[nodiscard]] JobChange with_priority(int priority);
 [[nodiscard]] JobChange serial(std::string key, int limit = 1);
+/// With a serial key that its dead letter holds up.
+[[nodiscard]] JobChange halting(std::string key, int limit = 1);
 [[nodiscard]] JobChange unique(std::string key);
 /// Through a broker, on this route.
 [[nodiscard]] JobChange over_broker(std::string route = "broker");

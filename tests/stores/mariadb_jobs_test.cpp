@@ -62,13 +62,14 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
       SET id = :id, event_id = :event,
         event_seq = (SELECT seq FROM app_outbox_events WHERE id = :event),
         route = :route, status = 'pending', attempts = :attempts, retry_delays = :delays,
-        timeout_ms = :timeout, on_failed = 'skip', available_at = :due, kind = 'job', job = :job,
+        timeout_ms = :timeout, on_failed = :failed, available_at = :due, kind = 'job', job = :job,
         queue = :queue, transport = :transport, priority = :priority, serial_key = :serial_key,
         serial_limit = :serial_limit, unique_key = :unique_key, on_worker_death = :on_death,
         max_deaths = :max_deaths, timeout_limit_ms = :timeout_limit, fairness_key = :fairness_key,
         expires_at = :expires_at)");
     row.bind(":id", job.id.value().to_string()).bind(":event", job.event_id.value().to_string());
     row.bind(":route", job.route).bind(":attempts", job.attempts);
+    row.bind(":failed", to_string(job.on_failed));
     row.bind(":delays", store::encode_durations(job.retry_delays));
     row.bind(":timeout", job.timeout.count()).bind(":timeout_limit", policy.timeout_limit.count());
     row.bind(":due", now + job.available_in).bind(":job", policy.job).bind(":queue", policy.queue);

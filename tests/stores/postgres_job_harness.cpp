@@ -65,7 +65,7 @@ bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
       " (id, event_seq, event_id, slot, route, status, attempts, retry_delays, timeout_ms, "
       "on_failed, available_at, kind, job, queue, transport, priority, serial_key, serial_limit, "
       "unique_key, on_worker_death, max_deaths, timeout_limit_ms, fairness_key, expires_at) "
-      "SELECT $1::uuid, e.seq, e.id, e.slot, $3, 'pending', $4::integer, $5, $6::bigint, 'skip', " +
+      "SELECT $1::uuid, e.seq, e.id, e.slot, $3, 'pending', $4::integer, $5, $6::bigint, $20, " +
       time_from(7) +
       ", 'job', $8, $9, $10, $11::smallint, nullif($12, ''), CASE WHEN $12 <> '' THEN "
       "$13::smallint END, nullif($14, ''), $15, $16::smallint, $17::bigint, nullif($18, ''), "
@@ -89,7 +89,8 @@ bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
                                                std::to_string(policy.max_deaths),
                                                std::to_string(policy.timeout_limit.count()),
                                                policy.fairness_key,
-                                               expiry ? microseconds_of(*expiry) : ""};
+                                               expiry ? microseconds_of(*expiry) : "",
+                                               std::string(to_string(job.on_failed))};
   // Other threads race each other, so each needs a connection of its own.
   if (std::this_thread::get_id() != test_thread_)
     return !database_.open_session()->run(sql, parameters).empty();

@@ -91,7 +91,8 @@ bool SqliteJobHarness::plant_job(const NewDelivery& job, Timestamp now) {
       "on_worker_death, max_deaths, timeout_limit_ms, fairness_key, expires_at) SELECT " +
       quoted(job.id) + ", seq, id, " + quoted(job.route) + ", 'pending', " +
       std::to_string(job.attempts) + ", " + quoted(store::encode_durations(job.retry_delays)) +
-      ", " + std::to_string(job.timeout.count()) + ", 'skip', " + quoted(now + job.available_in) +
+      ", " + std::to_string(job.timeout.count()) + ", " +
+      quoted(std::string(to_string(job.on_failed))) + ", " + quoted(now + job.available_in) +
       ", 'job', " + quoted(policy.job) + ", " + quoted(policy.queue) + ", " +
       quoted(std::string(to_string(job.job->transport))) + ", " + std::to_string(policy.priority) +
       ", " + quoted_or_null(policy.serial_key) + ", " +

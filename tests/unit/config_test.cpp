@@ -233,10 +233,19 @@ TEST_F(ConfigTest, a_long_timeout_of_a_job_moves_its_limit_unless_that_is_given)
               ElementsAre(HasSubstr("Give a timeout_limit of at least the timeout.")));
 }
 
+TEST_F(ConfigTest, a_job_route_can_halt_only_its_serial_key) {
+  EXPECT_THAT(problems(job_route_with("on_failed = \"skip\"\n")), IsEmpty());
+  EXPECT_THAT(problems(job_route_with("on_failed = \"halt\"\nserial_key = \"{aggregate_id}\"\n")),
+              IsEmpty());
+  EXPECT_THAT(problems(job_route_with("on_failed = \"halt\"\n")),
+              ElementsAre(HasSubstr("without a serial_key")));
+  EXPECT_THAT(problems(job_route_with("on_failed = \"stop\"\nserial_key = \"x\"\n")),
+              ElementsAre(HasSubstr("on_failed is stop on a job route")));
+}
+
 TEST_F(ConfigTest, a_route_publishes_or_makes_jobs_and_the_keys_of_the_other_are_refused) {
   const std::string publish = "[[routes]]\nname = \"a\"\nto = \"stdout:\"\n";
-  for (const auto* line :
-       {"order = \"none\"", "on_failed = \"skip\"", "record = \"all\"", "window = 5"}) {
+  for (const auto* line : {"order = \"none\"", "record = \"all\"", "window = 5"}) {
     EXPECT_THAT(problems(job_route_with(std::string(line) + "\n")),
                 ElementsAre(AllOf(HasSubstr("6: "),
                                   HasSubstr("cannot be given on a route with a job. Remove it"))))

@@ -32,6 +32,7 @@ class JobMover {
                                {":former_queue", queue},
                                {":former_key", key}};
       POSTRIDER_TRY(tables_.execute_queued("places_move_job_line", line));
+      POSTRIDER_TRY(tables_.execute_queued("places_move_halted_jobs", line));
     }
     auto row = names_of(seq);
     row.push_back({":key", key.empty() ? SqlValue() : SqlValue(new_key)});

@@ -141,6 +141,17 @@ WHERE d.queue = :former_queue
   AND d.{open_serial_key} = :former_key
   AND d.route = :former;
 
+-- name: places_move_halted_jobs
+-- A dead letter that holds up the key must move with it. The index of halted jobs, if it exists.
+UPDATE {schema}{prefix}outbox_deliveries
+SET queue = :queue, serial_key = :key
+WHERE queue = :former_queue
+  AND serial_key = :former_key
+  AND status = 'failed'
+  AND current = {true}
+  AND on_failed = 'halt'
+  AND route = :former;
+
 -- name: places_move_job
 -- It takes the earlier generations along. The index on (event_seq, route, generation).
 UPDATE {schema}{prefix}outbox_deliveries

@@ -55,9 +55,12 @@ Result<void> read_subscriber(const nlohmann::json& object, Declarations& declare
   const auto options = declared_field(object, "options", nlohmann::json::object());
   if (const auto read = tables::read_job_options(options.dump(), "a subscriber", job); !read)
     return unusable_subscriber(job.policy.job, read.error().message);
-  return declared.subscribe(job, object.at("on").get<std::vector<std::string>>(),
-                            declared_field(object, "ordered", true),
-                            declared_field<std::string>(object, "renamed_from", ""));
+  const auto on_failed = parse_on_failed(declared_field<std::string>(object, "on_failed", "skip"));
+  if (!on_failed) return unusable_subscriber(job.policy.job, "on_failed must be skip or halt.");
+  return declared.subscribe(
+      job,
+      {object.at("on").get<std::vector<std::string>>(), declared_field(object, "ordered", true),
+       declared_field<std::string>(object, "renamed_from", ""), *on_failed});
 }
 
 Result<Declarations> read_declarations(nlohmann::json hello) {
@@ -74,8 +77,8 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 
 }  // namespace
 
-Result<void> Declarations::subscribe(const EnqueueRequest& job, std::vector<std::string> events,
-                                     bool is_ordered, const std::string& renamed_from) {
+Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription subscription) {
+  auto& [events, is_ordered, renamed_from, on_failed] = subscription;
   auto policy = job.policy;
   if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) return {};
   const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
@@ -86,11 +89,17 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, std::vector<std:
   }
   if (is_ordered && policy.serial_key.empty())
     policy.serial_key = own_key_prefix(name) + "{aggregate_type}/{aggregate_id}";
+  if (on_failed == OnFailed::halt && policy.serial_key.empty()) {
+    return unusable_subscriber(policy.job,
+                               "on_failed is halt, but an unordered subscriber has nothing to hold "
+                               "up. Let it be ordered, or remove on_failed.");
+  }
   std::ranges::sort(events);
   events.erase(std::unique(events.begin(), events.end()), events.end());
   auto route = job_route(name, std::move(events), policy);
   route.retry_delays = job.retry_delays;
   route.timeout = job.timeout;
+  route.on_failed = on_failed;
   if (!renamed_from.empty())
     route.renamed_from = POSTRIDER_TRY(unused_route_name(*this, renamed_from));
   if (const auto faults = validate(route); !faults.empty())

@@ -12,6 +12,14 @@
 
 namespace postrider::runtime {
 
+/// What makes a job a subscriber.
+struct Subscription {
+  std::vector<std::string> events;
+  bool is_ordered = true;
+  std::string renamed_from;
+  OnFailed on_failed = OnFailed::skip;
+};
+
 struct Declarations {
   std::vector<Route> subscribers;
   std::vector<std::string> retired;              ///< the routes of retired subscribers
@@ -19,8 +27,7 @@ struct Declarations {
   std::vector<std::string> messages;             ///< the types that only a receiver can feed
 
   /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
-  [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, std::vector<std::string> events,
-                                       bool is_ordered, const std::string& renamed_from);
+  [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, Subscription subscription);
   [[nodiscard]] Result<void> retire(const std::string& job);
 };
 

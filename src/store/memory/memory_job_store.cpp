@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include <postrider/job_operations.hpp>
+
 #include "base/assert.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/finders/turn_finder.hpp"
@@ -87,6 +89,12 @@ bool has_expired(const JobEntry& entry, Timestamp now) {
   return entry.job->expires_at && *entry.job->expires_at <= now;
 }
 
+bool halts_its_key(const Tables& tables, const JobEntry& entry) {
+  const auto& row = *entry.delivery;
+  return row.status == DeliveryStatus::failed && row.on_failed == OnFailed::halt &&
+         row.route != enqueue_route && tables.generations_of(row.id).back()->id == row.id;
+}
+
 store::WaitingJob to_waiting_job(const JobEntry& entry) {
   const auto key = [](const std::string& text) {
     return text.empty() ? std::nullopt : std::optional(text);
@@ -128,6 +136,7 @@ class JobTaker {
   TaskBatch take(const TakeRequest& request) {
     max_bytes_ = request.max_bytes;
     for (const auto& share : request.queues) {
+      passed_routes_ = share.passed_routes;
       auto waiting = pending([&](const JobEntry& entry) {
         return entry.job->transport == JobTransport::database &&
                entry.job->policy.queue == share.queue;
@@ -174,6 +183,10 @@ class JobTaker {
     return row != tables_.queues().end() && row->second.paused_at.has_value();
   }
 
+  [[nodiscard]] bool is_passed(const JobEntry& entry) const {
+    return std::ranges::count(passed_routes_, entry.delivery->route) > 0;
+  }
+
   /// Less is sooner.
   [[nodiscard]] std::tuple<std::int64_t, Timestamp, DeliveryId> urgency(const JobEntry& entry,
                                                                         milliseconds ageing) const {
@@ -199,7 +212,9 @@ class JobTaker {
       for (const auto* entry : places) {
         jobs.push_back(*entry);
         const bool may_start = entry->job->policy.serial_key.empty() || free_slot(*entry);
-        reads.add(to_waiting_job(*entry), may_start);
+        auto waiting_job = to_waiting_job(*entry);
+        waiting_job.is_passed = is_passed(*entry);
+        reads.add(std::move(waiting_job), may_start);
       }
       const auto chosen = turns_.choose(lane, reads, wanted, now_).value();
       std::ranges::stable_sort(jobs, {}, [&](const JobEntry& entry) {
@@ -220,6 +235,7 @@ class JobTaker {
         note_wait(wait_until(entry.delivery->available_at, now_));
         continue;
       }
+      if (is_passed(entry)) continue;
       const auto& policy = entry.job->policy;
       const auto slot = policy.serial_key.empty() ? std::optional(0) : free_slot(entry);
       if (!slot) continue;
@@ -233,7 +249,7 @@ class JobTaker {
     }
   }
 
-  /// Nothing while as many earlier ones of its key are open as may run at once.
+  /// Nothing while as many earlier ones of its key are open as may run at once, or one halts it.
   [[nodiscard]] std::optional<int> free_slot(const JobEntry& entry) const {
     const auto& policy = entry.job->policy;
     const auto place = [](const JobEntry& of) {
@@ -248,6 +264,8 @@ class JobTaker {
       }
       const auto status = other.delivery->status;
       const bool open = status == DeliveryStatus::pending || status == DeliveryStatus::dispatched;
+      if (halts_its_key(tables_, other) && other.delivery->event_seq < entry.delivery->event_seq)
+        return std::nullopt;
       if (open && place(other) < place(entry)) ++earlier;
       if (other.job->serial_slot) occupied.insert(*other.job->serial_slot);
     }
@@ -305,6 +323,7 @@ class JobTaker {
   store::TurnFinder& turns_;
   IdGenerator& ids_;
   std::optional<WorkerId> worker_;
+  std::vector<std::string> passed_routes_;  // of the queue that is being taken from
   std::size_t limit_;
   std::size_t max_bytes_ = 0;
   std::size_t bytes_ = 0;

@@ -35,6 +35,7 @@ Result<store::WaitingJobs> MemoryLane::first_jobs(store::KeyKind kind,
     left[key] = per_key;
   store::WaitingJobs found;
   for (const auto& job : jobs_) {
+    if (job.is_passed) continue;
     if (kind == store::KeyKind::serial && held_back_.contains(job.place.id)) continue;
     const auto key = left.find(job.key(kind).value_or(""));
     if (key == left.end() || key->second == 0) continue;
@@ -61,7 +62,7 @@ Result<store::WaitingJobs> MemoryLane::keyless(const store::JobPlace& from, std:
   for (const auto& job : jobs_) {
     if (job.place < from) continue;
     if (jobs-- == 0 || found.size() == limit) break;
-    if (!job.has_key()) found.push_back(job);
+    if (!job.has_key() && !job.is_passed) found.push_back(job);
   }
   return found;
 }

@@ -194,6 +194,7 @@ void WorkerWorld::add_job(std::optional<Timestamp> expires_at) {
   row.status = DeliveryStatus::pending;
   row.retry_delays = route_.retry_delays;
   row.timeout = route_.timeout;
+  row.on_failed = route_.on_failed;
   row.available_at = database_time();
   testing::JobColumns job;
   job.policy = *route_.job;

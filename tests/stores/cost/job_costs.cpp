@@ -74,6 +74,16 @@ void write_behind_a_busy_key(JobDatabase& database, int n, Columns columns) {
   write_jobs(database, n, std::move(columns));
 }
 
+/// Each key has a dead letter and a job behind it.
+void write_halted_keys(JobDatabase& database, int n) {
+  Columns columns{
+      {"serial_key", numbered(database, "key")}, {"serial_limit", "1"}, {"on_failed", "'halt'"}};
+  auto failed = columns;
+  failed.insert({{"status", "'failed'"}, {"finished_at", long_ago(database)}});
+  write_jobs(database, n, std::move(failed));
+  write_jobs(database, n, std::move(columns));
+}
+
 std::vector<Shape> job_shapes() {
   return {
       {"timers",
@@ -92,6 +102,7 @@ std::vector<Shape> job_shapes() {
          write_jobs(database, 2, with_serial_key({{"available_at", far_ahead(database)}}));
          write_jobs(database, n, with_serial_key());
        }},
+      {"behind_halted_keys", &write_halted_keys},
       {"due_with_one_fairness_key",
        [](JobDatabase& database, int n) { write_one_tenant(database, n); }},
       {"due_with_many_tenants",
@@ -168,6 +179,19 @@ void fetch_and_record(JobClient& client) {
     update.skip_locked = true;
     EXPECT_TRUE(value_of(client.store->touch(update, soon())).current);
   }
+  client.complete(tasks);
+}
+
+void fetch_past_a_backlog(JobClient& client) {
+  const TakeRequest request{client.worker.id,
+                            {{"mail", cost_batch, {"passed"}}},
+                            cost_batch,
+                            milliseconds(0),
+                            client.now};
+  const auto tasks = value_of(client.store->take(request, soon())).tasks;
+  EXPECT_EQ(tasks.size(), cost_batch);
+  for (const auto& task : tasks)
+    EXPECT_EQ(task.job.route, "direct");
   client.complete(tasks);
 }
 
@@ -264,6 +288,18 @@ std::vector<CostCase> job_cases() {
     write_behind_a_busy_key(database, n, only_for_workers(keys));
   };
   cases.push_back({{"ten_thousand_keys", ten_thousand_keys, 1000}, {job_loops().front()}});
+  const Loop passing{"fetch past a route", of_job_client(&fetch_past_a_backlog)};
+  for (const bool is_ordered : {false, true}) {
+    const auto fill = [is_ordered](JobDatabase& database, int n) {
+      for (const std::string route : {"passed", "direct"}) {
+        Columns columns{{"route", "'" + route + "'"}};
+        if (is_ordered)
+          columns.insert({{"serial_key", numbered(database, route)}, {"serial_limit", "1"}});
+        write_jobs(database, n, only_for_workers(std::move(columns)));
+      }
+    };
+    cases.push_back({{is_ordered ? "passed_ordered_route" : "passed_route", fill}, {passing}});
+  }
   return cases;
 }
 

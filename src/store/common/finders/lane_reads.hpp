@@ -42,6 +42,7 @@ struct WaitingJob {
   std::int64_t serial_limit = 0;
   std::optional<std::string> fairness_key;
   milliseconds timeout{0};
+  bool is_passed = false;  ///< The fetch passes over its route. Only `front` returns such jobs.
 
   [[nodiscard]] const std::optional<std::string>& key(KeyKind kind) const {
     return kind == KeyKind::serial ? serial_key : fairness_key;

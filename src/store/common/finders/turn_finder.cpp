@@ -131,6 +131,7 @@ Result<WaitingJobs> LaneTurns::choose(LaneReads& reads, std::size_t wanted, Time
   KeySets keys;
   JobsByPlace keyless;
   for (const auto& job : offered_) {
+    if (job.is_passed) continue;
     if (!job.has_key()) keyless.emplace(job.place, job);
     for (const auto kind : key_kinds) {
       if (const auto& key = job.key(kind)) of_kind(keys, kind).insert(*key);
@@ -167,6 +168,7 @@ Result<bool> LaneTurns::is_in_order(LaneReads& reads, const WaitingJobs& front,
   std::set<Uuid> unconfirmed;
   for (std::size_t i = 0; i < std::min(wanted, front.size()); ++i) {
     const auto& job = front[i];
+    if (job.is_passed) return false;
     if (turn_of(job).second > 0 || !seen.insert(turn_key(job)).second) return false;
     if (!job.serial_key) continue;
     serial_keys.push_back(*job.serial_key);

@@ -148,7 +148,7 @@ SELECT a.*, l.name, l.priority, c.now, :worker IS NULL OR {{worker_lives}},
       SELECT {{pending_in_lane}} AND d.available_at <= c.now
         AND (d.available_at, d.id) >= (a.available_at, a.id)
       ORDER BY d.available_at, d.id LIMIT :limit) AS counted),
-  z.*, ({{next_due_at}}), {{has_keys}},
+  z.*, ({{next_due_at}}), {{has_keys}}, {has_halt_index},
   q.paused_at, q.rate_limit, q.rate_period_ms, q.tokens, q.refilled_at
 FROM (SELECT {fetch_time} AS now OFFSET 0) AS c
   CROSS JOIN lanes AS l
@@ -194,10 +194,10 @@ picked AS MATERIALIZED (
         SELECT k.*
         FROM (
           SELECT d.id, d.status, d.transport, d.available_at, d.queue, d.serial_key, d.serial_limit,
-            d.event_seq {{pending_in_lane}} AND d.available_at <= c.now
+            d.event_seq, d.on_failed {{pending_in_lane}} AND d.available_at <= c.now
             {{from_start_of_lane}} LIMIT greatest(l.jobs, 1)) AS k
         WHERE CASE l.jobs WHEN 0 THEN k.id = l.id ELSE k.id <> ALL (:chosen_ids) END
-          AND (k.serial_key IS NULL OR coalesce((
+          AND (k.serial_key IS NULL OR NOT ({is_halted k}) AND coalesce((
             SELECT w.has_slot AND ((k.event_seq, k.id) > (w.event_seq, w.id)) IS NOT TRUE
             FROM parallel_keys AS w
             WHERE (w.queue, w.serial_key, w.serial_limit) = (k.queue, k.serial_key, k.serial_limit)),

@@ -30,15 +30,14 @@ enum FetchedColumn : std::uint8_t {
   fetched_place
 };
 
-std::string_view fetch_text(std::string_view name, bool for_broker) {
+std::string_view fetch_text(std::string_view name, jobs::FetchForm form) {
   namespace own = sql::store_postgres;
   static constexpr auto all =
       std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
                                      {"jobs_peek", own::jobs_peek_postgres},
                                      {"jobs_dispatch", own::jobs_dispatch_postgres}});
-  static const auto& of_queues = *new DialectTexts(all, jobs::fetch_words(false));
-  static const auto& of_routes = *new DialectTexts(all, jobs::fetch_words(true));
-  return (for_broker ? of_routes : of_queues).at(name, Dialect::postgres);
+  static auto& texts = *new jobs::FetchTexts(all);
+  return texts.in(form).at(name, Dialect::postgres);
 }
 
 /// A statement with named parameters, which the caller sends in a round trip of its own making.
@@ -46,9 +45,9 @@ class FetchStatement final : private CallSender {
  public:
   using Send = std::function<Result<Rows>(const Call&)>;
 
-  FetchStatement(std::string_view name, const jobs::FetchRequest& request, Send send)
-      : send_(std::move(send)),
-        query_(make_query(name, fetch_text(name, request.is_for_broker()))) {
+  FetchStatement(std::string_view name, jobs::FetchForm form, const jobs::FetchRequest& request,
+                 Send send)
+      : send_(std::move(send)), query_(make_query(name, fetch_text(name, form))) {
     query_->bind_if(":now", request.now);
     if (request.worker) query_->bind_id(":worker", request.worker->value());
   }
@@ -165,9 +164,9 @@ struct JobFetcher::Fetch {
   void bind_limits(Query& query, const std::vector<jobs::FetchRequest::Source>& sources) const {
     std::vector<std::string> names;
     std::vector<std::int64_t> shares;
-    for (const auto& [name, at_most] : sources) {
-      names.push_back(name);
-      shares.push_back(jobs::as_limit(at_most));
+    for (const auto& source : sources) {
+      names.push_back(source.name);
+      shares.push_back(jobs::as_limit(source.at_most));
     }
     query.bind_list(":names", names).bind_list(":shares", shares);
     query.bind(":max_jobs", jobs::as_limit(request.limit)).bind_ids(":dispatch_ids", dispatches);
@@ -194,13 +193,19 @@ Result<TaskBatch> JobFetcher::fetch(const jobs::FetchRequest& request,
   return batch;
 }
 
+jobs::FetchForm JobFetcher::form_of(const Fetch& fetch) const {
+  return {fetch.request.is_for_broker(), has_halt_index_};
+}
+
 Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
   const auto& due = fetch.due;
   if (due && due->lanes.empty()) return TaskBatch();
   const bool sees_keys = due && std::ranges::any_of(due->lanes, &DueLanes::Lane::has_serial_key);
+  const bool passes_routes = std::ranges::any_of(
+      fetch.request.sources, [](const auto& source) { return !source.passed_routes.empty(); });
   if (finder_fetches_left_ > 0) {
     --finder_fetches_left_;
-  } else if (!fetch.request.is_for_broker() && !is_idle_poll && !sees_keys) {
+  } else if (!fetch.request.is_for_broker() && !is_idle_poll && !sees_keys && !passes_routes) {
     auto batch = POSTRIDER_TRY(take_simply(fetch));
     if (batch) return std::move(*batch);
   }
@@ -215,7 +220,7 @@ Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
 
 Result<std::optional<TaskBatch>> JobFetcher::take_simply(const Fetch& fetch) {
   const auto& request = fetch.request;
-  FetchStatement statement("jobs_take_simple", request,
+  FetchStatement statement("jobs_take_simple", form_of(fetch), request,
                            [&](const Call& call) { return write_and_measure(fetch, call); });
   fetch.bind_lanes(statement.query().bind(":ageing_ms", request.ageing.count()));
   fetch.bind_limits(statement.query(), request.sources);
@@ -239,24 +244,26 @@ Result<TaskBatch> JobFetcher::find_and_dispatch(const Fetch& fetch) {
   const auto found = POSTRIDER_TRY(peek(fetch));
   PostgresSession session(connection_);
   POSTRIDER_TRY(session.ready(fetch.deadline));
-  jobs::FetchSession reads(session, fetch.request.is_for_broker());
+  jobs::FetchSession reads(session, form_of(fetch));
   const auto plan = POSTRIDER_TRY(finder_.choose(reads, fetch.request, found));
   auto dispatched = POSTRIDER_TRY(dispatch(fetch, plan));
   return finder_.conclude(fetch.request, plan, std::move(dispatched));
 }
 
 Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
-  FetchStatement statement("jobs_peek", fetch.request, [&](const Call& call) -> Result<Rows> {
-    if (fetch.read_counter) return write_and_measure(fetch, call);
-    const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
-    return results.front();
-  });
+  FetchStatement statement(
+      "jobs_peek", form_of(fetch), fetch.request, [&](const Call& call) -> Result<Rows> {
+        if (fetch.read_counter) return write_and_measure(fetch, call);
+        const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
+        return results.front();
+      });
   auto found = jobs::begin_peek(fetch.request);
   auto& rows = statement.query();
   fetch.bind_lanes(rows.bind(":limit", jobs::as_limit(found.max_counted)));
   while (rows.next())
     jobs::add_to_peek(rows, fetch.request, found);
   POSTRIDER_TRY(rows.result());
+  has_halt_index_ = has_halt_index_ || found.has_halt_index;
   for (auto& lane : found.lanes) {
     if (lane.has_keys) {
       keyed_queues_.insert(lane.first.queue);
@@ -274,11 +281,12 @@ Result<jobs::Dispatched> JobFetcher::dispatch(const Fetch& fetch, const jobs::Fe
   jobs::Dispatched dispatched;
   if (plan.selections.empty()) return dispatched;
   std::vector<Call> calls;
-  FetchStatement statement("jobs_dispatch", fetch.request, [&](const Call& call) -> Result<Rows> {
-    calls.push_back(call);
-    const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
-    return results.back();
-  });
+  FetchStatement statement(
+      "jobs_dispatch", form_of(fetch), fetch.request, [&](const Call& call) -> Result<Rows> {
+        calls.push_back(call);
+        const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
+        return results.back();
+      });
   fetch.bind_limits(statement.query(), plan.sources);
   bind_selections(statement.query(), plan.selections);
   if (const auto queues = bind_parallel_keys(statement.query(), plan.selections); !queues.empty())

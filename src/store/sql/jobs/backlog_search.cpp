@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/try.hpp"
 
@@ -15,8 +16,10 @@ constexpr std::size_t backlog_growth = 4;
 /// Asking whether a key is blocked costs about as much as reading this many jobs.
 constexpr std::size_t jobs_per_key_lookup = 16;
 
+}  // namespace
+
 /// The jobs that one search has found, and the serial keys that it has looked up.
-class StartableJobs {
+class BacklogSearch::StartableJobs {
  public:
   using Keys = decltype(SerialBacklog::keys);
 
@@ -32,9 +35,11 @@ class StartableJobs {
       if (key.first == reads_.queue()) own_keys_.push_back(key.second);
     }
     for (const auto& [kind, names] : alike) {
-      const auto jobs = POSTRIDER_TRY(reads_.first_serial_jobs(kind.first, names, kind.second));
-      for (const auto& job : jobs)
+      const auto found = POSTRIDER_TRY(reads_.first_serial_jobs(kind.first, names, kind.second));
+      for (const auto& job : found.jobs)
         jobs_.try_emplace(job.place, job);
+      for (const auto& name : found.idle_keys)
+        idle_.emplace(kind.first, name);
     }
     return seen_.size() - known;
   }
@@ -52,7 +57,9 @@ class StartableJobs {
     return keys;
   }
 
+  [[nodiscard]] std::size_t wanted() const { return wanted_; }
   [[nodiscard]] bool are_enough() const { return jobs_.size() >= wanted_; }
+  [[nodiscard]] bool is_idle(const Keys::key_type& key) const { return idle_.contains(key); }
   /// The keys that have been looked up in the lane's own queue.
   [[nodiscard]] const std::vector<std::string>& own_keys() const { return own_keys_; }
   /// With one more than is wanted, which tells that there are more.
@@ -67,24 +74,48 @@ class StartableJobs {
   LaneQueries& reads_;
   std::size_t wanted_;
   std::set<Keys::key_type> seen_;
+  std::set<Keys::key_type> idle_;
   std::vector<std::string> own_keys_;
   std::map<JobPlace, WaitingJob> jobs_;
 };
 
-}  // namespace
-
 Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t wanted,
                                                  Timestamp last_due_at) {
   const auto now = reads.now();
-  if (skipped_.jobs < SerialBacklog::min_jobs || (!is_unfinished_ && skipped_.is_stale(now)))
-    *this = {};
-  if (is_unfinished_ || skipped_.jobs == 0) skipped_.read_at = now;
+  if (current_.skipped.jobs < SerialBacklog::min_jobs) {
+    current_ = {};
+  } else if (!current_.is_unfinished && current_.skipped.is_stale(now)) {
+    former_ = std::exchange(current_, {});
+  }
   StartableJobs startable(reads, wanted);
-  POSTRIDER_TRY(startable.look_up(skipped_.keys));
+  const bool reached_end = POSTRIDER_TRY(current_.read_on(reads, last_due_at, startable));
+  if (reached_end) former_.reset();
+  if (current_.is_unfinished) {
+    if (!former_) former_.emplace().end = {now - SerialBacklog::min_age};
+    POSTRIDER_TRY(former_->read_on(reads, last_due_at, startable));
+  }
+
+  Found found{startable.oldest(), reached_end};
+  // The successors of these jobs may be among the skipped ones, as after the retry of a dead letter.
+  for (const auto& job : found.jobs) {
+    if (job.serial_key && current_.skipped.jobs > 0)
+      current_.skipped.add_key(job.queue, *job.serial_key, job.serial_limit);
+  }
+  return found;
+}
+
+Result<bool> BacklogSearch::Pass::read_on(LaneQueries& reads, Timestamp last_due_at,
+                                          StartableJobs& startable) {
+  const auto now = reads.now();
+  if (is_unfinished || skipped.jobs == 0) skipped.read_at = now;
+  POSTRIDER_TRY(startable.look_up(skipped.keys));
+  std::erase_if(skipped.keys, [&](const auto& each) { return startable.is_idle(each.first); });
 
   const JobPlace settled{now - SerialBacklog::min_age};
-  auto from = last_due_at < end_.available_at ? std::nullopt : std::optional(end_);
-  auto slice = is_unfinished_ ? max_backlog_cost / backlog_growth : min_backlog_slice + wanted;
+  const auto start = start_for(reads);
+  auto from = last_due_at < start.available_at ? std::nullopt : std::optional(start);
+  auto slice =
+      is_unfinished ? max_backlog_cost / backlog_growth : min_backlog_slice + startable.wanted();
   for (std::size_t cost = 0; from && !startable.are_enough() && cost < max_backlog_cost;) {
     const auto limit = std::min(slice, SerialBacklog::max_keys);
     const auto page = POSTRIDER_TRY(reads.without_keys(startable.own_keys(), *from, slice, limit));
@@ -101,13 +132,30 @@ Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t
     slice = std::min(read * backlog_growth, max_backlog_cost / 2);
     // The fetch tries all jobs of a search that finds too few, so only then are they skipped.
     if (startable.are_enough() || !is_settled) continue;
-    end_ = std::min(from.value_or(settled), settled);
-    if (from && *from < settled) skipped_.jobs += as_limit(read);
+    if (from && *from < settled && end < *from) skipped.jobs += as_limit(read);
+    skip_to(std::min(from.value_or(settled), settled), reads);
     for (const auto& [key, serial_limit] : keys)
-      skipped_.add_key(key.first, key.second, serial_limit);
+      skipped.add_key(key.first, key.second, serial_limit);
   }
-  is_unfinished_ = from && !startable.are_enough();
-  return Found{startable.oldest(), !from};
+  is_unfinished = from && !startable.are_enough();
+  return !from;
+}
+
+JobPlace BacklogSearch::Pass::start_for(const LaneQueries& reads) const {
+  auto start = end;
+  for (const auto& [route, place] : behind) {
+    if (!reads.passes(route)) start = std::min(start, place);
+  }
+  return start;
+}
+
+void BacklogSearch::Pass::skip_to(const JobPlace& place, const LaneQueries& reads) {
+  for (const auto& route : reads.passed_routes())
+    behind.try_emplace(route, end);
+  end = std::max(end, place);
+  for (auto& [route, own] : behind) {
+    if (!reads.passes(route)) own = std::max(own, place);
+  }
 }
 
 }  // namespace postrider::store::jobs

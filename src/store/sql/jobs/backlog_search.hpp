@@ -4,8 +4,15 @@
 ///
 /// The walk through the keys of turn_finder.hpp cannot do this alone. It sees a few keys in each
 /// fetch, so among thousands of blocked or sleeping keys a new job would wait for a whole lap.
+///
+/// Halted jobs and those of passed routes are skipped like blocked ones, but their keys are not
+/// remembered. Each route that has been passed over keeps the place where its search has stopped.
+/// While a long backlog is read again, new jobs are found behind the end that it had before.
 
 #include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
 
 #include "store/common/finders/serial_backlog.hpp"
 #include "store/sql/jobs/lane_queries.hpp"
@@ -24,9 +31,23 @@ class BacklogSearch {
   Result<Found> find(LaneQueries& reads, std::size_t wanted, Timestamp last_due_at);
 
  private:
-  SerialBacklog skipped_;
-  JobPlace end_;  ///< of `skipped_`
-  bool is_unfinished_ = false;
+  class StartableJobs;
+
+  /// One reading of the lane from its front.
+  struct Pass {
+    SerialBacklog skipped;
+    JobPlace end;                            ///< of `skipped`
+    std::map<std::string, JobPlace> behind;  ///< the routes for which it ends earlier
+    bool is_unfinished = false;
+
+    /// Returns whether it has reached the end of the lane.
+    Result<bool> read_on(LaneQueries& reads, Timestamp last_due_at, StartableJobs& startable);
+    [[nodiscard]] JobPlace start_for(const LaneQueries& reads) const;
+    void skip_to(const JobPlace& place, const LaneQueries& reads);
+  };
+
+  Pass current_;
+  std::optional<Pass> former_;  ///< until `current_` has reached the end
 };
 
 }  // namespace postrider::store::jobs

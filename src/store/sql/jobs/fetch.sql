@@ -28,7 +28,7 @@ WHERE d.queue = :queue AND {has_pending_fairness_key}
 -- piece: waiting_job_columns
 -- In the order of `read_waiting_job`.
 d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.fairness_key,
-  d.timeout_ms, d.status, d.transport, d.priority, d.route
+  d.timeout_ms, d.status, d.transport, d.priority, d.route, d.event_seq, d.on_failed
 
 -- piece: slice_of_lane
 -- It ends by a count, because PostgreSQL reads past a place while the times are equal.
@@ -36,6 +36,9 @@ SELECT {{waiting_job_columns}}
 {{due_from_place}}
 ORDER BY d.available_at, d.id
 LIMIT :jobs
+
+-- piece: is_not_passed
+(s.route {in :passed_routes}) IS NOT TRUE
 
 -- piece: first_of_fairness_key
 -- With a constant for the transport, PostgreSQL may read the whole lane in place of the key.
@@ -70,6 +73,7 @@ SELECT h.available_at, h.id, h.queue, h.serial_key, h.serial_limit,
   z.available_at AS last_due_at, z.queue AS last_due_queue,
   (SELECT min(d.available_at) {{pending_in_lane}} AND d.available_at > {fetch_time}) AS next_due_at,
   EXISTS (SELECT 1 {{with_serial_key}}) OR EXISTS (SELECT 1 {{with_fairness_key}}) AS has_keys,
+  {has_halt_index} AS has_halt_index,
   q.paused_at, q.rate_limit, q.rate_period_ms, q.tokens, q.refilled_at,
   ({{lowest_priority}}) AS first_priority,
   ({{lowest_priority}} AND d.priority > :priority) AS next_priority
@@ -101,15 +105,18 @@ LIMIT 1 OFFSET :jobs;
 -- The first jobs without a key among so many due jobs. The lane's index.
 SELECT s.*
 FROM ({{slice_of_lane}}) AS s
-WHERE s.serial_key IS NULL AND s.fairness_key IS NULL
+WHERE s.serial_key IS NULL AND s.fairness_key IS NULL AND {{is_not_passed}}
 ORDER BY s.available_at, s.id
 LIMIT :limit;
 
 -- name: fetch_without_keys
--- The first jobs that have none of these serial keys, among so many due jobs. The lane's index.
+-- The first jobs that are not halted and have none of these serial keys, among so many due jobs. The
+-- lane's index, and outbox_jobs_halted.
 SELECT s.*
 FROM ({{slice_of_lane}}) AS s
-WHERE (s.queue = :queue AND s.serial_key {in_long_list :keys}) IS NOT TRUE
+WHERE CASE
+  WHEN {{is_not_passed}} AND (s.queue = :queue AND s.serial_key {in_long_list :keys}) IS NOT TRUE
+  THEN NOT ({is_halted s}) END
 ORDER BY s.available_at, s.id
 LIMIT :limit;
 
@@ -181,15 +188,16 @@ FROM (
 SELECT @postrider_key;
 
 -- name: fetch_serial_jobs
--- The first open jobs of a serial key, whatever their lane. Index: outbox_jobs_serial.
-SELECT {{waiting_job_columns}}
+-- The first open jobs of a serial key, whatever their lane. Indexes: outbox_jobs_serial,
+-- outbox_jobs_halted.
+SELECT {{waiting_job_columns}}, {is_halted d}
 {{with_serial_key}} AND d.{open_serial_key} = :key
 ORDER BY d.event_seq, d.id
 LIMIT :limit;
 
 -- name: fetch_serial_jobs_postgres
 -- The same for several keys. For BETWEEN, see the piece open_of_key of PostgreSQL's store.
-SELECT j.*
+SELECT j.*, {is_halted j}
 FROM unnest(:keys) AS k (name)
   CROSS JOIN LATERAL (
     SELECT {{waiting_job_columns}}
@@ -238,14 +246,16 @@ ORDER BY d.available_at, d.id
 LIMIT min(:jobs, :limit);
 
 -- name: fetch_serial_line
--- The first open jobs of a serial key, and its slots that are in use. Indexes: outbox_jobs_serial,
--- outbox_jobs_serial_slot.
+-- The first open jobs of a serial key that are not halted, and its slots that are in use. It is one
+-- statement, so a job that fails or is retried meanwhile is seen as open or as a dead letter.
+-- Indexes: outbox_jobs_serial, outbox_jobs_halted, outbox_jobs_serial_slot.
 SELECT f.event_seq, f.id, NULL
 FROM (
-  SELECT d.event_seq, d.id
+  SELECT d.event_seq, d.id, {is_halted d} AS is_halted
   {{with_serial_key}} AND d.{open_serial_key} = :key
   ORDER BY d.event_seq, d.id
   LIMIT :limit) AS f
+WHERE NOT f.is_halted
 UNION ALL
 SELECT NULL, d.id, d.serial_slot
 FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_serial_slot_key}

@@ -7,6 +7,7 @@
 ///     dispatch  one transaction   locks, checks again, dispatches  Dispatched
 ///
 /// Only the last step keeps order, limits and rates, so a stale plan can cost nothing but time.
+/// The routes that a fetch passes over are the finder's alone, which then names each job to try.
 
 #include <algorithm>
 #include <cstddef>
@@ -33,8 +34,8 @@ struct FetchRequest {
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
     worker = request.worker;
     ageing = request.ageing;
-    for (const auto& [queue, at_most] : request.queues)
-      sources.push_back({queue, std::min(at_most, limit)});
+    for (const auto& [queue, at_most, passed_routes] : request.queues)
+      sources.push_back({queue, std::min(at_most, limit), passed_routes});
   }
   explicit FetchRequest(const HandOutRequest& request)
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
@@ -47,6 +48,7 @@ struct FetchRequest {
   struct Source {
     std::string name;  ///< of a queue or a broker route
     std::size_t at_most = 0;
+    std::vector<std::string> passed_routes = {};
   };
   std::optional<WorkerId> worker;
   std::vector<Source> sources;
@@ -87,6 +89,7 @@ struct QueuePeek {
   Timestamp now;
   std::size_t max_counted = 0;
   std::vector<LaneState> lanes;  ///< none if the worker is dead
+  bool has_halt_index = false;   ///< Step 037 is known to have run.
 };
 
 /// One chosen job, or whatever may start among the due jobs from there on.

@@ -13,39 +13,70 @@ Placeholder either_word(std::string_view word, bool condition, std::string_view 
   return {word, text, text, text};
 }
 
-DialectTexts make_fetch_statements(bool for_broker) {
+std::vector<sql::store_sql::Statement> fetch_statements() {
   std::vector<sql::store_sql::Statement> own;
   for (const auto& statement : sql::store_sql::statements) {
     if (statement.name.starts_with("fetch_")) own.push_back(statement);
   }
-  return DialectTexts(own, fetch_words(for_broker));
+  return own;
 }
+
+// Whether a dead letter holds up the job that is the word's argument. PostgreSQL first asks, once
+// for the statement, whether any key is halted. For BETWEEN, see its piece open_of_key.
+constexpr Placeholder is_halted_by_index{
+    "{is_halted}",
+    R"(EXISTS (SELECT 1 FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
+      WHERE x.serial_key = @.serial_key AND x.queue = @.queue AND {halts_its_key x}
+        AND x.event_seq < @.event_seq))",
+    R"(((SELECT true FROM {schema}{prefix}outbox_deliveries AS x
+        WHERE x.serial_key IS NOT NULL AND {halts_its_key x} ORDER BY x.serial_key LIMIT 1) IS TRUE
+      AND (SELECT x.event_seq FROM {schema}{prefix}outbox_deliveries AS x
+        WHERE x.serial_key BETWEEN @.serial_key AND @.serial_key AND x.queue = @.queue
+          AND {halts_its_key x}
+        ORDER BY x.serial_key, x.queue, x.event_seq LIMIT 1) < @.event_seq) IS TRUE)",
+    R"(((SELECT x.event_seq FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
+      WHERE x.halted_serial_key = @.serial_key AND x.queue = @.queue AND x.route <> {enqueued}
+      ORDER BY x.event_seq LIMIT 1) < @.event_seq) IS TRUE)"};
+
+// Without step 037 this reads all dead letters, so only jobs that would halt their key ask.
+constexpr std::string_view is_halted_by_search = R"(CASE WHEN @.on_failed = 'halt' THEN EXISTS (
+    SELECT 1 FROM {schema}{prefix}outbox_deliveries AS x
+    WHERE x.serial_key = @.serial_key AND x.queue = @.queue AND {halts_its_key x}
+      AND x.event_seq < @.event_seq) ELSE 1 = 0 END)";
+// An enqueued job has `halt` only if hand-written SQL has left it the column's default.
+constexpr std::string_view halts_its_key =
+    "@.status = 'failed' AND @.current = {true} AND @.on_failed = 'halt' AND @.route <> {enqueued}";
 
 }  // namespace
 
-std::vector<Placeholder> fetch_words(bool for_broker) {
-  return {either_word("{lane_transport}", for_broker, "'broker'", "'database'"),
-          either_word("{lane_name}", for_broker, "d.route", "d.queue"),
-          either_word("{and_priority}", for_broker, "", "AND d.priority = @"),
-          either_word("{by_lane}", for_broker, "{only_by_index outbox_jobs_hand_out}",
-                      "{only_by_index outbox_jobs_take}"),
-          {"{fetch_time}", ":now", "coalesce(:now, {now})",
-           "coalesce(CAST(:now AS DATETIME(6)), {now})"},
-          // PostgreSQL hashes the result of a subquery, but searches an array from its start.
-          {"{in_long_list}", "{in @}", "IN (SELECT unnest(@))", "{in @}"}};
+std::vector<Placeholder> fetch_words(bool for_broker, bool has_halt_index) {
+  return {
+      has_halt_index ? is_halted_by_index
+                     : either_word("{is_halted}", true, is_halted_by_search, {}),
+      either_word("{halts_its_key}", true, halts_its_key, {}),
+      either_word("{enqueued}", true, "'@enqueue'", {}),
+      either_word("{has_halt_index}", has_halt_index, "1 = 1", "{has_step 'index_halted_jobs'}"),
+      either_word("{lane_transport}", for_broker, "'broker'", "'database'"),
+      either_word("{lane_name}", for_broker, "d.route", "d.queue"),
+      either_word("{and_priority}", for_broker, "", "AND d.priority = @"),
+      either_word("{by_lane}", for_broker, "{only_by_index outbox_jobs_hand_out}",
+                  "{only_by_index outbox_jobs_take}"),
+      {"{fetch_time}", ":now", "coalesce(:now, {now})",
+       "coalesce(CAST(:now AS DATETIME(6)), {now})"},
+      // PostgreSQL hashes the result of a subquery, but searches an array from its start.
+      {"{in_long_list}", "{in @}", "IN (SELECT unnest(@))", "{in @}"}};
 }
 
 const DialectTexts& FetchSession::statements() const {
-  static const auto& all =
-      *new std::array{make_fetch_statements(false), make_fetch_statements(true)};
-  return all.at(for_broker_ ? 1U : 0U);
+  static auto& all = *new FetchTexts(*new std::vector(fetch_statements()));
+  return all.in(form_);
 }
 
 // The default place stands for the front, even if a job was given a due time before 1970.
 void FetchSession::bind_lane(Query& rows, const JobLane& lane, const JobPlace& from,
                              Timestamp now) const {
   rows.bind(":name", lane.name).bind(":now", now).bind_id(":from_id", from.id);
-  if (!for_broker_) rows.bind(":priority", std::int64_t{lane.priority});
+  if (!form_.for_broker) rows.bind(":priority", std::int64_t{lane.priority});
   if (from.available_at > Timestamp()) {
     rows.bind(":from_time", from.available_at);
   } else if (dialect() == Dialect::postgres) {

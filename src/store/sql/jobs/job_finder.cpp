@@ -86,11 +86,14 @@ Result<void> JobFinder::plan_source(FetchSession& session, FetchRequest::Source 
     const auto left = source.at_most - std::min(planned, source.at_most);
     const auto wanted = std::min({left, tokens, open_.room});
 
+    const bool passes_routes = !source.passed_routes.empty();
+    state.has_keys = state.has_keys || passes_routes;
     auto& offer = open_.offers.emplace_back(
         Offer{state, state.due, state.has_keys, state.due == open_.max_counted});
-    if (state.has_keys && wanted > 0 && state.due > 1) {
-      POSTRIDER_TRY(choose_by_keys(session, wanted, offer));
-    } else {
+    if (state.has_keys && wanted > 0 && (state.due > 1 || passes_routes)) {
+      LaneQueries reads(session, state, open_.plan.now, source.passed_routes);
+      POSTRIDER_TRY(choose_by_keys(reads, wanted, offer));
+    } else if (!passes_routes) {
       select_front(offer, source.at_most);
     }
     if (bucket && wanted > 0 && offer.jobs > 0) open_.plan.rated_queues.insert(state.first.queue);
@@ -130,16 +133,18 @@ Result<bool> JobFinder::pass_limits(FetchSession& session, LaneState& state) {
   return true;
 }
 
-Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted, Offer& offer) {
+Result<void> JobFinder::choose_by_keys(LaneQueries& reads, std::size_t wanted, Offer& offer) {
   using Choice = LaneTurns::Choice;
   const auto& state = offer.state;
   auto& memory = lanes_[state.lane];
-  LaneQueries reads(session, state, open_.plan.now);
+  const bool may_take_front = reads.passed_routes().empty();
   offer.took_turns = true;
   auto chosen = POSTRIDER_TRY(memory.turns.choose(reads, wanted, open_.plan.now));
   const auto choice = memory.turns.last_choice();
   const bool is_short = state.due < wanted + LaneTurns::margin;
-  if (is_short ? choice != Choice::dealt : choice == Choice::oldest && memory.spare == 0) {
+  const bool is_front_right =
+      is_short ? choice != Choice::dealt : choice == Choice::oldest && memory.spare == 0;
+  if (is_front_right && may_take_front) {
     offer.may_be_blocked = is_short;
     select_front(offer, wanted);
     return {};
@@ -147,7 +152,7 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
 
   offer.has_more = chosen.size() >= wanted && chosen.size() < state.due;
   const auto needed = wanted + std::min(memory.spare, max_fetched_jobs);
-  if (!is_short && chosen.size() < needed) {
+  if ((!is_short || is_front_right) && chosen.size() < needed) {
     const auto found = POSTRIDER_TRY(memory.backlog.find(reads, needed, state.last_due_at));
     add_other_jobs(chosen, found.jobs);
     offer.has_more = !found.reached_end;
@@ -157,8 +162,9 @@ Result<void> JobFinder::choose_by_keys(FetchSession& session, std::size_t wanted
   offer.may_be_blocked = false;
   for (auto& job : chosen)
     open_.plan.selections.push_back({state.lane, std::move(job)});
-  if ((offer.jobs >= wanted && offer.has_more) || state.last_due_queue != state.first.queue)
-    select_front(offer, wanted);
+  const bool needs_reserve =
+      (offer.jobs >= wanted && offer.has_more) || state.last_due_queue != state.first.queue;
+  if (needs_reserve && may_take_front) select_front(offer, wanted);
   return {};
 }
 

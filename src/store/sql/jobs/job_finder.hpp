@@ -7,6 +7,9 @@
 /// missing. Workers may choose the same jobs, so the front follows as a reserve. A lane that still
 /// gives less than was found is asked again soon, for more.
 ///
+/// The jobs of a route that is passed over count as blocked. A plan then never names the front,
+/// because the dispatch would take whatever it finds there.
+///
 /// Thread safety: one thread at a time.
 
 #include <cstddef>
@@ -60,7 +63,7 @@ class JobFinder {
   Result<void> plan_source(FetchSession& session, FetchRequest::Source source,
                            std::vector<LaneState> lanes);
   Result<bool> pass_limits(FetchSession& session, LaneState& state);
-  Result<void> choose_by_keys(FetchSession& session, std::size_t wanted, Offer& offer);
+  Result<void> choose_by_keys(LaneQueries& reads, std::size_t wanted, Offer& offer);
   void select_front(const Offer& offer, std::size_t wanted);
   void note_outcome(const Offer& offer, bool has_missed);
 

@@ -36,16 +36,18 @@ Result<TaskBatch> SqlJobFetcher::fetch(Connection& connection, const FetchReques
 Result<TaskBatch> SqlJobFetcher::try_fetch(Connection& connection, FetchRequest request,
                                            IdGenerator& ids, Deadline deadline) {
   POSTRIDER_TRY(connection.ready(deadline));
-  FetchSession session(connection, request.is_for_broker());
   const bool has_server = connection.dialect() != Dialect::sqlite;
+  FetchSession peeking(connection, {request.is_for_broker(), has_halt_index_});
   QueuePeek peek;
-  if (has_server) peek = POSTRIDER_TRY(peeker_.peek(session, request));
+  if (has_server) peek = POSTRIDER_TRY(peeker_.peek(peeking, request));
   FetchPlan plan;
   auto dispatched = connection.write(deadline, [&]() -> Result<Dispatched> {
     if (!has_server) {
       request.now = POSTRIDER_TRY(connection.now(request.now));
-      peek = POSTRIDER_TRY(peeker_.peek(session, request));
+      peek = POSTRIDER_TRY(peeker_.peek(peeking, request));
     }
+    has_halt_index_ = has_halt_index_ || peek.has_halt_index;
+    FetchSession session(connection, {request.is_for_broker(), has_halt_index_});
     plan = POSTRIDER_TRY(finder_.choose(session, request, peek));
     return dispatch_jobs(session, request, plan, ids);
   });

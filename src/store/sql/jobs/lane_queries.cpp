@@ -42,6 +42,10 @@ bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now) {
          row.integer(priority_column) == lane.priority;
 }
 
+bool LaneQueries::passes(const std::string& route) const {
+  return std::ranges::find(passed_routes_, route) != passed_routes_.end();
+}
+
 AnyQuery LaneQueries::in_lane(std::string_view statement, const JobPlace& from) {
   auto rows = session_.named(statement);
   session_.bind_lane(rows, lane_, std::max(from, start_), now_);
@@ -52,7 +56,9 @@ Result<WaitingJobs> LaneQueries::front(std::size_t limit) {
   bool is_first = true;
   return in_lane("fetch_front", start_).bind(":jobs", as_limit(limit)).all([&](const Query& row) {
     if (std::exchange(is_first, false)) priority_ = row.integer(priority_column);
-    return read_waiting_job(row);
+    auto job = read_waiting_job(row);
+    job.is_passed = !passed_routes_.empty() && passes(row.text(route_column));
+    return job;
   });
 }
 
@@ -63,6 +69,7 @@ Result<std::optional<JobPlace>> LaneQueries::place_after(const JobPlace& from, s
 Result<WaitingJobs> LaneQueries::keyless(const JobPlace& from, std::size_t jobs,
                                          std::size_t limit) {
   auto rows = in_lane("fetch_keyless", from);
+  rows.bind_list(":passed_routes", passed_routes_);
   return rows.bind(":jobs", as_limit(jobs)).bind(":limit", as_limit(limit)).all(read_waiting_job);
 }
 
@@ -70,6 +77,7 @@ Result<WaitingJobs> LaneQueries::without_keys(const std::vector<std::string>& ke
                                               const JobPlace& from, std::size_t jobs,
                                               std::size_t limit) {
   auto rows = in_lane("fetch_without_keys", from);
+  rows.bind_list(":passed_routes", passed_routes_);
   rows.bind(":queue", queue_).bind_list(":keys", keys).bind(":jobs", as_limit(jobs));
   return rows.bind(":limit", as_limit(limit)).all(read_waiting_job);
 }
@@ -127,7 +135,10 @@ Result<std::vector<std::string>> LaneQueries::jump_over_keys(KeyKind kind, const
 
 Result<WaitingJobs> LaneQueries::first_jobs(KeyKind kind, const std::vector<std::string>& keys,
                                             std::size_t per_key) {
-  if (kind == KeyKind::serial) return first_serial_jobs(queue_, keys, per_key);
+  if (kind == KeyKind::serial) {
+    auto found = POSTRIDER_TRY(first_serial_jobs(queue_, keys, per_key));
+    return std::move(found.jobs);
+  }
   auto rows = POSTRIDER_TRY(rows_of_keys(kind, queue_, keys, per_key));
   WaitingJobs jobs;
   for (auto& row : rows) {
@@ -138,19 +149,20 @@ Result<WaitingJobs> LaneQueries::first_jobs(KeyKind kind, const std::vector<std:
 
 // Only the first `serial_limit` open jobs of a key may start. A key is read again, and further, if
 // too many of those that were read are running or are not due.
-Result<WaitingJobs> LaneQueries::first_serial_jobs(const std::string& queue,
-                                                   std::vector<std::string> keys,
-                                                   std::size_t per_key) {
+Result<SerialJobs> LaneQueries::first_serial_jobs(const std::string& queue,
+                                                  std::vector<std::string> keys,
+                                                  std::size_t per_key) {
   struct Line {
     std::size_t read = 0;
     bool is_complete = false;
     WaitingJobs ready;
   };
-  WaitingJobs jobs;
+  SerialJobs found;
   for (auto limit = per_key + running_allowance; !keys.empty(); limit *= serial_read_growth) {
     auto rows = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, queue, keys, limit));
     std::map<std::string, Line> lines;
     for (auto& row : rows) {
+      if (row.is_halted) continue;
       auto& line = lines[row.job.serial_key.value_or("")];
       if (line.ready.size() == per_key) continue;
       const auto serial_limit = row.job.serial_limit;
@@ -159,16 +171,18 @@ Result<WaitingJobs> LaneQueries::first_serial_jobs(const std::string& queue,
       line.is_complete =
           line.ready.size() == per_key || std::cmp_greater_equal(line.read, serial_limit);
     }
-    keys.clear();
+    for (auto& key : std::exchange(keys, {})) {
+      if (!lines.contains(key)) found.idle_keys.push_back(std::move(key));
+    }
     for (const auto& [key, line] : lines) {
       if (line.is_complete || line.read < limit) {
-        jobs.insert(jobs.end(), line.ready.begin(), line.ready.end());
+        found.jobs.insert(found.jobs.end(), line.ready.begin(), line.ready.end());
       } else {
         keys.push_back(key);
       }
     }
   }
-  return jobs;
+  return found;
 }
 
 // One statement reads all keys on PostgreSQL, and one key elsewhere.
@@ -185,8 +199,11 @@ Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
     rows.bind(":priority", priority_).bind(":now", now_);
   };
   const auto read = [&](Query& rows, std::size_t) {
-    while (rows.next())
-      found.push_back({read_waiting_job(rows), is_due_in_lane(rows, lane_, now_)});
+    while (rows.next()) {
+      const bool is_passed = !passed_routes_.empty() && passes(rows.text(route_column));
+      found.push_back({read_waiting_job(rows), is_due_in_lane(rows, lane_, now_) && !is_passed,
+                       kind == KeyKind::serial && rows.integer(waiting_job_columns) != 0});
+    }
     return rows.result();
   };
   POSTRIDER_TRY(

@@ -2,6 +2,7 @@
 /// \file
 /// The reads of a lane of jobs, on any SQL database.
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,17 +14,26 @@
 namespace postrider::store::jobs {
 
 /// The length of the piece `waiting_job_columns`, which the next three functions read.
-inline constexpr int waiting_job_columns = 11;
+inline constexpr int waiting_job_columns = 13;
 [[nodiscard]] JobPlace read_job_place(const Query& row);
 [[nodiscard]] WaitingJob read_waiting_job(const Query& row);
 [[nodiscard]] bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now);
 
-/// Ownership: borrows the session.
+/// What some serial keys admit.
+struct SerialJobs {
+  WaitingJobs jobs;
+  /// The keys that have no open job or are halted. Only a new job or an operator changes that.
+  std::vector<std::string> idle_keys;
+};
+
+/// Ownership: borrows the session and the routes.
 class LaneQueries final : public LaneReads {
  public:
-  /// Nothing before the first job of `state` is read.
-  LaneQueries(FetchSession& session, const LaneState& state, Timestamp now)
+  /// Nothing before the first job of `state` is read. Only `front` returns jobs of `passed_routes`.
+  LaneQueries(FetchSession& session, const LaneState& state, Timestamp now,
+              std::span<const std::string> passed_routes = {})
       : session_(session),
+        passed_routes_(passed_routes),
         lane_(state.lane),
         now_(now),
         start_(state.first.place),
@@ -33,6 +43,8 @@ class LaneQueries final : public LaneReads {
   [[nodiscard]] Timestamp now() const { return now_; }
   /// The queue of the lane's first job.
   [[nodiscard]] const std::string& queue() const { return queue_; }
+  [[nodiscard]] std::span<const std::string> passed_routes() const { return passed_routes_; }
+  [[nodiscard]] bool passes(const std::string& route) const;
 
   Result<WaitingJobs> front(std::size_t limit) override;
   Result<std::vector<std::string>> keys_after(KeyKind kind, const std::string& after,
@@ -42,19 +54,21 @@ class LaneQueries final : public LaneReads {
   Result<std::optional<JobPlace>> place_after(const JobPlace& from, std::size_t jobs) override;
   Result<WaitingJobs> keyless(const JobPlace& from, std::size_t jobs, std::size_t limit) override;
 
-  /// Like `keyless`, but leaves out only the jobs with these serial keys of `queue()`.
+  /// Like `keyless`, but leaves out only halted jobs, and those with these serial keys of
+  /// `queue()`.
   Result<WaitingJobs> without_keys(const std::vector<std::string>& keys, const JobPlace& from,
                                    std::size_t jobs, std::size_t limit);
   /// Like `first_jobs`, for the serial keys of any queue.
-  Result<WaitingJobs> first_serial_jobs(const std::string& queue, std::vector<std::string> keys,
-                                        std::size_t per_key);
+  Result<SerialJobs> first_serial_jobs(const std::string& queue, std::vector<std::string> keys,
+                                       std::size_t per_key);
   /// The first job that is neither in `queue()` nor in a paused queue.
   Result<std::optional<WaitingJob>> first_of_other_queue();
 
  private:
   struct Row {
     WaitingJob job;
-    bool is_due_in_lane = false;
+    bool is_due_in_lane = false;  ///< and not passed over
+    bool is_halted = false;
   };
 
   AnyQuery in_lane(std::string_view statement, const JobPlace& from);
@@ -66,6 +80,7 @@ class LaneQueries final : public LaneReads {
                                         const std::vector<std::string>& keys, std::size_t limit);
 
   FetchSession& session_;
+  std::span<const std::string> passed_routes_;
   JobLane lane_;
   Timestamp now_;
   JobPlace start_;

@@ -3,7 +3,8 @@
 /// Decides which locked jobs their serial keys admit, and in which slots.
 ///
 /// Only the first `serial_limit` open jobs of a key may run. That keeps their order, and keeps one
-/// that waits for its retry in front. The unique index on the slots enforces the limit.
+/// that waits for its retry in front. The unique index on the slots enforces the limit. A job
+/// behind a dead letter that halts its key is not among those that are read.
 
 #include <cstdint>
 #include <map>
