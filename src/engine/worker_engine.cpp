@@ -153,7 +153,7 @@ Result<WorkerReport> WorkerEngine::work() {
   core_.emplace(info_of_start(), with_queue_limits(options_, traits), abilities, ids_, random_,
                 share_ ? &share_->member() : nullptr);
   open_lanes();
-  take_step({core::worker_input::Begin{source_ != nullptr}});
+  take_step({core::worker_input::Begin{source_ != nullptr, subscribers_}});
   while (!done_)
     await_inputs(patience());
   if (waker_) waker_->stop();

@@ -38,6 +38,10 @@ class WorkerEngine {
   WorkerEngine(const WorkerEngine&) = delete;
   WorkerEngine& operator=(const WorkerEngine&) = delete;
 
+  /// Call it before `run`.
+  void declare_subscribers(std::vector<core::DeclaredSubscriber> subscribers) {
+    subscribers_ = std::move(subscribers);
+  }
   Result<WorkerReport> run();
   void request_stop() noexcept;
   void close();
@@ -104,6 +108,7 @@ class WorkerEngine {
   StoreDesk desk_;
   const Result<std::unique_ptr<JobRunner>> runner_;
 
+  std::vector<core::DeclaredSubscriber> subscribers_;
   OwnStart own_start_;
   std::optional<core::WorkerCore> core_;  // from here on: while it works
   std::optional<Lanes> lanes_;

@@ -10,12 +10,15 @@
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_hooks.hpp"
 #include "core/jobs/job_isolation.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
 
 constexpr milliseconds least_delay{1};
 constexpr milliseconds longest_release_delay{60'000};
+/// This is enough for `check` to report the job, and leaves its handler the other snoozes.
+constexpr int max_counted_refusals = 10;
 constexpr std::string_view suspect_detail = "its process crashed or froze; no attempt was used";
 constexpr std::string_view unasked_code = "cancelled_unasked";
 constexpr std::string_view unasked_detail = "the handler stopped although nobody had asked it to";
@@ -173,6 +176,11 @@ class Judgement {
 
   void snooze(milliseconds delay, const Failure& why) {
     if (job_->cancel_requested) return cancel();
+    // As a dead letter, it would be overtaken by the events that wait for its subscriber to return.
+    if (why.code == job_code::no_handler && is_subscriber(*job_)) {
+      update_.snoozes = std::min(job_->snoozes + 1, max_counted_refusals);
+      return wait(bounded(delay), why);
+    }
     if (why.code == job_code::invalid_payload && job_->snoozes >= JobOutcome::most_payload_snoozes)
       return fail(why);
     if (job_->snoozes >= JobOutcome::most_snoozes) {

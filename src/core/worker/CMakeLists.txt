@@ -16,6 +16,7 @@ postrider_subject(worker
     running_attempts.hpp running_attempts.cpp
     start_line.hpp start_line.cpp
     stray_attempts.hpp
+    subscriber_shares.hpp subscriber_shares.cpp
     take_plan.hpp take_plan.cpp
     ticket_desk.hpp ticket_desk.cpp
     worker_core.hpp worker_core.cpp

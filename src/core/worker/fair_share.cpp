@@ -11,6 +11,12 @@ constexpr std::size_t demand_growth = 4;
 
 }  // namespace
 
+std::size_t fair_room(std::size_t held, std::size_t free) {
+  const auto limit = held_per_free_slot * free;
+  const auto more = (limit - std::min(held, limit)) / (held_per_free_slot + 1);
+  return std::max<std::size_t>(more, held == 0 && free > 0 ? 1 : 0);
+}
+
 std::size_t FairShare::room_of(const Server& server) const {
   if (servers_.size() == 1) return slots_;
   const auto limit =
@@ -50,9 +56,7 @@ std::size_t FairShare::Part::room() const {
   if (free == 0 || of_server == 0) return 0;
   const auto others_in_line = whole_.line_.size() - whole_.line_.count(turn_);
   if (held == 0 && others_in_line > 0) return 1;
-  const auto limit = held_per_free_slot * free;
-  const auto more = (limit - std::min(held, limit)) / (held_per_free_slot + 1);
-  return std::clamp<std::size_t>(more, held == 0 ? 1 : 0, of_server);
+  return std::min(fair_room(held, free), of_server);
 }
 
 void FairShare::Part::reserve(std::size_t slots) {

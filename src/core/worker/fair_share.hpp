@@ -19,6 +19,9 @@
 
 namespace postrider::core {
 
+/// Returns how many of the `free` slots may go to one who holds `held`, by the rule above.
+[[nodiscard]] std::size_t fair_room(std::size_t held, std::size_t free);
+
 class FairShare {
   struct Server {
     std::size_t parts = 0;
@@ -39,6 +42,8 @@ class FairShare {
 
     /// Returns how many jobs the next fetch may ask for.
     [[nodiscard]] std::size_t allowance() const;
+    /// Returns how many more slots the store may hold, whether or not it has jobs for them.
+    [[nodiscard]] std::size_t room() const;
     /// Whether a job that has been fetched can have a slot.
     [[nodiscard]] bool admits() const { return reserved_ > 0 || room() > 0; }
     [[nodiscard]] bool expects_jobs() const { return demand_ > 0; }
@@ -57,8 +62,6 @@ class FairShare {
     void on_closed(bool was_stuck);
 
    private:
-    [[nodiscard]] std::size_t room() const;
-
     FairShare& whole_;
     const Servers::iterator server_;
     std::uint64_t turn_;

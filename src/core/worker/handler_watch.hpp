@@ -24,7 +24,8 @@ class HandlerWatch {
     --stuck_;
     queue_is_stuck_ = false;
   }
-  /// Stuck attempts hold a queue's limit, or the connections or threads for which its jobs wait.
+  /// Stuck attempts hold a queue's limit, a subscriber's share, or the connections or threads for
+  /// which jobs wait.
   void on_queue_stuck() { queue_is_stuck_ = true; }
 
   [[nodiscard]] bool responsive() const { return !silent_since_; }

@@ -317,6 +317,7 @@ bool RunningAttempts::mark_stuck(Attempt& attempt, const TakePlan& queues) {
   const auto& job = attempt.job;
   attempt.stuck = true;
   watch_.on_stuck();
+  newly_stuck_.push_back(job);
   if (member_ != nullptr) member_->on_stuck(job.queue);
   if (queues.is_filled_by(job.queue, stuck_in(job.queue))) watch_.on_queue_stuck();
   suspects_.on_ended(attempt.dispatch);

@@ -72,6 +72,10 @@ class RunningAttempts {
 
   /// Does what is due. Returns true if a heartbeat has to report it.
   [[nodiscard]] bool fire_timers(const TakePlan& queues);
+  /// Returns the jobs whose attempts `fire_timers` has found stuck since the last call.
+  [[nodiscard]] std::vector<Job> take_newly_stuck() { return std::exchange(newly_stuck_, {}); }
+  /// Stuck attempts hold all slots that one subscriber may have.
+  void on_share_stuck() { watch_.on_queue_stuck(); }
   void log_freeze();
   void recall_waiting(bool all);
   [[nodiscard]] Instant wake_at() const;
@@ -134,6 +138,7 @@ class RunningAttempts {
   GroupMember* member_;
   ByDispatch attempts_;
   std::set<std::pair<Instant, DispatchId>> timers_;
+  std::vector<Job> newly_stuck_;
   std::size_t bytes_ = 0;
   StartLine line_;
   HandlerWatch watch_;

@@ -8,9 +8,14 @@
 #include "base/assert.hpp"
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_notices.hpp"
+#include "core/jobs/job_verdict.hpp"
 
 namespace postrider::core {
 namespace {
+
+/// How long a worker passes over a subscriber that its handler lacks, whatever delay that asks for.
+constexpr milliseconds min_lack_pause{1000};
+constexpr milliseconds max_lack_pause{60'000};
 
 // The worker has logged in before it began, so a refused login means that the password is being
 // rotated. That is an outage.
@@ -48,6 +53,7 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       judge_(step_, phase_, heartbeats_.info().id, results_, options_.keep_errors,
              abilities_.shares_process, random),
       take_plan_(options_.queues, options_.poll),
+      shares_(options_.queues, abilities_.slots),
       attempts_(step_, options_, abilities_, judge_, member),
       capacity_(step_, options_, abilities_.slots),
       broker_(step_, random) {
@@ -72,6 +78,7 @@ std::vector<WorkerAction> WorkerCore::step(std::vector<WorkerInput> inputs, Inst
 void WorkerCore::on(worker_input::Begin& begin) {
   phase_.enter(WorkerPhase::running, step_.now());
   if (begin.source) broker_.enable();
+  shares_.declare(begin.subscribers);
   heartbeats_.announce(WorkerState::running);
   calls_.begin();
   if (stop_early_) become_quiet();
@@ -93,6 +100,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   calls_.on_success(Call::fetch);
   capacity_.on_fetched(taken.batch);
   take_plan_.on_taken(taken.batch, step_.now());
+  if (shares_.on_fetched(taken.batch, step_.now())) take_plan_.wake(step_.now());
   if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());
   attempts_.on_fetched();
   step_.expect(taken.batch.tasks.size());
@@ -122,6 +130,7 @@ void WorkerCore::admit(Task&& task, Instant asked_at, Call call) {
   if (member_ != nullptr && !member_->admits(task.job.queue))
     return judge_.decide_not_started(task.job, notice_about(task));
   take_plan_.on_opened(task.job.queue);
+  shares_.on_opened(task.job);
   attempts_.open(std::move(task), asked_at, call == Call::start);
 }
 
@@ -137,11 +146,22 @@ void WorkerCore::on(worker_input::Ended& ended) {
   if (!closed) return;
   auto& attempt = closed.mapped();
   take_plan_.on_closed(attempt.job.queue);
-  const auto end = AttemptJudge::interpret(attempt, std::move(ended.end));
+  shares_.on_closed(attempt.job, attempt.stuck);
+  if (shares_.has_left_jobs()) take_plan_.wake(step_.now());
+  auto end = AttemptJudge::interpret(attempt, std::move(ended.end));
+  if (is_snooze(end, job_code::no_handler)) leave_to_other_workers(attempt.job, end);
   capacity_.on_ended(attempt.job, attempt.started_at, end, attempts_.begun());
   const bool has_company = running() > 0 || capacity_.more_is_due() || tickets_.waiting() > 0;
   if (!judge_.on_ended(std::move(attempt), end, ended.cause, has_company))
     tickets_.release(ended.dispatch_id);
+}
+
+// The delay applies to the subscriber in this worker, and not to the job, which another worker can
+// run at once.
+void WorkerCore::leave_to_other_workers(const Job& job, AttemptEnd& end) {
+  auto& delay = std::get<JobOutcome>(end).delay;
+  const auto pause = std::clamp(delay.value_or(options_.poll), min_lack_pause, max_lack_pause);
+  if (shares_.on_refused(job, step_.now() + pause)) delay.reset();
 }
 
 void WorkerCore::on(worker_input::Recorded& recorded) {

@@ -6,7 +6,8 @@
 /// The core gives each input to its parts, and then plans what to do next. A job passes through
 /// them in this order:
 ///
-///   fetch    `FetchCapacity` says how many jobs, and `TakePlan` from which queues
+///   fetch    `FetchCapacity` says how many jobs, `TakePlan` from which queues, and
+///            `SubscriberShares` of which subscribers
 ///   run      `RunningAttempts` starts, times and stops them
 ///   judge    `AttemptJudge` gives each attempt its result
 ///   record   `ResultQueue` keeps that until the store has it
@@ -34,6 +35,7 @@
 #include "core/worker/result_queue.hpp"
 #include "core/worker/running_attempts.hpp"
 #include "core/worker/stray_attempts.hpp"
+#include "core/worker/subscriber_shares.hpp"
 #include "core/worker/take_plan.hpp"
 #include "core/worker/ticket_desk.hpp"
 #include "core/worker/worker_group.hpp"
@@ -95,6 +97,7 @@ class WorkerCore {
   void on(worker_input::Beaten& beaten);
   void on(worker_input::BeatFailed& failed);
   void admit(Task&& task, Instant asked_at, Call call);
+  void leave_to_other_workers(const Job& job, AttemptEnd& end);
   void release_strays(const HeartbeatAnswer& answer);
   void call_failed(Call call, const Error& error);
   void give_up(const Error& error);
@@ -113,6 +116,7 @@ class WorkerCore {
   [[nodiscard]] bool is_finished() const;
   void ask_record();
   [[nodiscard]] Instant record_at() const;
+  void plan_fetch();
   void ask_fetch();
   [[nodiscard]] bool may_fetch() const;
   [[nodiscard]] Instant fetch_at() const;
@@ -147,6 +151,7 @@ class WorkerCore {
   ResultQueue results_;
   AttemptJudge judge_;
   TakePlan take_plan_;
+  SubscriberShares shares_;
   RunningAttempts attempts_;
   FetchCapacity capacity_;
   StrayAttempts strays_;

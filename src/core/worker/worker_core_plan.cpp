@@ -20,7 +20,7 @@ void WorkerCore::plan() {
   attempts_.recall_waiting(phase_.shuts_down());
   capacity_.advance();
   if (member_ != nullptr) member_->advance(now, calls_.is_busy(Call::fetch));
-  take_plan_.set_rooms([this](std::string_view queue) { return attempts_.room(queue); });
+  plan_fetch();
 
   // Then come the calls. Those that compete for slots or for the connection take turns.
   if (connect_at() <= now) broker_.open(abilities_.slots);
@@ -68,6 +68,8 @@ std::optional<Instant> WorkerCore::wake_at() const {
 
 void WorkerCore::watch_attempts() {
   if (attempts_.fire_timers(take_plan_)) heartbeats_.hurry();
+  for (const auto& job : attempts_.take_newly_stuck())
+    if (shares_.on_stuck(job)) attempts_.on_share_stuck();
   judge_.decide_signalled();
   if (heartbeats_.take_cut_off() && attempts_.cut_off()) capacity_.on_cut_off(attempts_.begun());
   // Otherwise the slow jobs of a mixed queue would fill the slots that its quick jobs have added.
@@ -187,14 +189,23 @@ Instant WorkerCore::record_at() const {
                   results_.collects_until(capacity_.result_batch()));
 }
 
+void WorkerCore::plan_fetch() {
+  const auto free = own_free_slots();
+  shares_.plan(member_ != nullptr ? std::min(free, member_->room()) : free, step_.now());
+  take_plan_.set_rooms([this](std::string_view queue) {
+    return std::min(attempts_.room(queue), shares_.room(queue));
+  });
+}
+
 void WorkerCore::ask_fetch() {
   if (step_.now() < fetch_at()) return;
   TakeRequest request;
-  request.limit = slots_for_fetch();
+  request.limit = std::min(slots_for_fetch(), shares_.limit());
   request.queues = take_plan_.ask(request.limit, step_.now());
   if (request.queues.empty()) return;
   calls_.open(Call::fetch, info().id);
   capacity_.on_fetch(request.limit);
+  shares_.on_fetch(request);
   request.worker = info().id;
   request.ageing = options_.ageing;
   request.max_delay = options_.poll;
@@ -206,7 +217,7 @@ void WorkerCore::ask_fetch() {
 // When a queue that is due could be fetched from.
 Instant WorkerCore::fetch_at() const {
   if (calls_.is_busy(Call::fetch) || !may_fetch() || free_slots() == 0) return Instant::max();
-  return calls_.ready_at(Call::fetch, running() > 0);
+  return std::max(calls_.ready_at(Call::fetch, running() > 0), shares_.ready_at());
 }
 
 bool WorkerCore::may_fetch() const {

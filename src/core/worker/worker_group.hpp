@@ -72,6 +72,7 @@ class GroupMember {
   /// These two return how many jobs the next fetch may ask for, in all and from one queue.
   [[nodiscard]] std::size_t allowance() const;
   [[nodiscard]] std::size_t allowance(std::string_view queue) const;
+  [[nodiscard]] std::size_t room() const { return slots_.room(); }
   void on_fetch(const TakeRequest& request, Instant now);
   /// A fetch that has failed counts as an empty batch. Its reservation lasts until `advance`.
   void on_fetched(const TaskBatch& batch, Instant now);

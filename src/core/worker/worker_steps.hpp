@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -38,10 +39,18 @@ struct WorkerAbilities {
   bool reports_starts = false;       ///< as in `JobRunnerTraits`
 };
 
+/// A subscriber that the handler says it has.
+struct DeclaredSubscriber {
+  std::string route;
+  std::string queue;
+  std::string former_route = {};
+};
+
 namespace worker_input {
 
 struct Begin {
   bool source = false;  ///< the worker has a source of tasks
+  std::vector<DeclaredSubscriber> subscribers = {};
 };
 /// Time has passed, nothing else.
 struct Tick {};

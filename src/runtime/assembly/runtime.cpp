@@ -118,6 +118,11 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
     if (!declared.retired.empty()) add_service(retiring_service(session_, declared));
     return {};
   }
+  std::vector<core::DeclaredSubscriber> subscribers;
+  subscribers.reserve(declared.subscribers.size());
+  for (const auto& route : declared.subscribers)
+    subscribers.push_back({route.name, route.job->queue, route.renamed_from});
+  if (worker_) worker_->declare_subscribers(std::move(subscribers));
   // This precedes any relay of the process. After an outage, the subscribers' relay stores them.
   const auto registry = register_subscribers(session_, declared);
   if (!registry && registry.error().disposition == Disposition::stop) return registry.error();

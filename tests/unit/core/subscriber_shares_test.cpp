@@ -1,0 +1,174 @@
+// How a worker divides its slots among subscribers, and what it does with one that it lacks.
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+
+#include "core/jobs/job_verdict.hpp"
+#include "unit/core/worker_script.hpp"
+
+namespace postrider::core {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+class SharesScript : public WorkerScript {
+ public:
+  explicit SharesScript(const std::vector<std::string>& subscribers, std::size_t queue_limit = 0,
+                        bool can_kill = true)
+      : WorkerScript(ten_slots(queue_limit), can_kill, true, true) {
+    worker_input::Begin begin;
+    for (const auto& job : subscribers)
+      begin.subscribers.push_back({"subscriber." + job, "shipping"});
+    give(std::move(begin));
+    beat();
+  }
+
+  /// Waits for the next fetch, which stays open.
+  QueueTake next_fetch() {
+    for (int step = 0; step < 200 && !wants<worker_action::Take>(); ++step) {
+      settle_beats();
+      advance(milliseconds(10));
+    }
+    const auto request = take<worker_action::Take>().request;
+    auto asked = request.queues.at(0);
+    asked.at_most = std::min(asked.at_most, request.limit);
+    return asked;
+  }
+
+  void bring(const std::string& job, std::size_t count, bool more = true) {
+    std::vector<Task> tasks;
+    for (; count > 0; --count) {
+      auto& task = tasks.emplace_back(task_numbered(++fetched_));
+      task.job.job = job;
+      task.job.route = "subscriber." + job;
+    }
+    give(taken(tasks, more));
+  }
+
+  /// Lets the subscriber have all that the next fetch asks for.
+  std::size_t fill_with(const std::string& job) {
+    const auto count = next_fetch().at_most;
+    bring(job, count);
+    return count;
+  }
+
+ private:
+  static WorkerOptions ten_slots(std::size_t queue_limit) {
+    WorkerOptions options;
+    options.queues = {{"shipping", 1, queue_limit}};
+    return options;
+  }
+
+  std::uint64_t fetched_ = 0;
+};
+
+JobOutcome lacks_handler() {
+  auto outcome = JobOutcome::snooze(std::chrono::seconds(15));
+  outcome.code = job_code::no_handler;
+  return outcome;
+}
+
+TEST(SubscriberShares, The_only_subscriber_gets_every_slot) {
+  EXPECT_EQ(SharesScript({"mail"}).fill_with("mail"), 10U);
+}
+
+TEST(SubscriberShares, Subscribers_that_hang_leave_a_slot_to_another) {
+  SharesScript script({"mail", "stock", "invoice"});
+  EXPECT_EQ(script.fill_with("mail"), 8U);
+  EXPECT_EQ(script.fill_with("stock"), 1U);
+
+  const auto last = script.next_fetch();
+  EXPECT_EQ(last.at_most, 1U);
+  EXPECT_THAT(last.passed_routes, ElementsAre("subscriber.mail", "subscriber.stock"));
+}
+
+TEST(SubscriberShares, The_limit_of_a_shared_queue_is_divided_like_the_slots) {
+  SharesScript script({"mail", "invoice"}, 5);
+  EXPECT_EQ(script.fill_with("mail"), 4U);
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+}
+
+TEST(SubscriberShares, A_full_subscriber_is_fetched_again_as_soon_as_it_has_room) {
+  SharesScript script({"mail", "invoice"});
+  script.fill_with("mail");
+  script.next_fetch();
+  script.bring("invoice", 0, false);
+  const auto before = script.clock_.steady();
+
+  script.end(1);
+
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+  EXPECT_LT(script.clock_.steady() - before, SubscriberShares::rest);
+}
+
+TEST(SubscriberShares, The_others_get_a_turn_during_a_backlog_of_quick_jobs) {
+  SharesScript script({"mail", "invoice"});
+  script.next_fetch();
+  script.bring("mail", 1);
+  script.next_fetch();
+  script.clock_.advance(SubscriberShares::rest);
+  script.bring("mail", 1);
+
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+  script.bring("invoice", 1);
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+  script.bring("mail", 1);
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+  script.bring("invoice", 0, false);
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, A_worker_restarts_when_stuck_attempts_fill_a_share) {
+  SharesScript script({"mail", "invoice"}, 0, false);
+  script.fill_with("mail");
+  for (int minutes = 0; minutes < 11 && !script.core_.done(); ++minutes) {
+    for (int step = 0; step < 60; ++step) {
+      script.settle();
+      if (script.wants<worker_action::Record>()) script.record();
+      script.advance(std::chrono::seconds(1));
+    }
+  }
+
+  EXPECT_TRUE(script.take<worker_action::Done>().error);
+}
+
+TEST(SubscriberShares, A_lacked_subscriber_is_passed_over_and_its_job_is_due_at_once) {
+  SharesScript script({"invoice"});
+  script.next_fetch();
+  script.bring("ledger", 1, false);
+
+  script.end(1, lacks_handler());
+
+  EXPECT_EQ(script.record().at(0).available_in, milliseconds(1));
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.ledger"));
+  script.bring("invoice", 0, false);
+  script.live_for(std::chrono::seconds(15));
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, A_lacked_type_does_not_stop_the_workers_own_subscriber) {
+  SharesScript script({"invoice"});
+  script.next_fetch();
+  script.bring("invoice", 1, false);
+
+  script.end(1, lacks_handler());
+
+  EXPECT_EQ(script.record().at(0).available_in, std::chrono::seconds(15));
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, No_number_of_refusals_fails_a_job_or_uses_up_its_snoozes) {
+  auto task = task_numbered(1);
+  task.job.route = "subscriber." + task.job.job;
+  task.job.snoozes = JobOutcome::most_snoozes;
+
+  const auto update = judge_job(task.job, task.dispatch_id, lacks_handler());
+
+  EXPECT_EQ(update.status, DeliveryStatus::pending);
+  EXPECT_LT(update.snoozes, JobOutcome::most_payload_snoozes);
+}
+
+}  // namespace
+}  // namespace postrider::core
