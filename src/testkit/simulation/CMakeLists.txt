@@ -25,6 +25,7 @@ postrider_library(simulation
     sql_table.hpp
     sql_world.hpp sql_world.cpp sql_world_numbering.cpp sql_world_relays.cpp
     stores_world.cpp
+    subscribers_world.cpp
     turns_world.cpp
     worker_world.hpp worker_world.cpp worker_world_keepers.cpp worker_world_workers.cpp
     world.hpp
