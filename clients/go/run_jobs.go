@@ -135,6 +135,8 @@ func (s *statements) nextDueJob(now time.Time, queues []string) *dueJob {
 		" WHERE d.kind = 'job' AND d.status = 'pending' AND d.available_at <= "+condition+
 		" AND (d.serial_key IS NULL OR d.serial_limit > (SELECT count(*) FROM @outbox_deliveries AS o"+
 		" WHERE o.queue = d.queue AND o.serial_key = d.serial_key AND o.event_seq < d.event_seq AND o."+isOpen+"))"+
+		" AND NOT EXISTS (SELECT 1 FROM @outbox_deliveries AS h WHERE h.queue = d.queue AND h.serial_key = d.serial_key"+
+		" AND h.event_seq < d.event_seq AND h.status = 'failed' AND h.current AND h.on_failed = 'halt')"+
 		" ORDER BY d.priority, d.available_at, d.id LIMIT 1", args...)
 	if len(rows) == 0 {
 		return nil

@@ -62,6 +62,7 @@ type frame struct {
 	Features        []string `json:"features"`
 	Stores          string   `json:"stores"`
 	Subscribers     bool     `json:"subscribers"`
+	OnFailed        bool     `json:"on_failed"`
 }
 
 type frameReceipt struct {
@@ -134,7 +135,6 @@ func runSession(ctx context.Context, worker *Worker, verb string, program *os.Pr
 	go s.stopWhenDone(ctx, program)
 	defer s.close()
 	reader := bufio.NewReaderSize(input, 1<<16)
-	needsSubscribers := verb == "worker" && len(worker.subscribers)+len(worker.retired) > 0
 	var refusal error
 	for {
 		line, err := readLine(reader)
@@ -147,9 +147,10 @@ func runSession(ctx context.Context, worker *Worker, verb string, program *os.Pr
 		if err != nil {
 			return fmt.Errorf("postrider: cannot read a frame: %w", err)
 		}
-		if received.Type == "ready" && needsSubscribers && !received.Subscribers {
-			refusal = fmt.Errorf("%w; upgrade it", errProgramTooOld)
-			s.send(&outgoing{Type: "stop"})
+		if received.Type == "ready" && verb == "worker" {
+			if refusal = worker.checkProgram(received); refusal != nil {
+				s.send(&outgoing{Type: "stop"})
+			}
 		}
 		s.dispatch(received)
 	}

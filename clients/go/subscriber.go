@@ -19,6 +19,15 @@ var (
 	errProgramTooOld = errors.New("postrider: the program is too old for subscribers")
 )
 
+// FailurePolicy says what becomes of the events behind a subscriber's dead letter.
+type FailurePolicy string
+
+// With HaltAfterFailure, the later events of the aggregate wait until the dead letter is retried or discarded.
+const (
+	SkipAfterFailure FailurePolicy = "skip"
+	HaltAfterFailure FailurePolicy = "halt"
+)
+
 // Subscription says which events start the job of a subscriber.
 type Subscription struct {
 	// On has types of events, or patterns such as "order.*" or "*".
@@ -29,16 +38,19 @@ type Subscription struct {
 	RenamedFrom string
 	// Options replace those of a Definition. They have no Delay, At, Replace or IdempotencyKey.
 	Options JobOptions
+	// OnFailed is SkipAfterFailure by default.
+	OnFailed FailurePolicy
 }
 
 // subscriber is an entry of the frame hello.
 type subscriber struct {
-	Job         string    `json:"job"`
-	On          []string  `json:"on"`
-	Queue       string    `json:"queue"`
-	Options     jobFields `json:"options"`
-	Ordered     bool      `json:"ordered"`
-	RenamedFrom string    `json:"renamed_from,omitempty"`
+	Job         string        `json:"job"`
+	On          []string      `json:"on"`
+	Queue       string        `json:"queue"`
+	Options     jobFields     `json:"options"`
+	Ordered     bool          `json:"ordered"`
+	RenamedFrom string        `json:"renamed_from,omitempty"`
+	OnFailed    FailurePolicy `json:"on_failed,omitempty"`
 
 	template NewJob
 }
@@ -90,6 +102,19 @@ func (w *Worker) subscribed() []*subscriber {
 	return active
 }
 
+// checkProgram returns an error if the frame ready shows that the program would ignore a declaration.
+func (w *Worker) checkProgram(ready *frame) error {
+	if len(w.subscribers)+len(w.retired) > 0 && !ready.Subscribers {
+		return fmt.Errorf("%w; upgrade it", errProgramTooOld)
+	}
+	for _, each := range w.subscribed() {
+		if each.OnFailed == HaltAfterFailure && !ready.OnFailed {
+			return errors.New("postrider: the program is too old for HaltAfterFailure; upgrade it")
+		}
+	}
+	return nil
+}
+
 // Subscribe registers the subscribers, so that they miss no event before a worker starts. Call it after
 // migrating. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
 func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
@@ -120,14 +145,18 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 		err = invalid(`On needs types of events, or patterns such as "order.*" or "*"`)
 	} else if prepared.when != nil || job.Replace || job.IdempotencyKey != "" {
 		err = invalid("a subscriber cannot have Delay, At, Replace or IdempotencyKey")
+	} else if given.OnFailed != "" && given.OnFailed != SkipAfterFailure && given.OnFailed != HaltAfterFailure {
+		err = invalid("OnFailed must be SkipAfterFailure or HaltAfterFailure")
+	} else if given.OnFailed == HaltAfterFailure && given.Unordered && job.SerialKey == "" {
+		err = invalid("HaltAfterFailure has no key to hold up; remove Unordered, or give a SerialKey")
 	}
 	if err != nil {
 		panic(fmt.Errorf("%w (in the subscriber %q)", err, job.Name))
 	}
 	options := prepared.fields()
 	options.Job, options.Queue, options.Headers = "", "", nil
-	w.subscribers = append(w.subscribers,
-		&subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options, !given.Unordered, given.RenamedFrom, job})
+	w.subscribers = append(w.subscribers, &subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options,
+		!given.Unordered, given.RenamedFrom, given.OnFailed, job})
 	w.addQueue(job.Queue)
 	return job
 }

@@ -227,7 +227,9 @@ class BadInput(WithDatabase):
 class Subscribers(unittest.TestCase):
     def test_a_wrong_declaration_is_refused(self):
         for options in ({"on": []}, {"on": ""}, {"on": "order*"}, {"on": Size}, {"on": Job("a")}, {"ordered": False},
-                        {"on": "a", "delay": 1}, {"on": "a", "renamed_from": "b c"}, {"on": "a", "max_attempts": 0}):
+                        {"on": "a", "delay": 1}, {"on": "a", "renamed_from": "b c"}, {"on": "a", "max_attempts": 0},
+                        {"on_failed": "halt"}, {"on": "a", "on_failed": "stop"},
+                        {"on": "a", "on_failed": "halt", "ordered": False}):
             with self.subTest(options), self.assertRaises((TypeError, ValueError)):
                 postrider.Worker().job("a", **options)
 

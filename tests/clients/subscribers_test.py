@@ -8,6 +8,7 @@ which moves time on by a minute. It has the plain job order.export and these sub
   and header `by`, but its first attempt at an order.placed fails. With APP_NEXT it is renamed to `journal`.
 - `mail` takes order.placed without an order, and fails in its definition's only attempt. APP_NEXT retires it.
 - `Cart:sum` takes cart.changed, with the header `by` and the aggregate id as its unique key.
+- `ledger` exists with APP_LEDGER. It takes account.*, halts, and fails for account.opened if that variable is `down`.
 """
 
 import collections
@@ -28,7 +29,7 @@ APP = {"python": [sys.executable, "-B", HERE / "python/subscribers_app.py"],
 JOBS_OF_AN_ORDER = {"invoice completed": 1, "audit completed": 3, "mail failed": 1}
 OLDER_PROGRAM = """[ "$1" = worker ] || exit 64
 read -r hello
-echo '{"type":"ready","protocol":1,"concurrency":1}'
+echo '{"type":"ready","protocol":1,"concurrency":1'"$READY"'}'
 read -r stop
 """
 
@@ -132,8 +133,19 @@ class Subscribers(Tenants):
         self.assertEqual(self.jobs(), expected | {"audit completed": 4, "audit pending": 1})
 
     if LANGUAGE != "cpp":
+        def test_run_jobs_leaves_the_events_behind_a_halting_dead_letter_until_it_is_retried(self) -> None:
+            self.one_store()
+            self.emit("account.opened", "account.charged")
+            self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=down")
+            self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger pending": 1})
+            self.cli("job", "retry", "--all", "--yes")
+            self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=up")
+            self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger completed": 2})
+
         def test_an_older_program_is_an_error(self) -> None:
             self.shared = self.new_database("main")
             (self.folder / "older").write_text(OLDER_PROGRAM)
             for mode in ("work", "subscribe"):
                 self.assertIn("too old for subscribers", self.call(mode, "POSTRIDER=sh older", code=1))
+            refusal = self.call("work", "POSTRIDER=sh older", 'READY=,"subscribers":true', "APP_LEDGER=up", code=1)
+            self.assertRegex(refusal, "(?i)too old for .*halt")

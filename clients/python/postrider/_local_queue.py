@@ -149,6 +149,9 @@ class LocalQueue:
             f" AND (serial_key IS NULL OR serial_limit > (SELECT count(*) FROM {sql.tables}outbox_deliveries AS o"
             " WHERE o.queue = d.queue AND o.serial_key = d.serial_key AND (o.status = 'dispatched'"
             " OR (o.status = 'pending' AND (o.event_seq, o.id) < (d.event_seq, d.id)))))"
+            f" AND NOT EXISTS (SELECT 1 FROM {sql.tables}outbox_deliveries AS h WHERE h.queue = d.queue"
+            " AND h.serial_key = d.serial_key AND h.event_seq < d.event_seq AND h.status = 'failed' AND h.current"
+            " AND h.on_failed = 'halt')"
             f" ORDER BY priority, available_at, event_seq, id LIMIT {len(self.waits) + 1}",
             (*now_values, *(self.queues or ())))
         for due, job_id, row_id, *columns in rows:

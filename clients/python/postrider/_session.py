@@ -55,7 +55,9 @@ class Session:
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
         self.pid = os.getpid()
         self.ready = self.closed = self.limits_queues = self.stop_was_requested = False
-        self.needs_subscribers = self.lacks_subscribers = False
+        self.needed: dict[str, str] = {}
+        """The fields that `ready` must have, each with the name of its feature."""
+        self.lacking: list[str] = []
 
     async def serve(self, input: IO[bytes], output: IO[bytes], hello: Frame) -> None:
         """`hello` has the worker's own fields of that frame."""
@@ -110,8 +112,8 @@ class Session:
             case "ready":
                 self.stores = frame.get("stores")
                 self.on_ready(frame.get("features") or [])
-                if self.needs_subscribers and not frame.get("subscribers"):
-                    self.lacks_subscribers = True
+                self.lacking = [feature for field, feature in self.needed.items() if not frame.get(field)]
+                if self.lacking:
                     self.stop()
 
     def on_ready(self, features: list[str]) -> None:

@@ -21,7 +21,7 @@ from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
 from ._stores import Scope, Store
-from ._subscribers import Events, Subscriber
+from ._subscribers import Events, OnFailed, Subscriber
 from ._transactions import Connect, Tx, is_transactional
 from ._writer import Writer
 
@@ -68,36 +68,37 @@ class Worker:
 
     @overload
     def job(self, name: Job[P] | Job[None] | str, *, on: EventType[P], ordered: bool = True,
-            renamed_from: str | None = None, **options: "Unpack[JobDefaults]",
+            renamed_from: str | None = None, on_failed: OnFailed | None = None, **options: "Unpack[JobDefaults]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: "Unpack[ScheduleOptions]",
+            on_failed: OnFailed | None = None, **options: "Unpack[ScheduleOptions]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
+            on_failed: OnFailed | None = None, **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
     def job(self, name: Job[Any] | str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | EventType[Any] | None = None, ordered: bool = True, renamed_from: str | None = None,
-            **options: Any) -> Callable[[H], H]:
+            on_failed: OnFailed | None = None, **options: Any) -> Callable[[H], H]:
         """Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
 
         With `cron`, it also calls `schedule` with the job's name, the time zone and the options.
 
         With `on`, the job is a subscriber: it runs for each event of these types or patterns, and an EventType decodes
-        the payload. It gets the events of one aggregate in order, unless `ordered` is False. Its name is its identity,
-        so give the former one in `renamed_from` when you change it, and call `retire` when you remove it.
+        the payload. It gets the events of one aggregate in order, unless `ordered` is False. Later events pass a dead
+        letter, unless `on_failed` is "halt", which makes them wait until it is retried or discarded. Its name is its
+        identity, so give the former one in `renamed_from` when you change it, and call `retire` when you remove it.
         """
         text = name_of(name)
         if cron is None and (timezone or (options and on is None)):
             raise TypeError("Only a handler with `cron` takes options, and one with `on` takes all but the time zone."
                             " A job's options are stored when it is enqueued, so give them to enqueue or to a"
                             f" definition: postrider.Job({text!r}, timeout=30).")
-        if on is None and (renamed_from or not ordered):
-            raise TypeError("Only a handler with `on` takes ordered and renamed_from.")
-        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, options)
+        if on is None and (renamed_from or on_failed or not ordered):
+            raise TypeError("Only a handler with `on` takes ordered, on_failed and renamed_from.")
+        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, on_failed, options)
         if cron is not None:
             self._declare(Schedule.of(text, name, None, cron, timezone or "UTC", options))
 
@@ -363,7 +364,8 @@ class Worker:
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
-        session.needs_subscribers = words[0] == "worker" and bool(self._pipeline.subscribers or self._retired)
+        if words[0] == "worker" and (self._pipeline.subscribers or self._retired):
+            session.needed = _subscribers.needed_of_program(self._subscribed())
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, {
             "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,
@@ -382,7 +384,7 @@ class Worker:
             code = await asyncio.to_thread(child.process.wait) if child else 0
         if cancellation:
             raise cancellation
-        if session.lacks_subscribers:
-            raise ProgramError(_subscribers.TOO_OLD)
+        if session.lacking:
+            raise ProgramError(_subscribers.TOO_OLD.format(session.lacking[0]))
         if code != 0 and not (code == JOBS_WERE_RELEASED and session.stop_was_requested):
             raise _program.failure(words[0], code)

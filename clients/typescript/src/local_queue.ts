@@ -45,6 +45,10 @@ export class LocalQueue {
            SELECT count(*) FROM ${this.jobs} AS o
            WHERE o.queue = d.queue AND o.serial_key = d.serial_key AND o.event_seq < d.event_seq
              AND o.status IN ('pending', 'dispatched')))
+         AND NOT EXISTS (
+           SELECT 1 FROM ${this.jobs} AS h
+           WHERE h.queue = d.queue AND h.serial_key = d.serial_key AND h.event_seq < d.event_seq
+             AND h.status = 'failed' AND h.current AND h.on_failed = 'halt')
        ORDER BY d.priority, d.available_at, d.id LIMIT 1`,
       [...this.queues],
     ];

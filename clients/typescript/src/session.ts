@@ -22,7 +22,7 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean }
+  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean; on_failed?: boolean }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
@@ -34,6 +34,7 @@ interface SessionOptions {
   keepProcess: boolean;
   limitsQueues: boolean;
   needsSubscribers: boolean;
+  needsHalting: boolean;
 }
 
 export class Session {
@@ -41,7 +42,8 @@ export class Session {
   /** Says how the stores differ, if the worker serves many. */
   stores: string | undefined;
   stopWasRequested = false;
-  lacksSubscribers = false;
+  /** What the worker needs, but the program is too old for. */
+  lacking: string | undefined;
   /** The attempts whose handlers have not been called, because an earlier one blocks the event loop. */
   private readonly queued = new Map<number, RunFrame>();
   private readonly running = new Map<number, Attempt>();
@@ -130,8 +132,9 @@ export class Session {
         return void this.queued.set(frame.id, frame);
       case "ready":
         this.stores = frame.stores ?? undefined;
-        this.lacksSubscribers = this.options.needsSubscribers && !frame.subscribers;
-        if (this.lacksSubscribers) this.stop();
+        if (this.options.needsHalting && !frame.on_failed) this.lacking = 'onFailed: "halt"';
+        if (this.options.needsSubscribers && !frame.subscribers) this.lacking = "subscribers";
+        if (this.lacking) this.stop();
         return this.onReady(frame.features ?? []);
       case "cancel":
       case "recall":

@@ -27,7 +27,7 @@ const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
 const MAX_BYTES_WITH_NAMES = 100_000;
 const USAGE_ERROR = 64;
-const TOO_OLD = "The postrider program is too old for subscribers";
+const TOO_OLD = "The postrider program is too old for";
 const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 
 export interface WorkerOptions extends Names {
@@ -163,7 +163,7 @@ export class Worker {
     child.stdin.on("error", () => undefined).end(JSON.stringify({ subscribers })); // The exit code says more.
     child.stdout.resume();
     const code = await exitCode;
-    if (code === USAGE_ERROR) throw new ProgramError(`${TOO_OLD}, or has refused one of the options.`);
+    if (code === USAGE_ERROR) throw new ProgramError(`${TOO_OLD} subscribers, or has refused one of the options.`);
     if (code !== 0) throw failure(code);
   }
 
@@ -318,6 +318,7 @@ export class Worker {
       keepProcess,
       limitsQueues: Object.keys(queueConcurrency ?? {}).length > 0,
       needsSubscribers: words[0] === "worker" && this.subscribers.length + this.#retired.size > 0,
+      needsHalting: words[0] === "worker" && this.subscribers.some(({ halts }) => halts),
     });
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
@@ -337,7 +338,7 @@ export class Worker {
     this.#sessions++;
     try {
       const [code = 0] = await Promise.all([program?.exitCode, session.read(program?.child.stdout ?? process.stdin)]);
-      if (session.lacksSubscribers) throw new ProgramError(`${TOO_OLD}. Upgrade it.`);
+      if (session.lacking) throw new ProgramError(`${TOO_OLD} ${session.lacking}. Upgrade it.`);
       const hasStopped = code === 0 || (code === JOBS_WERE_RELEASED && session.stopWasRequested);
       if (program && !hasStopped) throw program.failure(code);
     } finally {

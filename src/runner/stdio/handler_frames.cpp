@@ -141,6 +141,8 @@ void read_handlers(FrameFields& fields, Hello& hello) {
   }
   hello.subscribes = handlers.contains("subscribers") || handlers.contains("retired");
   hello.handlers = handlers.dump();
+  for (const auto& subscriber : handlers["subscribers"])
+    hello.sets_on_failed = hello.sets_on_failed || subscriber.contains("on_failed");
 }
 
 HandlerFrame hello_of(FrameFields& fields) {
@@ -350,9 +352,10 @@ std::string ready_frame(std::size_t concurrency, const StdioOptions& options, co
                                                            : R"(,"stores":"many_databases")";
   return fmt::format(
       "{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{},"
-      "\"features\":[\"starts\",\"queue_concurrency\"]{}{}}}\n",
+      "\"features\":[\"starts\",\"queue_concurrency\"]{}{}{}}}\n",
       protocol_version, concurrency, options.needs_stores ? stores : "",
-      hello.subscribes && options.declare_handlers ? R"(,"subscribers":true)" : "");
+      hello.subscribes && options.declare_handlers ? R"(,"subscribers":true)" : "",
+      hello.sets_on_failed && options.declare_handlers ? R"(,"on_failed":true)" : "");
 }
 
 std::string cancel_frame(AttemptId id) {

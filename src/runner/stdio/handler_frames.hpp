@@ -35,6 +35,7 @@ struct Hello {
   bool keeps_stores_apart = false;
   std::string handlers = {};  ///< see `StdioOptions::declare_handlers`
   bool subscribes = false;
+  bool sets_on_failed = false;  ///< in one of its subscribers
 };
 struct HandlerException {
   std::string type;

@@ -48,6 +48,16 @@ func serveSubscribers(ctx context.Context, mode string) error {
 	worker.Subscriber("Cart:sum", postrider.Subscription{On: []string{"cart.changed"},
 		Options: postrider.JobOptions{UniqueKey: "{header:by}/{aggregate_id}"}}, nothing)
 	worker.Job("order.export", nothing)
+	if ledger := os.Getenv("APP_LEDGER"); ledger != "" {
+		worker.Subscriber("ledger", postrider.Subscription{On: []string{"account.*"},
+			Options: postrider.JobOptions{MaxAttempts: 1}, OnFailed: postrider.HaltAfterFailure},
+			func(_ context.Context, job *postrider.Attempt) error {
+				if job.Type == "account.opened" && ledger == "down" {
+					return postrider.Retry("down", "", 0)
+				}
+				return nil
+			})
+	}
 	switch mode {
 	case "run_jobs":
 		_, err := client.RunCommittedJobs(ctx, worker, postrider.RunOptions{Advance: time.Minute})

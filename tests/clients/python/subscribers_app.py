@@ -48,6 +48,15 @@ else:
 worker.job("Cart:sum", on="cart.changed", unique_key="{header:by}/{aggregate_id}")(lambda _job: None)
 worker.job("order.export")(lambda _job: None)
 
+
+def ledger(job: postrider.Attempt) -> None:
+    if job.type == "account.opened" and os.environ["APP_LEDGER"] == "down":
+        raise postrider.Retry("down")
+
+
+if "APP_LEDGER" in os.environ:
+    worker.job("ledger", on="account.*", max_attempts=1, on_failed="halt")(ledger)
+
 if MODE == "run_jobs":
     with connect() as db, db.begin():
         run_jobs(worker, db, advance=60)

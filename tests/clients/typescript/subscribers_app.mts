@@ -32,6 +32,11 @@ if (isNext) {
 }
 worker.job("Cart:sum", () => undefined, { on: "cart.changed", uniqueKey: "{header:by}/{aggregate_id}" });
 worker.job("order.export", () => undefined);
+if (process.env.APP_LEDGER) {
+  worker.job("ledger", (job) => {
+    if (job.type === "account.opened" && process.env.APP_LEDGER === "down") throw new Retry("down");
+  }, { on: "account.*", maxAttempts: 1, onFailed: "halt" });
+}
 
 if (mode === "run_jobs") await runJobs(worker, pool as unknown as pg.PoolClient, { advanceMs: 60_000 });
 else await (mode === "subscribe" ? worker.subscribe() : worker.work());
