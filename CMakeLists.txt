@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(postrider VERSION 0.6.0
+project(postrider VERSION 0.7.0
         DESCRIPTION "Reliable events and jobs out of a SQL database"
         LANGUAGES CXX C)
 

@@ -9,7 +9,7 @@ if(POSTRIDER_GIT_URL)
   FetchContent_Declare(postrider GIT_REPOSITORY ${POSTRIDER_GIT_URL} GIT_TAG ${POSTRIDER_GIT_TAG})
   FetchContent_MakeAvailable(postrider)
 else()
-  find_package(postrider 0.6 REQUIRED COMPONENTS app_postgres)
+  find_package(postrider 0.7 REQUIRED COMPONENTS app_postgres)
 endif()
 
 find_package(PkgConfig REQUIRED)
