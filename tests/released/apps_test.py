@@ -31,18 +31,12 @@ class RecordedApps:
             lines = (self.folder / f"{store}.jsonl").read_text().splitlines()
             self.assertEqual([json.loads(line)["aggregate_id"] for line in lines], [f"{store}-3", f"{store}-4"])
 
-    def test_those_of_schema_28_go_on_after_the_migration(self):
-        self.go_on(28, migrates=True)
-
-    def test_those_of_schema_34_go_on_before_the_migration(self):
-        self.go_on(34, migrates=False)
-
-    def test_owed_events_a_redefined_route_and_the_sagas_of_a_named_app_go_on(self):
-        self.run_program(*self.loader(), stdin=release.read_recording(34)[f"depot.{self.STORE}.sql"])
+    def go_on_in_the_depot(self, schema, versions=0):
+        self.run_program(*self.loader(), stdin=release.read_recording(schema)[f"depot.{self.STORE}.sql"])
         depot = release.Depot(self)
         depot.configure("parcel.scanned")
         self.cli("migrate")
-        depot.check_recorded_state()
+        depot.check_recorded_state(versions)
 
         depot.scan(depot.SCANS)
         depot.run("a", "yes")
@@ -55,6 +49,21 @@ class RecordedApps:
         for belt in range(7):
             self.assertEqual([each for each in sent if each % 7 == belt], list(range(belt, depot.SCANS + 1, 7)))
         self.cli("verify")
+
+    def test_those_of_schema_28_go_on_after_the_migration(self):
+        self.go_on(28, migrates=True)
+
+    def test_those_of_schema_34_go_on_after_the_migration(self):
+        self.go_on(34, migrates=True)
+
+    def test_those_of_schema_36_go_on_before_the_migration(self):
+        self.go_on(36, migrates=False)
+
+    def test_owed_events_a_redefined_route_and_the_sagas_of_a_named_app_go_on(self):
+        self.go_on_in_the_depot(34, versions=2)
+
+    def test_the_same_with_the_holders_of_schema_36(self):
+        self.go_on_in_the_depot(36)
 
 
 class Sqlite(RecordedApps, empty_databases.Sqlite):
@@ -79,6 +88,9 @@ class Examples(Deployment):
 
     def test_the_apps_of_0_5_0_compile_with_the_current_headers(self):
         self.compile("2883c26d")
+
+    def test_the_apps_of_0_6_0_compile_with_the_current_headers(self):
+        self.compile("8dbc377f")
 
     def compile(self, commit):
         archive = subprocess.check_output(["git", "archive", commit, "examples/cpp"], cwd=SOURCE)

@@ -1,6 +1,6 @@
 """A database of d68ef79, with jobs in every state, is migrated while jobs are enqueued.
 
-From schema 34 on, workers run too. They are today's program, unless POSTRIDER_TEST_RELEASED names that of 0.5.0.
+From schema 36 on, workers run too. They are today's program, unless POSTRIDER_TEST_RELEASED names that of 0.6.0.
 """
 
 import collections
@@ -149,7 +149,7 @@ class Small(empty_databases.Postgres):
         with self.application() as enqueued:
             eventually(lambda: enqueued)
             self.cli("migrate")
-            self.cli("migrate", "--down-to=34")
+            self.cli("migrate", "--down-to=36")
             worker = ("worker", "--queue", "busy", "--stdio", sys.executable, "-c", HANDLER)
             daemons = [self.start(*words, program=program) for words in (worker, worker, ("relay", "--loop"))]
             self.await_new_job(enqueued)

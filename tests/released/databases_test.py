@@ -48,31 +48,70 @@ def one_row_per_job(rows):
     return [jobs[place] for place in sorted(jobs, reverse=True)]
 
 
-class StoredData:
-    states = release.STATES
-
-    def restore(self, schema):
-        files = release.read_recording(schema)
-        dump = files[f"{self.STORE}.sql"]
+class Rows:
+    def load(self, dump):
+        """Returns the names of the dump's tables."""
         self.run_program(*self.loader(), stdin=dump)
-        self.recorded = json.loads(files[f"{self.STORE}.json"])
-        release.configure(self)
         return set(re.findall(r"(?m)^CREATE TABLE (?:IF NOT EXISTS )?(?:public\.)?\W?(\w+)", dump))
 
     def rows(self, table, columns):
         old = OLD_ROWS.get(table, "")
         return sorted(self.query(f"SELECT {', '.join(map(self.as_text, columns))} FROM {table}{old}"))
 
-    def lines_of(self, name):
-        return list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
-
-    def migrate_and_compare_every_row(self, tables):
+    def migrate_and_compare_rows(self, tables):
         self.assertGreater(len(tables), 20)
         columns = {table: self.query(self.COLUMNS.format(table)) for table in tables - {"postrider_schema"}}
         before = {table: self.rows(table, names) for table, names in columns.items()}
         self.cli("migrate")
         for table, names in columns.items():
             self.assertEqual(self.rows(table, names), before[table], table)
+
+
+class SqliteRows(Rows, empty_databases.Sqlite):
+    COLUMNS = "SELECT name FROM pragma_table_info('{}')"
+
+    def loader(self):
+        return [self.shell[0], "-bail", "old.db"]
+
+    def as_text(self, column):
+        return f'quote("{column}")'
+
+
+class PostgresRows(Rows, empty_databases.Postgres):
+    COLUMNS = "SELECT column_name FROM information_schema.columns WHERE table_name = '{}'"
+
+    def loader(self):
+        return [*self.shell[:2], "-Xq", "--set=ON_ERROR_STOP=1"]
+
+    def as_text(self, column):
+        return f'quote_nullable("{column}")'
+
+
+class MariadbRows(Rows, empty_databases.Mariadb):
+    COLUMNS = "SELECT column_name FROM information_schema.columns WHERE table_schema = database() AND table_name = '{}'"
+
+    def loader(self):
+        return self.shell[:-1]
+
+    def as_text(self, column):
+        return f"hex(cast(`{column}` AS binary))"
+
+
+class StoredData:
+    states = release.STATES
+
+    def restore(self, schema):
+        files = release.read_recording(schema)
+        tables = self.load(files[f"{self.STORE}.sql"])
+        self.recorded = json.loads(files[f"{self.STORE}.json"])
+        release.configure(self)
+        return tables
+
+    def lines_of(self, name):
+        return list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
+
+    def migrate_and_compare_every_row(self, tables):
+        self.migrate_and_compare_rows(tables)
         for query, states in self.states.items():
             self.assertEqual(set(self.query(query)), states, query)
 
@@ -271,40 +310,27 @@ class StoredData:
         self.finish_the_work_of_schema_23()
         self.assertTrue(self.cli_json("identity")["enabled"])
 
-    def test_the_database_of_schema_34_works_before_it_is_migrated(self):
-        self.restore_schema_23(34)
+    def test_the_database_of_schema_36(self):
+        self.migrate_and_compare_every_row(self.restore_schema_23(36))
         self.finish_the_work_of_schema_23()
-        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["34"])
+        self.assertTrue(self.cli_json("identity")["enabled"])
+
+    def test_the_database_of_schema_36_works_before_it_is_migrated(self):
+        self.restore_schema_23(36)
+        self.finish_the_work_of_schema_23()
+        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["36"])
 
 
-class Sqlite(StoredData, empty_databases.Sqlite):
-    COLUMNS = "SELECT name FROM pragma_table_info('{}')"
-
-    def loader(self):
-        return [self.shell[0], "-bail", "old.db"]
-
-    def as_text(self, column):
-        return f'quote("{column}")'
+class Sqlite(StoredData, SqliteRows):
+    pass
 
 
-class Postgres(StoredData, empty_databases.Postgres):
-    COLUMNS = "SELECT column_name FROM information_schema.columns WHERE table_name = '{}'"
-
-    def loader(self):
-        return [*self.shell[:2], "-Xq", "--set=ON_ERROR_STOP=1"]
-
-    def as_text(self, column):
-        return f'quote_nullable("{column}")'
+class Postgres(StoredData, PostgresRows):
+    pass
 
 
-class Mariadb(StoredData, empty_databases.Mariadb):
-    COLUMNS = "SELECT column_name FROM information_schema.columns WHERE table_schema = database() AND table_name = '{}'"
-
-    def loader(self):
-        return self.shell[:-1]
-
-    def as_text(self, column):
-        return f"hex(cast(`{column}` AS binary))"
+class Mariadb(StoredData, MariadbRows):
+    pass
 
 
 class Mysql(Mariadb):

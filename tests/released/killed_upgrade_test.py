@@ -1,4 +1,4 @@
-"""The processes of 0.5.0 are replaced by today's under busy writers, and each is killed or frozen on the way.
+"""The processes of 0.6.0 are replaced by today's under busy writers, and each is killed or frozen on the way.
 
 POSTRIDER_TEST_RELEASED names the program of that release, which build-release makes. Without it, today's program
 stands in, which is enough only for the tests of `Rolling`. One writer always has the client of the release.
@@ -17,7 +17,7 @@ from harness import BUILD, JOB_ROUTE, SOURCE, Receiver, eventually
 
 TODAY = BUILD / "bin/postrider"
 RELEASED = pathlib.Path(os.environ.get("POSTRIDER_TEST_RELEASED", TODAY))
-RELEASED_VERSION = 500
+RELEASED_VERSION = 600
 CONNECT = """
 import random, sys, time, uuid
 client, driver, user, port, database = sys.argv[1:]
@@ -68,13 +68,13 @@ class Ledger:
                              "POSTRIDER_WORKER_DEAD_AFTER": "6s"}
         self.cli("migrate", "--down-to=0")
         self.run_program(RELEASED, "migrate")
-        self.cli("migrate", "--down-to=34")
+        self.cli("migrate", "--down-to=36")
         if self.DRIVER == "psycopg2":
             self.environment["POSTRIDER_RELAY_SOURCE"] = "notify"  # `auto` does not listen on this server.
             self.run_program(RELEASED, "source", "create", "notify")
         self.sql("CREATE TABLE ledger (place serial, aggregate text, mark text)")
         (self.folder / "shipped").touch()
-        archive = subprocess.check_output(["git", "archive", "2883c26d", "clients/python"], cwd=SOURCE)
+        archive = subprocess.check_output(["git", "archive", "8dbc377f", "clients/python"], cwd=SOURCE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
         self.writers = {tree: self.start_writer(tree) for tree in (self.folder, SOURCE)}
         self.daemons = [(command, self.start(*command, program=RELEASED)) for command in (RELAY, WORKER) * 2]
@@ -159,7 +159,7 @@ class WithTheRelease(Rolling):
         self.assertNotIn(RELEASED_VERSION, self.owner_versions())
         self.replace(RELEASED)
         self.assertEqual(self.owner_versions(), {RELEASED_VERSION})
-        self.cli("migrate", "--down-to=34")
+        self.cli("migrate", "--down-to=36")
         self.check_ledger()
 
     def test_frozen_processes_do_no_harm_and_take_over_again(self):

@@ -59,6 +59,10 @@ class Speaking(Receiver.Handler):
 
 
 class Recording:
+    SERIAL = "serial"
+    BLOCK = "ALTER TABLE outbox_owed ADD CONSTRAINT blocked CHECK (NOT ({}))"
+    UNBLOCK = "ALTER TABLE outbox_owed DROP CONSTRAINT blocked"
+
     def setUp(self):
         super().setUp()
         self.endpoints = {name: self.enterContext(Receiver()) for name in release.ENDPOINTS}
@@ -327,8 +331,61 @@ class Recording:
         depot.check_recorded_state()
         FILES[f"depot.{self.STORE}.sql"] = self.dump()
 
+    def book_the_first_sales(self, ledger):
+        """The invoice of sale 3 is a dead letter. Those of 4 to 6 have only their receipts, and 7 to 9 wait."""
+        invoices = "SELECT count(*) FROM outbox_deliveries WHERE job = 'invoice' AND status = '{}'"
+        ledger.configure(ledger.BILLING + ledger.FEE)
+        self.cli("route", "pause", "billing", "--operator", "ops")
+        relay, worker = self.start("relay", "--loop"), ledger.start("first")
+        self.await_rows("SELECT route FROM outbox_route_holders", {"fee", "subscriber.invoice", "subscriber.mail"})
+        eventually(lambda: "subscriber.mail" in ledger.states()["routes"])
+        ledger.write("sale.made", range(3))
+        self.await_rows(invoices.format("completed"), {"3"})
+        (self.folder / "invoice.broken").touch()
+        ledger.write("sale.made", [3])
+        self.await_rows(invoices.format("failed"), {"1"})
+        (self.folder / "invoice.broken").rename(self.folder / "invoice.unconfirmed")
+        ledger.write("sale.made", range(4, 10))
+        eventually(lambda: (len(ledger.booked("invoice")), len(ledger.booked("mail"))) == (6, 10), 0.2)
+        ledger.stop(worker)
+        self.assertEqual(relay.stop(), 0)
+
+    def test_record_subscribers_absent_routes_and_unfinished_renames(self):
+        """The later sales are owed to every route. The relay is killed between the two pages of a rename."""
+        ledger = release.Ledger(self)
+        self.cli("migrate")
+        self.query(f"CREATE TABLE ledger (id {self.SERIAL} PRIMARY KEY, account text, sale integer)")
+        self.book_the_first_sales(ledger)
+        ledger.configure(ledger.BILLING)
+        relay = self.start("relay", "--loop")
+        relay.await_record("lease_gained")
+        ledger.write("sale.made", range(10, ledger.SALES))
+        ledger.write("meter.read", range(ledger.SALES, ledger.SALES + ledger.READINGS))
+        self.await_rows("SELECT sum(events) FROM outbox_owed WHERE route = 'billing'",
+                        {str(ledger.SALES + ledger.READINGS)})
+        self.assertEqual(relay.stop(), 0)
+
+        [last] = self.query("SELECT max(first_seq) FROM outbox_owed")
+        self.query(self.BLOCK.format(f"route = 'accounts' AND first_seq = {last}"))
+        ledger.configure(ledger.ACCOUNTS)
+        relay = self.start("relay", "--loop")
+        eventually(lambda: ledger.renames().get("billing"), 0.2)
+        worker = ledger.start("second")
+        eventually(lambda: "subscriber.invoice" in ledger.renames(), 0.2)
+        ledger.stop(worker)
+        relay.process.kill()
+        relay.process.wait()
+        self.query(self.UNBLOCK)
+        ledger.check_recorded_state()
+        FILES[f"ledger.{self.STORE}.sql"] = self.dump()
+
 
 class Sqlite(Recording, empty_databases.Sqlite):
+    SERIAL = "integer"
+    BLOCK = ("CREATE TRIGGER blocked BEFORE INSERT ON outbox_owed BEGIN SELECT raise(ABORT, 'blocked')"
+             " FROM (SELECT new.route AS route, new.first_seq AS first_seq) WHERE {}; END")
+    UNBLOCK = "DROP TRIGGER blocked"
+
     def inbox_address(self):
         return ["old.db"]
 

@@ -1,6 +1,6 @@
-"""Relays of 0.5.0 are replaced one by one while events are written, retried and held up by a dead letter.
+"""Relays of 0.6.0 are replaced one by one while events are written, retried and held up by a dead letter.
 
-The old relay is today's program on schema 34. POSTRIDER_TEST_RELEASED may name a released one to use instead.
+The old relay is today's program on schema 36. POSTRIDER_TEST_RELEASED may name a released one to use instead.
 """
 
 import collections
@@ -55,7 +55,7 @@ class RelayUpgrade:
         file = self.folder / "postrider.toml"
         file.write_text(file.read_text().replace("[routes.http]", 'retry_delays = ["50ms", "50ms"]\n[routes.http]')
                         .replace('lease_time = "2m"', 'lease_time = "10s"').replace('"1m"', '"5s"'))
-        self.cli("migrate", "--down-to", "34")
+        self.cli("migrate", "--down-to", "36")
         stop, written = threading.Event(), collections.defaultdict(list)
         writer = threading.Thread(target=self.write_until, args=[stop, written])
         writer.start()

@@ -197,12 +197,64 @@ class Depot:
         self.deployment.assertEqual(app.wait(PATIENCE), 0)
         self.deployment.assertCountEqual(file.read_text().splitlines(), effects)
 
-    def check_recorded_state(self):
+    def check_recorded_state(self, versions=0):
+        """Since 0.6.0, the versions of a route end with their processes."""
         query = self.deployment.query
         stored = json.loads(query("SELECT routes FROM outbox_stored_routes")[0])
         self.deployment.assertIn("app.depot", stored)
-        self.deployment.assertEqual(len(stored["postrider relay"]["versions"]), 2)
+        self.deployment.assertEqual(len(stored["postrider relay"].get("versions", [])), versions)
         self.deployment.assertEqual(query("SELECT sum(events) FROM outbox_owed"), [str(self.SCANS)])
+
+
+class Ledger:
+    """ledger.py, beside relays that have a route to a file and a job route. Each customer has every third sale."""
+
+    SALES = 15
+    READINGS = 600  # A rename moves them in two pages.
+    BILLING = '[[routes]]\nname = "billing"\nevents = ["*"]\nto = "file:billing.jsonl"\n'
+    ACCOUNTS = BILLING.replace('"billing"', '"accounts"\nrenamed_from = "billing"')
+    FEE = '[[routes]]\nname = "fee"\nevents = ["sale.*"]\njob = "charge"\nqueue = "fees"\n'
+
+    def __init__(self, deployment):
+        self.deployment = deployment
+        Shop(deployment)  # It sets the environment of the client.
+
+    def configure(self, routes):
+        (self.deployment.folder / "postrider.toml").write_text(
+            '[metrics]\nlisten = "127.0.0.1:0"\nworker_listen = "off"\n[worker]\nhousekeeping = false\n'
+            f'[relay]\nsleep = "50ms"\nlease_renewal = "200ms"\nlease_time = "10s"\n{routes}')
+
+    def write(self, type_, numbers):
+        rows = ", ".join(f"('{type_}', 'customer', '{number % 3}', '{number}')" for number in numbers)
+        self.deployment.query(f"INSERT INTO outbox_events (type, aggregate_type, aggregate_id, payload) VALUES {rows}")
+
+    def start(self, version):
+        return self.deployment.spawn(sys.executable, "-B", HERE / "ledger.py", version, stderr=None)
+
+    def stop(self, worker):
+        worker.terminate()
+        self.deployment.assertEqual(worker.wait(PATIENCE), 0)
+
+    def booked(self, account):
+        rows = self.deployment.query(f"SELECT sale FROM ledger WHERE account = '{account}' ORDER BY id")
+        return list(map(int, rows))
+
+    def states(self):
+        return json.loads(self.deployment.query("SELECT states FROM outbox_stored_routes")[0])
+
+    def renames(self):
+        """For each unfinished rename, whether some of its work has moved."""
+        return {each["from"]: each["after_seq"] > 0 for each in self.states()["transfers"] if each["kind"] == 0}
+
+    def check_recorded_state(self):
+        equal, query = self.deployment.assertEqual, self.deployment.query
+        equal(self.renames(), {"billing": True, "subscriber.invoice": False})
+        equal([self.states()["routes"][name]["is_absent"] for name in ("fee", "subscriber.mail")], [True, True])
+        equal(set(query("SELECT route FROM outbox_owed")),
+              {"accounts", "billing", "fee", "subscriber.invoice", "subscriber.mail"})
+        equal(sorted(query("SELECT status FROM outbox_deliveries WHERE job = 'invoice'")),
+              ["completed"] * 3 + ["failed"] + ["pending"] * 6)
+        equal(sorted(self.booked("invoice")), [0, 1, 2, 4, 5, 6])
 
 
 def endpoint_routes(endpoints):

@@ -1,6 +1,6 @@
-"""Relays go from 0.5.0 to this version and back, one by one, while events are written.
+"""Relays go from 0.6.0 to this version and back, one by one, while events are written.
 
-POSTRIDER_TEST_RELEASED names the program of 0.5.0.
+POSTRIDER_TEST_RELEASED names the program of 0.6.0.
 """
 
 import os
@@ -20,7 +20,7 @@ class RouteUpgrade(Deployed):
         return process
 
     def upgrade_and_go_back(self, *texts):
-        self.cli("migrate", "--down-to=34")
+        self.cli("migrate", "--down-to=36")
         relays = [self.released(text) for text in texts]
         for name in "all", "fee":
             eventually(lambda name=name: f'"{name}"' in str(self.sql.run("SELECT routes FROM outbox_stored_routes")))

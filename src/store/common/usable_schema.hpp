@@ -15,7 +15,7 @@ namespace postrider::store {
 inline constexpr std::string_view tables_are_elsewhere = "tables_elsewhere";
 
 /// The schema of the previous release, so that users may restart before they migrate.
-inline constexpr int oldest_usable_schema = 34;
+inline constexpr int oldest_usable_schema = 36;
 
 [[nodiscard]] inline std::string old_schema_message(int last_applied) {
   return "the database is at schema " + std::to_string(last_applied) + " and this build needs " +

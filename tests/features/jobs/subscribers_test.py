@@ -236,7 +236,7 @@ class OnSqlite(Moves, administered.OnSqlite):
             return process.log()
         self.assertIn("appears twice", refusal({"invoice": ALL, "bill": BILL}))
         self.cli("migrate", "--down-to=34")
-        self.assertIn("subscribers need the table", refusal({"invoice": ALL}))
+        self.assertIn("Run `postrider migrate`", refusal({"invoice": ALL}))
 
 
 class OnPostgres(Moves, administered.OnPostgres):

@@ -11,7 +11,7 @@ import administered
 from own_servers import PATIENCE, PROGRAM, eventually
 
 OLD = os.environ.get("POSTRIDER_TEST_RELEASED", PROGRAM)
-OLD_SCHEMA = "34"
+OLD_SCHEMA = "36"
 
 
 class EveryDatabase:
@@ -55,10 +55,10 @@ class EveryDatabase:
         eventually(lambda: sorted(self.delivered("jobs.jsonl")) == [0, 1, 2, 3])
 
     def test_a_schema_before_the_last_release_needs_a_migration_and_still_takes_events(self):
-        for schema in 33, 28, 27:
+        for schema in 35, 28, 27:
             self.cli("migrate", f"--down-to={schema}")
             for command in ("relay", "worker --queue=a --exec true", "status", "check", "job list", "purge --events"):
-                self.assertIn(f"schema {schema} and this build needs 34 or later. Run `postrider migrate`",
+                self.assertIn(f"schema {schema} and this build needs 36 or later. Run `postrider migrate`",
                               self.cli(*command.split(), code=78))
         self.write(1)
         self.cli("migrate", "--print")

@@ -119,6 +119,17 @@ class Grants:
         [(stored,)] = self.sql("SELECT routes FROM outbox_stored_routes")
         self.assertEqual(list(json.loads(stored)), ["postrider relay"])
 
+    def test_a_relay_works_without_the_grants_for_the_holders_of_routes_but_renames_none(self):
+        self.sql(f"REVOKE ALL ON outbox_route_holders FROM {self.name}_relay")
+        self.act_as(self.login("relay"))
+        self.emit()
+        self.cli("relay")
+        self.assertEqual(len(self.receiver.accepted), 1)
+
+        file = self.folder / "postrider.toml"
+        file.write_text(file.read_text().replace('name = "orders"', 'name = "sales"\nrenamed_from = "orders"'))
+        self.assertIn("migrate --grants", self.cli("relay", code=78))
+
     def test_after_the_upgrade_a_role_that_cannot_see_all_routes_says_so(self):
         self.cli("relay")
         self.emit()
