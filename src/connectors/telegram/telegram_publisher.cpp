@@ -39,6 +39,7 @@ struct Pending {
   Call call;
   Instant begin_by;
   bool followed_move = false;
+  bool chat_had_left = false;  ///< The message is sent although the chat is recorded as dead.
 };
 
 /// Tells whether a chat is dead by its own choice, which is no fault that an operator could repair.
@@ -48,11 +49,8 @@ bool has_left(std::string_view reason) {
 }
 
 /// Of a message to a target that is dead or throttled.
-Outcome outcome_under(const TargetRecord& record, bool drop_if_blocked) {
-  if (record.state == TargetState::dead) {
-    return drop_if_blocked && has_left(record.reason) ? Outcome::confirmed()
-                                                      : dead_chat(record.reason);
-  }
+Outcome outcome_under(const TargetRecord& record) {
+  if (record.state == TargetState::dead) return dead_chat(record.reason);
   auto outcome = flood_wait(record.remaining);
   outcome.target_only = record.target != all_chats;
   return outcome;
@@ -75,6 +73,9 @@ class TelegramPublisher final : public Publisher {
   Result<std::string> check_destination(const Event* event, Deadline deadline) override;
 
  private:
+  [[nodiscard]] bool drops_for(const TargetRecord& record) const {
+    return options_.drop_if_blocked && record.state == TargetState::dead && has_left(record.reason);
+  }
   void obey(const TargetRecord& record);
   [[nodiscard]] milliseconds advance_queue();
   [[nodiscard]] http::Request get_me(milliseconds timeout) const;
@@ -133,15 +134,19 @@ Result<void> TelegramPublisher::submit(std::span<const Message> messages, Deadli
   return {};
 }
 
-/// Applies a record to the messages that have not left.
+/// Applies a record to the messages that have not left. It drops none of them, because a user can
+/// unblock the bot at any time, and no dead letter would show the loss.
 void TelegramPublisher::obey(const TargetRecord& record) {
   for (auto& pending : std::exchange(queue_, {})) {
     const bool concerned = record.target == all_chats || record.target == pending.call.chat;
-    if (concerned && record.state != TargetState::moved) {
-      report(pending, outcome_under(record, options_.drop_if_blocked));
+    if (concerned && drops_for(record)) {
+      pending.chat_had_left = true;
+    } else if (concerned && record.state == TargetState::moved) {
+      pending.call = redirected(pending.call, record.moved_to);
+    } else if (concerned) {
+      report(pending, outcome_under(record));
       continue;
     }
-    if (concerned) pending.call = redirected(pending.call, record.moved_to);
     queue_.push_back(std::move(pending));
   }
 }
@@ -274,8 +279,15 @@ void TelegramPublisher::end(const http::Response& response) {
   }
   if (std::exchange(pending.followed_move, true)) verdict.moved_to.clear();
   if (const auto record = targets_.learn(pending.call.chat, pending.message.event->id, verdict)) {
-    queue_.push_front(std::move(pending));  // it was not taken, and fares as those behind it
+    if (drops_for(*record)) {
+      report(pending, Outcome::confirmed());
+    } else {
+      queue_.push_front(std::move(pending));  // it was not taken, and fares as those behind it
+    }
     return obey(*record);
+  }
+  if (pending.chat_had_left && verdict.outcome.kind == OutcomeKind::confirmed) {
+    targets_.forget(pending.call.chat);
   }
   report(pending, verdict.outcome);
   if (verdict.outcome.kind != OutcomeKind::confirmed) {

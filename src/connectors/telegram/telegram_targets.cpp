@@ -84,6 +84,11 @@ std::optional<TargetRecord> Targets::learn(const std::string& chat, const EventI
   return record;
 }
 
+// A throttle that is over counts as no record. A relay's role may not delete the row.
+void Targets::forget(const std::string& chat) {
+  unsaved_.push_back({destination_, chat, TargetState::throttled, "returned"});
+}
+
 bool Targets::pauses_the_bot(const std::string& chat, milliseconds wait) {
   const auto now = clock_.steady();
   const auto before = std::exchange(last_flood_, Flood{chat, now});

@@ -33,6 +33,8 @@ class Targets {
   /// What an answer says about its chat or the bot, if anything. It is stored by the next `save`.
   [[nodiscard]] std::optional<TargetRecord> learn(const std::string& chat, const EventId& event,
                                                   const Verdict& verdict);
+  /// Ends the record of a dead chat that has taken a message. The next `save` stores that.
+  void forget(const std::string& chat);
   Result<void> save();
 
   /// How long it is until this publisher's turn among all that send for the bot; zero: now. Books a

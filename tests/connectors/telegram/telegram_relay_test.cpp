@@ -446,6 +446,26 @@ TEST_F(TelegramRelay, TT_20_a_chat_comes_back_by_revive_and_never_by_time) {
   EXPECT_THAT(api_.texts("1"), ElementsAre("c"));
 }
 
+TEST_F(TelegramRelay, Only_a_message_that_Telegram_has_refused_is_dropped) {
+  options_.drop_if_blocked = true;
+  route_.order = Order::none;  // The messages then wait in the publisher behind the refused one.
+  api_.refuse_always("1", BotApi::blocked());
+  add("1", {"a", "b"});
+  run();
+  EXPECT_EQ(api_.requests(), 2U);
+  EXPECT_THAT(value_of(targets()->list(9, {}, soon())),
+              ElementsAre(Field(&TargetRecord::reason, "blocked")));
+
+  api_.heal("1");
+  api_.refuse_next("1", BotApi::blocked());
+  restart();
+  add("1", {"c", "d", "e"});
+  run();
+  EXPECT_THAT(api_.texts("1"), ElementsAre("d", "e"));
+  EXPECT_THAT(dead(), IsEmpty());
+  EXPECT_THAT(value_of(targets()->list(9, {}, soon())), IsEmpty());
+}
+
 TEST_F(TelegramRelay, A_header_chooses_the_method) {
   NewEvent event;
   event.type = "telegram.photo";

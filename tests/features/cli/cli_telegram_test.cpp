@@ -128,20 +128,20 @@ TEST_F(CliTelegram, TT_20_an_operator_finds_a_dead_group_and_revives_it) {
 
 TEST_F(CliTelegram, A_user_who_blocks_the_bot_need_not_fail_the_check_but_an_unknown_chat_does) {
   configure("${BOT_TOKEN}", "drop_if_blocked = true\n");
-  api_.refuse_next("42", BotApi::error(403, "Forbidden: bot was blocked by the user"));
   for (const auto* text : {"a", "b"}) {
+    api_.refuse_next("42", BotApi::error(403, "Forbidden: bot was blocked by the user"));
     sql(notify("42", text));
     said({"relay"});
   }
-  EXPECT_EQ(api_.requests(), 1U);
+  EXPECT_EQ(api_.requests(), 2U);
   EXPECT_EQ(shop_.run({"check"}).code, 0);
   EXPECT_THAT(said({"target", "list"}), ContainsRegex("42 +dead: blocked"));
 
-  said({"target", "revive", "telegram:123456", "42"});
   api_.refuse_next("43", BotApi::error(400, "Bad Request: chat not found"));
   sql(notify("42", "c") + notify("43", "d"));
   said({"relay"});
   EXPECT_THAT(api_.texts("42"), ElementsAre("c"));
+  EXPECT_THAT(said({"target", "list"}), ::testing::Not(HasSubstr("dead: blocked")));
   EXPECT_THAT(said({"dead", "list"}), HasSubstr("dead_target"));
   EXPECT_EQ(shop_.run({"check"}).code, 1);
 }
