@@ -5,6 +5,7 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <regex>
 #include <thread>
 
 #include <postrider/testing/job_store_conformance.hpp>
@@ -609,6 +610,56 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   own->run("VACUUM ANALYZE");
   EXPECT_LT(pages_of_a_take(false), 2 * alone + 100);
   EXPECT_LT(pages_of_a_take(true), 2 * alone + 100);
+}
+
+/// The rows that a plan of EXPLAIN ANALYZE has compared and dropped.
+long dropped_rows_of(const std::string& plan) {
+  static const std::regex figure(R"(loops=(\d+)|Rows Removed by (?:Join )?Filter: (\d+))");
+  long loops = 0;
+  long dropped = 0;
+  for (std::sregex_iterator at(plan.begin(), plan.end(), figure), end; at != end; ++at) {
+    if ((*at)[1].matched) loops = std::stol((*at)[1]);
+    if ((*at)[2].matched) dropped += loops * std::stol((*at)[2]);
+  }
+  return dropped;
+}
+
+// Autovacuum never analyses the small tables, because they hardly change.
+TEST_P(PostgresJobs, A_dispatch_compares_no_job_with_all_others) {
+  NEEDS_HARNESS();
+  const int jobs = 200;
+  const auto own = postgres_->database().open_session();
+  own->run("INSERT INTO outbox_workers VALUES ('" + some_id +
+           "', 'w', 'h', 1, '1', '[]', 'running', now(), now())");
+  write_jobs(*own, jobs, "pending", "now() - interval '1 s'");
+  own->run("UPDATE outbox_deliveries SET serial_key = event_seq, serial_limit = 1 + event_seq % 2");
+  own->run("ANALYZE outbox_events, outbox_deliveries");
+  const auto of_jobs = [&](const std::string& column, const std::string& which) {
+    return own->run("SELECT array_agg(" + column + ") FROM outbox_deliveries WHERE " + which);
+  };
+  const NamedArguments arguments{
+      {":now", {"timestamptz", "now"}},
+      {":worker", {"uuid", some_id}},
+      {":names", {"text[]", "{mail}"}},
+      {":shares", {"bigint[]", "{1000}"}},
+      {":max_jobs", {"bigint", "1000"}},
+      {":max_bytes", {"bigint", "0"}},
+      {":dispatch_ids", {"uuid[]", of_jobs("id", "true")}},
+      {":lane_names", {"text[]", "{mail}"}},
+      {":lane_priorities", {"bigint[]", "{0}"}},
+      {":lane_times", {"text[]", "{-infinity}"}},
+      {":lane_ids", {"uuid[]", "{" + some_id + "}"}},
+      {":ranges", {"bigint[]", "{1000}"}},
+      {":chosen_ids", {"uuid[]", "{}"}},
+      {":key_queues", {"text[]", of_jobs("queue", "serial_limit = 2")}},
+      {":key_names", {"text[]", of_jobs("serial_key", "serial_limit = 2")}},
+      {":key_limits", {"bigint[]", of_jobs("serial_limit", "serial_limit = 2")}}};
+
+  const auto plan = plan_of(*own, "jobs_dispatch_postgres", arguments, "EXPLAIN ANALYZE");
+
+  EXPECT_EQ(own->run("SELECT count(*) FROM outbox_deliveries WHERE serial_slot = 0"),
+            std::to_string(jobs));
+  EXPECT_LT(dropped_rows_of(plan), 5 * jobs) << plan;
 }
 
 // The store has just used the simple statement when each of these features appears.

@@ -71,6 +71,9 @@ WHERE h.queue = k.queue AND h.serial_key BETWEEN k.serial_key AND k.serial_key
   AND h.status IN ('pending', 'dispatched')
 ORDER BY h.serial_key, h.event_seq, h.id OFFSET k.serial_limit - 1 LIMIT 1
 
+-- piece: name_of_key
+concat_ws(' ', k.queue, k.serial_limit, k.serial_key)
+
 -- name: jobs_take_simple_postgres
 -- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
 -- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
@@ -176,10 +179,14 @@ FROM (SELECT DISTINCT a.queue FROM unnest($1::text[]) AS a (queue) ORDER BY a.qu
 --   picked         the jobs that their keys admit and that nobody else has locked, up to the limit
 --   buckets        the tokens of their queues, for which fetches wait for each other
 --   admitted       those of `picked` that fit the byte limit and the tokens
+--   slotted        the same with their serial slots, which the first job of each key finds for all
+-- No two lists of jobs or keys are joined. The planner expects one row in each, and would compare
+-- every pair. So `parallel_keys` is one JSON object, in which a key is found by binary search.
 -- Only here: no other database updates and reads in one statement.
 WITH clock AS MATERIALIZED (SELECT {fetch_time} AS now),
 parallel_keys AS MATERIALIZED (
-  SELECT k.*, z.*, k.serial_limit > (SELECT count(*) {{holders}}) AS has_slot
+  SELECT jsonb_object_agg({{name_of_key}}, jsonb_build_array(
+    k.serial_limit > (SELECT count(*) {{holders}}), z.event_seq, z.id)) AS by_name
   FROM unnest(:key_queues, :key_names, :key_limits) AS k (queue, serial_key, serial_limit)
     LEFT JOIN LATERAL (SELECT h.event_seq, h.id {{open_of_key}}) AS z ON true),
 picked AS MATERIALIZED (
@@ -196,11 +203,12 @@ picked AS MATERIALIZED (
           SELECT d.id, d.status, d.transport, d.available_at, d.queue, d.serial_key, d.serial_limit,
             d.event_seq, d.on_failed {{pending_in_lane}} AND d.available_at <= c.now
             {{from_start_of_lane}} LIMIT greatest(l.jobs, 1)) AS k
-        WHERE CASE l.jobs WHEN 0 THEN k.id = l.id ELSE k.id <> ALL (:chosen_ids) END
+        WHERE CASE l.jobs WHEN 0 THEN k.id = l.id ELSE k.id NOT IN (SELECT unnest(:chosen_ids::uuid[])) END
           AND (k.serial_key IS NULL OR NOT ({is_halted k}) AND coalesce((
-            SELECT w.has_slot AND ((k.event_seq, k.id) > (w.event_seq, w.id)) IS NOT TRUE
-            FROM parallel_keys AS w
-            WHERE (w.queue, w.serial_key, w.serial_limit) = (k.queue, k.serial_key, k.serial_limit)),
+            SELECT (y.w ->> 0)::boolean
+              AND ((k.event_seq, k.id) > ((y.w ->> 1)::bigint, (y.w ->> 2)::uuid)) IS NOT TRUE
+            FROM (SELECT (SELECT by_name FROM parallel_keys) -> {{name_of_key}} OFFSET 0) AS y (w)
+            WHERE k.serial_limit > 1),
             k.serial_limit > (SELECT count(*) {{holders}})
               AND ((k.event_seq, k.id) > (SELECT h.event_seq, h.id {{open_of_key}})) IS NOT TRUE))
         OFFSET 0) AS k, LATERAL (
@@ -229,16 +237,20 @@ admitted AS MATERIALIZED (
   FROM (SELECT *, row_number() OVER (PARTITION BY queue ORDER BY place) AS nth FROM picked) AS p
     LEFT JOIN buckets AS b ON b.queue = p.queue
   WHERE p.fits AND (b.queue IS NULL OR p.nth <= b.tokens + 1e-6)),
-free AS MATERIALIZED (
-  SELECT k.queue, k.serial_key, ARRAY(
-    SELECT generate_series(0, k.slots - 1) EXCEPT SELECT u.serial_slot {{holders}} ORDER BY 1) AS slots
+slotted AS MATERIALIZED (
+  SELECT k.*, (first_value(CASE
+      WHEN k.of_key > 1 OR k.serial_key IS NULL THEN NULL
+      WHEN k.slots = 1 THEN ARRAY[0]
+      ELSE ARRAY(
+        SELECT generate_series(0, k.slots - 1) EXCEPT SELECT u.serial_slot {{holders}} ORDER BY 1)
+    END) OVER (PARTITION BY k.queue, k.serial_key ORDER BY k.of_key))[k.of_key] AS free_slot
   FROM (
-    SELECT p.queue, p.serial_key, max(p.serial_limit) AS slots FROM admitted AS p
-    WHERE p.serial_key IS NOT NULL GROUP BY p.queue, p.serial_key) AS k),
+    SELECT p.*, max(p.serial_limit) OVER (PARTITION BY p.queue, p.serial_key) AS slots
+    FROM admitted AS p) AS k),
 taken AS (
-  {{begin_attempt}}, serial_slot = f.slots[p.of_key]
-  FROM admitted AS p LEFT JOIN free AS f ON f.queue = p.queue AND f.serial_key = p.serial_key
-  WHERE d.id = ANY (ARRAY[p.id]) AND (p.serial_key IS NULL OR f.slots[p.of_key] < p.serial_limit)
+  {{begin_attempt}}, serial_slot = p.free_slot
+  FROM slotted AS p
+  WHERE d.id = ANY (ARRAY[p.id]) AND (p.serial_key IS NULL OR p.free_slot < p.serial_limit)
   RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place, p.selection),
 charged AS (
   UPDATE {schema}{prefix}outbox_queues AS q

@@ -5,7 +5,8 @@
 -- name: deliveries_delete_displaced
 -- Deletes rows whose event is gone and whose seq and route a new delivery needs. They would make the
 -- insert a duplicate, and the new event would be routed without its delivery. $1 to $3 are seq, event
--- id and route of the new deliveries. Unique index on (event_seq, route, generation).
+-- id and route of the new deliveries. Usually one probe shows that none of their events has a row.
+-- Unique index on (event_seq, route, generation).
 DELETE FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.id = ANY (ARRAY(
   SELECT o.id
@@ -18,7 +19,12 @@ WHERE d.id = ANY (ARRAY(
         AND o.event_id <> n.event_id
         AND (SELECT e.id FROM {schema}{prefix}outbox_events AS e WHERE e.seq = o.event_seq)
           = n.event_id
-      OFFSET 0) AS o));
+      OFFSET 0) AS o
+  WHERE (
+    SELECT true
+    FROM (SELECT min(s) AS low, max(s) AS high FROM unnest($1::bigint[]) AS s) AS b, LATERAL (
+      SELECT FROM {schema}{prefix}outbox_deliveries AS a
+      WHERE a.event_seq BETWEEN b.low AND b.high ORDER BY a.event_seq LIMIT 1) AS a)));
 
 -- name: deliveries_insert
 -- Stores open deliveries, before events_set_routed marks their events in the same transaction: so
