@@ -28,6 +28,7 @@ postrider_library(store_sql
     jobs/job_store.cpp
     jobs/job_taking.hpp jobs/job_taking.cpp
     jobs/job_writer.hpp jobs/job_writer.cpp
+    jobs/key_lists.hpp
     jobs/lane_queries.hpp jobs/lane_queries.cpp
     jobs/queue_peek.hpp jobs/queue_peek.cpp
     jobs/schedule_store.cpp

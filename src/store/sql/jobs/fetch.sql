@@ -205,6 +205,14 @@ FROM unnest(:keys) AS k (name)
     ORDER BY d.serial_key, d.event_seq, d.id
     LIMIT :limit) AS j;
 
+-- name: fetch_open_jobs_mariadb
+-- The open jobs of several serial keys; see key_lists.hpp. Indexes: outbox_jobs_serial,
+-- outbox_jobs_halted.
+SELECT {{waiting_job_columns}}, {is_halted d}, d.serial_slot
+{{with_serial_key}} AND d.open_serial_key {in :keys}
+ORDER BY d.open_serial_key, d.event_seq, d.id
+LIMIT :limit;
+
 -- name: fetch_fairness_jobs
 -- The first due jobs of a fairness key. Index: outbox_jobs_fairness.
 SELECT {{waiting_job_columns}}

@@ -34,9 +34,10 @@ constexpr Placeholder is_halted_by_index{
         WHERE x.serial_key BETWEEN @.serial_key AND @.serial_key AND x.queue = @.queue
           AND {halts_its_key x}
         ORDER BY x.serial_key, x.queue, x.event_seq LIMIT 1) < @.event_seq) IS TRUE)",
-    R"(((SELECT x.event_seq FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
+    R"(((SELECT 1 FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
       WHERE x.halted_serial_key = @.serial_key AND x.queue = @.queue AND x.route <> {enqueued}
-      ORDER BY x.event_seq LIMIT 1) < @.event_seq) IS TRUE)"};
+        AND x.event_seq < @.event_seq
+      LIMIT 1) IS NOT NULL))"};
 
 // Without step 037 this reads all dead letters, so only jobs that would halt their key ask.
 constexpr std::string_view is_halted_by_search = R"(CASE WHEN @.on_failed = 'halt' THEN EXISTS (

@@ -1,9 +1,11 @@
 #include "store/sql/jobs/lane_queries.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 
 #include "base/try.hpp"
+#include "store/sql/jobs/key_lists.hpp"
 #include "store/sql/rows.hpp"
 
 namespace postrider::store::jobs {
@@ -159,7 +161,7 @@ Result<SerialJobs> LaneQueries::first_serial_jobs(const std::string& queue,
   };
   SerialJobs found;
   for (auto limit = per_key + running_allowance; !keys.empty(); limit *= serial_read_growth) {
-    auto rows = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, queue, keys, limit));
+    auto rows = POSTRIDER_TRY(rows_of_serial_keys(queue, keys, limit));
     std::map<std::string, Line> lines;
     for (auto& row : rows) {
       if (row.is_halted) continue;
@@ -185,6 +187,24 @@ Result<SerialJobs> LaneQueries::first_serial_jobs(const std::string& queue,
   return found;
 }
 
+LaneQueries::Row LaneQueries::read_row(const Query& row, KeyKind kind) const {
+  const bool is_passed = !passed_routes_.empty() && passes(row.text(route_column));
+  return {read_waiting_job(row), is_due_in_lane(row, lane_, now_) && !is_passed,
+          kind == KeyKind::serial && row.integer(waiting_job_columns) != 0};
+}
+
+Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_serial_keys(
+    const std::string& queue, const std::vector<std::string>& keys, std::size_t limit) {
+  const auto read = [this](const Query& row) { return read_row(row, KeyKind::serial); };
+  auto listed = POSTRIDER_TRY(list_open_jobs<Row>(session_, queue, keys, read));
+  auto found = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, queue, listed.cut_off, limit));
+  for (auto& [key, rows] : listed.jobs) {
+    rows.resize(std::min(rows.size(), limit));
+    std::ranges::move(rows, std::back_inserter(found));
+  }
+  return found;
+}
+
 // One statement reads all keys on PostgreSQL, and one key elsewhere.
 Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
     KeyKind kind, const std::string& queue, const std::vector<std::string>& keys,
@@ -199,11 +219,8 @@ Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
     rows.bind(":priority", priority_).bind(":now", now_);
   };
   const auto read = [&](Query& rows, std::size_t) {
-    while (rows.next()) {
-      const bool is_passed = !passed_routes_.empty() && passes(rows.text(route_column));
-      found.push_back({read_waiting_job(rows), is_due_in_lane(rows, lane_, now_) && !is_passed,
-                       kind == KeyKind::serial && rows.integer(waiting_job_columns) != 0});
-    }
+    while (rows.next())
+      found.push_back(read_row(rows, kind));
     return rows.result();
   };
   POSTRIDER_TRY(

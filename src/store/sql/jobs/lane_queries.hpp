@@ -15,6 +15,7 @@ namespace postrider::store::jobs {
 
 /// The length of the piece `waiting_job_columns`, which the next three functions read.
 inline constexpr int waiting_job_columns = 13;
+inline constexpr int event_seq_column = 11;
 [[nodiscard]] JobPlace read_job_place(const Query& row);
 [[nodiscard]] WaitingJob read_waiting_job(const Query& row);
 [[nodiscard]] bool is_due_in_lane(const Query& row, const JobLane& lane, Timestamp now);
@@ -76,6 +77,10 @@ class LaneQueries final : public LaneReads {
                                                std::size_t limit);
   Result<std::vector<std::string>> jump_over_keys(KeyKind kind, const std::string& after,
                                                   std::size_t jumps);
+  [[nodiscard]] Row read_row(const Query& row, KeyKind kind) const;
+  Result<std::vector<Row>> rows_of_serial_keys(const std::string& queue,
+                                               const std::vector<std::string>& keys,
+                                               std::size_t limit);
   Result<std::vector<Row>> rows_of_keys(KeyKind kind, const std::string& queue,
                                         const std::vector<std::string>& keys, std::size_t limit);
 

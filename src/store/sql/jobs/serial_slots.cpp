@@ -2,6 +2,10 @@
 
 #include <vector>
 
+#include "base/try.hpp"
+#include "store/sql/jobs/key_lists.hpp"
+#include "store/sql/jobs/lane_queries.hpp"
+
 namespace postrider::store::jobs {
 
 void SerialSlots::ask_for(const WaitingJob& job) {
@@ -12,7 +16,41 @@ void SerialSlots::ask_for(const WaitingJob& job) {
   line.is_read = false;
 }
 
+Result<void> SerialSlots::read_lists(FetchSession& session) {
+  struct OpenJob {
+    std::pair<std::int64_t, std::string> place;
+    bool is_halted = false;
+    std::optional<std::int64_t> slot;
+  };
+  const auto read_job = [](const Query& row) {
+    constexpr int slot_column = waiting_job_columns + 1;
+    return OpenJob{
+        {row.integer(event_seq_column), row.text(1)},
+        row.integer(waiting_job_columns) != 0,
+        row.is_null(slot_column) ? std::nullopt : std::optional(row.integer(slot_column))};
+  };
+  std::map<std::string, std::vector<std::string>> unread;
+  for (const auto& [key, line] : lines_) {
+    if (!line.is_read) unread[key.first].push_back(key.second);
+  }
+  for (const auto& [queue, keys] : unread) {
+    const auto listed = POSTRIDER_TRY(list_open_jobs<OpenJob>(session, queue, keys, read_job));
+    for (const auto& [key, jobs] : listed.jobs) {
+      auto& line = lines_.at({queue, key});
+      line.is_read = true;
+      for (const auto& job : jobs) {
+        if (!job.is_halted) line.first.insert(job.place);
+        if (!job.slot) continue;
+        line.running.insert(job.place.second);
+        line.occupied.insert(*job.slot);
+      }
+    }
+  }
+  return {};
+}
+
 Result<void> SerialSlots::read(FetchSession& session) {
+  POSTRIDER_TRY(read_lists(session));
   std::vector<decltype(lines_)::pointer> unread;
   for (auto& entry : lines_) {
     if (!std::exchange(entry.second.is_read, true)) unread.push_back(&entry);
