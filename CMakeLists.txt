@@ -1,7 +1,15 @@
 cmake_minimum_required(VERSION 3.25)
+set(postrider_parent_version "${CMAKE_PROJECT_VERSION}")
 project(postrider VERSION 0.7.0
         DESCRIPTION "Reliable events and jobs out of a SQL database"
         LANGUAGES CXX C)
+
+# CMake gives our version to a parent project that has none.
+if(NOT PROJECT_IS_TOP_LEVEL AND postrider_parent_version STREQUAL "")
+  foreach(part IN ITEMS "" _MAJOR _MINOR _PATCH _TWEAK)
+    unset(CMAKE_PROJECT_VERSION${part} CACHE)
+  endforeach()
+endif()
 
 # Only the library is for macOS too.
 set(postrider_everything OFF)
@@ -30,7 +38,9 @@ option(POSTRIDER_INSTALL "Let `cmake --install` install Postrider" ${PROJECT_IS_
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+endif()
 
 # A parent project does not edit our files, and compiling them in groups is several times faster.
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
@@ -43,13 +53,15 @@ if(POLICY CMP0174)
   cmake_policy(SET CMP0174 NEW)
 endif()
 
-list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
-include(GNUInstallDirs)
-include(CompilerFlags)
-include(Dependencies)
-include(EmbedSql)
-include(Targets)
-include(Package)
+# Modules are loaded by their paths, because a parent project may have its own with these names.
+if(POSTRIDER_INSTALL OR PROJECT_IS_TOP_LEVEL)
+  include("${CMAKE_ROOT}/Modules/GNUInstallDirs.cmake") # It writes to the cache, which a parent shares.
+endif()
+include(cmake/CompilerFlags.cmake)
+include(cmake/Dependencies.cmake)
+include(cmake/EmbedSql.cmake)
+include(cmake/Targets.cmake)
+include(cmake/Package.cmake)
 
 # In the order in which they depend on each other, so that a folder may ask `if(TARGET ...)` about
 # the ones above it.
@@ -123,8 +135,8 @@ if(POSTRIDER_HAS_EXAMPLES)
 endif()
 if(POSTRIDER_HAS_TESTS)
   enable_testing()
-  include(TestParts)
-  include(PythonTests)
+  include(cmake/TestParts.cmake)
+  include(cmake/PythonTests.cmake)
   list(APPEND postrider_folders tests bench)
 endif()
 

@@ -3,7 +3,7 @@
 #
 #   postrider_library(config SOURCES toml_file.cpp PRIVATE_DEPENDS postrider_dep_toml)
 
-include(LinkedLibraries)
+include("${CMAKE_CURRENT_LIST_DIR}/LinkedLibraries.cmake")
 
 # postrider_find_libraries(<out> <name>...)
 #
@@ -21,13 +21,16 @@ function(postrider_find_libraries out)
   set(${out} "${${out}}" PARENT_SCOPE)
 endfunction()
 
-# Sets <out> to whether the target is, or links, something that the parent project has yet to build.
+# Sets <out> to whether the target is, or links, something that exists only in this build, so that
+# try_compile cannot use it. That is a library which the parent project has yet to build, or an alias.
 function(postrider_is_built_here out target)
   set(built OFF)
+  string(REGEX REPLACE "^[$]<(LINK_ONLY|BUILD_INTERFACE):(.*)>$" "\\2" target "${target}")
   if(TARGET "${target}" AND NOT target IN_LIST ARGN)
     get_target_property(imported ${target} IMPORTED)
+    get_target_property(aliased ${target} ALIASED_TARGET)
     get_property(links TARGET ${target} PROPERTY INTERFACE_LINK_LIBRARIES)
-    if(NOT imported)
+    if(aliased OR NOT imported)
       set(built ON)
     endif()
     foreach(link IN LISTS links)
@@ -202,7 +205,7 @@ elseif(POSTRIDER_BUILD_TESTS)
 endif()
 
 if(POSTRIDER_HAS_TESTS)
-  include(GoogleTest)
+  include("${CMAKE_ROOT}/Modules/GoogleTest.cmake")
   # Only the tests of <postrider/pqxx.hpp>, a header-only adapter, need libpqxx.
   postrider_locate_library(target pqxx)
   if(target)

@@ -95,7 +95,7 @@ function(postrider_install_package)
     string(APPEND facts "set(postrider_${component}_links \"${linked}\")\n"
                         "set(postrider_${component}_requires \"${required}\")\n")
   endforeach()
-  include(CMakePackageConfigHelpers)
+  include("${CMAKE_ROOT}/Modules/CMakePackageConfigHelpers.cmake")
   set(build_dir "${PROJECT_BINARY_DIR}/package")
   configure_package_config_file(
     "${PROJECT_SOURCE_DIR}/packaging/postriderConfig.cmake.in" "${build_dir}/postriderConfig.cmake"

@@ -39,8 +39,9 @@ class Dependencies(unittest.TestCase):
         return " ".join((done.stdout + done.stderr).split())
 
     def compile_command(self, library: str) -> str:
-        units = json.loads((self.folder / "build/compile_commands.json").read_text())
-        return next(str(unit["command"]) for unit in units if f"postrider_{library}.dir" in unit["command"])
+        units = json.loads(subprocess.check_output(["ninja", "-C", self.folder / "build", "-t", "compdb"]))
+        return next(str(unit["command"]) for unit in units
+                    if f"postrider_{library}.dir" in unit["output"] and unit["output"].endswith(".o"))
 
     def test_cmake_packages_are_enough_and_their_targets_stay_out_of_the_parent(self) -> None:
         own = "add_library(own INTERFACE)\nadd_library(SQLite::SQLite3 ALIAS own)"
@@ -58,6 +59,24 @@ class Dependencies(unittest.TestCase):
         self.configure("sqlite", before=own)
         self.assertIn("-DOWN_SQLITE", self.compile_command("store_sqlite"))
         self.assertNotIn("libsqlite3.so", (self.folder / "build/build.ninja").read_text())
+
+    def test_the_parent_may_give_aliases_to_imported_libraries(self) -> None:
+        aliases = """find_package(PkgConfig REQUIRED)
+            pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET GLOBAL sqlite3)
+            add_library(SQLite::SQLite3 ALIAS PkgConfig::SQLITE)
+            pkg_check_modules(PQ REQUIRED IMPORTED_TARGET libpq)
+            add_library(own::pq ALIAS PkgConfig::PQ)
+            add_library(PostgreSQL::PostgreSQL INTERFACE IMPORTED)
+            target_link_libraries(PostgreSQL::PostgreSQL INTERFACE own::pq)"""
+        self.assertRegex(self.configure("sqlite", before=aliases), "POSTGRES: ON.*SQLITE: ON")
+
+    def test_the_modules_the_variables_and_the_files_of_the_parent_stay_its_own(self) -> None:
+        for name in [*(module.name for module in SOURCE.glob("cmake/*.cmake")), "GNUInstallDirs.cmake"]:
+            (self.folder / name).write_text(f'message(FATAL_ERROR "The {name} of the parent was loaded.")')
+        self.configure("app_sqlite", before='list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}")')
+        self.assertNotRegex((self.folder / "build/CMakeCache.txt").read_text(),
+                            "CMAKE_PROJECT_VERSION|CMAKE_INSTALL_LIBDIR")
+        self.assertFalse((self.folder / "build/compile_commands.json").exists())
 
     def test_a_writer_needs_neither_boost_nor_time_zones(self) -> None:
         output = self.configure("postgres", *without("Boost", "date"))
