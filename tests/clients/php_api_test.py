@@ -108,6 +108,24 @@ class Api(Fixture, unittest.TestCase):
         db.sql("UPDATE @postrider_schema SET number = 999, name = 'future >=99.0.0' WHERE number = 30")
         self.assertIn("Upgrade", self.php(MIGRATE, 255, ACTOR_STORE=db.url))
 
+    def test_the_migration_restores_the_records_after_a_truncation(self) -> None:
+        db = Database("truncated", migrated=False)
+        rows = ("SELECT number, name FROM @postrider_schema WHERE number <> 0 ORDER BY number",
+                "SELECT substr(name, 37), plain_steps FROM @postrider_schema WHERE number = 0",
+                "SELECT count(*) FROM @outbox_partitions")
+        db.cli("migrate")
+        expected = list(map(db.sql, rows))
+        both = ("postrider_schema", "outbox_partitions")
+        for schema, tables in (None, both), (None, both[:1]), (34, both):
+            with self.subTest(schema=schema, tables=tables):
+                if schema:
+                    db.cli("migrate", f"--down-to={schema}")
+                for table in (*tables, "outbox_store_names"):
+                    db.sql(f"TRUNCATE @{table} CASCADE" if DIALECT == "postgres" else f"DELETE FROM @{table}")
+                self.assertEqual(self.php(MIGRATE + "echo count($postrider->migrationSql());", ACTOR_STORE=db.url), "0")
+                self.assertEqual(list(map(db.sql, rows)), expected)
+        db.cli("job", "enqueue", "a")
+
     if DIALECT == "mysql":
         def test_the_inbox_needs_no_privilege_to_update(self) -> None:
             db, user = contract_test.db, f"php_{os.getpid()}"

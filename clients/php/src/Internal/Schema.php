@@ -10,6 +10,8 @@ final class Schema
     private const VERSION = '0.7.0';
     private const TABLE = '/CREATE TABLE (?:IF NOT EXISTS )?(?:"<schema>"\.)?<prefix>(?!postrider_schema)(\w+)/';
     private const VIEW = '/^CREATE (VIEW|TRIGGER) (IF NOT EXISTS )?("<schema>"\.)?<prefix>outbox(_insert)?\s/';
+    private const OWN_ROWS = '/^(INSERT INTO|UPDATE) ("<schema>"\.)?<prefix>(postrider_schema|outbox_partitions)\s/';
+    private const NEW_COLUMN = '/^ALTER TABLE <prefix>(\w+)\s+ADD COLUMN (\w+)/';
 
     public function __construct(private readonly Sql $sql)
     {
@@ -35,6 +37,10 @@ final class Schema
                 throw new \RuntimeException("The schema has the step $name. Upgrade Postrider's package.");
             }
         }
+        // The statements for MySQL and MariaDB can all be repeated.
+        if ($has('postrider_schema') && !$this->sql->isMysql) {
+            $missing = $this->withoutExistingObjects($missing, $this->lastStepWithTables($steps, $has), $has);
+        }
         $statements = array_merge(...$missing);
         preg_match_all(self::TABLE, implode(';', $statements), $tables);
         if (!$has('postrider_schema') && $clash = current(array_filter($tables[1], $has))) {
@@ -46,6 +52,49 @@ final class Schema
         }
         $drops = $this->sql->isPostgres && !$has('postrider_schema') ? $this->dropLeftovers($statements, $schema) : [];
         return [...$drops, ...str_replace(['<schema>', '<prefix>'], [$schema, $prefix], $statements)];
+    }
+
+    /**
+     * Returns the index of the last step that has created a table, or -1. The steps after it may have run too.
+     *
+     * @param list<list<string>> $steps
+     */
+    private function lastStepWithTables(array $steps, \Closure $has): int
+    {
+        $last = -1;
+        foreach ($steps as $index => $step) {
+            preg_match_all(self::TABLE, implode(';', $step), $tables);
+            if (array_filter($tables[1], $has) !== $tables[1]) {
+                break;
+            }
+            $last = $tables[1] ? $index : $last;
+        }
+        return $last;
+    }
+
+    /**
+     * A schema-only dump or a truncation keeps the objects and loses their records, the partitions and the identity.
+     * The steps up to $last then only add those rows. Later ones are repeated, as the program repeats them.
+     *
+     * @param array<int, list<string>> $missing
+     * @return array<int, list<string>>
+     */
+    private function withoutExistingObjects(array $missing, int $last, \Closure $has): array
+    {
+        $isNeeded = function (string $sql) use ($has): bool {
+            if (preg_match(self::OWN_ROWS, $sql, $found) && $found[3] === 'outbox_partitions') {
+                return !$has('outbox_partitions') || !$this->sql->rows('SELECT 1 FROM @outbox_partitions LIMIT 1');
+            }
+            // SQLite has no ADD COLUMN IF NOT EXISTS. The names of PostgreSQL's tables begin with the schema.
+            return !preg_match(self::NEW_COLUMN, $sql, $found) || !$this->sql->rows(
+                'SELECT 1 FROM pragma_table_info(?) WHERE name = ?',
+                [$this->sql->prefix . $found[1], $found[2]],
+            );
+        };
+        foreach ($missing as $index => $step) {
+            $missing[$index] = array_filter($index <= $last ? preg_grep(self::OWN_ROWS, $step) : $step, $isNeeded);
+        }
+        return $missing;
     }
 
     /**
