@@ -352,7 +352,7 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
         self.configure('from settings import *\nDATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"\n'
                        "del ROOT_URLCONF")
         self.manage("makemigrations", "customers", "notes")
-        self.assertIn("Found 4 test(s)", self.manage("test", "tests", "--noinput", POSTRIDER="missing"))
+        self.assertIn("Found 5 test(s)", self.manage("test", "tests", "--noinput", POSTRIDER="missing"))
         self.manage("migrate")
         self.shell("""
             from customers.models import Tenant

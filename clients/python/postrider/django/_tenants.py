@@ -3,15 +3,20 @@
 import re
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextvars import ContextVar
 from typing import Any
 
+from django.apps import apps
 from django.conf import settings
-from django.db import connections, router
+from django.db import DatabaseError, connections, router
 
 from .. import _django
-from .._errors import Error
+from .._errors import DatabaseFailed, Error
 from .._stores import NAME, Store, chosen_scope, current_store, qualified, use_store
 from ._settings import options
+
+_tenant_of_job: ContextVar[Any] = ContextVar("postrider_tenant", default=None)
+"""The thread of a saga's step inherits it, and so needs no connection for the lookup."""
 
 
 class SchemaTenants(_django.Tenants):
@@ -27,11 +32,28 @@ class SchemaTenants(_django.Tenants):
         if not (store and store.schema):
             yield
             return
-        connection.set_schema(store.schema)
+        outer = tenant = _tenant_of_job.get()
         try:
+            if outer is None or outer.schema_name != store.schema:
+                tenant = find_tenant(connection, store.schema)
+            connection.set_tenant(tenant)
+            _tenant_of_job.set(tenant)
             yield
         finally:
+            _tenant_of_job.set(outer)
             connection.set_tenant(before)
+
+
+def find_tenant(connection: Any, schema: str) -> Any:
+    """Routers and handlers may need the tenant's row, as they have it in a request. Without one, a stand-in will do."""
+    connection.set_schema(schema)
+    if schema == public_schema():
+        return connection.tenant
+    tenants = apps.get_model(settings.TENANT_MODEL)._base_manager.using(connection.alias)
+    try:
+        return tenants.filter(schema_name=schema).first() or connection.tenant
+    except DatabaseError as error:
+        raise DatabaseFailed from error
 
 
 def is_configured(connection: Any) -> bool:
@@ -42,8 +64,16 @@ def is_configured(connection: Any) -> bool:
 
 def has_stores(connection: Any) -> bool:
     """Tenants share the public tables as long as none has its own, or gets them when it signs up."""
-    return is_configured(connection) and (router.allow_migrate(connection.alias, "postrider")
+    return is_configured(connection) and (gets_tables(connection)
                                           or any(schema != public_schema() for schema in schemas(connection)))
+
+
+def gets_tables(connection: Any) -> bool:
+    """With several types of tenants, the router needs the type, which `schema_context` does not select."""
+    if (getattr(settings, "HAS_MULTI_TYPE_TENANTS", False) and connection.schema_name != public_schema()
+            and connection.tenant.get_tenant_type() not in getattr(settings, "TENANT_TYPES", {})):
+        return False
+    return router.allow_migrate(connection.alias, "postrider")
 
 
 def public_schema() -> str:

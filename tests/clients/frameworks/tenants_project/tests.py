@@ -1,10 +1,11 @@
 from asgiref.sync import async_to_sync
 from customers.models import Tenant
+from django.conf import settings
 from django.db import connection
 from django.test import TestCase
 from django_tenants.utils import schema_context, tenant_context
 from notes.models import Note
-from notes.tasks import add_note, pass_on
+from notes.tasks import add_note, note_kind, pass_on
 
 import postrider
 from postrider.django import client, enqueue
@@ -37,6 +38,17 @@ class Stores(TestCase):
         connection.check_constraints()
         empty_tables()
         self.assertEqual(run_jobs(), [])
+
+    def test_a_handler_has_the_row_and_the_type_of_its_tenant(self) -> None:
+        types = {"public": {"APPS": settings.SHARED_APPS}, "shop": {"APPS": settings.TENANT_APPS}}
+        tenant = Tenant.objects.create(schema_name="acme")
+        with self.settings(HAS_MULTI_TYPE_TENANTS=True, MULTI_TYPE_DATABASE_FIELD="kind", TENANT_TYPES=types):
+            with tenant_context(tenant):
+                note_kind.enqueue()
+            pass_on.enqueue("acme")  # Its schema_context has no type.
+            run_jobs(raise_errors=True)
+        with tenant_context(tenant):
+            self.assertCountEqual([each.text for each in Note.objects.all()], ["shop", "passed on"])
 
     def test_tenants_that_get_no_tables_share_the_public_ones(self) -> None:
         with self.settings(TENANT_APPS=["notes"]), tenant_context(Tenant.objects.create(schema_name="acme")):

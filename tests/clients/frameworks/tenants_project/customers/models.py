@@ -1,8 +1,9 @@
+from django.db import models
 from django_tenants.models import DomainMixin, TenantMixin
 
 
 class Tenant(TenantMixin):
-    pass
+    kind = models.TextField(default="shop")
 
 
 class Domain(DomainMixin):

@@ -1,3 +1,4 @@
+from django.db import connection
 from django_tasks import task
 from django_tenants.utils import schema_context
 
@@ -15,6 +16,11 @@ def add_note(text: str) -> None:
 def pass_on(schema: str) -> None:
     with schema_context(schema):
         add_note.enqueue("passed on")
+
+
+@task
+def note_kind() -> None:
+    add_note.enqueue(connection.tenant.kind)
 
 
 @worker.job("note")
