@@ -102,6 +102,18 @@ class Router:
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "main.db"}, "jobs": DATABASES["default"]}
 DATABASE_ROUTERS = ["mysite.settings.Router"]
 """
+TENANT_ROUTER = """
+class Router:
+    tenant = None
+
+    def db_for_write(self, model, **_):
+        assert self.tenant, "no tenant is selected"
+        return self.tenant if model._meta.app_label == "postrider" else None
+
+POSTRIDER = {"STORE": "sqlite:../{store}.db", "STORE_DATABASE": "of_{store}"}
+DATABASES["of_app"] = DATABASES["default"] | {"NAME": "../app.db"}
+DATABASE_ROUTERS = ["mysite.settings.Router"]
+"""
 TENANTS = """
 DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
 DATABASE_ROUTERS = ["django_tenants.routers.TenantSyncRouter"]
@@ -395,6 +407,43 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
             postrider.django.enqueue("stray")"""), code=1))
         self.assertEqual(self.db.sql("SELECT job FROM outbox_deliveries"), [("chosen",)])
 
+    @unittest.skipUnless(KIND == "sqlite", "It is the same on every database.")
+    def test_a_request_chooses_its_store_through_the_routers_and_check_finds_the_other_jobs(self):
+        self.configure('DATABASES["default"]["NAME"] = "main.db"')
+        self.manage("migrate", POSTRIDER="missing")  # Without the program, it registers no subscribers.
+        (self.project / "postrider.toml").write_text('[stores]\nnames = ["app"]\n')
+        self.configure(TENANT_ROUTER)
+        self.db.cli("migrate")
+        enqueue = """
+            from accounts.tasks import total_credit
+            from mysite.settings import Router
+            Router.tenant = {!r}
+            total_credit.get_result(total_credit.enqueue("example.com").id)"""
+        self.shell(enqueue.format("of_app"))
+        self.assertEqual(self.db.sql("SELECT job FROM outbox_deliveries"), [("accounts.tasks.total_credit",)])
+        self.manage("postrider", "check")
+
+        self.shell(enqueue.format(None))
+        self.assertIn("wait in the database 'default'", self.manage("postrider", "check", code=1))
+        self.assertIn("postrider.W002", self.manage("check", "--database=default", "--fail-level=WARNING", code=1))
+        self.manage("postrider", "check", "--allow-other-tables")
+
+    def test_flush_names_the_commands_that_delete_the_unfinished_work(self):
+        self.manage("migrate")
+        said = self.shell("""
+            import contextlib, sys
+            from django.core.management import call_command
+            from postrider.django import enqueue
+            with contextlib.redirect_stderr(sys.stdout):
+                call_command("flush", "--noinput")
+                enqueue("old")
+                call_command("flush", "--noinput")""")
+        commands = re.findall(r"`manage.py (.*?)`", said)
+        self.assertEqual(len(commands), 2, said)
+        for command in commands:
+            self.manage(*command.split())
+        self.assertEqual(json.loads(self.manage("postrider", "job", "list", "--format=json"))["jobs"], [])
+
     @unittest.skipUnless(KIND == "postgres", "It is the same on every database.")
     def test_work_refuses_to_start_under_gevent(self):
         manage = self.project / "manage.py"
@@ -417,5 +466,8 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
             "shell", "--command", "from postrider.django.testing import empty_tables; empty_tables()", code=1))
         self.db.sql("CREATE TABLE outbox_events (mine integer)")
         self.assertIn("give Postrider a `prefix`", self.manage("migrate", code=1))
+        self.manage("check", "--fail-level=WARNING")
+        self.configure('DATABASES["default"]["OPTIONS"] = {}')
+        self.assertIn('"transaction_mode": "IMMEDIATE"', self.manage("check", "--fail-level=WARNING", code=1))
         self.configure('POSTRIDER = {"QUEUE": ["mail"]}')
         self.assertIn("POSTRIDER has no key 'QUEUE'", self.manage("check", code=1))

@@ -5,8 +5,9 @@ import importlib
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
+from django.apps.registry import Apps
 from django.conf import settings
-from django.db import connections, transaction
+from django.db import DEFAULT_DB_ALIAS, connections, models, router, transaction
 from django.utils.module_loading import autodiscover_modules
 
 from .. import _django, middleware
@@ -20,7 +21,7 @@ from .._stores import PerStore, current_scope, current_store
 from .._worker import Worker
 from .._writer import JobOptions
 from . import _tenants
-from ._settings import options
+from ._settings import options, store_in
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -89,8 +90,29 @@ def database() -> str:
         raise WrongStore(f"The store {scope.store.name} has a database of its own. Name its alias in"
                          ' POSTRIDER["STORE_DATABASE"], as in "tenant_{store}".')
     if chosen.STORE_DATABASE:
+        if routed := _routed_store_database():
+            return routed
         _warn_of_missing_store(chosen.DATABASE)
     return chosen.DATABASE
+
+
+def _routed_store_database() -> str | None:
+    """The database to which the routers now send the app's rows, if it is that of a store."""
+    main = options().DATABASE
+    if store_in(main) and connections[main].in_atomic_block:
+        return None  # It is a store too, and the job belongs into its open transaction.
+    try:
+        alias = router.db_for_write(_routed_model())
+    except Exception:  # Some routers raise while no tenant is selected.
+        return None
+    return alias if alias != DEFAULT_DB_ALIAS and store_in(alias) else None
+
+
+@functools.cache
+def _routed_model() -> type[models.Model]:
+    """Routers decide by a model, and the app has none. This one stays out of the project's registry."""
+    meta = type("Meta", (), {"app_label": "postrider", "apps": Apps(), "managed": False})
+    return type("Job", (models.Model,), {"__module__": __name__, "Meta": meta})
 
 
 @functools.cache

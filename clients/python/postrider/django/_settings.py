@@ -2,6 +2,7 @@
 
 import functools
 import os
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
@@ -59,6 +60,13 @@ def routed_database(_routers: tuple[str, ...]) -> str:
     """The database to which the routers send the app. It is asked once, as an answer can depend on the tenant."""
     aliases = sorted(settings.DATABASES, key=lambda alias: alias != "default")
     return next((alias for alias in aliases if router.allow_migrate(alias, "postrider")), "default")
+
+
+def store_in(alias: str) -> str | None:
+    """The name of the store whose database has this alias, according to STORE_DATABASE."""
+    before, placeholder, after = options().STORE_DATABASE.partition("{store}")
+    found = re.fullmatch(rf"{re.escape(before)}([\w-]+){re.escape(after)}", alias)
+    return found[1] if placeholder and found else None
 
 
 def store_url() -> str:

@@ -1,9 +1,10 @@
 from django.apps import AppConfig
+from django.core import checks
 from django.db import connections
 from django.db.models.signals import post_migrate
 
 from .. import _django
-from . import _subscribing, _tenants
+from . import _checks, _subscribing, _tenants
 from ._settings import options
 
 
@@ -14,5 +15,8 @@ class PostriderConfig(AppConfig):
 
     def ready(self) -> None:
         post_migrate.connect(_subscribing.after_migrate, sender=self)
+        post_migrate.connect(_checks.after_flush, sender=self)
+        checks.register(_checks.check_sqlite)
+        checks.register(_checks.check_stray_work, checks.Tags.database)
         if _tenants.is_configured(connections[options().DATABASE]):
             _django.tenants = _tenants.SchemaTenants()

@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 
 from postrider import ProgramError, _program
-from postrider.django import _settings
+from postrider.django import _checks, _settings
 
 
 class Command(BaseCommand):
@@ -26,6 +26,15 @@ class Command(BaseCommand):
         except ProgramError as error:
             raise CommandError(error) from error
         environment = _program.environment(_settings.store_url()) | names
+        if is_check_of_all_stores(options["words"]) and (problem := _checks.stray_work()):
+            code = subprocess.call(command, env=environment)
+            raise CommandError(problem, returncode=code or 1)
         if sys.platform == "win32":  # There, exec returns to the shell at once and loses the exit code.
             sys.exit(subprocess.call(command, env=environment))
         os.execvpe(command[0], command, environment)
+
+
+def is_check_of_all_stores(words: list[str]) -> bool:
+    """The program knows only the stores' databases, so it cannot find work in the project's main one."""
+    flags = {word.partition("=")[0] for word in words}
+    return words[:1] == ["check"] and not flags & {"--store", "--allow-other-tables", "--help", "-h"}
