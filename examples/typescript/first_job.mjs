@@ -12,4 +12,4 @@ db.transaction(() => { // the user and the job commit together, or not at all
   enqueue(db, "welcome", { name: "Ada" });
 }).immediate();
 
-await worker.work({ store: "sqlite:app.db", idleTimeoutMs: 1000 }); // without the timeout, it runs until Ctrl-C
+await worker.work("sqlite:app.db", { idleTimeoutMs: 1000 }); // without the timeout, it runs until Ctrl-C

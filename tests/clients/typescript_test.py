@@ -54,6 +54,10 @@ class Client(NodeTest):
         self.passes("how_to.test.mjs", POSTRIDER="/missing/postrider")
         self.passes("shop_saga.test.mjs", POSTRIDER="/missing/postrider")
 
+    @unittest.skipUnless(DIALECT == "sqlite", "it has a database of its own")
+    def test_a_worker_takes_a_url(self):
+        self.passes("url_test.mjs")
+
     @unittest.skipIf(DIALECT == "sqlite", "there Drizzle needs no adapter")
     def test_drizzle(self):
         self.passes("drizzle_test.mjs")

@@ -71,6 +71,13 @@ export interface ReceiveOptions extends ServeOptions {
   renamedFrom?: string;
 }
 
+/** Returns the options of a call that may begin with the database URL. */
+function withUrl<Options extends { store?: string }>(first: string | Options | undefined,
+  afterUrl?: Omit<Options, "store">): Partial<Options> {
+  if (typeof first !== "string" && first !== undefined) return first;
+  return { store: first, ...afterUrl } as Partial<Options>;
+}
+
 /** A set of handlers. If Postrider has started this process with --stdio, its command line replaces the options. */
 export class Worker {
   readonly #options: WorkerOptions;
@@ -154,7 +161,9 @@ export class Worker {
   }
 
   /** Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating. */
-  async subscribe(options: Pick<ServeOptions, "store" | "args"> = {}): Promise<void> {
+  async subscribe(urlOrOptions?: string | Pick<ServeOptions, "store" | "args">,
+    afterUrl?: Pick<ServeOptions, "args">): Promise<void> {
+    const options = withUrl(urlOrOptions, afterUrl);
     checkOptions(options, ["store", "args"]);
     if (this.subscribers.length === 0) return;
     const { child, exitCode, failure } =
@@ -254,8 +263,9 @@ export class Worker {
     return handler ?? this.#messages.get("*");
   }
 
-  /** Starts `postrider worker`, and runs jobs until it is stopped. */
-  async work(options: WorkOptions = {}): Promise<void> {
+  /** Starts `postrider worker`, and runs jobs until it is stopped. It takes the database URL, options, or both. */
+  async work(urlOrOptions?: string | WorkOptions, afterUrl?: Omit<WorkOptions, "store">): Promise<void> {
+    const options = withUrl(urlOrOptions, afterUrl);
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "queues", "idleTimeoutMs"]);
     const queues = options.queues ?? [...this.namedQueues];
     const defaults = options.queues ? undefined : queues.join(",");
@@ -263,7 +273,9 @@ export class Worker {
   }
 
   /** Starts `postrider receive`, and handles the messages of a broker's queue until it is stopped. */
-  async receive(options: Partial<ReceiveOptions> = {}): Promise<void> {
+  async receive(urlOrOptions?: string | Partial<ReceiveOptions>,
+    afterUrl?: Partial<Omit<ReceiveOptions, "store">>): Promise<void> {
+    const options = withUrl(urlOrOptions, afterUrl);
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "broker", "queue", "consumer", "renamedFrom", "idleTimeoutMs"]);
     const { queue, consumer, renamedFrom } = options;
     const given = Object.entries({ "from-queue": queue, consumer, "renamed-from": renamedFrom });
