@@ -5,10 +5,13 @@ import ipaddress
 import socket
 import ssl
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
+from email.utils import parsedate_to_datetime
 
 import httpx
 
 TIMEOUT_SECONDS = 15.0
+MAX_RETRY_AFTER_SECONDS = 24 * 3600
 TLS = ssl.create_default_context()
 # A lookup cannot be cancelled, so slow name servers would fill the event loop's few threads.
 RESOLVERS = ThreadPoolExecutor(100)
@@ -16,6 +19,23 @@ RESOLVERS = ThreadPoolExecutor(100)
 
 class NotDelivered(Exception):
     """Its message is a short code. It has nothing of the URL or the response, which may contain secrets."""
+
+    def __init__(self, code: str, status: int | None = None, retry_after: float = 0) -> None:
+        super().__init__(code)
+        self.status, self.retry_after = status, retry_after
+
+
+def seconds_to_wait(retry_after: str) -> float:
+    """Reads the header Retry-After, which has a number of seconds or a date. Anything else counts as 0."""
+    try:
+        if retry_after.isdigit():
+            seconds = float(retry_after)
+        else:
+            date = parsedate_to_datetime(retry_after)
+            seconds = (date.replace(tzinfo=date.tzinfo or UTC) - datetime.now(UTC)).total_seconds()
+    except (ValueError, OverflowError):
+        return 0
+    return min(max(seconds, 0), MAX_RETRY_AFTER_SECONDS)
 
 
 def is_public(text: str) -> bool:
@@ -35,7 +55,7 @@ async def public_addresses(host: bytes) -> list[str]:
     return addresses
 
 
-async def status_of(url: httpx.URL, body: str, headers: dict[str, str]) -> int:
+async def response_of(url: httpx.URL, body: str, headers: dict[str, str]) -> httpx.Response:
     """Connects to the addresses that were checked, because a second lookup could return others."""
     if url.scheme != "https" or not url.raw_host or not 0 < (url.port or 443) < 65536:
         raise NotDelivered("invalid_url")
@@ -47,7 +67,7 @@ async def status_of(url: httpx.URL, body: str, headers: dict[str, str]) -> int:
                 async with client.stream("POST", url.copy_with(host=address), content=body,
                                          headers=headers | {"host": url.netloc.decode()},
                                          extensions={"sni_hostname": url.raw_host.decode()}) as response:
-                    return response.status_code  # The body may be endless, so it is not read.
+                    return response  # The body may be endless, so it is not read.
             except (httpx.ConnectError, httpx.ConnectTimeout):
                 continue
     raise NotDelivered("connection_failed")
@@ -57,12 +77,13 @@ async def post(url: str, body: str, headers: dict[str, str]) -> None:
     """Raises NotDelivered unless the endpoint responds with 2xx in time."""
     try:
         async with asyncio.timeout(TIMEOUT_SECONDS):  # The timeouts of httpx start again with every byte.
-            status = await status_of(httpx.URL(url), body, headers)
+            response = await response_of(httpx.URL(url), body, headers)
     except TimeoutError:
         raise NotDelivered("endpoint_timeout") from None
     except (httpx.InvalidURL, ValueError):
         raise NotDelivered("invalid_url") from None
     except (httpx.HTTPError, OSError):
         raise NotDelivered("connection_failed") from None
-    if not 200 <= status < 300:
-        raise NotDelivered(f"http_{status}")
+    if not response.is_success:
+        raise NotDelivered(f"http_{response.status_code}", response.status_code,
+                           seconds_to_wait(response.headers.get("retry-after", "")))

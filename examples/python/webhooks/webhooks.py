@@ -46,8 +46,8 @@ class Delivery:
     body: str
 
 
-DELIVER = postrider.Job("webhooks:deliver", Delivery, queue="webhooks", timeout=60,
-                        retry_delays=[5, 60, 600, 3600, 6 * 3600, 17 * 3600])
+RETRY_DELAYS = [5, 60, 600, 3600, 6 * 3600, 17 * 3600]
+DELIVER = postrider.Job("webhooks:deliver", Delivery, queue="webhooks", timeout=60, retry_delays=RETRY_DELAYS)
 
 
 # [fan-out]
@@ -71,12 +71,17 @@ async def deliver(job: postrider.Attempt[Delivery]) -> str:
     try:
         await post(endpoint.url, job.payload.body, signed_headers(endpoint.secret, job.payload))
     except NotDelivered as error:
-        if not job.is_last:
-            raise postrider.Retry(str(error)) from None
+        if error.status != 410 and not job.is_last:
+            raise postrider.Retry(str(error), delay=max(usual_delay(job), error.retry_after)) from None
         await disable(endpoint, str(error))
         return "given_up"
     return "delivered"
 # [deliver]
+
+
+def usual_delay(job: postrider.Attempt[Delivery]) -> int:
+    """Retry-After never shortens this, or a busy endpoint would use all attempts within seconds and be disabled."""
+    return RETRY_DELAYS[min(job.number, len(RETRY_DELAYS)) - 1]
 
 
 def signed_headers(secret: str, delivery: Delivery) -> dict[str, str]:

@@ -10,10 +10,11 @@ import subprocess
 import tempfile
 import unittest
 from datetime import UTC, datetime, timedelta
+from email.utils import format_datetime
 from unittest import mock
 
 import public_http
-from public_http import NotDelivered, is_public, post
+from public_http import NotDelivered, is_public, post, seconds_to_wait
 from sqlalchemy import delete, text, update
 from sqlalchemy.ext.asyncio import create_async_engine
 from standardwebhooks import Webhook
@@ -33,8 +34,20 @@ class Addresses(unittest.TestCase):
         self.assertEqual(list(filter(is_public, private + public)), public)
 
 
+class RetryAfter(unittest.TestCase):
+    def test_it_is_a_number_or_a_date_and_at_most_a_day(self) -> None:
+        for header, seconds in {"120": 120, "9" * 400: 86400, "Fri, 31 Dec 9999 23:59:59 GMT": 86400, "": 0, "-5": 0,
+                                "nan": 0, "²": 0, "soon": 0, "Sun Nov  6 08:49:37 1994": 0}.items():
+            self.assertEqual(seconds_to_wait(header), seconds, header)
+        in_an_hour = format_datetime(datetime.now(UTC) + timedelta(hours=1), usegmt=True)
+        self.assertAlmostEqual(seconds_to_wait(in_an_hour), 3600, delta=300)
+
+
 class WithServer(unittest.IsolatedAsyncioTestCase):
-    """The server responds with the status with which the path begins, or never if that is `hang`."""
+    """The server responds with the status with which the path begins, or never if that is `hang`.
+
+    What follows `?wait=` becomes the header Retry-After.
+    """
 
     async def asyncSetUp(self) -> None:
         asyncio.get_running_loop().set_debug(False)
@@ -62,7 +75,9 @@ class WithServer(unittest.IsolatedAsyncioTestCase):
             self.requests[path].append((await reader.readexactly(int(headers["content-length"])), headers))
             if path.startswith("hang"):
                 return self.hung.append(writer)
-            writer.write(f"HTTP/1.1 {path[:3]} Status\r\nlocation: /200\r\ncontent-length: 0\r\n\r\n".encode())
+            wait = path.partition("?wait=")[2]
+            fields = "location: /200\r\ncontent-length: 0\r\n" + (f"retry-after: {wait}\r\n" if wait else "")
+            writer.write(f"HTTP/1.1 {path[:3]} Status\r\n{fields}\r\n".encode())
         writer.close()
 
     def hang_up(self) -> None:
@@ -159,6 +174,21 @@ class Delivering(WithServer):
         async with sessions() as db:
             self.assertEqual((await db.get_one(Endpoint, 1)).disabled_reason, "http_500")
             self.assertEqual({job.status for job in (await postrider.alist_jobs(db)).jobs}, {"completed"})
+
+    async def test_an_endpoint_that_is_gone_is_disabled_at_once(self) -> None:
+        await self.register("410")
+        await self.emit("order.placed", "order.paid")
+        self.assertEqual(await self.deliveries(), ["given_up", "skipped"])
+        async with sessions() as db:
+            self.assertEqual((await db.get_one(Endpoint, 1)).disabled_reason, "http_410")
+
+    async def test_retry_after_postpones_a_retry_but_never_hastens_it(self) -> None:
+        await self.register("429?wait=7200", "429?wait=1")
+        await self.emit("order.placed")
+        await self.deliveries(minutes=30)
+        self.assertEqual([len(self.requests[f"429?wait={wait}"]) for wait in (7200, 1)], [1, 4])
+        await self.deliveries(hours=3)
+        self.assertEqual(len(self.requests["429?wait=7200"]), 2)
 
     async def test_no_job_stays_due_behind_a_retry(self) -> None:
         await self.register("500")
