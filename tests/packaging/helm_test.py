@@ -276,6 +276,11 @@ class Chart(Deployment):
             "app-migration": f"postrider:1@{digest}", "app-relay": f"postrider:1@{digest}",
             "app-worker-shop": "shop:1"})
 
+    def test_an_application_can_be_the_migration(self):
+        pods = self.pods({"migration": {"image": {"repository": "shop", "tag": "1"}, "command": ["release"]}})
+        [container] = pods["app-migration"]["containers"]
+        self.assertEqual([container[key] for key in ("image", "command", "args")], ["shop:1", ["release"], []])
+
     def test_a_sidecar_starts_first_and_lets_the_migration_complete(self):
         pods = self.pods({"defaults": {"initContainers": [{"name": "wait", "image": "wait"}],
                                        "sidecars": [{"name": "proxy", "image": "proxy"}]}})

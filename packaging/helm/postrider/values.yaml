@@ -61,7 +61,8 @@ metrics:
     labels: {}
     endpoint: {}  # Further fields of the endpoint, such as interval or authorization.
 
-# It runs before each installation and upgrade, which go on only if it succeeds.
+# It runs before each installation and upgrade, which go on only if it succeeds. With `image` and
+# `command`, your application migrates instead, and can then register its subscribers.
 migration:
   enabled: true
   args: []  # For example ["--grants"].
