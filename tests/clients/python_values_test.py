@@ -465,10 +465,12 @@ class TypedEvents(WithDatabase):
 
         postrider.emit(tx, order_placed, Order(7, decimal.Decimal("25.00")))
 
-        @worker.message(order_placed)
+        @worker.job("reserve", on=order_placed)
         def reserve(attempt: postrider.Attempt[Order]) -> decimal.Decimal:
             return attempt.payload.total
         # [events]
+        self.assertEqual([(run.name, run.result) for run in run_jobs(worker, tx)], [("reserve", "25.00")])
+        worker.message(order_placed)(reserve)
         self.assertEqual(run_handler(worker, make_message(PLACED, ORDER)), ORDER.total)
 
     def test_a_mistake_writes_nothing(self):

@@ -261,7 +261,9 @@ test("an event that cannot be decoded is a dead letter that does not quote it, u
 });
 
 test("a handler gets the payload of an event's definition", async () => {
-  const [tx, worker, reserve] = [db, new Worker(), (total: string) => total];
+  const [tx, worker, reserve] = [new Sqlite(":memory:"), new Worker(), (total: string) => total];
+  await createTables(tx);
+  tx.exec("BEGIN");
   // [events]
   const orderPlaced = defineEvent("order.placed", {
     schema: z.object({ id: z.number(), total: z.string() }),
@@ -270,9 +272,12 @@ test("a handler gets the payload of an event's definition", async () => {
 
   await emit(tx, orderPlaced, { id: 7, total: "25.00" });
 
-  worker.message(orderPlaced, (attempt) => reserve(attempt.payload.total));
+  worker.job("reserve", (attempt) => reserve(attempt.payload.total), { on: orderPlaced });
   // [events]
-  assert.equal(await runHandler(worker, makeMessage("order.placed", JSON.parse(last("payload")))), "25.00");
+  assert.deepEqual((await runJobs(worker, tx)).map(({ result }) => result), ["25.00"]);
+  const written = tx.prepare("SELECT payload FROM outbox_events").pluck().get() as string;
+  worker.message(orderPlaced, (attempt) => reserve(attempt.payload.total));
+  assert.equal(await runHandler(worker, makeMessage("order.placed", JSON.parse(written))), "25.00");
   await assert.rejects(runHandler(worker, makeMessage("order.placed", { id: 7 })), refusal("payload.total"));
   const message = makeMessage(packed, ORDER);
   db.exec("COMMIT"); // inbox begins a transaction of its own.

@@ -20,13 +20,32 @@ func place(ctx context.Context, client *postrider.Client[*sql.Tx], tx *sql.Tx) (
 	return client.Emit(ctx, tx, OrderPlaced.New(Order{ID: "7", Total: "25.00"}))
 }
 
+func subscribeToOrders(worker *postrider.Worker, reserve func(Order) error) {
+	OrderPlaced.Subscriber(worker, "reserve", postrider.Subscription{},
+		func(ctx context.Context, job *postrider.Job[Order]) error { return reserve(job.Payload) })
+}
+
+// [events]
+
 func handleOrders(worker *postrider.Worker, reserve func(Order) error) {
 	OrderPlaced.Handle(worker, func(ctx context.Context, message *postrider.Message[Order]) error {
 		return reserve(message.Payload)
 	})
 }
 
-// [events]
+func TestTheSubscriberOfTheGuideGetsTheTypedEvent(t *testing.T) {
+	db, worker := open(t), quietWorker()
+	tx := db.begin()
+	_, err := place(ctx, db.client, tx)
+	is(t, err, nil)
+	var got []Order
+	subscribeToOrders(worker, func(order Order) error {
+		got = append(got, order)
+		return nil
+	})
+	postridertest.RunJobs(t, db.client, tx, worker)
+	equal(t, got, []Order{{"7", "25.00"}})
+}
 
 func TestAHandlerGetsThePayloadOfAnEventsDefinition(t *testing.T) {
 	db, worker := open(t), quietWorker()

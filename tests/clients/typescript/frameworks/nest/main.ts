@@ -4,7 +4,7 @@ import {
 } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { Pool } from "pg";
-import { defineJob, emit, inbox, Worker } from "postrider";
+import { defineJob, emit, Worker } from "postrider";
 
 const welcome = defineJob<{ name: string }>("mail:welcome");
 
@@ -33,11 +33,11 @@ class JobRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
   private readonly logger = new Logger("Jobs");
   private working?: Promise<void>;
 
-  constructor(private readonly database: Database, private readonly mailer: Mailer) {}
+  constructor(private readonly mailer: Mailer) {}
 
   onApplicationBootstrap(): void {
     this.working = new Worker({ logger: this.logger })
-      .job(welcome, inbox(this.database.pool, (job) => this.mailer.send(job.payload.name)), { on: "user.signed_up" })
+      .job(welcome, (job) => this.mailer.send(job.payload.name), { on: "user.signed_up" })
       .work({ signal: this.stop.signal }) // It finds the database in DATABASE_URL.
       .catch((error) => {
         this.logger.error(error);
