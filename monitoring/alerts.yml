@@ -160,7 +160,7 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $value }} events match no route.
+            {{ $value }} events match no subscriber and no route.
           runbook: docs/operate/runbooks.md#events-without-a-route
 
       - alert: PostriderRoutePaused

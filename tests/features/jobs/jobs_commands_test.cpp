@@ -70,24 +70,6 @@ TEST_P(JobsCommands, the_Python_handler_of_the_page_does_its_jobs) {
   stop_cleanly(*relay);
 }
 
-TEST_P(JobsCommands, the_Python_handler_of_the_first_job_does_its_jobs) {
-  prepare("", route("ship_order", "retry_delays = [\"1h\"]\n"));
-  const auto relay = start_relay();
-  const auto worker = start_handler_shown_in("docs/start/first-job.md");
-  order("1", R"({"item":"lamp"})");
-  EXPECT_TRUE(come_to(1, "status = 'pending' AND attempts = 1 AND failure_code = 'exit_75'"))
-      << worker->err();
-  in_shop("CREATE TABLE shipments (event_id TEXT PRIMARY KEY, item TEXT)");
-  EXPECT_EQ(shop_.run({"job", "reschedule", job("ship_order", "id")}).code, 0);
-  EXPECT_TRUE(come_to(1, "status = 'completed'")) << worker->err();
-  EXPECT_EQ(in_shop("SELECT item FROM shipments"), "lamp\n");
-
-  order("2", "no JSON");
-  EXPECT_TRUE(come_to(1, "status = 'failed' AND failure_code = 'exit_1'")) << worker->err();
-  stop_cleanly(*worker);
-  stop_cleanly(*relay);
-}
-
 TEST_P(JobsCommands, JT_26_snoozes_use_no_attempt_and_a_job_may_not_be_put_off_for_ever) {
   prepare("", route("print", "retry_delays = []\n"));
   const auto relay = start_relay();

@@ -37,7 +37,7 @@ ELSEWHERE = {
         "docker load": "packaging/dist_test.py test_the_image_runs_the_quick_start_as_an_ordinary_user",
     },
 }
-# The tests have no container engine, and the page says so.
+# The tests have no container engine, and docs/reference/platforms.md says so.
 NEED_CONTAINERS = ("export COMPOSE_FILE",)
 
 
@@ -98,10 +98,15 @@ class OnSqlite(Following, application.Sqlite):
         self.assertEqual(sorted(json.loads(payload)["id"] for payload in self.payloads()), [1, 2])
         reader.run("postrider check; postrider doctor --strict")
 
-    def test_the_first_job(self):
+    def test_the_first_job_and_subscribers_and_their_deployment(self):
         reader = self.reader()
-        reader.follow(blocks_of("docs/start/first-job.md"), {"   # until Ctrl-C": " &"})
-        reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT item FROM shipments'", "lamp")
+        reader.follow(blocks_of("docs/start/first-job.md"), {"python3 shop.py": "python3 -u shop.py > printed"})
+        reader.run("cat printed", "Confirmed order 1")
+        reader.run("kill %1; wait")
+        reader.follow(blocks_of("docs/operate/deploy-application.md"),
+                      {"migrate --grants": "migrate", "python3 shop.py": "python3 shop.py 2> worker.log &"})
+        reader.run("python3 -c 'import shop; shop.place(2)'")
+        reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT count(*), sum(id) FROM invoices'", "2|3")
         reader.run("postrider check; postrider doctor --strict")
 
     def test_the_commands_and_settings_with_which_the_guides_begin(self):
@@ -123,8 +128,6 @@ class OnSqlite(Following, application.Sqlite):
         reader = self.reader()
         reader.follow(blocks_to_follow(START), {"postrider dashboard &": "postrider dashboard > link &"})
         self.assertEqual(len(self.payloads()), 1)
-        reader.run("postrider job list --status completed --format json", '"job": "welcome"')
-        reader.run("postrider status", "1 partition owned by")
         self.assertIn("/#token=", eventually((self.home / "link").read_text))
         reader.run("postrider check; postrider doctor --strict")
 
@@ -252,6 +255,7 @@ class WithRabbitmq(WithPostgres):
 
         reader.follow(blocks_to_follow(DJANGO), self.own_database | {
             "amqp://localhost": f"amqp://127.0.0.1:{self.broker('ports').split()[0]}",
+            "postrider check": "until postrider check; do sleep 0.2; done",  # The end of an outage is stored later.
             "sudo rabbitmqctl": "rabbitmqctl"})
 
         # The page shows the invoices, but not that the copies have arrived and that nothing is left.

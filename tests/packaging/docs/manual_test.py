@@ -75,4 +75,4 @@ class Manual(Deployment):
     def test_the_course_prints_what_it_says(self):
         course = (SOURCE / "docs/start/course.md").read_text()
         script, printed = ("".join(re.findall(f"(?s)```{kind}\n(.*?)```", course)) for kind in ("bash", "text"))
-        self.assertEqual(self.run_program("bash", "-ec", f"mkdir empty; cd empty\n{script}"), printed)
+        self.assertEqual(self.run_program("bash", "-ec", f"exec 2>&1; mkdir empty; cd empty\n{script}"), printed)
