@@ -1,6 +1,7 @@
 # Cron expressions, time zones, and the slots that both make. The only user of the date library.
 postrider_library(schedule
   SOURCES
+    closing_rule.hpp closing_rule.cpp
     cron.hpp cron.cpp
     schedule.cpp
     slots.hpp slots.cpp

@@ -21,6 +21,8 @@ struct ZoneSpan {
   std::chrono::seconds previous_offset{0};  ///< that of the span before
 };
 
+class ClosingRule;
+
 class TimeZone {
  public:
   /// The zone of this name: "UTC", which is always there, or "Europe/Berlin".
@@ -33,9 +35,10 @@ class TimeZone {
   [[nodiscard]] ZoneSpan span_of(SystemSeconds at) const;
 
  private:
-  explicit TimeZone(const void* zone) : zone_(zone) {}
+  TimeZone(const void* zone, const ClosingRule* rule) : zone_(zone), rule_(rule) {}
 
-  const void* zone_;  ///< a date::time_zone; null for UTC
+  const void* zone_;         ///< a date::time_zone; null for UTC
+  const ClosingRule* rule_;  ///< null if the zone has none
 };
 
 }  // namespace postrider::schedule

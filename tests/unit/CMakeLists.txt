@@ -65,7 +65,7 @@ endif()
 
 if(TARGET postrider_schedule)
   postrider_test(schedules_unit_test
-    SOURCES cron_test.cpp schedule_test.cpp slots_test.cpp
+    SOURCES closing_rule_test.cpp cron_test.cpp schedule_test.cpp slots_test.cpp
     DEPENDS schedule)
 endif()
 
