@@ -141,6 +141,29 @@ TEST_F(PostgresDoctor, What_the_catalog_shows_is_told) {
   }
 }
 
+TEST_F(PostgresDoctor, An_invalid_index_is_found_on_each_of_our_tables_and_on_no_other) {
+  POSTRIDER_NEEDS_POSTGRES();
+  const std::string all =
+      " WHERE indrelid IN (SELECT oid FROM pg_class WHERE relnamespace = 'public'::regnamespace)";
+  const auto ours = session_->run("SELECT count(*) FROM pg_index" + all);
+  session_->run("CREATE TABLE outbox_of_the_application (id integer PRIMARY KEY)");
+  session_->run("UPDATE pg_index SET indisvalid = false" + all);
+  EXPECT_EQ(std::to_string(std::ranges::count(examine(), "index_invalid", &Finding::code)), ours);
+}
+
+TEST_F(PostgresDoctor, The_leftover_of_a_failed_reindex_is_to_be_dropped) {
+  POSTRIDER_NEEDS_POSTGRES();
+  session_->run(
+      "CREATE INDEX saga_instances_started_idx_ccnew1 ON saga_instances (started_at, id)");
+  session_->run(
+      "UPDATE pg_index SET indisvalid = false "
+      "WHERE indexrelid = 'saga_instances_started_idx_ccnew1'::regclass");
+  const auto findings = examine();
+  ASSERT_THAT(findings, ElementsAre(finding("index_leftover", Severity::warning)));
+  session_->run(findings[0].fix);
+  EXPECT_THAT(examine(), IsEmpty());
+}
+
 TEST_F(PostgresDoctor, A_trigger_that_fires_always_is_no_finding) {
   POSTRIDER_NEEDS_POSTGRES();
   session_->run("ALTER TABLE outbox_events ENABLE ALWAYS TRIGGER outbox_events_before_insert");

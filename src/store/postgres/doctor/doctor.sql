@@ -162,13 +162,24 @@ ORDER BY n.trigger;
 -- name: doctor_indexes
 -- Indexes of ours that a failed CREATE INDEX CONCURRENTLY or REINDEX has left unusable. The catalog.
 -- Only here: SQLite has no such state.
-SELECT c.relname::text AS name
+SELECT c.relname::text AS name, c.oid::regclass::text AS qualified,
+  c.relname ~ '_cc(new|old)[0-9]*$' AS is_leftover
 FROM pg_index AS i
   INNER JOIN pg_class AS c ON c.oid = i.indexrelid
 WHERE i.indrelid IN (
-    to_regclass('{schema}{prefix}outbox_events'),
-    to_regclass('{schema}{prefix}outbox_deliveries'),
-    to_regclass('{schema}{prefix}outbox_partitions'))
+    SELECT to_regclass('{schema}{prefix}' || n.name)
+    FROM unnest(ARRAY[
+      'inbox_messages', 'inbox_receipts', 'inbox_receivers', 'inbox_versions',
+      'outbox_adoption_skips', 'outbox_adoptions', 'outbox_deliveries', 'outbox_events',
+      'outbox_excerpts', 'outbox_housekeeping', 'outbox_job_errors', 'outbox_job_failures',
+      'outbox_job_results', 'outbox_job_schedules', 'outbox_keys', 'outbox_owed',
+      'outbox_partitions', 'outbox_queues', 'outbox_replays', 'outbox_route_absences',
+      'outbox_route_gaps', 'outbox_route_health', 'outbox_route_history', 'outbox_route_holders',
+      'outbox_route_leases', 'outbox_routed_ranges', 'outbox_routes', 'outbox_schedule_slots',
+      'outbox_schedules', 'outbox_service_failures', 'outbox_store_names', 'outbox_stored_routes',
+      'outbox_targets', 'outbox_throttles', 'outbox_workers', 'postrider_audit', 'postrider_schema',
+      'saga_barrier', 'saga_definitions', 'saga_history', 'saga_instances', 'saga_keys',
+      'saga_locks']) AS n (name))
   AND NOT i.indisvalid
 ORDER BY name;
 

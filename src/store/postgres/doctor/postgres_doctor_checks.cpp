@@ -205,10 +205,18 @@ void check_triggers(const Rows& rows, Findings& findings) {
 void check_indexes(const Rows& rows, Findings& findings) {
   for (int row = 0; row < rows.size(); ++row) {
     const std::string index(rows.text(row, 0));
+    if (rows.boolean(row, 2)) {
+      findings.push_back(
+          {"index_leftover", FindingSeverity::warning, index,
+           "this is the working copy of a REINDEX CONCURRENTLY that has failed or still runs.",
+           "Queries do not use it, but it takes space and can slow down writers.",
+           fmt::format("DROP INDEX CONCURRENTLY {}", rows.text(row, 1))});
+      continue;
+    }
     findings.push_back(
         {"index_invalid", FindingSeverity::error, index, "the index is not valid.",
          "Queries do not use it, and a unique index in this state may not enforce uniqueness.",
-         fmt::format("REINDEX INDEX CONCURRENTLY {}", index)});
+         fmt::format("REINDEX INDEX CONCURRENTLY {}", rows.text(row, 1))});
   }
 }
 
