@@ -35,6 +35,8 @@ const MAX_SHOWN_CHARACTERS = 2000;
 
 // The API applies a repair to the step's undo once that has begun, so each has two names here.
 const RETRY = { label: 'Retry step', path: 'retry-step', text: 'The step runs again.' };
+const RERUN = { ...RETRY, text: 'The children that have failed and were undone run again from their start, as new sagas '
+  + 'with new idempotency keys. Completed and abandoned children do not.' };
 const DONE = { label: 'Mark as done', path: 'answer', outcome: 'ok', value: 'Result',
   text: 'Record this only if you know that the step has taken effect. It does not run again.' };
 const REFUSED = { label: 'Mark as refused', path: 'answer', outcome: 'refused',
@@ -65,7 +67,9 @@ function repairsOfState({ state, kind, waits_for: awaited }) {
 function repairsOf(saga, step) {
   if (saga.finished_at) return [];
   if (!isCode(saga)) return repairsOfState(step).filter(Boolean);
-  if (saga.stuck_reason === 'refused_after_pivot' && step === saga.steps.at(-1)) return [RETRY, SKIP];
+  if (saga.stuck_reason === 'refused_after_pivot' && step === saga.steps.at(-1)) {
+    return [step.kind === 'children' ? RERUN : RETRY, SKIP];
+  }
   const canReplace = ['needs_decision', 'needs_version'].includes(saga.state) && step.state === 'ok'
     && HAVE_RESULTS.includes(step.kind);
   return [...repairsOfState(step), canReplace && REPLACE].filter(Boolean);
@@ -96,7 +100,7 @@ function adviceBanner(saga) {
   const named = (...repairs) => repairs.filter((each) => offered.includes(each)).map(({ label }) => `“${label}”`).join(' or ');
   const undoFailed = saga.stuck_reason === 'undo_failed';
   const buttons = {
-    'saga retry-step': named(RETRY_UNDO) || named(RETRY),
+    'saga retry-step': named(RETRY_UNDO) || named(RETRY, RERUN),
     'saga skip-step': named(undoFailed ? UNDONE : SKIP),
     'saga answer': named(UNDONE) || named(DONE, REFUSED),
     'saga answer --value': named(REPLACE),

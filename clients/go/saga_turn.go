@@ -110,7 +110,7 @@ func (t *sagaTurn) load(id string) (mustRun bool, err error) {
 		t.rememberValues(values)
 		for _, entry := range entries {
 			t.remember(entry)
-			if t.resultBytes += len(entry.result); !entry.Skipped {
+			if t.resultBytes += len(entry.result); !entry.Skipped && entry.name != rerunMarker {
 				t.unreached[entry.name] = true
 			}
 		}

@@ -26,7 +26,9 @@ const (
 	resultRow, cancelRow, undoRow   = "local/result", "local/cancel", "local/undo"
 	errorRows, inputRows            = "local/error/", "local/input/"
 	refusalRows, failureRows        = "local/refusal/", "local/failure/"
+	childrenRows                    = "local/children/"
 
+	rerunMarker    = "@patch/postrider-0.7.0"
 	storeMarkerRow = stepRows + "@patch/postrider-0.4.0"
 	plainMarkerRow = stepRows + "@patch/postrider-0.5.0"
 

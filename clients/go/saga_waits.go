@@ -115,8 +115,8 @@ func (c *childrenStep) advance(entry stepEntry, isUndo bool) error {
 	if c.isNew() {
 		return c.start(entry)
 	}
-	ids := childIDs(c.turn.instance.id, entry)
 	return c.turn.fenced(workOf(isUndo), func(j *journal) error {
+		ids := c.latestIDs(j, entry)
 		children := j.children(ids)
 		if len(children) != len(ids) {
 			return stuck("journal_damaged", c.name, "A child's row in saga_instances is missing. Restore it.")
@@ -125,6 +125,17 @@ func (c *childrenStep) advance(entry stepEntry, isUndo bool) error {
 		}
 		return c.collect(j, entry, ids, children)
 	})
+}
+
+// latestIDs follows an operator's retry, which replaces the failed children by new ones.
+func (c *childrenStep) latestIDs(j *journal, entry stepEntry) (ids []string) {
+	if entry.Round > 0 {
+		if row := j.row(c.turn.instance.id, childrenRows+c.name); row != nil {
+			j.fail(decodeExactly(row.reply, &ids))
+			return ids
+		}
+	}
+	return childIDs(c.turn.instance.id, entry)
 }
 
 func (c *childrenStep) start(entry stepEntry) error {

@@ -25,13 +25,6 @@ struct SenderProgress {
 };
 POSTRIDER_STRUCT(SenderProgress, queue, pivot)
 
-std::string initial_progress(const std::string& queue) {
-  return R"({"steps":[],"timers":[],"last_generation":0,"history_size":0,"turned_back":false,)"
-         R"("cancelled":false,"overdue":false,"parked":"","held":[],"locks":[],)"
-         R"("parent_undoes":false,"entries":0,"queue":")" +
-         queue + "\"}";
-}
-
 SagaAddress address_of(const UntypedSaga& saga, const SagaKey& key) {
   check_saga(saga);
   check_name("the saga's key", key.text, max_saga_key_bytes).value();
@@ -81,6 +74,13 @@ Result<void> check_saga_value(std::string_view what, const std::string& json) {
 
 std::string saga_id(const std::string& name, const std::string& key) {
   return derived_id("saga", name, key);
+}
+
+std::string initial_progress(const std::string& queue) {
+  return R"({"steps":[],"timers":[],"last_generation":0,"history_size":0,"turned_back":false,)"
+         R"("cancelled":false,"overdue":false,"parked":"","held":[],"locks":[],)"
+         R"("parent_undoes":false,"entries":0,"queue":")" +
+         queue + "\"}";
 }
 
 EnqueueRequest saga_job(const SagaAddress& saga, std::optional<std::int64_t> timer,

@@ -51,6 +51,34 @@ void count_sagas(TableReader& tables, Sample& sample, Deadline deadline) {
   }
 }
 
+/// The role `monitor` may not read a saga's id, so this cannot know the instances' states. It takes
+/// them from the likeliest counts, which keeps the totals right.
+void mark_crashing(std::vector<SagaCount>& counts, const std::string& saga, std::int64_t crashing) {
+  for (const auto* const reason : {"timer_overdue", ""}) {
+    for (const auto* const state : {"running", "compensating", "waiting"}) {
+      const auto from = std::ranges::find_if(counts, [&](const SagaCount& each) {
+        return each.saga == saga && each.state == state && each.stuck_reason == reason;
+      });
+      if (from == counts.end() || crashing == 0) continue;
+      const auto moved = std::min(crashing, from->instances);
+      crashing -= moved;
+      from->instances -= moved;
+      if (from->instances == 0) counts.erase(from);
+      counts.push_back({saga, state, "keeps_crashing", moved});
+    }
+  }
+}
+
+void count_crashing_sagas(TableReader& tables, Sample& sample, Deadline deadline) {
+  if (sample.sagas.empty()) return;
+  const auto answer = tables.select(
+      {"census_crashing", sql::observe::census_crashing, {}, {SqlType::text, SqlType::integer}},
+      deadline);
+  if (!answer) return;
+  for (const auto& row : answer->rows)
+    mark_crashing(sample.sagas, std::get<std::string>(row[0]), std::get<std::int64_t>(row[1]));
+}
+
 void count_partitions(TableReader& tables, Sample& sample, Deadline deadline) {
   const std::int64_t partitions = std::ssize(sample.status.partitions);
   if (sample.status.events.unrouted == 0 || partitions == 0) return;
@@ -73,6 +101,7 @@ void count_partitions(TableReader& tables, Sample& sample, Deadline deadline) {
 void add_census(TableReader& tables, Sample& sample, Deadline deadline) {
   count_inbox(tables, sample, deadline);
   count_sagas(tables, sample, deadline);
+  count_crashing_sagas(tables, sample, deadline);
   count_partitions(tables, sample, deadline);
 }
 

@@ -108,6 +108,14 @@ std::string row_state_of(const core::CodeStep& step) {
   return step.undo == "done" ? "undone" : "done";
 }
 
+std::vector<std::string> decode_child_ids(const std::string& json) {
+  std::vector<std::string> ids;
+  for (const auto& id : JournalJson::parse(json, nullptr, false)) {
+    if (id.is_string()) ids.push_back(id.get<std::string>());
+  }
+  return ids;
+}
+
 void complete_code_instance(SagaInstance& instance, const std::string& progress,
                             const SqlValue& next_timer_at, const SqlValue& parent_id) {
   if (const auto* const parent = std::get_if<std::string>(&parent_id))
@@ -140,12 +148,41 @@ Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
     auto step = decode_step(as_text(row[0]), as_text(row[1]), as_time(row[2]));
     if (core::is_store_marker(as_text(row[0]))) {
       saga.store = step.code;
+    } else if (as_text(row[0]) == core::rerun_marker_row) {
+      const auto reruns =
+          POSTRIDER_TRY(query(tables_.session(), "journal_reruns", {{":id", saga.instance.id}},
+                              {SqlType::text, SqlType::text}));
+      for (const auto& rerun : reruns) {
+        saga.rerun_children[as_text(rerun[0]).substr(core::children_row_prefix.size())] =
+            decode_child_ids(as_text(rerun[1]));
+      }
     } else {
       saga.steps.push_back(std::move(step));
     }
   }
   std::ranges::sort(saga.steps, {}, &core::CodeStep::position);
   return saga;
+}
+
+Result<std::vector<SagaState>> CodeJournal::read_child_states(const core::CodeSaga& saga,
+                                                              const core::CodeStep& step) {
+  auto& session = tables_.session();
+  std::vector<SqlCall> calls;
+  for (const auto& id : core::children_of(saga, step, step.children))
+    calls.push_back(call_of(session, "journal_state", {{":id", id}}, {SqlType::text}));
+  const auto answers = POSTRIDER_TRY(session.run_all(calls));
+  std::vector<SagaState> states;
+  for (const auto& answer : answers) {
+    const auto state =
+        answer.rows.empty() ? std::nullopt : parse_saga_state(as_text(answer.rows.front()[0]));
+    if (!state) {
+      return Error{ErrorCode::invalid_argument, Disposition::reject,
+                   "a child's row in saga_instances is missing. Restore it from a backup.", "saga",
+                   ""};
+    }
+    states.push_back(*state);
+  }
+  return states;
 }
 
 Result<std::vector<core::CodeSaga>> CodeJournal::read_progress(
@@ -166,7 +203,12 @@ Result<std::vector<core::CodeSaga>> CodeJournal::read_progress(
 
 Result<void> CodeJournal::save(const core::CodeSaga& saga, const core::CodeRepair& repair) {
   const auto& instance = repair.change.instance;
-  auto done = write_instance(repair);
+  bool adds_marker = false;
+  if (!repair.reruns.empty()) {
+    adds_marker = POSTRIDER_TRY(write_rerun_marker(instance.id));
+    POSTRIDER_TRY(rerun_children(saga, repair));
+  }
+  auto done = write_instance(repair, adds_marker);
   if (done) done = tables_.append_history(repair.change);
   if (done && repair.step) done = write_step(instance.id, *repair.step, repair.value);
   if (done && repair.message) done = write_message(instance.id, *repair.message, repair.value);
@@ -257,13 +299,14 @@ Result<std::string> CodeJournal::progress_of(const std::string& id) {
   return as_text(rows->front()[0]);
 }
 
-Result<void> CodeJournal::write_instance(const core::CodeRepair& repair) {
+Result<void> CodeJournal::write_instance(const core::CodeRepair& repair, bool adds_entry) {
   const auto& instance = repair.change.instance;
   const auto stored = progress_of(instance.id);
   if (!stored) return stored.error();
   auto progress = object_in(*stored);
   progress["history_size"] = instance.progress.history_size;
   progress["overdue"] = instance.progress.overdue;
+  if (adds_entry) progress["entries"] = number_member(progress, "entries") + 1;
   if (repair.ends_wait) progress.erase("wait");
   if (instance.stuck_reason.empty()) progress.erase("stuck");
   const auto timer = next_timer(instance);
@@ -277,6 +320,62 @@ Result<void> CodeJournal::write_instance(const core::CodeRepair& repair) {
        {":updated_at", instance.updated_at},
        {":finished_at", instance.finished_at ? SqlValue(*instance.finished_at) : SqlValue()},
        {":next_timer_at", timer ? SqlValue(timer->due_at) : SqlValue()}});
+}
+
+Result<bool> CodeJournal::write_rerun_marker(const std::string& id) {
+  core::CodeStep marker;
+  marker.kind = "patch";
+  marker.status = "ok";
+  return try_write(tables_.session(), "journal_insert",
+                   {{":id", id},
+                    {":step", std::string(core::rerun_marker_row)},
+                    {":state", row_state_of(marker)},
+                    {":code", encode_step(marker)},
+                    {":reply", std::string("null")}});
+}
+
+Result<void> CodeJournal::rerun_children(const core::CodeSaga& saga,
+                                         const core::CodeRepair& repair) {
+  const auto& id = saga.instance.id;
+  const auto step = repair.step.value_or(core::CodeStep());
+  auto ids = core::children_of(saga, step, step.children);
+  for (const auto index : repair.reruns) {
+    const auto key = core::child_key(id, step.name, index, step.round);
+    ids[index] = POSTRIDER_TRY(start_again(ids[index], key, repair.change.now));
+  }
+  Parameters row{{":id", id},
+                 {":step", std::string(core::children_row_prefix) + step.name},
+                 {":reply", text_from(ids)}};
+  if (saga.rerun_children.contains(step.name))
+    return execute(tables_.session(), "journal_set_result", std::move(row));
+  row.insert(row.end(), {{":state", std::string("done")}, {":code", std::string()}});
+  return execute(tables_.session(), "journal_insert", std::move(row));
+}
+
+Result<std::string> CodeJournal::start_again(const std::string& id, const std::string& key,
+                                             Timestamp now) {
+  auto child = POSTRIDER_TRY(tables_.get(id));
+  const auto progress = POSTRIDER_TRY(progress_of(id));
+  child.id = client::saga_id(child.saga, key);
+  POSTRIDER_TRY(
+      execute(tables_.session(), "saga_insert",
+              {{":id", child.id},
+               {":saga", child.saga},
+               {":version", child.version},
+               {":fingerprint", child.fingerprint},
+               {":key", key},
+               {":state", std::string(to_string(SagaState::running))},
+               {":saga_data", child.saga_data},
+               {":progress", client::initial_progress(text_member(object_in(progress), "queue"))},
+               {":failure_code", std::string()},
+               {":stuck_reason", std::string()},
+               {":started_at", now},
+               {":updated_at", now},
+               {":finished_at", SqlValue()},
+               {":next_timer_at", now},
+               {":parent_id", child.progress.parent.value_or(ReplyAddress()).saga_id}}));
+  POSTRIDER_TRY(enqueue_turn(child));
+  return child.id;
 }
 
 Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep& step,

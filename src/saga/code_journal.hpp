@@ -26,6 +26,9 @@ namespace postrider::saga_sql {
 [[nodiscard]] std::string encode_step(const core::CodeStep& step, const std::string& stored = "{}");
 [[nodiscard]] std::string row_state_of(const core::CodeStep& step);
 
+/// Reads a row `local/children/`, which is empty after an erasure.
+[[nodiscard]] std::vector<std::string> decode_child_ids(const std::string& json);
+
 /// Gives an instance the timer and the parent that its progress leaves to the row's columns.
 void complete_code_instance(SagaInstance& instance, const std::string& progress,
                             const SqlValue& next_timer_at, const SqlValue& parent_id);
@@ -49,6 +52,10 @@ class CodeJournal {
   /// The same without the steps, in one round trip. It leaves out those that have been deleted.
   Result<std::vector<core::CodeSaga>> read_progress(std::vector<SagaInstance> instances);
 
+  /// Returns the states of the step's children, in the order of their inputs.
+  Result<std::vector<SagaState>> read_child_states(const core::CodeSaga& saga,
+                                                   const core::CodeStep& step);
+
   /// Requires: the instance is locked.
   Result<void> save(const core::CodeSaga& saga, const core::CodeRepair& repair);
 
@@ -67,7 +74,12 @@ class CodeJournal {
 
  private:
   Result<std::string> progress_of(const std::string& id);
-  Result<void> write_instance(const core::CodeRepair& repair);
+  Result<void> write_instance(const core::CodeRepair& repair, bool adds_entry = false);
+  /// Returns whether the marker is new.
+  Result<bool> write_rerun_marker(const std::string& id);
+  Result<void> rerun_children(const core::CodeSaga& saga, const core::CodeRepair& repair);
+  /// Starts a saga with the version, the queue and the input of another, and returns its id.
+  Result<std::string> start_again(const std::string& id, const std::string& key, Timestamp now);
   Result<void> write_step(const std::string& id, const core::CodeStep& step,
                           const std::optional<std::string>& result);
   Result<void> write_message(const std::string& id, const core::CodeMessage& message,

@@ -1,6 +1,7 @@
 #include <postrider/saga/operations.hpp>
 
 #include <algorithm>
+#include <concepts>
 #include <set>
 #include <span>
 #include <utility>
@@ -48,6 +49,35 @@ Result<void> mark_overdue(SagaTables& tables, std::span<SagaInstance> instances,
   return {};
 }
 
+bool can_be_crashing(const SagaInstance& instance) {
+  return is_code(instance) && !instance.finished_at && instance.stuck_reason.empty();
+}
+
+/// A process that crashes can store nothing, so only the saga's job shows it.
+Result<std::set<std::string>> read_crashing(SagaTables& tables) {
+  const auto allowed = POSTRIDER_TRY(
+      saga_sql::query(tables.session(), "journal_may_read_jobs", {}, {SqlType::integer}));
+  std::set<std::string> ids;
+  if (as_integer(allowed.at(0)[0]) == 0) return ids;
+  const auto rows =
+      POSTRIDER_TRY(saga_sql::query(tables.session(), "journal_crashing", {}, {SqlType::text}));
+  for (const auto& row : rows)
+    ids.insert(as_text(row[0]));
+  return ids;
+}
+
+/// Gives the instances the reasons that are not stored.
+Result<void> mark_stuck(SagaTables& tables, std::span<SagaInstance> instances, Timestamp now) {
+  if (std::ranges::any_of(instances, can_be_crashing)) {
+    const auto crashing = POSTRIDER_TRY(read_crashing(tables));
+    for (auto& instance : instances) {
+      if (can_be_crashing(instance) && crashing.contains(instance.id))
+        instance.stuck_reason = "keeps_crashing";
+    }
+  }
+  return mark_overdue(tables, instances, now);
+}
+
 StepState state_of(const core::CodeStep& step) {
   using enum StepState;
   if (step.skipped) return skipped;
@@ -91,6 +121,15 @@ Result<SagaDetail> detail_of(SagaTables& tables, SagaInstance instance) {
   return SagaDetail{std::move(graph).value(), std::move(instance), {}};
 }
 
+Result<void> read_retried_children(CodeJournal& journal, core::CodeSaga& saga,
+                                   const SagaIntervention& asked) {
+  const auto step = std::ranges::find(saga.steps, asked.step, &core::CodeStep::name);
+  if (asked.action == SagaAction::retry_step && saga.past_pivot && step != saga.steps.end() &&
+      step->kind == "children")
+    saga.child_states = POSTRIDER_TRY(journal.read_child_states(saga, *step));
+  return {};
+}
+
 /// Requires: `instance` is locked, and is written as code.
 template <class Request>
 Result<SagaDetail> repair_code(SagaTables& tables, SagaInstance instance, const Request& request,
@@ -98,6 +137,8 @@ Result<SagaDetail> repair_code(SagaTables& tables, SagaInstance instance, const 
   CodeJournal journal(tables);
   auto saga = journal.read(std::move(instance));
   if (!saga) return saga.error();
+  if constexpr (std::derived_from<Request, SagaIntervention>)
+    POSTRIDER_TRY(read_retried_children(journal, *saga, request));
   const auto now = tables.now();
   if (!now) return now.error();
   auto repair = core::repair(*saga, request, *now);
@@ -168,10 +209,13 @@ Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& tr
       {":after", filter.after},
       {":limit", filter.limit}};
   auto found = POSTRIDER_TRY(tables.instances("saga_list", parameters));
-  if (filter.stuck &&
-      std::ranges::any_of(found, [&](const auto& each) { return is_late_code(each, *now); }))
-    found = POSTRIDER_TRY(tables.instances("saga_list_unqueued", parameters));
-  POSTRIDER_TRY(mark_overdue(tables, found, *now));
+  if (filter.stuck) {
+    const auto crashing = POSTRIDER_TRY(read_crashing(tables));
+    if (!crashing.empty() ||
+        std::ranges::any_of(found, [&](const auto& each) { return is_late_code(each, *now); }))
+      found = POSTRIDER_TRY(tables.instances("saga_list_unqueued", parameters));
+  }
+  POSTRIDER_TRY(mark_stuck(tables, found, *now));
   return found;
 }
 
@@ -192,7 +236,7 @@ Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
                       {integer, time, text, text, text, text});
   if (!rows) return rows.error();
 
-  POSTRIDER_TRY(mark_overdue(tables, {&detail->instance, 1}, *now));
+  POSTRIDER_TRY(mark_stuck(tables, {&detail->instance, 1}, *now));
   for (const auto& row : *rows) {
     detail->history.push_back({as_integer(row[0]), as_time(row[1]), as_text(row[2]),
                                as_text(row[3]), as_text(row[4]), as_text(row[5])});

@@ -1,5 +1,6 @@
 #include "saga/portable_sql.hpp"
 
+#include <array>
 #include <utility>
 
 #include "saga_sql.hpp"
@@ -12,8 +13,9 @@ constexpr std::string_view instance_columns =
     "id, saga, version, fingerprint, saga_key, state, saga_data, progress, failure_code, "
     "stuck_reason, row_version, started_at, updated_at, finished_at, next_timer_at, parent_id";
 
-constexpr store::Placeholder instance_word{"{instance}", instance_columns, instance_columns,
-                                           instance_columns};
+constexpr auto saga_words = std::to_array<store::Placeholder>(
+    {{"{instance}", instance_columns, instance_columns, instance_columns},
+     {"{is_current}", "d.current = 1", "d.current", "d.current = 1"}});
 
 Result<SqlAnswer> run(SqlSession& session, std::string_view name, Parameters parameters,
                       std::vector<SqlType> columns = {}) {
@@ -24,7 +26,7 @@ Result<SqlAnswer> run(SqlSession& session, std::string_view name, Parameters par
 
 SqlCall call_of(const SqlSession& session, std::string_view name, Parameters parameters,
                 std::vector<SqlType> columns) {
-  static const auto& texts = *new store::DialectTexts(sql::saga::statements, {&instance_word, 1});
+  static const auto& texts = *new store::DialectTexts(sql::saga::statements, saga_words);
   return texts.call(name, session.dialect(), std::move(parameters), std::move(columns));
 }
 

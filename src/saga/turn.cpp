@@ -105,7 +105,8 @@ bool Turn::prepare() {
                 "The journal lacks some of its steps. Restore the saga's rows of saga_barrier.");
   }
   for (const auto& [name, entry] : ledger_.entries()) {
-    if (!entry.skipped) unreached_[entry.position] = name;
+    if (!entry.skipped && name != core::rerun_marker_row.substr(core::step_row_prefix.size()))
+      unreached_[entry.position] = name;
   }
   return true;
 }

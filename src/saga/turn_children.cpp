@@ -8,6 +8,7 @@
 #include <postrider/content_hash.hpp>
 
 #include "base/digest.hpp"
+#include "saga/code_journal.hpp"
 #include "saga/turn_step.hpp"
 
 namespace postrider {
@@ -64,8 +65,16 @@ class ChildrenStep final : public Step {
       ids_.push_back(client::saga_id(entry.child_saga, key_of_child(ids_.size())));
     ledger_.fenced(work(), [&] {
       if (is_new()) return start(entry);
+      follow_reruns(entry);
       return is_undo_ ? undo_all(entry) : collect(entry);
     });
+  }
+
+  // An operator has replaced the failed children by new ones.
+  void follow_reruns(const Entry& entry) {
+    if (entry.round == 0) return;
+    if (const auto row = ledger_.read_row(std::string(core::children_row_prefix) + name_))
+      ids_ = saga_sql::decode_child_ids(row->reply);
   }
 
   void start(Entry entry) {
@@ -158,7 +167,7 @@ class ChildrenStep final : public Step {
   }
 
   [[nodiscard]] std::string key_of_child(std::size_t index) const {
-    return fmt::format("{}/{}/{}", ledger_.id(), name_, index);
+    return core::child_key(ledger_.id(), name_, index);
   }
 
   const UntypedSaga& saga_;

@@ -14,10 +14,18 @@ Error repair_refused(std::string message, std::string code = {}) {
           std::move(code)};
 }
 
+bool is_undone(SagaState state) {
+  return state == SagaState::compensated || state == SagaState::cancelled;
+}
+
 Error already_ended(const SagaInstance& instance) {
-  return repair_refused(
-      std::string("the saga is ").append(to_string(instance.state)) + " and cannot be changed.",
-      "too_late");
+  auto message =
+      std::string("the saga is ").append(to_string(instance.state)) + " and cannot be changed.";
+  if (const auto& parent = instance.progress.parent; parent && is_undone(instance.state)) {
+    message += " If its parent " + parent->saga_id +
+               " has passed its pivot, `saga retry-step` on the parent runs it again.";
+  }
+  return repair_refused(std::move(message), "too_late");
 }
 
 template <class Request>
@@ -100,6 +108,29 @@ Result<void> repair_action(SagaAction action, CodeStep& step) {
   return {};
 }
 
+/// An undone child has spent its idempotency keys, so a new saga takes its place. The effects of
+/// an abandoned one are still there, and would be repeated.
+Result<void> rerun_children(const CodeSaga& saga, CodeStep& step, CodeRepair& made) {
+  const auto& states = saga.child_states;
+  for (std::size_t index = 0; index < states.size(); ++index) {
+    if (is_undone(states[index])) made.reruns.push_back(index);
+  }
+  if (made.reruns.empty() && step.status == "started")
+    return repair_refused("none of the step's children has failed. Repair those that are stuck.");
+  if (made.reruns.empty() && std::ranges::count(states, SagaState::abandoned) > 0) {
+    return repair_refused(
+        "an abandoned child has not been undone, so running it again could repeat its effects. "
+        "Finish its work by hand, and use `saga skip-step` or `saga answer --value`.");
+  }
+  ++step.round;
+  step.status = "started";
+  step.code.clear();
+  made.change.record(
+      "rerun", step.name,
+      std::to_string(made.reruns.size()) + " of " + std::to_string(states.size()) + " children");
+  return {};
+}
+
 /// Gives an open step its result, or another one to a finished step of a saga that is stuck.
 Result<void> set_result(const CodeSaga& saga, const CodeStep& stored, CodeStep& step) {
   if (step.kind == "sleep" || step.kind == "pivot" || step.kind == "patch")
@@ -141,12 +172,35 @@ Result<void> repair_step(const CodeSaga& saga, const CodeIntervention& asked, Co
     repair_undo(asked.action, step);
     return {};
   }
-  if (has_open_action(saga, *found)) return repair_action(asked.action, step);
+  if (has_open_action(saga, *found)) {
+    return saga.child_states.empty() ? repair_action(asked.action, step)
+                                     : rerun_children(saga, step, made);
+  }
   return repair_refused(
       "neither this step nor its undo is unfinished. `postrider saga show` lists the steps.");
 }
 
 }  // namespace
+
+std::string child_key(const std::string& parent_id, const std::string& step, std::size_t index,
+                      std::int64_t round) {
+  const auto key = parent_id + "/" + step + "/" + std::to_string(index);
+  return round == 0 ? key : key + "." + std::to_string(round);
+}
+
+std::vector<std::string> children_of(const CodeSaga& saga, const CodeStep& step,
+                                     std::int64_t limit) {
+  const auto rerun = saga.rerun_children.find(step.name);
+  std::vector<std::string> ids;
+  while (std::ssize(ids) < std::min(step.children, limit)) {
+    const auto index = ids.size();
+    ids.push_back(
+        rerun != saga.rerun_children.end() && index < rerun->second.size()
+            ? rerun->second[index]
+            : derived_id("saga", step.child_saga, child_key(saga.instance.id, step.name, index)));
+  }
+  return ids;
+}
 
 DeadlineEffect effect_of_deadline(const CodeSaga& saga) {
   const auto& instance = saga.instance;

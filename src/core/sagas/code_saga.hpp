@@ -4,6 +4,7 @@
 /// sagas; docs/reference/saga-journal.md defines every field.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ inline constexpr std::string_view plain_store_marker_row = "local/step/@patch/po
 [[nodiscard]] constexpr bool is_store_marker(std::string_view row) {
   return row == store_marker_row || row == plain_store_marker_row;
 }
+
+/// The ids of a step's children, once some have been run again.
+inline constexpr std::string_view children_row_prefix = "local/children/";
+/// It is written with the first such row, and keeps the clients away that would not read it.
+inline constexpr std::string_view rerun_marker_row = "local/step/@patch/postrider-0.7.0";
 
 struct CodeStep {
   std::string name;
@@ -63,7 +69,19 @@ struct CodeSaga {
   std::string stuck_step;
   std::vector<CodeStep> steps;  ///< by position
   std::string store = {};       ///< the identity in its keys, if any
+  /// The rows `local/children/`, by the names of their steps.
+  std::map<std::string, std::vector<std::string>> rerun_children = {};
+  /// The children of the step that an operator retries after the pivot. Otherwise it is empty.
+  std::vector<SagaState> child_states = {};
 };
+
+/// Returns the key of a child that is started in this round of its step.
+[[nodiscard]] std::string child_key(const std::string& parent_id, const std::string& step,
+                                    std::size_t index, std::int64_t round = 0);
+
+/// Returns the ids of up to `limit` children of the step. Each is the latest run of its input.
+[[nodiscard]] std::vector<std::string> children_of(const CodeSaga& saga, const CodeStep& step,
+                                                   std::int64_t limit);
 
 /// A row that tells the saga's next turn something.
 struct CodeMessage {
@@ -81,6 +99,8 @@ struct CodeRepair {
   bool ends_wait = false;
   /// JSON: the value of the signal, or the result of the step.
   std::optional<std::string> value = {};
+  /// The indexes of the children of `step` that new sagas replace.
+  std::vector<std::size_t> reruns = {};
 };
 
 enum class DeadlineEffect : std::uint8_t {

@@ -53,8 +53,9 @@ Fields timeline_fields(const inspect::TimelineEntry& entry) {
 }
 
 std::string describe_stuck(const inspect::StuckSagas& stuck) {
-  return fmt::format("Saga {} has {} stuck in the state {}: {}.", stuck.saga,
-                     counted(stuck.instances, "instance"), stuck.state, stuck.reason);
+  return fmt::format("Saga {} has {} stuck{}: {}.", stuck.saga,
+                     counted(stuck.instances, "instance"),
+                     stuck.state.empty() ? "" : " in the state " + stuck.state, stuck.reason);
 }
 
 }  // namespace

@@ -8,6 +8,19 @@
 #include "saga/picture.hpp"
 
 namespace postrider::cli {
+namespace {
+
+std::string_view remedy_for_children(const core::CodeStep& step) {
+  if (step.code == "abandoned")
+    return "A child was abandoned, and is not run again. Finish its work by hand, and use `saga "
+           "skip-step`. If other children have failed, run those again first with `saga "
+           "retry-step`.";
+  return "A child has failed, and the saga can only go forward. Fix the cause and use `saga "
+         "retry-step` on this saga, which runs only the failed children again. To go on without "
+         "the step's results, use `saga skip-step`.";
+}
+
+}  // namespace
 
 std::string_view own_state_of(const core::CodeStep& step) {
   if (step.skipped || (!step.undo.empty() && step.undo != "due")) return {};
@@ -58,15 +71,21 @@ std::string key_of(const core::CodeSaga& saga, const core::CodeStep& step) {
 
 std::vector<std::string> first_children_of(const core::CodeSaga& saga, const core::CodeStep& step) {
   constexpr std::int64_t max_children = 100;
-  std::vector<std::string> ids;
-  for (std::int64_t index = 0; index < std::min(step.children, max_children); ++index) {
-    ids.push_back(core::derived_id("saga", step.child_saga,
-                                   fmt::format("{}/{}/{}", saga.instance.id, step.name, index)));
-  }
-  return ids;
+  return core::children_of(saga, step, max_children);
 }
 
-std::string_view code_remedy(std::string_view stuck_reason) {
+std::string_view code_remedy(const core::CodeSaga& saga, std::string_view stuck_reason) {
+  if (stuck_reason == "refused_after_pivot" && !saga.steps.empty() &&
+      saga.steps.back().kind == "children" && saga.steps.back().status == "failed")
+    return remedy_for_children(saga.steps.back());
+  if (stuck_reason == "definition_changed" &&
+      saga.stuck_step == core::rerun_marker_row.substr(core::step_row_prefix.size()))
+    return "Children of this saga were run again, which a client before 0.7.0 cannot follow. "
+           "Upgrade the client, and the saga continues automatically.";
+  if (stuck_reason == "keeps_crashing")
+    return "The worker crashes or hangs whenever it runs this saga; see its log and its memory "
+           "limit. Deploy a fix, and the saga continues automatically. If its job has become a "
+           "dead letter, use `saga resume`.";
   if (stuck_reason == "undo_failed")
     return "Fix the cause and use `saga retry-step`, or undo the step by hand and use `saga "
            "skip-step`.";

@@ -36,7 +36,8 @@ namespace postrider::cli {
 [[nodiscard]] ErrorText stored_error_of(const std::string& reply);
 
 /// What an operator should do about a saga that is stuck for this reason.
-[[nodiscard]] std::string_view code_remedy(std::string_view stuck_reason);
+[[nodiscard]] std::string_view code_remedy(const core::CodeSaga& saga,
+                                           std::string_view stuck_reason);
 
 /// The steps so far as a chain, for Mermaid or Graphviz.
 [[nodiscard]] std::string draw_steps(const core::CodeSaga& saga, bool as_dot);

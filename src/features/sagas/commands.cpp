@@ -70,7 +70,7 @@ class SagaCommands {
 
   void add_changes() {
     with_step(
-        change("retry-step", "Send a step's command or its undo command again", " stock")
+        change("retry-step", "Run a step, its undo or its failed children again", " stock")
             .post("/api/v1/sagas/{id}/retry-step", Role::operate, {"step", "dry_run", "reason"}));
     with_step(
         change("skip-step", "Skip a step, or skip undoing it", " stock")

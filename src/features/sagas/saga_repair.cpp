@@ -131,9 +131,10 @@ class SagasRepair final : public BulkChange {
     std::string step;  ///< where a saga as code was, if the step matters
     bool is_selected;
 
-    /// `timer_overdue` is not stored, and holds until the saga is written to.
+    /// These two reasons are not stored, and hold until the saga is written to.
     [[nodiscard]] bool still_fits(const SagaInstance& now) const {
-      if (stuck_reason == "timer_overdue") return now.row_version == row_version;
+      if (stuck_reason == "timer_overdue" || stuck_reason == "keeps_crashing")
+        return now.row_version == row_version;
       return now.state == state && now.stuck_reason == stuck_reason;
     }
   };

@@ -28,7 +28,8 @@ class JournalRows {
     constexpr std::string_view step_prefix = "local/step/";
     replies_[name] = reply;
     auto entry = ValuesJson::parse(code, nullptr, false);
-    if (name.starts_with(step_prefix) && !core::is_store_marker(name) && entry.is_object())
+    if (name.starts_with(step_prefix) && !core::is_store_marker(name) &&
+        name != core::rerun_marker_row && entry.is_object())
       steps_.emplace(entry["n"], std::pair(name.substr(step_prefix.size()), entry));
   }
 

@@ -307,7 +307,7 @@ std::string SagaView::show(const SagaDetail& saga) const {
       options.with_data && json["saga_data"].is_object() && json["saga_data"].dump() != stored;
   if (verbatim) json["saga_data"] = stored;
   const auto& reason = saga.instance.stuck_reason;
-  std::string advice(code != nullptr ? code_remedy(reason) : remedy(reason));
+  std::string advice(code != nullptr ? code_remedy(*code, reason) : remedy(reason));
   if (reason == "undo_failed") advice += warnings_of_retried_undos(json["steps"]);
   if (options.format == "json") {
     if (!reason.empty()) json["advice"] = advice;

@@ -29,6 +29,23 @@ FROM {schema}{prefix}saga_instances
 GROUP BY saga, state, reason
 ORDER BY saga, state, reason;
 
+-- piece: census_turn_crashes
+d.job LIKE 'saga.%' AND d.serial_key IS NOT NULL AND d.attempts >= 3
+  AND d.failure_code IN ('worker_died', 'oom_killed', 'exited_without_result', 'timed_out',
+    'crash_suspect', 'crash_suspect_again')
+
+-- name: census_crashing
+-- Counts the word `crashing_turns` of the dialects. Indexes: those of pending and of running jobs.
+SELECT c.saga, count(*)
+FROM (
+  SELECT substr(d.job, 6) AS saga, d.serial_key AS id FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.status = 'pending' AND d.transport = 'database' AND {{census_turn_crashes}}
+  UNION
+  SELECT substr(d.job, 6), d.serial_key FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.status = 'dispatched' AND d.worker IS NOT NULL AND d.delivery_timeout_at IS NOT NULL
+    AND {{census_turn_crashes}}) AS c
+GROUP BY c.saga;
+
 -- name: census_backlog
 -- By partition. Reads the unrouted events.
 SELECT slot % :partitions AS part, count(*)

@@ -1,5 +1,7 @@
 #include "runtime/routes/health_report.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include <postrider/saga/operations.hpp>
@@ -16,6 +18,19 @@ auto health_columns(RouteHealth& row) {
 
 auto stuck_columns(StuckSagas& row) {
   return std::tie(row.saga, row.state, row.reason, row.instances);
+}
+
+/// While its worker is down, such a saga can also be overdue. It must not count twice.
+void add_crashing(std::vector<StuckSagas>& sagas, const StuckSagas& crashing) {
+  auto uncounted = crashing.instances;
+  for (auto& each : sagas) {
+    if (each.saga != crashing.saga || each.reason != "timer_overdue") continue;
+    const auto both = std::min(uncounted, each.instances);
+    each.instances -= both;
+    uncounted -= both;
+  }
+  std::erase_if(sagas, [](const StuckSagas& each) { return each.instances == 0; });
+  sagas.push_back(crashing);
 }
 
 std::string describe_probe(const RouteHealth& health) {
@@ -72,6 +87,9 @@ Result<HealthReport> read_health(Tables& tables) {
   for (auto& stuck : report.sagas.emplace(*rows)) {
     if (stuck.reason.empty()) stuck.reason = "timer_overdue";
   }
+  const auto crashing = POSTRIDER_TRY(tables.select<std::string, std::int64_t>("sagas_crashing"));
+  for (const auto& [saga, instances] : crashing)
+    add_crashing(*report.sagas, {saga, "", "keeps_crashing", instances});
   return report;
 }
 

@@ -28,7 +28,7 @@ using observe::RouteHealth;
 
 struct StuckSagas {
   std::string saga;
-  std::string state;
+  std::string state;  ///< empty if it is not known
   std::string reason;
   std::int64_t instances = 0;
 };

@@ -13,6 +13,19 @@ FROM {schema}{prefix}saga_barrier
 WHERE saga_id = :id
   AND step LIKE 'local/step/%';
 
+-- name: journal_reruns
+-- The children of the steps that an operator has retried. Primary key.
+SELECT step, reply
+FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step LIKE 'local/children/%';
+
+-- name: journal_state
+-- Primary key.
+SELECT state
+FROM {schema}{prefix}saga_instances
+WHERE id = :id;
+
 -- name: journal_entry
 -- Primary key.
 SELECT code
@@ -59,6 +72,24 @@ ORDER BY saga, version;
 -- name: journal_queued
 -- Indexes: those of pending and of running jobs.
 {queued_sagas};
+
+-- name: journal_may_read_jobs
+-- The role `saga` may not. No table.
+SELECT CASE WHEN {may_read outbox_deliveries} THEN 1 ELSE 0 END;
+
+-- piece: crashing_sagas
+-- Those whose turn keeps crashing, or has become a dead letter for that and has no successor.
+SELECT c.id FROM ({crashing_turns}) AS c
+UNION
+SELECT d.serial_key
+FROM {schema}{prefix}outbox_deliveries AS d
+  INNER JOIN {schema}{prefix}saga_instances AS s ON s.id = d.serial_key
+WHERE d.status = 'failed' AND {is_current} AND {turn_keeps_crashing}
+  AND s.updated_at <= d.finished_at
+
+-- name: journal_crashing
+-- Indexes: those of pending, running and failed jobs.
+{{crashing_sagas}};
 
 -- name: journal_orphans
 -- Sagas that got a signal or a cancellation, but never started. Reads the table.

@@ -122,14 +122,15 @@ ORDER BY started_at DESC, id DESC
 LIMIT :limit;
 
 -- name: saga_list_unqueued
--- The stuck ones of `saga_list`, without those that only wait in a queue. The role `saga` may not
--- read jobs, so this runs only where there are sagas as code.
+-- The stuck ones of `saga_list`, with those that keep crashing, and without those that only wait in
+-- a queue. The role `saga` may not read jobs, so this runs only where there are sagas as code.
 SELECT {instance}
 FROM {schema}{prefix}saga_instances
 WHERE (saga = :saga OR length(:saga) = 0)
   AND (saga_key = :key OR length(:key) = 0)
   AND (state = :state OR length(:state) = 0)
-  AND (stuck_reason <> '' OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas})))
+  AND (stuck_reason <> '' OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas}))
+    OR (finished_at IS NULL AND id IN ({{crashing_sagas}})))
   AND (started_at >= :since OR :since IS NULL)
   AND (started_at <= :until OR :until IS NULL)
   AND (length(:after) = 0 OR started_at < :until OR id < :after)

@@ -167,6 +167,23 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
       WHERE d.status = 'dispatched' AND d.worker IS NOT NULL AND d.job LIKE 'saga.%'
         AND d.delivery_timeout_at >= :overdue)"),
 
+    // The names and ids of the sagas whose turn has crashed or hung three times, not counting the
+    // crashes that are forgiven, and has had no other result since. `census_crashing` has the same.
+    everywhere("{crashing_turns}", R"(
+      SELECT substr(d.job, 6) AS saga, d.serial_key AS id
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'pending' AND d.transport = 'database' AND {turn_keeps_crashing}
+      UNION
+      SELECT substr(d.job, 6), d.serial_key FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'dispatched' AND d.worker IS NOT NULL
+        AND d.delivery_timeout_at IS NOT NULL AND {turn_keeps_crashing})"),
+    // Its first condition spares a store without sagas the reading of its jobs.
+    everywhere("{turn_keeps_crashing}", R"(
+      EXISTS (SELECT i.saga FROM {schema}{prefix}saga_instances AS i)
+        AND d.job LIKE 'saga.%' AND d.serial_key IS NOT NULL AND d.attempts >= 3
+        AND d.failure_code IN ('worker_died', 'oom_killed', 'exited_without_result', 'timed_out',
+          'crash_suspect', 'crash_suspect_again'))"),
+
     // Lists of columns, in the order in which src/store/sql/rows.cpp reads them.
     everywhere("{event_columns}",
                "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "

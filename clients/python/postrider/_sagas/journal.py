@@ -16,6 +16,7 @@ STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
 INPUT, REFUSAL, FAILURE = "local/input/", "local/refusal/", "local/failure/"
 RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
 STORE_MARKER, PLAIN_STORE_MARKER = "@patch/postrider-0.4.0", "@patch/postrider-0.5.0"
+CHILDREN, RERUN_MARKER = "local/children/", "@patch/postrider-0.7.0"
 
 INITIAL_PROGRESS = {
     "steps": [], "timers": [], "last_generation": 0, "history_size": 0, "turned_back": False, "cancelled": False,

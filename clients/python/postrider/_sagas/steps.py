@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from .._errors import Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS, Reply, Steps
-from .journal import FAILURE, INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
+from .journal import CHILDREN, FAILURE, INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
 from .ledger import Ledger
 from .stops import Stuck
 from .turn import Turn
@@ -395,7 +395,10 @@ class Children(Step):
                 await self.succeed(entry, True)
 
     async def read(self, entry: Entry) -> list[Child]:
-        ids = child_ids(self.ledger.instance.id, entry)
+        id = self.ledger.instance.id
+        # An operator's retry replaces the failed children by new ones.
+        row = await self.ledger.sql(lambda journal: journal.row(id, CHILDREN + self.name)) if entry.round else None
+        ids = json.loads(row[3]) if row else child_ids(id, entry)
         children = await self.ledger.sql(lambda journal: journal.children(ids))
         if len(children) != len(ids):
             raise Stuck("journal_damaged", self.name, "A child's row in saga_instances is missing. Restore it.")

@@ -11,7 +11,7 @@ from typing import Any, Protocol, cast
 from .._errors import Cancelled, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import time_of
 from .captures import Trail
-from .journal import FAILURE, INPUT, REFUSAL
+from .journal import FAILURE, INPUT, REFUSAL, RERUN_MARKER
 from .ledger import Ledger, Owner
 from .runtime import Runtime, in_context
 from .stops import Interrupted, Stop, Stuck, Suspended, TurnBack, Undone
@@ -104,7 +104,8 @@ class Turn:
     async def load(self, id: str) -> bool:
         """Returns False if there is nothing to run."""
         can_run = await self.ledger.load(id, dry=self.dry)
-        self.unreached = {name: entry for name, entry in self.ledger.entries.items() if not entry.skipped}
+        self.unreached = {name: entry for name, entry in self.ledger.entries.items()
+                          if not entry.skipped and name != RERUN_MARKER}
         return can_run
 
     async def _prepare(self, id: str) -> bool:

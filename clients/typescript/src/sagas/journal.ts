@@ -14,6 +14,7 @@ export const STEP = "local/step/";
 export const INPUT = "local/input/";
 export const REFUSAL = "local/refusal/";
 export const FAILURE = "local/failure/";
+export const CHILDREN = "local/children/";
 export const SIGNAL = "local/signal/";
 const ERROR = "local/error/";
 export const RESULT = "local/result";
@@ -22,6 +23,7 @@ export const UNDO = "local/undo";
 const REPLY = "local/reply/";
 export const STORE_MARKER = "@patch/postrider-0.4.0";
 export const PLAIN_STORE_MARKER = "@patch/postrider-0.5.0";
+export const RERUN_MARKER = "@patch/postrider-0.7.0";
 
 const INITIAL_PROGRESS = {
   steps: [], timers: [], last_generation: 0, history_size: 0, turned_back: false, cancelled: false, overdue: false,

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { Refused } from "../errors.js";
 import type { Steps } from "../steps.js";
-import { type Child, FAILURE, INPUT, type Journal, REFUSAL, UNDO } from "./journal.js";
+import { type Child, CHILDREN, FAILURE, INPUT, type Journal, REFUSAL, UNDO } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import { isSubclass, refusalJson } from "./refusals.js";
 import { type Stop, Stuck } from "./stops.js";
@@ -338,7 +338,9 @@ export class Children extends Bookkeeping {
   }
 
   protected *write(journal: Journal, entry: Entry, isUndo: boolean): Steps<void> {
-    const ids = childIds(this.sagaId, entry);
+    // An operator's retry replaces the failed children by new ones.
+    const row = entry.round > 0 ? yield* journal.row(this.sagaId, CHILDREN + this.name) : undefined;
+    const ids = row ? (JSON.parse(row[3]) as string[]) : childIds(this.sagaId, entry);
     const children = yield* journal.children(ids);
     if (children.length !== ids.length) {
       throw new Stuck("journal_damaged", this.name, "A child's row in saga_instances is missing. Restore it.");

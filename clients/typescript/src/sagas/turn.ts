@@ -8,7 +8,7 @@ import { Postponed } from "../postponed.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
 import type { Steps } from "../steps.js";
-import { FAILURE, INPUT, type Journal, REFUSAL } from "./journal.js";
+import { FAILURE, INPUT, type Journal, REFUSAL, RERUN_MARKER } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import { errorOf } from "./refusals.js";
 import type { Step } from "./steps.js";
@@ -64,6 +64,7 @@ export class Turn {
   /** A dry turn only replays, and stops where it would write. */
   constructor(readonly runner: Registered, readonly ledger: Ledger, private readonly isDry = false) {
     this.unreached = new Set([...ledger.entries.values()].filter((entry) => !entry.skipped).map(({ name }) => name));
+    this.unreached.delete(RERUN_MARKER);
   }
 
   get signal(): AbortSignal {

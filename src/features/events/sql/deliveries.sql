@@ -40,6 +40,13 @@ WHERE stuck_reason <> ''
 GROUP BY saga, state, stuck_reason
 ORDER BY saga, state, stuck_reason;
 
+-- name: sagas_crashing
+-- The role `monitor` may not read a saga's id. Indexes: those of pending and of running jobs.
+SELECT c.saga, count(*)
+FROM ({crashing_turns}) AS c
+GROUP BY c.saga
+ORDER BY c.saga;
+
 -- name: partitions_lock
 -- A relay locks these rows in the same order before it changes deliveries. Primary key.
 SELECT p.token

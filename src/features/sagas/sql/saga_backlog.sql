@@ -6,8 +6,12 @@
 SELECT saga, count(CASE WHEN stuck_reason = '' THEN 1 END),
   min(CASE WHEN stuck_reason = '' THEN next_timer_at END),
   count(CASE WHEN stuck_reason <> '' THEN 1 END), max(stuck_reason)
-FROM {schema}{prefix}saga_instances
-WHERE stuck_reason <> ''
-  OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas}))
+FROM (
+  SELECT saga, stuck_reason, next_timer_at
+  FROM {schema}{prefix}saga_instances
+  WHERE stuck_reason <> ''
+    OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas}))
+  UNION ALL
+  SELECT c.saga, 'keeps_crashing', NULL FROM ({crashing_turns}) AS c) AS stuck
 GROUP BY saga
 ORDER BY saga;

@@ -3,7 +3,7 @@
 import json
 import time
 
-from stage import BUG, HOUR, LANGUAGE, PIVOT, Case, call, refuse, sleep, step, transaction, wait
+from stage import BUG, HOUR, LANGUAGE, PIVOT, Case, Flow, call, refuse, sleep, step, transaction, wait
 
 
 class Repairs(Case):
@@ -63,6 +63,68 @@ class Repairs(Case):
         self.repair(flow, "cancel", codes=range(1, 256))
         self.repair(flow, "retry-step", "a")
         self.assertEqual(flow.ends("completed"), [None, "A"])
+
+    def rerun_of(self, child, round, script=None):
+        """The saga that takes the child's place. It has the child's input, and so asks for the child's script."""
+        child.script = script or child.script
+        return Flow(self.db, child.script, f"{child.key}.{round}")
+
+    def test_only_the_failed_children_run_again_after_the_pivot_and_with_new_keys(self):
+        flow = self.flow()
+        op, (first, failing, last) = flow.children("kids", *[[transaction("a"), step("b")]] * 3)
+        flow.script = [PIVOT, op, transaction("after")]
+        runs = [failing.plan("b", "error"), self.rerun_of(failing, 1).plan("b", "error"), self.rerun_of(failing, 2)]
+        flow.start()
+        for run in runs[:2]:
+            run.ends("compensated", "retries_exhausted")
+            flow.is_stuck("refused_after_pivot")
+            shown = json.loads(self.db.cli("saga", "show", flow.id, "--format=json"))
+            self.assertIn("failed children again", shown["advice"])
+            self.assertEqual([(each["step"], each["child_ids"]) for each in shown["steps"]],
+                             [("@pivot", []), ("kids", [first.id, run.id, last.id])])
+            self.repair(run, "retry-step", "b", codes=(65,))
+            self.repair(flow, "retry-step", "kids", "--dry-run")
+            self.repair(flow, "retry-step", "kids")
+            flow.settles()
+        self.assertEqual(flow.ends("completed"), [None, [["A", "B"]] * 3, "AFTER"])
+        self.assertEqual([each.effects for each in (first, *runs, last)],
+                         [["a"], ["a", "undo a"], ["a", "undo a"], ["a"], ["a"]])
+        self.assertEqual(len({run.acts[1]["idempotency_key"] for run in runs}), 3)
+        self.assertEqual(flow.history.count("rerun kids 1 of 3 children"), 2)
+
+    def test_a_child_that_runs_again_starts_new_children(self):
+        flow = self.flow()
+        op, (child,) = flow.children("kid", [])
+        flow.script = [PIVOT, op]
+        inner, (done, refused) = child.children("inner", [transaction("a")], [wait("go"), refuse("no")])
+        child.script = [inner]
+        flow.start()
+        done.ends("completed")
+        refused.signal("go")
+        flow.is_stuck("refused_after_pivot")
+        inner, new = self.rerun_of(child, 1).children("inner", *[[transaction("a")]] * 2)
+        child.script = [inner]
+        self.repair(flow, "retry-step", "kid")
+        self.assertEqual(flow.ends("completed"), [None, [[[["A"], ["A"]]]]])
+        self.assertEqual([each.effects for each in (done, *new)], [["a", "undo a"], ["a"], ["a"]])
+
+    def test_a_failed_child_runs_again_while_another_waits_but_an_abandoned_one_never(self):
+        flow = self.flow()
+        op, (failing, slow) = flow.children("kids", [refuse("no")], [transaction("a"), wait("never")])
+        flow.script = [PIVOT, op]
+        flow.start()
+        failing.ends("compensated", "no")
+        slow.waits_at("never")
+        again = self.rerun_of(failing, 1, [transaction("b")])
+        self.repair(flow, "retry-step", "kids")
+        again.ends("completed")
+        self.repair(flow, "retry-step", "kids", codes=(65,))
+        self.repair(slow, "abandon")
+        flow.is_stuck("refused_after_pivot")
+        self.assertIn("A child was abandoned", self.db.cli("saga", "show", flow.id))
+        self.repair(flow, "retry-step", "kids", codes=(65,))
+        self.repair(flow, "answer", "kids", "ok", "--value=[[1], [2]]")
+        self.assertEqual((flow.ends("completed"), again.effects, slow.effects), ([None, [[1], [2]]], ["b"], ["a"]))
 
     def test_a_removed_step_is_skipped(self):
         flow = self.flow(transaction("a"), transaction("b"), wait("go")).start()

@@ -11,6 +11,7 @@ from stage import (
     BUILD,
     LONG_AGO,
     NAMES,
+    NOW,
     PATIENCE,
     PIVOT,
     Case,
@@ -18,6 +19,7 @@ from stage import (
     Flow,
     Worker,
     call,
+    eventually,
     refuse,
     sleep,
     step,
@@ -183,6 +185,55 @@ class Views(Case):
         self.assertEqual(json.loads(db.cli("status", "--format=json"))["stuck_sagas"], 1)
         hold.release()
         queued.ends("completed")
+
+    def test_a_saga_whose_undo_keeps_crashing_its_worker_is_stuck_until_it_goes_on(self):
+        def stuck():
+            listed = json.loads(db.cli("saga", "list", "--stuck", "--format=json"))
+            return [(each["id"], each["state"], each["stuck_reason"]) for each in listed]
+
+        def count():
+            return json.loads(db.cli("status", "--format=json"))["stuck_sagas"]
+
+        def crash():
+            hold = flow.hold("undo a")
+            worker.revive()
+            eventually(lambda: db.hurry() or worker.revive() or hold.arrived.is_set(), 0.02)
+            worker.process.kill()
+            worker.process.wait()
+            eventually(lambda: not db.sql("SELECT 1 FROM @outbox_deliveries WHERE status = 'dispatched'"), 0.02)
+
+        db = Database()
+        self.workers = [worker := Worker(db)]
+        self.addCleanup(worker.kill)
+        Flow(db, [wait("go")]).start().waits_at("go")
+        flow = Flow(db, [step("a"), wait("go"), refuse("no")]).start()
+        flow.waits_at("go")
+        flow.settles()
+        worker.process.terminate()
+        worker.process.wait()
+        flow.signal("go")
+        crash()
+        self.assertEqual((stuck(), count()), ([], 0))
+        # This spares the test the five crashes in between.
+        db.sql("UPDATE @outbox_deliveries SET attempts = 3 WHERE serial_key = ? AND status = 'pending'", flow.id)
+        crash()
+        self.assertEqual((stuck(), count()), ([(flow.id, "compensating", "keeps_crashing")], 1))
+        self.assertIn("crashes or hangs", db.cli("saga", "show", flow.id))
+        self.assertIn("stuck_sagas", db.cli("check", codes=(1,)))
+        self.assertIn("1 instance stuck in the state compensating: keeps_crashing", db.cli("top", "--iterations=1"))
+        worker.start()
+        flow.until(lambda row: db.hurry() or row["state"] == "compensated")
+        flow.settles()
+        self.assertEqual((stuck(), count()), ([], 0))
+
+    def test_a_saga_whose_crashes_have_made_a_dead_letter_is_stuck_until_it_is_resumed(self):
+        flow = self.flow(wait("go"), queue=self.own_queue()).start()
+        self.db.sql("UPDATE @outbox_deliveries SET status = 'failed', attempts = 65, failure_code = 'oom_killed',"
+                    f" finished_at = {NOW} WHERE serial_key = ?", flow.id)
+        self.dead_letters = ["oom_killed"]
+        self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck"))
+        self.db.cli("saga", "repair", "resume", "--saga=flow", "--stuck-reason=keeps_crashing", "--yes")
+        self.assertNotIn(flow.id, self.db.cli("saga", "list", "--stuck"))
 
     def test_a_saga_beyond_its_pivot_cannot_be_cancelled(self):
         flow = self.flow(transaction("a"), PIVOT, wait("never")).start()
