@@ -332,10 +332,13 @@ func resultOfStep[T any](t *sagaTurn, name string, define func(*sagaStep) error)
 	if err != nil {
 		return none, err
 	}
-	if entry.Kind != "call" { // A reply is a message, whose reader may ignore fields.
-		if err := checkRenames[T](entry.result); err != nil {
-			return none, t.halt(t.misused(fmt.Sprintf("The step's stored value does not fit the type %T.", none), err))
-		}
+	if entry.Kind == "children" {
+		err = checkForeignValue[T](t, entry.N, entry.result)
+	} else if entry.Kind != "call" { // A reply is a message, whose reader may ignore fields.
+		err = differencesOf[T](entry.result).problem
+	}
+	if err != nil {
+		return none, t.halt(t.misused(fmt.Sprintf("The step's stored value does not fit the type %T.", none), err))
 	}
 	return decodeResult[T](t, entry.result)
 }

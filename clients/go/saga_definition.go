@@ -96,7 +96,7 @@ func HandleSaga[Tx, In, Out any](worker *Worker, client *Client[Tx], definition 
 	}
 	h.call = func(t *sagaTurn) (any, error) {
 		var input In
-		if err := firstError(decodeExactly(t.instance.input, &input), checkRenames[In](t.instance.input)); err != nil {
+		if err := firstError(decodeExactly(t.instance.input, &input), checkForeignValue[In](t, 0, t.instance.input)); err != nil {
 			return nil, t.misused(fmt.Sprintf("The saga's input does not fit the type %T.", input), err)
 		} else if len(t.order) == 0 { // A stricter rule must not stop the sagas that have begun.
 			if err := validate(&input); err != nil {

@@ -4,41 +4,63 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 )
 
-// checkRenames refuses a stored object that lacks fields of its struct and has unknown ones,
-// because a renamed field would come back empty.
-func checkRenames[T any](stored string) error {
-	var value any
-	if err := decodeExactly(stored, &value); err != nil {
-		return err
-	}
-	return findRename(value, reflect.TypeOf((*T)(nil)).Elem())
+// differences compares a stored value with the type that reads it.
+type differences struct {
+	unknownFields int
+	// problem is set if an object lacks fields of its struct and has unknown ones, because a renamed
+	// field would come back empty.
+	problem error
 }
 
-func findRename(value any, kind reflect.Type) (err error) {
+func differencesOf[T any](stored string) (found differences) {
+	var value any
+	if found.problem = decodeExactly(stored, &value); found.problem == nil {
+		found.compare(value, reflect.TypeOf((*T)(nil)).Elem())
+	}
+	return found
+}
+
+// checkForeignValue is for the input, at position 0, and for the results of children. Their writers may add
+// fields, so only more unknown ones than at the first reading can come from a rename.
+func checkForeignValue[T any](t *sagaTurn, position int, stored string) error {
+	found, key, progress := differencesOf[T](stored), strconv.Itoa(position), &t.instance.progress
+	if found.unknownFields <= progress.UnknownFields[key] {
+		return nil
+	} else if count := len(t.order); count > 0 && t.entries[t.order[count-1]].N > position {
+		return found.problem
+	}
+	counts := map[string]int{}
+	for earlier, count := range progress.UnknownFields {
+		counts[earlier] = count
+	}
+	counts[key], progress.UnknownFields = found.unknownFields, counts
+	return nil
+}
+
+func (d *differences) compare(value any, kind reflect.Type) {
 	kind = pointee(kind)
 	if reflect.PointerTo(kind).Implements(reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()) {
-		return nil
+		return
 	}
 	items, _ := value.([]any)
 	object, isObject := value.(map[string]any)
 	if isObject && kind.Kind() == reflect.Struct {
-		return findRenameInStruct(object, kind)
-	} else if !isOneOf(kind.Kind(), reflect.Slice, reflect.Array, reflect.Map) {
-		return nil
+		d.compareStruct(object, kind)
+	} else if isOneOf(kind.Kind(), reflect.Slice, reflect.Array, reflect.Map) {
+		for _, item := range object {
+			items = append(items, item)
+		}
+		for _, item := range items {
+			d.compare(item, kind.Elem())
+		}
 	}
-	for _, item := range object {
-		items = append(items, item)
-	}
-	for _, item := range items {
-		err = firstError(err, findRename(item, kind.Elem()))
-	}
-	return err
 }
 
-func findRenameInStruct(object map[string]any, kind reflect.Type) (err error) {
+func (d *differences) compareStruct(object map[string]any, kind reflect.Type) {
 	fields, _ := writtenFields(kind)
 	known, missing := map[string]bool{}, ""
 	for _, field := range fields {
@@ -46,7 +68,8 @@ func findRenameInStruct(object map[string]any, kind reflect.Type) (err error) {
 		isMissing := !strings.Contains(field.Tag.Get("json"), ",omit")
 		for name, value := range object {
 			if strings.EqualFold(name, field.Name) {
-				known[name], isMissing, err = true, false, firstError(err, findRename(value, field.Type))
+				known[name], isMissing = true, false
+				d.compare(value, field.Type)
 			}
 		}
 		if isMissing {
@@ -54,10 +77,12 @@ func findRenameInStruct(object map[string]any, kind reflect.Type) (err error) {
 		}
 	}
 	for name, value := range object {
-		if missing != "" && value != nil && !known[name] {
-			return invalid(fmt.Sprintf("value: it lacks the field %s of %v, and has unknown ones; "+
+		if value == nil || known[name] {
+			continue
+		}
+		if d.unknownFields++; missing != "" && d.problem == nil {
+			d.problem = invalid(fmt.Sprintf("value: it lacks the field %s of %v, and has unknown ones; "+
 				"keep a former name in the field's JSON tag, or add those fields", missing, kind))
 		}
 	}
-	return err
 }

@@ -28,9 +28,9 @@ const (
 	refusalRows, failureRows        = "local/refusal/", "local/failure/"
 	childrenRows                    = "local/children/"
 
-	rerunMarker    = "@patch/postrider-0.7.0"
 	storeMarkerRow = stepRows + "@patch/postrider-0.4.0"
 	plainMarkerRow = stepRows + "@patch/postrider-0.5.0"
+	rerunMarker    = "@patch/postrider-0.7.0"
 
 	deadlineTimer = -1
 
@@ -93,7 +93,7 @@ func (i *sagaInstance) isUntouched() bool {
 	return i.version == 0 || i.progress.HistorySize == 0
 }
 
-// sagaProgress can be copied, because Wait and Stuck are replaced and never changed.
+// sagaProgress can be copied, because Wait, Stuck and UnknownFields are replaced and never changed.
 type sagaProgress struct {
 	HistorySize int        `json:"history_size"`
 	TurnedBack  bool       `json:"turned_back"`
@@ -107,6 +107,8 @@ type sagaProgress struct {
 	Erased      bool       `json:"erased,omitempty"`
 	Wait        *sagaWait  `json:"wait,omitempty"`
 	Stuck       *stuckMark `json:"stuck,omitempty"`
+	// UnknownFields counts what the function did not know at its first reading of a value, by the step's position.
+	UnknownFields map[string]int `json:"unknown_fields,omitempty"`
 
 	stored string // supplies the fields that this client does not know
 }

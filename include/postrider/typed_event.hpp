@@ -190,7 +190,7 @@ void sort_content(FieldValue& container);
 /// Whether `members`, which lack `name`, were written for a struct with the members `known`.
 [[nodiscard]] bool was_left_out(std::string_view name, const FieldMembers& members,
                                 std::span<const std::string_view> known);
-/// Whether one of `members` is not `known` and not null.
+/// Whether one of `members` is not `known` and not null. A saga's turn counts such members.
 [[nodiscard]] bool has_unknown_value(const FieldMembers& members,
                                      std::span<const std::string_view> known);
 
@@ -529,7 +529,9 @@ struct FieldCodec<T> {
         missing.push_back({field.name, std::convertible_to<std::nullopt_t, Member>});
       return true;
     });
-    if (missing.empty() || !has_unknown_value(members, known_names())) return {};
+    using Fields = decltype(postrider_fields(static_cast<const T*>(nullptr)));
+    if (missing.empty() && members.size() <= std::tuple_size_v<Fields>) return {};
+    if (!has_unknown_value(members, known_names())) return {};
     static std::atomic<bool> has_warned = false;
     return RenameCheck::report(typeid(T), missing, has_warned);
   }

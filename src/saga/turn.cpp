@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t max_steps = 5000;
 constexpr std::chrono::minutes deployment_time{10};
+constexpr const char* unknown_fields = "unknown_fields";
 
 bool is_undo_open(const Entry& entry, bool has_undo) {
   return entry.undo == "due" || entry.undo == "started" ||
@@ -105,6 +106,7 @@ bool Turn::prepare() {
                 "The journal lacks some of its steps. Restore the saga's rows of saga_barrier.");
   }
   for (const auto& [name, entry] : ledger_.entries()) {
+    last_position_ = std::max(last_position_, entry.position);
     if (!entry.skipped && name != core::rerun_marker_row.substr(core::step_row_prefix.size()))
       unreached_[entry.position] = name;
   }
@@ -113,8 +115,10 @@ bool Turn::prepare() {
 
 Turn::Ending Turn::call_function(const std::optional<std::string>& undoing) {
   replay_ = {undoing};
+  begin_reading(nullptr);
   Ending ending;
   try {
+    const UnknownMembers::Scope counting(&replay_.unknown);
     ending = checked_result("", function_(*this, ledger_.input()));
   } catch (const Refused& refused) {
     ending = refused;
@@ -191,26 +195,39 @@ void Turn::enter(const std::string& name) {
   throw Stop(*replay_.stopped);
 }
 
-const StepAttempt& Turn::take_attempt() {
+const StepAttempt& Turn::take_attempt() const {
   if (!replay_.attempt)
     client::refuse("no step is running. Call current_step in an action or an undo.");
-  is_attempt_taken_ = true;
   return *replay_.attempt;
 }
 
-void Turn::begin_attempt(StepAttempt attempt) {
-  replay_.attempt = std::move(attempt);
-  is_attempt_taken_ = false;
-}
-
 void Turn::check_attempt_finished() const {
-  if (is_attempt_taken_ && ledger_.attempt().stop_requested())
+  if (replay_.attempt && replay_.attempt->stop.was_read() && ledger_.attempt().stop_requested())
     throw Stop{Stop::Kind::interrupted, JobOutcome::cancelled()};
 }
 
+void Turn::begin_reading(const Entry* entry) {
+  replay_.reading_after = entry == nullptr ? 0 : entry->position;
+  last_position_ = std::max(last_position_, replay_.reading_after);
+  replay_.unknown = {.only_answers = entry != nullptr && entry->kind != "children"};
+  if (replay_.reading_after == last_position_) return;
+  const auto& stored =
+      field(ledger_.progress(unknown_fields), std::to_string(replay_.reading_after).c_str());
+  replay_.unknown.allowed = stored.is_number_integer() ? stored.get<std::int64_t>() : 0;
+}
+
+void Turn::end_reading() {
+  if (replay_.unknown.allowed || replay_.unknown.count == 0) return;
+  auto counts = ledger_.progress(unknown_fields);
+  counts[std::to_string(replay_.reading_after)] = replay_.unknown.count;
+  ledger_.set_progress(unknown_fields, std::move(counts));
+}
+
 Entry Turn::reach(Step&& step) {
+  end_reading();
   replay_.running = step.name();
   try {
+    const UnknownMembers::Scope own_values(nullptr);
     settle(step);
   } catch (...) {
     if (!replay_.stopped) replay_.stopped = stop_for_exception();
@@ -219,6 +236,7 @@ Entry Turn::reach(Step&& step) {
   replay_.attempt.reset();
   if (replay_.stopped) throw Stop(*replay_.stopped);
   const auto& entry = ledger_.entries().at(step.name());
+  begin_reading(&entry);
   if (entry.status != "ok") throw_outcome(entry);
   return entry;
 }

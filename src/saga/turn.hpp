@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "saga/turn_ledger.hpp"
+#include "values/rename_check.hpp"
 
 namespace postrider::saga_turns {
 
@@ -30,6 +31,9 @@ struct Replay {
   std::map<std::string, bool> patches = {};
   /// What stored steps were given, where the function gives them something else now.
   std::set<std::string> displaced = {};
+  /// What the function has read since the step at this position, or at 0 since its start.
+  std::int64_t reading_after = 0;
+  UnknownMembers unknown = {};
   /// It is kept, so that the function gains nothing by catching it.
   std::optional<Stop> stopped = {};
 };
@@ -44,9 +48,8 @@ class Turn {
 
   [[nodiscard]] Ledger& ledger() const { return ledger_; }
   [[nodiscard]] Replay& replay() { return replay_; }
-  /// Gives the user's code its attempt, and with it the stop token. Thread safety: any thread.
-  [[nodiscard]] const StepAttempt& take_attempt();
-  void begin_attempt(StepAttempt attempt);
+  /// Gives the user's code its attempt. Thread safety: any thread.
+  [[nodiscard]] const StepAttempt& take_attempt() const;
   /// Interrupts the turn if the user's code may have returned only because of its stop token.
   void check_attempt_finished() const;
 
@@ -67,6 +70,11 @@ class Turn {
   void compensate();
   void leave_to_newer_code(const Stop& stop, Timestamp enqueued_at) const;
 
+  /// `entry` is the step whose outcome the function gets, or null for the input.
+  void begin_reading(const Entry* entry);
+  /// Remembers the unknown members of a first reading with the next write.
+  void end_reading();
+
   void settle(Step& step);
   void compare(const Step& step, const Entry& entry) const;
   /// `entry` is the ledger's own, which follows each write.
@@ -83,7 +91,7 @@ class Turn {
   const Deadline deadline_ = Deadline::after(std::chrono::minutes(1));
   const std::thread::id thread_ = std::this_thread::get_id();
   std::atomic<bool> has_step_on_other_thread_ = false;
-  std::atomic<bool> is_attempt_taken_ = false;
+  std::int64_t last_position_ = 0;                 ///< of the steps that are stored
   std::map<std::int64_t, std::string> unreached_;  ///< stored steps, by their positions
   Replay replay_;
 };

@@ -146,6 +146,39 @@ TEST_F(Habits, A_former_name_lets_running_sagas_go_on) {
   EXPECT_EQ(runs, 3);
 }
 
+TEST_F(Habits, Members_that_a_saga_has_never_known_are_not_taken_for_a_rename) {
+  write([](const Transaction& tx) {
+    const SagaType<JsonText> by_name("flow");
+    start_saga(tx, by_name, 1, {R"({"id":1,"channel":"web"})"});
+    start_saga(tx, by_name, 2, {R"({"id":1,"items":["a"],"channel":"web"})"});
+    start_saga(tx, by_name, 3, {"null"});
+    signal_saga(tx, by_name, 3, "order", JsonText{R"({"id":1,"channel":"web"})"});
+  });
+  deploy<Before>(0h);
+  for (const int key : {1, 2, 3})
+    EXPECT_EQ(read_saga(key).waiting_for, "pause") << key;
+  deploy<Order>(2h);
+  for (const int key : {1, 2, 3})
+    EXPECT_EQ(read_saga(key).state, SagaState::completed) << key;
+}
+
+TEST_F(Habits, A_rename_is_found_beside_a_member_that_the_saga_has_never_known) {
+  const auto deploy_with = [&]<class Value>(const SagaType<Value>& type, milliseconds advance) {
+    app = open();
+    app.saga(type, [](SagaRun<>& saga, const Value&) { saga.sleep("pause", 1h); });
+    run_jobs(app, {.advance = advance, .throw_failures = false});
+  };
+  write([](const Transaction& tx) {
+    const SagaType<JsonText> by_name("flow");
+    start_saga(tx, by_name, 1, {R"([{"id":1,"items":["a"]},{"id":2,"channel":"web"}])"});
+    start_saga(tx, by_name, 2, {R"([{"id":2,"channel":"web"}])"});
+  });
+  deploy_with(SagaType<std::vector<Before>>("flow"), 0h);
+  deploy_with(SagaType<std::vector<After<0>>>("flow"), 2h);
+  EXPECT_EQ(read_saga(1).stuck_reason, "handler_failed");
+  EXPECT_EQ(read_saga(2).state, SagaState::completed);
+}
+
 TEST_F(Habits, A_signal_may_have_unknown_members_and_lack_optional_ones) {
   EXPECT_EQ((SagaSignal{"order", R"({"id":7,"more":1})"}).value_as<WithNote>().id, 7);
 }
@@ -224,6 +257,48 @@ TEST_F(Habits, A_step_or_an_undo_that_returns_at_a_shutdown_runs_again) {
   EXPECT_EQ(runs_of_saga(2, in_undo), 2);
   EXPECT_EQ(runs_of_saga(3, in_transaction), 2);
   EXPECT_THAT(emitted<Before>(app), SizeIs(1));
+}
+
+TEST_F(Habits, A_step_that_never_asks_for_its_stop_token_is_done_when_it_returns_at_a_shutdown) {
+  std::atomic<bool> is_job_running = false;
+  std::atomic<bool> is_worker_stopping = false;
+  const auto work = [&](const StepAttempt& attempt) {
+    EXPECT_FALSE(attempt.key.empty());
+    if (++runs > 1) return;
+    shutdown.request_stop();
+    EXPECT_TRUE(comes_true([&] { return is_worker_stopping.load(); }));
+  };
+  // The job's handler runs beside the step, and tells it when the worker has set their tokens.
+  const auto add_handlers = [&] {
+    app.job(chore, [&](const std::stop_token& stop) {
+      is_job_running = true;
+      EXPECT_TRUE(runs > 1 || comes_true([&] { return stop.stop_requested(); }));
+      is_worker_stopping = true;
+      return JobOutcome::done();
+    });
+    app.saga(flow, [&](SagaRun<>& saga, int) {
+      EXPECT_TRUE(comes_true([&] { return is_job_running.load(); }));
+      saga.step("work", work);
+    });
+  };
+  write([](const Transaction& tx) {
+    enqueue(tx, chore);
+    start_saga(tx, flow, 1, 0);
+  });
+  EXPECT_EQ(runs_with_restart(add_handlers), 1);
+  EXPECT_EQ(read_saga().state, SagaState::completed);
+}
+
+TEST_F(Habits, The_stop_token_of_a_step_is_used_like_a_standard_one) {
+  std::stop_source source;
+  const StepAttempt attempt{.name = "a", .key = "k", .stop = {source.get_token()}};
+  EXPECT_TRUE(attempt.stop.stop_possible() && attempt.stop == source.get_token());
+  EXPECT_FALSE(attempt.stop.was_read());
+  const auto copy = attempt.stop;
+  const std::stop_callback notify(copy, [&] { ++runs; });
+  const std::stop_token plain(attempt.stop);
+  source.request_stop();
+  EXPECT_TRUE(attempt.stop.was_read() && plain.stop_requested() && runs == 1);
 }
 
 TEST_F(Habits, The_longest_duration_saturates_or_is_refused) {

@@ -104,7 +104,11 @@ class SagaDefinition(Generic[In, Out]):
         if (declared := self._input) and (is_record(declared.kind) or not turn.ledger.is_from_0_2):
             is_lenient = turn.ledger.entries and not is_record(declared.kind)
             input = declared.read_if_fitting(input) if is_lenient else declared.read(input)
-            check_renames(stored, input)
+            # Its starter may add fields. Only more of them than at the first reading can come from a rename.
+            progress = turn.ledger.progress
+            allowed = progress.get("unknown_fields", {}).get("0", 0) if turn.ledger.entries else None
+            if (count := check_renames(stored, input, allowed)) and allowed is None:
+                progress["unknown_fields"] = {"0": count}
         return await turn.runtime.call(self.function, saga, input)
 
 

@@ -103,8 +103,21 @@ def is_same_input(stored: Any, given: Any) -> bool:
     return bool(stored == given) and isinstance(stored, bool) == isinstance(given, bool)
 
 
-def check_renames(stored: Any, read: Any) -> None:
-    """Raises InvalidPayload if parsed JSON lacks fields of the record that was read from it, and has unknown ones."""
+def check_renames(stored: Any, read: Any, allowed: int | None) -> int:
+    """Returns how many fields of parsed JSON the records that were read from it do not know.
+
+    Raises InvalidPayload if those are more than `allowed`, and an object that has some also lacks a field.
+    """
+    records = list(_differences(stored, read))
+    count = sum(unknown for unknown, _ in records)
+    missing = [name for unknown, names in records if unknown for name in names]
+    if missing and allowed is not None and count > allowed:
+        raise InvalidPayload("is missing beside unknown fields, so keep its former name", f".{missing[0]}")
+    return count
+
+
+def _differences(stored: Any, read: Any) -> Iterator[tuple[int, list[str]]]:
+    """Yields the number of unknown fields and the missing names of each record."""
     pairs: list[tuple[Any, Any]] = []
     if isinstance(stored, list) and isinstance(read, list | tuple):
         pairs = list(zip(stored, read, strict=False))
@@ -113,11 +126,10 @@ def check_renames(stored: Any, read: Any) -> None:
     elif isinstance(stored, dict) and dataclasses.is_dataclass(read):
         fields = {field.name: field.init for field in dataclasses.fields(read)}
         missing = [name for name, is_read in fields.items() if is_read and name not in stored]
-        if missing and any(stored[name] is not None for name in stored.keys() - fields):
-            raise InvalidPayload("is missing beside unknown fields, so keep its former name", f".{missing[0]}")
+        yield sum(stored[name] is not None for name in stored.keys() - fields), missing
         pairs = [(stored[name], getattr(read, name, None)) for name in stored.keys() & fields]
     for pair in pairs:
-        check_renames(*pair)
+        yield from _differences(*pair)
 
 
 def filled(stored: Any, given: Any) -> Any:

@@ -223,6 +223,33 @@ func TestAStoredResultCanGainOrLoseFieldsButNotBoth(t *testing.T) {
 	s.isStuckWith("1", "lacks the field Lines")
 }
 
+// deployWith registers a saga that reads its input and a child's result as a T.
+func deployWith[T any](s *sagaTrial) {
+	s.worker = &postrider.Worker{ErrorLog: s.worker.ErrorLog}
+	postrider.HandleSaga(s.worker, s.client, postrider.DefineSaga[any, any]("quote"), func(sqlSaga, any) (any, error) {
+		return map[string]any{"ID": 1, "Channel": "web"}, nil
+	})
+	postrider.HandleSaga(s.worker, s.client, postrider.DefineSaga[T, any]("trial"), func(saga sqlSaga, _ T) (any, error) {
+		_, err := postrider.Child(saga, "quote", postrider.DefineSaga[any, T]("quote"), nil)
+		return nil, errors.Join(err, saga.Sleep("nap", time.Hour))
+	})
+}
+
+func TestFieldsThatASagaHasNeverKnownAreNotTakenForARename(t *testing.T) {
+	s := newSagaTrial(t)
+	deployWith[struct{ ID, Items int }](s)
+	for key, input := range map[string]any{"extra": map[string]any{"ID": 1, "Channel": "web"},
+		"renamed": map[string]any{"ID": 1, "Items": 3, "Channel": "web"}} {
+		run, err := s.client.RunSaga(ctx, s.tx, s.worker, trialSaga.New(key, input), postridertest.SagaOptions{Advance: time.Minute})
+		s.expect("waiting <nil>", run.State, err)
+	}
+	postridertest.CheckHistories(t, s.client, s.tx, s.worker)
+	deployWith[struct{ ID, Lines int }](s)
+	found, err := s.client.CheckHistories(ctx, s.tx, s.worker, postrider.HistoryOptions{})
+	s.expect("1 <nil>", len(found), err)
+	s.expect("renamed handler_failed", found[0].Key, found[0].Reason)
+}
+
 func TestCheckHistoriesCoversChildrenNamesAndQueues(t *testing.T) {
 	s := newSagaTrial(t)
 	deploy := func(name, step, queue string) *postrider.Worker {

@@ -414,14 +414,39 @@ class InTransaction(unittest.TestCase):
         class Order:
             lines: list[str] = dataclasses.field(default_factory=list)
 
-        def flow(saga: object, orders: list[Order]) -> int:
+        @dataclasses.dataclass
+        class Before:
+            items: list[str] = dataclasses.field(default_factory=list)
+
+        def before(saga: postrider.Saga, orders: list[Before]) -> None:
+            saga.sleep("nap", 3600)
+
+        def flow(saga: postrider.Saga, orders: list[Order]) -> int:
+            saga.sleep("nap", 3600)
+            return len(orders[0].lines)
+
+        self.define(before)
+        inputs = {"renamed": [{"items": ["a"]}], "also_extra": [{"items": ["a"], "more": 1}], "extra": [{"more": 1}]}
+        for key, input in inputs.items():
+            self.assertEqual(run_saga(self.worker, self.db, "flow", key, input, advance=1).state, "waiting")
+        self.worker = postrider.Worker()
+        self.define(flow)
+        self.assertEqual({each.key for each in check_histories(self.worker, self.db)}, {"renamed", "also_extra"})
+        with self.assertRaisesRegex(postrider.InvalidPayload, "lines is missing"):
+            run_saga(self.worker, self.db, "flow", "renamed", inputs["renamed"])
+
+    def test_a_new_saga_takes_an_input_with_unknown_fields_and_without_optional_ones(self) -> None:
+        @dataclasses.dataclass
+        class Order:
+            lines: list[str] = dataclasses.field(default_factory=list)
+
+        def flow(saga: postrider.Saga, orders: list[Order]) -> int:
+            saga.sleep("nap", 3600)
             return len(orders[0].lines)
 
         self.define(flow)
-        self.assertEqual(run_saga(self.worker, self.db, "flow", 1, [{}]).result, 0)
-        self.assertEqual(run_saga(self.worker, self.db, "flow", 2, [{"lines": ["a"], "more": 1}]).result, 1)
-        with self.assertRaisesRegex(postrider.InvalidPayload, "lines is missing"):
-            run_saga(self.worker, self.db, "flow", 3, [{"items": ["a"]}])
+        for key, (order, count) in enumerate([({}, 0), ({"lines": ["a"], "more": 1}, 1), ({"channel": "web"}, 0)]):
+            self.assertEqual(run_saga(self.worker, self.db, "flow", key, [order]).result, count)
 
     def test_annotations_give_an_input_and_a_childs_result_their_types(self):
         def weigh(saga, due: datetime.date | None) -> list[Parcel]:
