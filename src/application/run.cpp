@@ -177,6 +177,7 @@ void add_app_subscribers(State& state, runtime::Runtime& work) {
 }
 
 void add_app_relay(State& state, const runtime::Session& session, runtime::Runtime& work) {
+  state.has_routes = !session.settings().routes.empty();
   if (!state.options.relay) return;
   auto destinations = runtime::open_destinations(session, false, std::move(state.publishers));
   throw_faults(destinations.problems);

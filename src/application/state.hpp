@@ -90,7 +90,8 @@ class State {
   std::atomic<bool> has_started = false;
   std::atomic<bool> must_subscribe = false;  ///< A handler is new since the last `subscribe`.
   std::atomic<bool> has_subscribed = false;
-  std::atomic<bool> is_stuck = false;  ///< Handlers that hang keep other work from running.
+  std::atomic<bool> is_stuck = false;    ///< Handlers that hang keep other work from running.
+  std::atomic<bool> has_routes = false;  ///< It is set when `run` begins.
   std::atomic<bool> is_sampling = false;
   std::unique_ptr<observe::Log> log;  ///< It exists during `run`.
   observe::Metrics metrics;

@@ -37,6 +37,15 @@ Result<Sample> take_sample(Operations& operations, JobOperations& jobs, Deadline
                 page->events.empty() ? 0 : page->events.front().seq.value()};
 }
 
+bool has_relay_work(const Status& status) {
+  std::int64_t held = 0;
+  for (const auto& row : status.routes) {
+    if (row.route != enqueue_route && row.due + row.delayed + row.dispatched > 0) return true;
+    held += row.held;
+  }
+  return status.events.unrouted > held;
+}
+
 std::optional<milliseconds> lag_of(const Status& status) {
   auto lag = status.events.oldest_unrouted_age;
   for (const auto& route : status.routes)

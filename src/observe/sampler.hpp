@@ -59,6 +59,9 @@ struct Sample {
 /// How long the oldest event or delivery that should be on its way has waited.
 [[nodiscard]] std::optional<milliseconds> lag_of(const Status& status);
 
+/// Tells whether events or their deliveries wait for a relay.
+[[nodiscard]] bool has_relay_work(const Status& status);
+
 /// The gauges of a sample in the Prometheus text format; without one, only that there is none.
 [[nodiscard]] std::string metrics_text(const std::optional<Sample>& sample);
 void add_gauges(const std::optional<Sample>& sample, Metrics& metrics);

@@ -9,6 +9,7 @@
 
 #include "features/common/fields.hpp"
 #include "features/jobs/job_view.hpp"
+#include "observe/sampler.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -169,10 +170,7 @@ std::vector<std::string> recording_routes(const config::Settings& settings) {
 }
 
 bool needs_relay(const Status& status, const std::vector<std::string>& routes) {
-  if (!routes.empty() || status.events.unrouted > total_of(status).held) return true;
-  return std::ranges::any_of(status.routes, [](const DeliveryCounts& row) {
-    return row.route != enqueue_route && row.due + row.delayed + row.dispatched > 0;
-  });
+  return !routes.empty() || observe::has_relay_work(status);
 }
 
 bool has_relay(const Status& status) {
