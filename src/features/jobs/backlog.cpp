@@ -1,10 +1,13 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "base/worker_version.hpp"
 #include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/jobs/commands.hpp"
@@ -102,18 +105,43 @@ Result<void> add_queue_counts(BacklogSource& source, QueueBacklogs& queues) {
   return read;
 }
 
-Result<void> add_queue_workers(BacklogSource& source, QueueBacklogs& queues) {
-  const auto lists = POSTRIDER_TRY(source.tables.values<std::string>(
-      "workers_live_queues", {{":since", source.now - max_heartbeat_age}}));
-  for (const auto& list : lists) {
-    const auto names = store::decode_strings(list);
+struct LiveWorker {
+  std::string queues;
+  std::string name;
+  std::string version;
+};
+
+auto live_worker_columns(LiveWorker& row) {
+  return std::tie(row.queues, row.name, row.version);
+}
+
+/// Such a handler keeps its slot, and a job with a serial key is neither retried nor late.
+void add_stuck_handlers(const std::vector<LiveWorker>& workers, Backlogs& backlogs) {
+  std::map<std::string, std::size_t> by_name;
+  for (const auto& worker : workers) {
+    if (const auto stuck = WorkerVersion::parse(worker.version).stuck; stuck > 0)
+      by_name[worker.name] += stuck;
+  }
+  for (const auto& [name, stuck] : by_name) {
+    backlogs.push_back(
+        {.feature = "stuck_handlers",
+         .name = name,
+         .waiting = static_cast<std::int64_t>(stuck),
+         .blocked = true,
+         .last_failure = "A handler of this worker was asked to stop, but is still running.",
+         .advice = "Find its process in `postrider worker list`, and restart it."});
+  }
+}
+
+void add_queue_workers(const std::vector<LiveWorker>& live, QueueBacklogs& queues) {
+  for (const auto& worker : live) {
+    const auto names = store::decode_strings(worker.queues);
     if (!names) continue;
     for (const auto& name : *names) {
       auto& workers = queues[name].workers;
       workers = workers.value_or(0) + 1;
     }
   }
-  return {};
 }
 
 Result<void> mark_unattended_queues(BacklogSource& source, QueueBacklogs& queues) {
@@ -141,7 +169,9 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
     for (const auto& state : source.jobs->queues)
       queues[state.queue].paused = state.paused_at.has_value();
   }
-  POSTRIDER_TRY(add_queue_workers(source, queues));
+  const auto workers = POSTRIDER_TRY(source.tables.select(
+      "workers_live_queues", {{":since", source.now - max_heartbeat_age}}, live_worker_columns));
+  add_queue_workers(workers, queues);
   POSTRIDER_TRY(mark_unattended_queues(source, queues));
   Backlogs backlogs;
   for (auto& [queue, backlog] : queues) {
@@ -156,6 +186,7 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
     backlog.has_own_findings = true;
     backlogs.push_back(std::move(backlog));
   }
+  add_stuck_handlers(workers, backlogs);
   return backlogs;
 }
 

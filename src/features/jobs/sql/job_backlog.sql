@@ -47,8 +47,8 @@ ORDER BY r.job, r.failure_code
 LIMIT 20;
 
 -- name: workers_live_queues
--- The queues of each worker that still fetches jobs. Reads the table of workers.
-SELECT w.queues
+-- The workers that still fetch jobs, with their queues. Reads the table of workers.
+SELECT w.queues, w.name, w.version
 FROM {schema}{prefix}outbox_workers AS w
 WHERE w.state = 'running'
   AND w.last_seen_at >= :since;
