@@ -41,6 +41,8 @@ def handle(run):
         result = {"outcome": "retry", "code": "later"}
     if "fail_without" in wish and not (FOLDER / wish["fail_without"]).exists():
         result = {"outcome": "fail", "code": "refused", "detail": "the file is missing"}
+    if "unknown_without" in wish and not (FOLDER / wish["unknown_without"]).exists():
+        result = {"outcome": "fail", "code": "no_handler"}
     send({"type": "result", "id": run["id"]} | result)
 
 

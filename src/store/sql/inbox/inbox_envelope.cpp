@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view end_of_headers = "|0:0:";
 constexpr std::string_view property_prefix = "property:";
 // The rollback of migration 016 expects `in_parts` to come first.
-constexpr std::array<std::pair<std::string_view, std::string StoredEnvelope::*>, 9> named_fields{
+constexpr std::array<std::pair<std::string_view, std::string StoredEnvelope::*>, 10> named_fields{
     {{"in_parts", &StoredEnvelope::in_parts},
      {"topic", &StoredEnvelope::topic},
      {"position", &StoredEnvelope::position},
@@ -20,7 +20,8 @@ constexpr std::array<std::pair<std::string_view, std::string StoredEnvelope::*>,
      {"detail_code", &StoredEnvelope::detail_code},
      {"error_type", &StoredEnvelope::error_type},
      {"error_message", &StoredEnvelope::error_message},
-     {"error_stack", &StoredEnvelope::error_stack}}};
+     {"error_stack", &StoredEnvelope::error_stack},
+     {"former_key", &StoredEnvelope::former_key}}};
 
 std::string take_field(std::string_view& packed) {
   std::size_t length = 0;

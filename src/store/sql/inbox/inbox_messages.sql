@@ -263,6 +263,12 @@ UPDATE {schema}{prefix}inbox_messages
 SET ordering_key = '', version = -1
 WHERE id = :id;
 
+-- name: inbox_messages_join_line
+-- For such a message when it is retried. Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET ordering_key = :ordering_key
+WHERE id = :id;
+
 -- name: inbox_messages_delete
 -- Primary key.
 DELETE FROM {schema}{prefix}inbox_messages

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include <postrider/job.hpp>
+
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_envelope.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
 #include "store/sql/inbox/inbox_traces.hpp"
+#include "store/sql/rows.hpp"
 #include "values/inbox_source.hpp"
 
 namespace postrider::store {
@@ -26,7 +30,19 @@ Result<T> found(Result<std::optional<T>> row, std::int64_t id) {
       "inbox", ""};
 }
 
+/// Without this, the retried messages of one aggregate would all run at once.
+Result<void> return_to_line(Session& session, std::int64_t id) {
+  const auto stored = texts_of(session.named("inbox_messages_get_envelope").bind(":id", id));
+  if (!stored) return stored.error();
+  const auto key = stored->empty() ? "" : unpack_envelope(stored->front()).former_key;
+  if (key.empty()) return {};
+  return session.named("inbox_messages_join_line").bind(":id", id).bind(":ordering_key", key).run();
+}
+
 Result<void> make_due(Session& session, const InboxEntry& entry) {
+  if (entry.place.ordering_key.empty() && entry.failure_code == job_code::no_handler) {
+    if (auto returned = return_to_line(session, entry.id); !returned) return returned;
+  }
   return session.named("inbox_messages_retry").bind(":id", entry.id).run();
 }
 

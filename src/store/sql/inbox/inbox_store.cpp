@@ -1,5 +1,7 @@
 #include "store/sql/inbox/inbox_store.hpp"
 
+#include <postrider/job.hpp>
+
 #include "store/sql/inbox/inbox_envelope.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
 #include "store/sql/inbox/inbox_parts.hpp"
@@ -23,6 +25,11 @@ Query& bind_verdict(Query& row, const InboxVerdict& verdict) {
   return row.bind(":delay_ms", (parks ? parking_time : verdict.delay).count());
 }
 
+/// Unlike the others that leave their line, such a message is a real step of its aggregate.
+bool returns_to_line(const InboxVerdict& verdict) {
+  return verdict.leaves_line && verdict.failure_code == job_code::no_handler;
+}
+
 Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict& verdict) {
   const auto stored = texts_of(session.named("inbox_messages_get_envelope").bind(":id", id));
   if (!stored) return stored.error();
@@ -31,6 +38,11 @@ Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict&
   envelope.detail = verdict.detail;
   envelope.detail_code = verdict.failure_code;
   envelope.set_error(verdict.error);
+  if (returns_to_line(verdict)) {
+    const auto entry = lock_entry(session, id);
+    if (!entry) return entry.error();
+    if (*entry) envelope.former_key = (*entry)->place.ordering_key;
+  }
   const auto packed = pack_envelope(envelope);
   auto row = session.named("inbox_messages_set_envelope");
   auto written = row.bind(":id", id).bind_bytes(":headers", packed).run();
@@ -106,6 +118,7 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
                           message.properties,  place.receipt_source, verdict.detail,
                           verdict.failure_code};
   envelope.set_error(verdict.error);
+  if (returns_to_line(verdict)) envelope.former_key = place.ordering_key;
   const auto headers = pack_envelope(envelope);
   const auto source = join_inbox_source(identity.source, place.queue);
   const auto kept_place = verdict.leaves_line ? InboxPlace() : place;
@@ -123,7 +136,8 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
   StoredEnvelope rest{.receipt_source = place.receipt_source,
                       .detail = verdict.detail,
                       .detail_code = verdict.failure_code,
-                      .in_parts = "1"};
+                      .in_parts = "1",
+                      .former_key = envelope.former_key};
   rest.set_error(verdict.error);
   const auto brief = pack_envelope(rest);
   if (auto written = insert_row({"", brief, ""}); !written) return written;
