@@ -36,7 +36,7 @@ if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
     connectors/local connectors/mail connectors/telegram
     faults faults/clusters faults/fuzz faults/models faults/scenarios faults/simulation
     packaging packaging/compile_fail packaging/docs packaging/examples packaging/library
-    clients/cpp clients clients/protocol released)
+    clients/cpp clients clients/protocol guarantees released)
 endif()
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})

@@ -124,17 +124,6 @@ class Server(EveryStore, FaultsTest):
 
 
 class Sqlite(EveryStore, FaultsTest):
-    def test_a_crashing_job_does_not_hurt_its_neighbours(self):
-        jobs = [self.add("block", "--retry-delays", "none", until="go") for _ in range(3)]
-        jobs.insert(0, self.add("crash", "--retry-delays", "none", until="crash"))
-        app = self.start()
-        self.await_starts(4)
-        (self.folder / "crash").touch()
-        app.wait()
-        (self.folder / "go").touch()
-
-        self.assertEqual(self.supervise(app, jobs), [("failed", 1, 1)] + [("completed", 0, 0)] * 3)
-
     def test_stuck_handlers_keep_their_slots_and_the_process_ends_when_none_is_left(self):
         self.environment["FAULTS_CONCURRENCY"] = "2"
         stuck = ["--timeout", "1s", "--retry-delays", "none"]

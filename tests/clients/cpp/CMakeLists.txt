@@ -7,7 +7,7 @@ foreach(needed IN ITEMS postrider_dep_pqxx postrider_store_postgres postrider_st
   endif()
 endforeach()
 
-add_executable(cpp-actor actor.cpp connections.cpp requests.cpp)
+add_executable(cpp-actor actor.cpp connections.cpp guarantees_app.cpp requests.cpp)
 postrider_test_flags(cpp-actor)
 target_link_libraries(cpp-actor PRIVATE
   postrider::app

@@ -10,6 +10,7 @@
 
 #include <postrider/app/pqxx.hpp>
 
+#include "clients/cpp/guarantees_app.hpp"
 #include "clients/cpp/requests.hpp"
 
 namespace actor {
@@ -249,6 +250,8 @@ int main(int argc, char** argv) {
     actor::serve_requests(*actor::connect(words.at(2)), actor::run_test_kit);
   } else if (words.at(1) == "subscribers") {
     actor::serve_subscribers(words.at(2));
+  } else if (words.at(1) == "guarantees") {
+    actor::serve_guarantees();
   } else {
     actor::serve_handlers(words.at(1), words.at(2));
   }

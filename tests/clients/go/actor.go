@@ -249,6 +249,8 @@ func run(ctx context.Context, mode string) error {
 		return serveStores(ctx)
 	} else if mode == "subscribers" {
 		return serveSubscribers(ctx, os.Args[2])
+	} else if mode == "guarantees" {
+		return serveGuarantees(ctx)
 	} else if mode == "migrate" {
 		return postrider.NewClient(postrider.SQL(nil, postrider.SQLite)).Migrate(ctx, os.Args[2])
 	}

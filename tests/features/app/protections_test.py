@@ -160,17 +160,6 @@ class OnSqlite(OnEachDatabase, administered.OnSqlite):
         eventually(lambda: reports("not live"), 0.1)
 
 
-class Crashes(WithService, administered.OnSqlite):
-    def test_a_crash_is_charged_only_to_the_job_that_causes_it(self) -> None:
-        for job in ("crash", "nap", "nap"):
-            self.cli("job", "enqueue", job, "--on-worker-death", "retry")
-        while self.sql.count("outbox_deliveries WHERE status IN ('pending', 'dispatched')"):
-            service = self.serve("run", POSTRIDER_WORKER_HEARTBEAT="200ms", POSTRIDER_WORKER_DEAD_AFTER="2s")
-            eventually(lambda service=service: service.poll() or not self.sql.count(
-                "outbox_deliveries WHERE status IN ('pending', 'dispatched')"), 0.1)
-        self.assertEqual((self.jobs()[0][1], self.jobs()[1:]), ("failed", 2 * [("nap", "completed", 0)]))
-
-
 class OnPostgres(OnServer, administered.OnPostgres):
     ROUND_TRIPS = 2
     ENDLESS = "SELECT pg_sleep(3600)"

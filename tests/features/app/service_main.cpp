@@ -61,10 +61,6 @@ void add_handlers(App& app) {
     std::this_thread::sleep_for(500ms);
   });
   app.job(JobType<>("hang"), [] { std::this_thread::sleep_for(1h); });
-  app.job(JobType<>("crash"), [] {
-    std::this_thread::sleep_for(100ms);
-    std::_Exit(9);
-  });
   app.job(JobType<Query>("query"), [](const Transaction& tx, const Query& query) {
     say("querying");
     say("got " + value_of(tx, query.sql));

@@ -411,17 +411,6 @@ class Sqlite(EveryStore, ReceiveTest):
         self.assertEqual(self.attempted(), ["committed", "crashed", "next"])
         self.assertEqual(receiver.records("store_failed"), [])
 
-    def test_a_message_that_crashes_the_handler_fails_alone(self):
-        _, url = self.listen("--retry-delays", "10ms,10ms", *STDIO)
-        self.post(url, "bystander", until="crashed")
-        self.eventually(self.attempts)
-        self.post(url, "poison", crash=True)
-        self.eventually(lambda: len(self.attempts()) > 2)
-        (self.folder / "crashed").touch()
-
-        self.eventually(lambda: [(each["message_id"], each["failure_code"]) for each in self.stored()]
-                        == [("poison", "worker_died")])
-
     def test_copies_that_arrive_together_at_two_receivers_run_once(self):
         urls = [self.listen(*STDIO)[1] for _ in range(2)]
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
@@ -431,22 +420,6 @@ class Sqlite(EveryStore, ReceiveTest):
 
         self.await_empty_inbox()
         self.assertEqual(self.attempted(), ["m"])
-
-    def test_a_handler_that_never_answers_times_out(self):
-        self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"
-        _, url = self.listen("--timeout", "1s", "--retry-delays", "none", *STDIO)
-        self.post(url, "stuck", until="never")
-
-        self.assertEqual(self.eventually(lambda: self.stored("failed"))[0]["failure_code"], "timed_out")
-
-    def test_a_shutdown_uses_no_attempt(self):
-        self.environment |= {"POSTRIDER_WORKER_GRACE": "10ms", "POSTRIDER_WORKER_KILL_GRACE": "10ms"}
-        receiver, url = self.listen(*STDIO)
-        self.post(url, "slow", until="never")
-        self.eventually(self.attempts)
-
-        self.assertEqual(receiver.stop(), 0)
-        self.assertEqual([(each["status"], each["attempts"]) for each in self.stored()], [("pending", 0)])
 
     def test_exec_gets_the_record_and_the_receipt(self):
         script = 'cat > "$0"; echo "$POSTRIDER_EVENT_ID $POSTRIDER_CONSUMER $POSTRIDER_CONTENT_HASH" >> "$0"'

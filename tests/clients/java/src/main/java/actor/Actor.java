@@ -50,6 +50,10 @@ public final class Actor {
   }
 
   public static void main(String[] arguments) throws Exception {
+    if (arguments[0].equals("guarantees")) {
+      Guarantees.serve(List.of(arguments).subList(1, arguments.length));
+      return;
+    }
     if (!arguments[0].equals("requests")) {
       new Handlers(arguments[1]).serve(arguments[0]);
       return;

@@ -1,0 +1,68 @@
+package actor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.postrider.Postrider;
+import io.postrider.Receipt;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+
+/** The application of tests/guarantees, whose README.md describes it. */
+final class Guarantees {
+  private static final String URL = System.getenv("APP_URL");
+  private static final Postrider CLIENT = new Postrider();
+
+  private Guarantees() {}
+
+  /** Serves the endpoint, and starts the program with these arguments. */
+  static void serve(List<String> arguments) throws Exception {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.createContext("/", Guarantees::respond);
+    server.start();
+    List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig=KILL", System.getenv("POSTRIDER")));
+    command.addAll(arguments);
+    command.addAll(List.of("--http", "http://127.0.0.1:" + server.getAddress().getPort()));
+    Handlers.runProgram(command);
+  }
+
+  private static String ask(String item) throws IOException {
+    try (Socket director = new Socket("127.0.0.1", Integer.parseInt(System.getenv("APP_DIRECTOR")))) {
+      director.getOutputStream().write(("GET /" + item + " HTTP/1.0\r\n\r\n").getBytes(UTF_8));
+      return new String(director.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  private static void respond(HttpExchange exchange) throws IOException {
+    Receipt receipt =
+        Receipt.ofRequest(exchange.getRequestHeaders()::getFirst, exchange.getRequestBody().readAllBytes());
+    String item = Actor.JSON.readTree(receipt.event().body()).asString();
+    String response = ask(item);
+    if (response.endsWith("crash")) {
+      Runtime.getRuntime().halt(1);
+    }
+    exchange.sendResponseHeaders(response.endsWith("done") ? takeEffect(receipt, item) : 422, -1);
+    exchange.close();
+  }
+
+  private static int takeEffect(Receipt receipt, String item) {
+    try (Connection connection = Actor.connect(URL.startsWith("postgresql") ? "pgjdbc" : "connector_j", URL);
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      CLIENT.once(connection, receipt, () -> statement.execute("INSERT INTO effects (item) VALUES ('" + item + "')"));
+      connection.commit();
+      return 204;
+    } catch (Exception error) {
+      System.err.println(error);
+      return 500;
+    }
+  }
+}

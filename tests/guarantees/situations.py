@@ -1,0 +1,188 @@
+"""The rows of the table. Each brings a cell into trouble and out of it, and table.py says what must happen."""
+
+import time
+
+from cell import Cell
+from director import CRASH, DONE, FAIL, HANG
+from table import Outcome
+
+MINUTE, WEEK = 60, 8 * 24 * 3600  # The extra day passes the default retention period.
+# A sound item would have to be this slow in both of its attempts to become a dead letter on a loaded machine.
+SHORT_TIMEOUT_MS = 3000
+
+
+def times_out(cell: Cell) -> None:
+    cell.policy.timeout_ms, cell.policy.retry_delays_ms = SHORT_TIMEOUT_MS, (10,)
+    cell.start()
+    cell.director.tell(HANG, "a1")
+    cell.offer("b1")
+    cell.await_finished("b1")  # The process is warm, so that it spends the timeout in the handler.
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    if cell.promise.outcome is Outcome.DELAYED:  # Nothing shows when the timeout has passed.
+        deadline = time.monotonic() + SHORT_TIMEOUT_MS / 1000
+        cell.wait("the timeout passes", lambda: time.monotonic() > deadline)
+    cell.check_trouble("timed_out|timeout")
+    if cell.promise.outcome is Outcome.DEAD_LETTER:
+        cell.test.assertLessEqual(cell.director.started.count("a1"), 2)
+        if cell.runner.name != "java":  # Nothing stops the thread of an endpoint.
+            cell.wait("the handler is stopped", lambda: not cell.director.hanging())
+    cell.recover()
+    cell.check_end()
+
+
+def ignores_timeout(cell: Cell) -> None:
+    cell.policy.ignores_stop = True
+    times_out(cell)
+
+
+def hangs(cell: Cell) -> None:
+    cell.start()
+    cell.director.tell(HANG, "a1")
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    cell.offer("b1 n1")
+    cell.check_trouble()
+    cell.recover()
+    cell.check_end()
+    cell.test.assertCountEqual(cell.director.started, cell.offered)
+
+
+def hangs_for_every_key(cell: Cell) -> None:
+    items = [f"{key}1" for key in "abcdefgh"]
+    cell.start()
+    cell.director.tell(HANG, *items)
+    cell.offer(" ".join([*items, "a2"]))
+    slots = cell.SLOTS if "n1" in cell.promise.waiting else cell.SLOTS * 4 // 5
+    cell.wait(f"{slots} handlers hang", lambda: len(cell.director.hanging()) >= slots)
+    cell.offer("n1")
+    cell.check_trouble()
+    cell.recover()
+    cell.check_end()
+    cell.test.assertCountEqual(cell.director.started, cell.offered)
+
+
+def crashes(cell: Cell) -> None:
+    """b1 is running during the first crash, and must not be blamed."""
+    cell.policy.retry_delays_ms = (10,) * 5
+    cell.start()
+    cell.is_supervised = True
+    cell.director.tell(DONE if cell.handler_locks_database else HANG, "b1")
+    cell.director.tell(CRASH, "a1")
+    cell.offer("b1")
+    cell.await_started("b1")
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    cell.director.tell(DONE, "b1")
+    cell.wait("a1 is set aside", cell.column.is_set_aside)
+    cell.director.tell(HANG, "a1")  # A saga would go on crashing.
+    cell.check_trouble("worker_died|relay_crashed|receiver_crashed")
+    cell.test.assertLessEqual(len(cell.column.dead_letters()), 1)
+    blamed = cell.values("SELECT id FROM outbox_deliveries WHERE status = 'completed' AND attempts > 0")
+    cell.test.assertEqual(blamed, [], cell.describe())
+    cell.recover()
+    cell.check_end()
+
+
+def fails(cell: Cell, on_failed: str) -> None:
+    """a2 is waiting when a1 fails, and a3 comes afterwards."""
+    cell.policy.on_failed = on_failed
+    cell.start()
+    cell.director.tell(FAIL, "a1")
+    cell.offer("a1 a2")
+    cell.wait("a1 fails", cell.column.is_set_aside)
+    cell.offer("a3 b1 n1")
+    cell.check_trouble("refused|exit_1|http_400|http_422|permanent_failure")
+    cell.recover()
+    cell.check_end()
+    cell.test.assertCountEqual(cell.director.started, [*cell.offered, "a1"])
+
+
+def fails_and_skips(cell: Cell) -> None:
+    fails(cell, "skip")
+
+
+def fails_and_halts(cell: Cell) -> None:
+    fails(cell, "halt")
+
+
+def is_missing_for_a_week(cell: Cell) -> None:
+    """A version without the handler `main` is deployed while a1 runs. a2 is older than that version, and b1 newer."""
+    def deploy(*handlers: str, after: int) -> None:
+        cell.stop()
+        cell.database.pass_time(after)
+        cell.handlers = handlers
+        cell.start()
+
+    cell.start()
+    cell.director.tell(HANG, "a1")
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    deploy("other", after=MINUTE)
+    cell.offer("b1 n1")
+    cell.await_finished("n1")
+    cell.stop()
+    # A worker refuses a job that it lacks every 15 seconds, and counts that.
+    cell.database.sql.run("UPDATE outbox_deliveries SET snoozes = 1000 WHERE failure_code = 'no_handler'")
+    deploy("other", after=WEEK)
+    cell.cli("purge")
+    cell.offer("n2")
+    cell.check_trouble("no_handler|snoozed_too_often", limits=())
+    cell.director.heal()
+    deploy("main", "other", after=MINUTE)
+    cell.offer("a3")
+    cell.await_finished("a3")
+    cell.recover()
+    cell.check_end()
+
+
+def loses_the_database(cell: Cell) -> None:
+    """a1 returns during the outage, so that neither its effect nor its result can be stored."""
+    cell.policy.store_timeout_ms = 1000
+    if not cell.runner.has_protocol and cell.runner.has_inbox:
+        cell.policy.retry_delays_ms = (500,) * 64
+    cell.database.prepare_outage()
+    cell.start()
+    cell.serve_metrics()
+    if cell.column.name == "message":
+        cell.wait("the receiver reports", lambda: cell.values("SELECT id FROM inbox_receivers WHERE state = 'up'"))
+    cell.director.tell(HANG, "a1")
+    if not cell.handler_locks_database:
+        cell.offer("a1 a2")
+        cell.await_started("a1")
+    with cell.database.outage():
+        cell.director.heal()
+        if cell.handler_locks_database:
+            cell.offer("a1 a2")
+        cell.wait("the process notices", lambda: cell.process.records(r"\w*(store|record|database)\w*_failed"))
+        cell.check_trouble()
+    cell.offer("a3 b1")
+    cell.check_end()
+    cell.test.assertFalse(cell.process.has_ended())
+
+
+def is_stopped(cell: Cell) -> None:
+    """a1 returns within the grace period of the first stop. a2 outlasts that of the second one."""
+    cell.policy.grace_ms = 10 * MINUTE * 1000
+    cell.start()
+    cell.director.tell(HANG, "a1", "a2")
+    cell.offer("a1")
+    cell.await_started("a1")
+    cell.process.popen.terminate()
+    cell.cli("status")  # Meanwhile, a process that did not wait would exit.
+    cell.test.assertEqual(cell.director.hanging(), ["a1"])
+    cell.director.tell(DONE, "a1")
+    cell.await_exit()
+    cell.test.assertEqual(cell.process.popen.returncode, 0, cell.describe())
+    cell.policy.grace_ms = 100
+    cell.start()
+    cell.offer("a2 a3")
+    cell.await_started("a2")
+    cell.stop()
+    cell.offer("b1")
+    cell.database.pass_time(WEEK)
+    cell.check_trouble(limits=())
+    cell.recover()
+    cell.start()
+    cell.check_end()
+    cell.test.assertCountEqual(cell.director.started, [*cell.offered, "a2"])
