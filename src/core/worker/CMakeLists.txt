@@ -7,6 +7,7 @@ postrider_subject(worker
     current_step.hpp
     fair_share.hpp fair_share.cpp
     fetch_capacity.hpp fetch_capacity.cpp
+    fetch_pace.hpp fetch_pace.cpp
     handler_circuit.hpp handler_circuit.cpp
     handler_watch.hpp handler_watch.cpp
     heartbeats.hpp heartbeats.cpp

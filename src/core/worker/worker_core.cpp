@@ -99,6 +99,7 @@ void WorkerCore::on(worker_input::Stop&) {
 void WorkerCore::on(worker_input::Taken& taken) {
   calls_.on_success(Call::fetch);
   capacity_.on_fetched(taken.batch);
+  if (abilities_.calls_overlap) pace_.on_fetched(taken.batch, taken.asked_at);
   take_plan_.on_taken(taken.batch, step_.now());
   if (shares_.on_fetched(taken.batch, step_.now())) take_plan_.wake(step_.now());
   if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());

@@ -30,6 +30,7 @@
 #include "core/worker/attempt_judge.hpp"
 #include "core/worker/broker_connection.hpp"
 #include "core/worker/fetch_capacity.hpp"
+#include "core/worker/fetch_pace.hpp"
 #include "core/worker/heartbeats.hpp"
 #include "core/worker/job_store_calls.hpp"
 #include "core/worker/result_queue.hpp"
@@ -154,6 +155,7 @@ class WorkerCore {
   SubscriberShares shares_;
   RunningAttempts attempts_;
   FetchCapacity capacity_;
+  FetchPace pace_;
   StrayAttempts strays_;
   BrokerConnection broker_;
   TicketDesk tickets_;

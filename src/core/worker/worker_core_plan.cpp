@@ -217,7 +217,8 @@ void WorkerCore::ask_fetch() {
 // When a queue that is due could be fetched from.
 Instant WorkerCore::fetch_at() const {
   if (calls_.is_busy(Call::fetch) || !may_fetch() || free_slots() == 0) return Instant::max();
-  return std::max(calls_.ready_at(Call::fetch, running() > 0), shares_.ready_at());
+  return std::max(
+      {calls_.ready_at(Call::fetch, running() > 0), shares_.ready_at(), pace_.ready_at()});
 }
 
 bool WorkerCore::may_fetch() const {

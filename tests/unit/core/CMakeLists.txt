@@ -12,7 +12,7 @@ postrider_test(core_unit_test
 postrider_test(core_jobs_test
   PART simulation FOR *_from_further_seeds
   SOURCES worker_script.hpp job_hooks_test.cpp job_keeper_test.cpp job_verdict_test.cpp take_plan_test.cpp worker_core_test.cpp
-    subscriber_shares_test.cpp ticket_desk_test.cpp worker_core_overlap_test.cpp worker_core_random_test.cpp
+    fetch_pace_test.cpp subscriber_shares_test.cpp ticket_desk_test.cpp worker_core_overlap_test.cpp worker_core_random_test.cpp
     worker_core_tickets_test.cpp worker_core_handler_test.cpp database_watch_test.cpp
     worker_core_faults_test.cpp worker_core_starts_test.cpp worker_core_strays_test.cpp
     worker_parts_test.cpp
