@@ -64,45 +64,57 @@ WHERE NOT n.only_unrouted
     AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)))
 ON CONFLICT DO NOTHING;
 
--- name: deliveries_insert_jobs
+-- piece: insert_jobs
 -- Stores jobs, before events_set_routed marks their events in the same transaction: one of an event
--- that was routed before is not stored. Left alone is a row that an earlier try has stored, a job
--- that this event has made in this queue, and one whose unique key an open job has. In one order of
--- keys, so that two settles do not wait for each other. Primary key of events; unique indexes.
+-- that was routed before is not stored. Each event of $27 and $28 is read once, and $26 says which
+-- one a job has. Its slot is -1 if it is gone or routed. Primary key of events.
+WITH events AS MATERIALIZED (
+  SELECT coalesce($1::timestamptz, clock_timestamp()) AS now, ARRAY(
+    SELECT coalesce((
+      SELECT coalesce(
+        e.slot,
+        ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, e.id::text)))::bit(14)::integer)
+      FROM {schema}{prefix}outbox_events AS e
+      WHERE e.seq = a.seq AND e.id IS NOT DISTINCT FROM a.id AND coalesce(e.routed_at IS NULL, false)
+        AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq))), -1)
+    FROM unnest($27::bigint[], $28::uuid[]) WITH ORDINALITY AS a (seq, id, place)
+    ORDER BY a.place) AS slots)
 INSERT INTO {schema}{prefix}outbox_deliveries (
   id, event_seq, event_id, slot, kind, route, status, retry_delays, timeout_ms, on_failed,
   available_at, finished_at, failure_code, failure_detail, job, queue, transport, priority,
   serial_key, serial_limit, unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks,
   fairness_key, expires_at)
 SELECT
-  n.id, n.event_seq, n.event_id,
-  coalesce(
-    e.slot,
-    ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, e.id::text)))::bit(14)::integer),
-  'job', n.route, n.status, n.retry_delays, n.timeout_ms,
-  n.on_failed,
+  n.id, n.event_seq, n.event_id, c.slots[n.event], 'job', n.route, n.status, n.retry_delays,
+  n.timeout_ms, n.on_failed,
   c.now + CASE WHEN n.status = 'pending' THEN n.available_in_ms ELSE 0 END * interval '1 ms',
   CASE WHEN n.status <> 'pending' THEN c.now END,
   n.failure_code, n.failure_detail, n.job, n.queue, n.transport, n.priority, n.serial_key,
   CASE WHEN n.serial_key IS NOT NULL THEN n.serial_limit END,
   n.unique_key, n.on_worker_death, n.max_deaths, n.timeout_limit_ms, n.hooks, n.fairness_key,
   n.expires_at
-FROM unnest(
+FROM events AS c, unnest(
     $2::uuid[], $3::bigint[], $4::uuid[], $5::text[], $6::text[], $7::text[], $8::bigint[],
     $9::text[], $10::bigint[], $11::text[], $12::text[], $13::text[], $14::text[], $15::text[],
     $16::integer[], $17::text[], $18::integer[], $19::text[], $20::text[], $21::integer[],
-    $22::bigint[], $23::text[], $24::text[], $25::timestamptz[]) AS n (
+    $22::bigint[], $23::text[], $24::text[], $25::timestamptz[], $26::integer[]) AS n (
     id, event_seq, event_id, route, status, retry_delays, timeout_ms, on_failed, available_in_ms,
     failure_code, failure_detail, job, queue, transport, priority, serial_key, serial_limit,
-    unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks, fairness_key, expires_at)
-  INNER JOIN LATERAL (
-    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = n.event_seq
-    OFFSET 0) AS e ON e.id = n.event_id
-  CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
-WHERE e.routed_at IS NULL
-  AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq))
+    unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks, fairness_key, expires_at, event)
+WHERE c.slots[n.event] >= 0
+
+-- name: deliveries_insert_jobs
+-- Left alone is a row that an earlier try has stored, a job that this event has made in this queue,
+-- and one whose unique key an open job has. In one order of keys, so that two settles do not wait for
+-- each other. Unique indexes.
+{{insert_jobs}}
 ORDER BY n.job, n.unique_key, n.event_seq
 ON CONFLICT DO NOTHING;
+
+-- name: deliveries_insert_new_jobs
+-- For jobs that should meet no other row. If one does, the settle is repeated with the statement above.
+-- Only here: ON CONFLICT searches each unique index once more.
+{{insert_jobs}};
 
 -- name: deliveries_get
 -- Which of these rows are there. Primary key.

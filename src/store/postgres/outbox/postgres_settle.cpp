@@ -4,6 +4,7 @@
 #include <bit>
 #include <charconv>
 #include <iterator>
+#include <tuple>
 #include <unordered_set>
 #include <utility>
 
@@ -72,6 +73,19 @@ void add_result_columns(Parameters& parameters, const Rows& rows) {
   parameters.booleans(column(rows, [](const auto& row) { return row.ambiguous; }));
 }
 
+/// Whether a job has a unique key, or two routes make the same job of one event.
+bool may_conflict(const NewRows& jobs) {
+  if (std::ranges::any_of(jobs,
+                          [](const auto* row) { return !row->job->policy.unique_key.empty(); }))
+    return true;
+  auto identities = column(jobs, [](const NewDelivery& row) {
+    const auto& policy = row.job->policy;
+    return std::tuple(row.event_seq, std::string_view(policy.job), std::string_view(policy.queue));
+  });
+  std::ranges::sort(identities);
+  return std::ranges::adjacent_find(identities) != identities.end();
+}
+
 std::string_view statement_of(Mark mark) {
   if (mark == Mark::cursor) return "events_insert_ranges";
   return mark == Mark::delete_row ? "events_delete_routed" : "events_set_routed";
@@ -86,6 +100,11 @@ class Settling {
     if (auto made = make_calls(); !made) return made.error();
     const auto results = connection_.write(calls_, deadline);
     if (results) return read_results(*results);
+    if (expects_no_conflict_ && results.error().code == ErrorCode::already_exists) {
+      Settling again(connection_, request_, mark_);
+      again.has_met_conflict_ = true;
+      return again.run(deadline);
+    }
     if (results.error().native_code != lease_lost_state) return results.error();
     return SettleResult{lost_partitions(), {}, {}};
   }
@@ -250,7 +269,8 @@ class Settling {
   }
 
   void add_jobs() {
-    add("deliveries_insert_jobs");
+    expects_no_conflict_ = !has_met_conflict_ && !may_conflict(jobs_);
+    add(expects_no_conflict_ ? "deliveries_insert_new_jobs" : "deliveries_insert_jobs");
     auto& parameters = calls_.back().parameters;
     parameters.time_if(request_.now);
     add_new_row_columns(parameters);
@@ -258,6 +278,22 @@ class Settling {
     parameters.optional_texts(
         column(jobs_, [](const auto& row) { return key_of(row.job->policy.fairness_key); }));
     parameters.optional_times(column(jobs_, [](const auto& row) { return row.job->expires_at; }));
+    add_events_of_jobs(parameters);
+  }
+
+  void add_events_of_jobs(Parameters& parameters) const {
+    std::vector<std::int32_t> numbers;
+    std::vector<std::int64_t> seqs;
+    std::vector<Uuid> ids;
+    for (const auto* row : jobs_) {
+      if (ids.empty() || seqs.back() != row->event_seq.value() ||
+          ids.back() != row->event_id.value()) {
+        seqs.push_back(row->event_seq.value());
+        ids.push_back(row->event_id.value());
+      }
+      numbers.push_back(static_cast<std::int32_t>(ids.size()));
+    }
+    parameters.small_integers(numbers).integers(seqs).uuids(ids);
   }
 
   void add_new_row_columns(Parameters& parameters) const {
@@ -440,6 +476,8 @@ class Settling {
   std::vector<Call> calls_;
   NewRows deliveries_;  ///< of publish routes, and held ones
   NewRows jobs_;
+  bool expects_no_conflict_ = false;
+  bool has_met_conflict_ = false;  ///< in the first try of this settle
   std::unordered_set<std::int64_t> routed_;
   std::vector<std::size_t> routed_at_;
   std::optional<std::size_t> stored_at_;
