@@ -674,6 +674,39 @@ TEST_P(PostgresJobs, A_serial_key_applies_from_the_first_take_after_it_appears) 
   EXPECT_THAT(ids_of(take()), ElementsAre(first, other));
 }
 
+// After a fetch of keys that have one job each, the store takes such jobs in one statement.
+TEST_P(PostgresJobs, A_quiet_key_gets_its_turn_after_backlogs_have_appeared) {
+  NEEDS_HARNESS();
+  plant(serial("first"));
+  record(completed(take_one()));
+  for (int round = 0; round < 40; ++round) {
+    for (const auto* key : {"a", "b", "c", "d"})
+      plant(serial(key));
+  }
+  const auto quiet = plant(serial("quiet"));
+  clock_.advance(seconds(1));
+
+  std::vector<DeliveryId> started;
+  for (int fetch = 0; fetch < 5; ++fetch) {
+    for (const auto& task : take(2).tasks) {
+      started.push_back(task.job.delivery_id);
+      record(completed(task));
+    }
+  }
+
+  EXPECT_THAT(started, ::testing::Contains(quiet));
+}
+
+TEST_P(PostgresJobs, A_job_behind_a_new_backlog_of_one_key_is_taken_at_once) {
+  NEEDS_HARNESS();
+  plant(serial("first"));
+  record(completed(take_one()));
+  const auto busy = plant_many(100, serial("busy"));
+  const auto quiet = plant(serial("quiet"));
+
+  EXPECT_THAT(ids_of(take(2)), ElementsAre(busy[0], quiet));
+}
+
 TEST_P(PostgresJobs, A_second_priority_applies_from_the_first_take_after_it_appears) {
   NEEDS_HARNESS();
   plant();

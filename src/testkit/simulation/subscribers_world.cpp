@@ -328,8 +328,8 @@ class SubscribersWorld {
            });
   }
 
-  // A subscriber waits for a poll and a few jobs, but not for the backlog of another. One that hangs
-  // may take the last slot, unless it already has one.
+  // A subscriber waits for a poll and a few jobs, but not for the backlog of another. One that
+  // hangs may take the last slot, unless it already has one.
   void check_waits() {
     const auto bound = options_.poll + 4 * job_time;
     const auto hangs = [this](const Subscriber& each) { return run_.now() < each.hangs_until; };

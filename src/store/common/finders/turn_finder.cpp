@@ -283,6 +283,21 @@ void LaneTurns::on_fetched(const std::set<Uuid>& ids) {
                 [&](const auto& key) { return key.second.second + remembered_turns < fetched_; });
 }
 
+bool LaneTurns::on_fetched_oldest(WaitingJobs jobs, Timestamp now) {
+  now_ = now;
+  std::set<Uuid> ids;
+  std::size_t keyless = 0;
+  bool was_in_turn = true;
+  for (const auto& job : jobs) {
+    ids.insert(job.place.id);
+    was_in_turn = was_in_turn && turn_of(job).second == 0 && (job.has_key() || ++keyless == 1);
+  }
+  wanted_ = jobs.size();
+  offered_ = std::move(jobs);
+  on_fetched(ids);
+  return was_in_turn;
+}
+
 void LaneTurns::mark_served(const WaitingJob& job, bool is_fetched) {
   if (is_fetched) {
     fetched_jobs_.try_emplace(job.place, Fetched{turn_of(job), fetched_ + 1});

@@ -49,6 +49,9 @@ class LaneTurns {
   [[nodiscard]] Choice last_choice() const { return choice_; }
   /// Says which jobs the fetch has dispatched. Those of other lanes are ignored.
   void on_fetched(const std::set<Uuid>& ids);
+  /// A fetch has taken the oldest jobs without a choice, and left others. Returns whether it was
+  /// the turn of each.
+  bool on_fetched_oldest(WaitingJobs jobs, Timestamp now);
 
  private:
   /// A place in the line of keys: a time, and a count that orders the fetches of one moment.

@@ -74,6 +74,54 @@ ORDER BY h.serial_key, h.event_seq, h.id OFFSET k.serial_limit - 1 LIMIT 1
 -- piece: name_of_key
 concat_ws(' ', k.queue, k.serial_limit, k.serial_key)
 
+-- piece: asked_queues
+-- Each queue `a` that is not paused and has pending jobs, with its row `q` and its lanes `n`.
+FROM clock AS c
+  CROSS JOIN unnest(:names, :shares) WITH ORDINALITY AS a (queue, at_most, place)
+  LEFT JOIN {schema}{prefix}outbox_queues AS q ON q.queue = a.queue
+  CROSS JOIN LATERAL (
+    SELECT count(*) AS lanes, min(({{next_due_at}})) AS next_at
+    FROM lanes AS l WHERE l.name = a.queue AND l.priority <= 100) AS n
+WHERE q.paused_at IS NULL AND n.lanes > 0
+ORDER BY a.place
+
+-- piece: picked_columns
+SELECT p.job_table, p.job_row, e.tableoid AS event_table, e.ctid AS event_row, p.now,
+  row_number() OVER so_far AS place,
+  :max_bytes = 0 OR sum(e.bytes) OVER so_far - coalesce(e.bytes, 0) < :max_bytes IS NOT FALSE AS fits
+
+-- piece: events_of_picked
+  LEFT JOIN LATERAL (
+    SELECT e.tableoid, e.ctid, p.bytes + {{event_bytes}} AS bytes
+    FROM {schema}{prefix}outbox_events AS e
+    WHERE e.seq = p.event_seq AND e.id IS NOT DISTINCT FROM p.event_id
+    OFFSET 0) AS e ON true
+WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)
+LIMIT 1000
+
+-- piece: where_picked
+FROM picked AS p
+WHERE d.ctid = p.job_row AND d.tableoid IS NOT DISTINCT FROM p.job_table AND p.fits
+RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place,
+  p.event_table, p.event_row
+
+-- piece: taken_with_events
+LEFT JOIN taken AS d ON true
+LEFT JOIN {schema}{prefix}outbox_events AS e
+  ON e.ctid = d.event_row AND e.tableoid IS NOT DISTINCT FROM d.event_table
+
+-- piece: has_fairness_keys
+(
+  SELECT d.fairness_key FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.queue = a.queue AND d.status = 'pending' AND d.fairness_key IS NOT NULL
+  ORDER BY d.fairness_key DESC LIMIT 1) IS NOT NULL
+
+-- piece: due_in_only_lane
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.status = 'pending' AND d.transport = 'database' AND d.queue = a.queue
+  AND d.priority = a.priority AND d.available_at <= a.now
+ORDER BY d.available_at, d.id
+
 -- name: jobs_take_simple_postgres
 -- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
 -- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
@@ -84,18 +132,9 @@ WITH RECURSIVE {{lanes}},
 clock AS MATERIALIZED (SELECT {fetch_time} AS now),
 asked AS MATERIALIZED (
   SELECT a.queue, a.at_most, c.now, q.rate_limit IS NULL AND NOT ({{has_keys}}) AS simple, n.*
-  FROM clock AS c
-    CROSS JOIN unnest(:names, :shares) WITH ORDINALITY AS a (queue, at_most, place)
-    LEFT JOIN {schema}{prefix}outbox_queues AS q ON q.queue = a.queue
-    CROSS JOIN LATERAL (
-      SELECT count(*) AS lanes, min(({{next_due_at}})) AS next_at
-      FROM lanes AS l WHERE l.name = a.queue AND l.priority <= 100) AS n
-  WHERE q.paused_at IS NULL AND n.lanes > 0
-  ORDER BY a.place),
+  {{asked_queues}}),
 picked AS MATERIALIZED (
-  SELECT p.job_table, p.job_row, e.tableoid AS event_table, e.ctid AS event_row, p.now,
-    row_number() OVER so_far AS place,
-    :max_bytes = 0 OR sum(e.bytes) OVER so_far - coalesce(e.bytes, 0) < :max_bytes IS NOT FALSE AS fits
+  {{picked_columns}}
   FROM (
     SELECT t.*, a.now
     FROM asked AS a, LATERAL (
@@ -118,27 +157,72 @@ picked AS MATERIALIZED (
       LIMIT a.at_most) AS t
     WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple) AND {{worker_lives}}
     LIMIT :max_jobs) AS p
-    LEFT JOIN LATERAL (
-      SELECT e.tableoid, e.ctid, p.bytes + {{event_bytes}} AS bytes
-      FROM {schema}{prefix}outbox_events AS e
-      WHERE e.seq = p.event_seq AND e.id IS NOT DISTINCT FROM p.event_id
-      OFFSET 0) AS e ON true
-  WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)
-  LIMIT 1000),
+    {{events_of_picked}}),
 taken AS (
   {{begin_attempt}}
-  FROM picked AS p
-  WHERE d.ctid = p.job_row AND d.tableoid IS NOT DISTINCT FROM p.job_table AND p.fits
-  RETURNING {{job_columns}}, p.now, d.delivery_timeout_at, d.checkpoint, p.place,
-    p.event_table, p.event_row)
+  {{where_picked}})
 SELECT {{task_columns}},
   EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, a.*, d.place
 FROM (
   SELECT coalesce(bool_and(a.simple), true) AS simple, min(a.now) AS now, min(a.next_at) AS next_at
   FROM asked AS a) AS a
-  LEFT JOIN taken AS d ON true
-  LEFT JOIN {schema}{prefix}outbox_events AS e
-    ON e.ctid = d.event_row AND e.tableoid IS NOT DISTINCT FROM d.event_table;
+  {{taken_with_events}};
+
+-- name: jobs_take_ordered_postgres
+-- Like jobs_take_simple, but it also takes the first jobs of serial keys, among the `front` of each
+-- queue. It is not `simple` if a queue has a rate, a fairness key, several priorities or a serial limit
+-- above 1. Nor is it if it gets too few among many blocked jobs: those would be read by each fetch, and
+-- may hide others. The indexes of jobs_dispatch.
+-- Only here: no other database updates and reads in one statement.
+WITH RECURSIVE {{lanes}},
+clock AS MATERIALIZED (SELECT {fetch_time} AS now),
+asked AS MATERIALIZED (
+  SELECT a.queue, a.at_most, 8 * a.at_most + 64 AS front, c.now, n.*,
+    (SELECT min(l.priority) FROM lanes AS l WHERE l.name = a.queue) AS priority,
+    q.rate_limit IS NULL AND n.lanes = 1 AND NOT ({{has_fairness_keys}}) AS simple
+  {{asked_queues}}),
+found AS MATERIALIZED (
+  SELECT t.*, a.now
+  FROM asked AS a, LATERAL (
+    SELECT j.*
+    FROM (
+      SELECT k.*
+      FROM (
+        SELECT d.tableoid AS job_table, d.ctid AS job_row, d.id, d.queue, d.serial_key,
+          d.serial_limit, d.event_seq, d.on_failed
+        {{due_in_only_lane}} LIMIT a.front) AS k
+      WHERE CASE
+        WHEN k.serial_key IS NULL OR k.serial_limit > 1 THEN true
+        WHEN k.id <> (SELECT h.id {{open_of_key}}) OR ({is_halted k}) THEN false
+        ELSE (SELECT true {{holders}} LIMIT 1) IS NULL END
+      OFFSET 0) AS k, LATERAL (
+      SELECT d.tableoid AS job_table, d.ctid AS job_row, d.queue, d.serial_limit, d.event_seq,
+        d.event_id, coalesce(octet_length(d.checkpoint), 0) AS bytes
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.ctid = k.job_row AND d.tableoid IS NOT DISTINCT FROM k.job_table
+        AND d.status IS NOT DISTINCT FROM 'pending'
+      FOR NO KEY UPDATE OF d SKIP LOCKED) AS j
+    LIMIT a.at_most) AS t
+  WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple) AND {{worker_lives}}
+  LIMIT :max_jobs),
+verdict AS MATERIALIZED (
+  SELECT coalesce(bool_and(a.simple AND (t.jobs = a.at_most
+      OR (SELECT true {{due_in_only_lane}} OFFSET 2 * t.jobs + 64 LIMIT 1) IS NULL)), true)
+    AND NOT EXISTS (SELECT FROM found AS f WHERE f.serial_limit > 1) AS simple,
+    min(a.now) AS now, min(a.next_at) AS next_at
+  FROM asked AS a, LATERAL (SELECT count(*) AS jobs FROM found AS f WHERE f.queue = a.queue) AS t),
+picked AS MATERIALIZED (
+  {{picked_columns}}
+  FROM (SELECT * FROM found WHERE (SELECT v.simple FROM verdict AS v) OFFSET 0) AS p
+    {{events_of_picked}}),
+taken AS (
+  {{begin_attempt}}, serial_slot = d.serial_limit - 1
+  {{where_picked}}, d.available_at, d.priority, d.serial_key)
+SELECT {{task_columns}},
+  EXISTS (SELECT FROM picked AS p WHERE NOT p.fits) AS cut, a.*, d.place, d.available_at, d.priority,
+  d.serial_key
+FROM verdict AS a
+  {{taken_with_events}};
 
 -- name: jobs_peek_postgres
 -- The rows of fetch_peek for all lanes. The lanes' index.

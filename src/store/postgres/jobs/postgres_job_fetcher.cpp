@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <limits>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -16,7 +17,8 @@
 namespace postrider::store::postgres {
 namespace {
 
-/// After a queue was seen with a key or a rate, this many fetches do not try `jobs_take_simple`.
+/// After a queue was seen with a key or a rate, this many fetches do not try the statement that
+/// cannot serve it.
 constexpr int fetches_between_simple_tries = 100;
 constexpr std::string_view slot_is_taken = "23505";
 
@@ -27,13 +29,17 @@ enum FetchedColumn : std::uint8_t {
   fetched_simple = fetched_selection,
   fetched_now,
   fetched_next_at,
-  fetched_place
+  fetched_place,
+  fetched_due_at,  // These three are only in `jobs_take_ordered`.
+  fetched_priority,
+  fetched_serial_key
 };
 
 std::string_view fetch_text(std::string_view name, jobs::FetchForm form) {
   namespace own = sql::store_postgres;
   static constexpr auto all =
       std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
+                                     {"jobs_take_ordered", own::jobs_take_ordered_postgres},
                                      {"jobs_peek", own::jobs_peek_postgres},
                                      {"jobs_dispatch", own::jobs_dispatch_postgres}});
   static auto& texts = *new jobs::FetchTexts(all);
@@ -133,6 +139,26 @@ bool reached_a_limit(const std::vector<Task>& tasks, const jobs::FetchRequest& r
          });
 }
 
+/// `in_order` has the place and the row of `jobs_take_ordered` for each task.
+std::map<JobLane, WaitingJobs> fetched_by_lane(
+    const Rows& rows, const std::vector<std::pair<std::int64_t, int>>& in_order,
+    const std::vector<Task>& tasks) {
+  std::map<JobLane, WaitingJobs> lanes;
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    const auto& job = tasks[i].job;
+    const int row = in_order[i].second;
+    auto& waiting = lanes[{job.queue, static_cast<int>(rows.any_integer(row, fetched_priority))}]
+                        .emplace_back();
+    waiting.place = {rows.time(row, fetched_due_at), job.delivery_id.value()};
+    if (job.serial) waiting.serial_key = rows.text(row, fetched_serial_key);
+  }
+  return lanes;
+}
+
+bool has_met_rival(const Error& error) {
+  return error.native_code == slot_is_taken || error.native_code == deadlock_detected;
+}
+
 }  // namespace
 
 struct JobFetcher::Fetch {
@@ -158,6 +184,9 @@ struct JobFetcher::Fetch {
     }
     lanes.bind(query);
     query.bind(":finds_priorities", std::int64_t{finds_priorities});
+  }
+
+  void bind_finds_keys(Query& query) const {
     query.bind(":finds_keys", std::int64_t{finds_keys()});
   }
 
@@ -203,40 +232,54 @@ Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
   const bool sees_keys = due && std::ranges::any_of(due->lanes, &DueLanes::Lane::has_serial_key);
   const bool passes_routes = std::ranges::any_of(
       fetch.request.sources, [](const auto& source) { return !source.passed_routes.empty(); });
+  const bool has_keys = keyed_fetches_left_ > 0;
+  if (has_keys) --keyed_fetches_left_;
+  const bool needs_finder = fetch.request.is_for_broker() || is_idle_poll || sees_keys ||
+                            passes_routes || (has_keys && (due || !finder_.trusts_due_order()));
   if (finder_fetches_left_ > 0) {
     --finder_fetches_left_;
-  } else if (!fetch.request.is_for_broker() && !is_idle_poll && !sees_keys && !passes_routes) {
-    auto batch = POSTRIDER_TRY(take_simply(fetch));
-    if (batch) return std::move(*batch);
+  } else if (!needs_finder) {
+    auto batch = take_at_once(fetch, has_keys);
+    if (!batch && !has_met_rival(batch.error())) return batch.error();
+    if (batch && *batch) return std::move(**batch);
+    if (batch && has_keys) finder_fetches_left_ = fetches_between_simple_tries;
   }
   for (int tries = 0; tries < jobs::max_fetch_tries; ++tries) {
     auto batch = find_and_dispatch(fetch);
-    if (batch) return batch;
-    const auto& code = batch.error().native_code;
-    if (code != slot_is_taken && code != deadlock_detected) return batch;
+    if (batch || !has_met_rival(batch.error())) return batch;
   }
   return TaskBatch{{}, true, milliseconds(0)};
 }
 
-Result<std::optional<TaskBatch>> JobFetcher::take_simply(const Fetch& fetch) {
+Result<std::optional<TaskBatch>> JobFetcher::take_at_once(const Fetch& fetch, bool has_keys) {
   const auto& request = fetch.request;
-  FetchStatement statement("jobs_take_simple", form_of(fetch), request,
+  FetchStatement statement(has_keys ? "jobs_take_ordered" : "jobs_take_simple", form_of(fetch),
+                           request,
                            [&](const Call& call) { return write_and_measure(fetch, call); });
-  fetch.bind_lanes(statement.query().bind(":ageing_ms", request.ageing.count()));
-  fetch.bind_limits(statement.query(), request.sources);
+  auto& query = statement.query();
+  if (!has_keys) fetch.bind_finds_keys(query.bind(":ageing_ms", request.ageing.count()));
+  fetch.bind_lanes(query);
+  fetch.bind_limits(query, request.sources);
   const auto rows = POSTRIDER_TRY(statement.run());
   if (!rows.boolean(0, fetched_simple)) return std::optional<TaskBatch>();
-  TaskBatch batch;
-  batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
   std::vector<std::pair<std::int64_t, int>> in_order;
   for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
     in_order.emplace_back(rows.integer(row, fetched_place), row);
   std::ranges::sort(in_order);
-  for (const auto& [place, row] : in_order)
-    batch.tasks.push_back(read_task(rows, row));
+  TaskBatch batch;
+  batch.tasks.reserve(in_order.size());
+  for (const auto& [place, row] : in_order) {
+    const auto& task = batch.tasks.emplace_back(read_task(rows, row));
+    batch.holds_slots = batch.holds_slots || task.job.serial;
+  }
   if (const auto at = rows.time_if(0, fetched_next_at))
     batch.next_in = until(*at, rows.time(0, fetched_now));
   batch.more = rows.boolean(0, fetched_cut) || reached_a_limit(batch.tasks, request);
+  if (batch.holds_slots) keyed_fetches_left_ = fetches_between_simple_tries;
+  if (has_keys && batch.more) {
+    for (auto& [lane, jobs] : fetched_by_lane(rows, in_order, batch.tasks))
+      finder_.on_fetched_oldest(lane, std::move(jobs), rows.time(0, fetched_now));
+  }
   return std::optional(std::move(batch));
 }
 
@@ -260,6 +303,7 @@ Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
   auto found = jobs::begin_peek(fetch.request);
   auto& rows = statement.query();
   fetch.bind_lanes(rows.bind(":limit", jobs::as_limit(found.max_counted)));
+  fetch.bind_finds_keys(rows);
   while (rows.next())
     jobs::add_to_peek(rows, fetch.request, found);
   POSTRIDER_TRY(rows.result());
@@ -271,8 +315,9 @@ Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
       keyed_queues_.erase(lane.first.queue);
     }
     lane.has_keys = keyed_queues_.contains(lane.first.queue);
-    if (!lane.limits.is_paused && (lane.has_keys || lane.limits.bucket))
-      finder_fetches_left_ = fetches_between_simple_tries;
+    if (lane.limits.is_paused) continue;
+    if (lane.has_keys) keyed_fetches_left_ = fetches_between_simple_tries;
+    if (lane.limits.bucket) finder_fetches_left_ = fetches_between_simple_tries;
   }
   return found;
 }

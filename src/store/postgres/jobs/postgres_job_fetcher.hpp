@@ -2,9 +2,10 @@
 /// \file
 /// The two paths of a fetch on PostgreSQL.
 ///
-/// `jobs_take_simple` serves queues without keys or rates in one statement. Everything else takes
-/// the three steps of fetch_plan.hpp, with `jobs_peek` and `jobs_dispatch`. So does the poll of
-/// an idle worker, because a peek needs no transaction.
+/// `jobs_take_simple` serves queues without keys or rates in one statement, and `jobs_take_ordered`
+/// those with serial keys while the finder trusts the order of due times. Everything else takes the
+/// three steps of fetch_plan.hpp, with `jobs_peek` and `jobs_dispatch`. So does the poll of an idle
+/// worker, because a peek needs no transaction.
 
 #include <algorithm>
 #include <cstddef>
@@ -44,7 +45,7 @@ class JobFetcher {
   [[nodiscard]] jobs::FetchForm form_of(const Fetch& fetch) const;
   Result<TaskBatch> fetch_due(const Fetch& fetch, bool is_idle_poll);
   /// Returns nothing if a queue needs the finder.
-  Result<std::optional<TaskBatch>> take_simply(const Fetch& fetch);
+  Result<std::optional<TaskBatch>> take_at_once(const Fetch& fetch, bool has_keys);
   Result<TaskBatch> find_and_dispatch(const Fetch& fetch);
   Result<jobs::QueuePeek> peek(const Fetch& fetch);
   Result<jobs::Dispatched> dispatch(const Fetch& fetch, const jobs::FetchPlan& plan);
@@ -54,6 +55,7 @@ class JobFetcher {
   JobPositions positions_;
   jobs::JobFinder finder_;
   int finder_fetches_left_ = 0;
+  int keyed_fetches_left_ = 0;
   bool has_halt_index_ = false;          // Each peek asks until it has.
   std::set<std::string> keyed_queues_;   // as of the last peek that looked for keys
   std::optional<Timestamp> idle_since_;  // the last fetch, if it found nothing

@@ -96,7 +96,7 @@ Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t
   }
 
   Found found{startable.oldest(), reached_end};
-  // The successors of these jobs may be among the skipped ones, as after the retry of a dead letter.
+  // The successors of these jobs may have been skipped, as they are behind a retried dead letter.
   for (const auto& job : found.jobs) {
     if (job.serial_key && current_.skipped.jobs > 0)
       current_.skipped.add_key(job.queue, *job.serial_key, job.serial_limit);

@@ -150,6 +150,7 @@ Result<void> JobFinder::choose_by_keys(LaneQueries& reads, std::size_t wanted, O
     return {};
   }
 
+  offer.is_in_due_order = is_short && chosen.size() < wanted;
   offer.has_more = chosen.size() >= wanted && chosen.size() < state.due;
   const auto needed = wanted + std::min(memory.spare, max_fetched_jobs);
   if ((!is_short || is_front_right) && chosen.size() < needed) {
@@ -211,7 +212,12 @@ TaskBatch JobFinder::conclude(const FetchRequest& request, const FetchPlan& plan
     note_outcome(offer, has_left_jobs && !is_cut && !wait);
   }
   batch.next_in = batch.more ? milliseconds(0) : open_.next_in;
+  trusts_due_order_ = std::ranges::all_of(open_.offers, &Offer::is_in_due_order);
   return batch;
+}
+
+void JobFinder::on_fetched_oldest(const JobLane& lane, WaitingJobs jobs, Timestamp now) {
+  if (!lanes_[lane].turns.on_fetched_oldest(std::move(jobs), now)) trusts_due_order_ = false;
 }
 
 void JobFinder::note_outcome(const Offer& offer, bool has_missed) {

@@ -33,6 +33,11 @@ class JobFinder {
   /// Call it when the last plan has been carried out and committed.
   TaskBatch conclude(const FetchRequest& request, const FetchPlan& plan, Dispatched dispatched);
 
+  /// Whether the next fetch may take the oldest jobs that can start, without a plan.
+  [[nodiscard]] bool trusts_due_order() const { return trusts_due_order_; }
+  /// Such a fetch has taken these jobs, and left others.
+  void on_fetched_oldest(const JobLane& lane, WaitingJobs jobs, Timestamp now);
+
  private:
   struct LaneMemory {
     LaneTurns turns;
@@ -47,6 +52,7 @@ class JobFinder {
     bool may_be_blocked = false;  ///< Nobody has asked the keys of `jobs`.
     bool has_more = false;        ///< than `jobs`
     bool took_turns = false;
+    bool is_in_due_order = true;  ///< No key has to be preferred, and no backlog to be skipped.
   };
   struct OpenFetch {
     FetchPlan plan;
@@ -69,6 +75,7 @@ class JobFinder {
 
   std::map<JobLane, LaneMemory> lanes_;
   OpenFetch open_;
+  bool trusts_due_order_ = false;
 };
 
 }  // namespace postrider::store::jobs
