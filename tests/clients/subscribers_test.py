@@ -132,16 +132,27 @@ class Subscribers(Tenants):
         self.call("run_jobs", "POSTRIDER=missing")
         self.assertEqual(self.jobs(), expected | {"audit completed": 4, "audit pending": 1})
 
-    if LANGUAGE != "cpp":
-        def test_run_jobs_leaves_the_events_behind_a_halting_dead_letter_until_it_is_retried(self) -> None:
-            self.one_store()
-            self.emit("account.opened", "account.charged")
-            self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=down")
-            self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger pending": 1})
-            self.cli("job", "retry", "--all", "--yes")
-            self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=up")
-            self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger completed": 2})
+    def test_later_events_wait_behind_a_halting_dead_letter_until_it_is_retried(self) -> None:
+        self.one_store()
+        self.emit("account.opened", "account.charged")
+        with self.working("APP_LEDGER=down"):
+            self.await_jobs({"ledger failed": 1, "ledger pending": 1})
+            self.cli("job", "enqueue", "order.export", "--queue=default")  # Its fetch has to pass the waiting job.
+            self.await_jobs({"ledger failed": 1, "ledger pending": 1, "order.export completed": 1})
+        self.cli("job", "retry", "--all", "--yes")
+        with self.working("APP_LEDGER=up"):
+            self.await_jobs({"ledger failed": 1, "ledger completed": 2, "order.export completed": 1})
 
+    def test_run_jobs_leaves_the_events_behind_a_halting_dead_letter_until_it_is_retried(self) -> None:
+        self.one_store()
+        self.emit("account.opened", "account.charged")
+        self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=down")
+        self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger pending": 1})
+        self.cli("job", "retry", "--all", "--yes")
+        self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=up")
+        self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger completed": 2})
+
+    if LANGUAGE != "cpp":
         def test_an_older_program_is_an_error(self) -> None:
             self.shared = self.new_database("main")
             (self.folder / "older").write_text(OLDER_PROGRAM)

@@ -232,6 +232,13 @@ void serve_subscribers(const std::string& mode) {
   app.on(JobType<JsonText>("Cart:sum", {.unique_key = "{header:by}/{aggregate_id}"}), nothing,
          {.events = {"cart.changed"}});
   app.job(JobType<JsonText>("order.export"), nothing);
+  if (const auto ledger = variable("APP_LEDGER"); !ledger.empty()) {
+    const auto book = [ledger](const Transaction&, const Event& event, Attempt&) {
+      if (event.type == "account.opened" && ledger == "down") throw RetryableError("down");
+    };
+    app.on(JobType<JsonText>("ledger", {.max_attempts = 1}), book,
+           {.events = {"account.*"}, .on_failed = OnFailed::halt});
+  }
   if (mode == "run_jobs") {
     postrider::testing::run_jobs(app, {.advance = 1min, .throw_failures = false});
   } else if (mode == "subscribe") {
