@@ -1,7 +1,7 @@
 // Deliveries and dead letters: their lists, the reasons why they wait, and the actions on them.
 
 import { get, openStore, post } from './api.js';
-import { confirmChange, operatorButton, pauseButton, toast } from './dialogs.js';
+import { confirmChange, operatorButton, pauseButton, successorsWarning, toast } from './dialogs.js';
 import {
   badge, countColumn, counted, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
 } from './dom.js';
@@ -20,13 +20,14 @@ const DEAD_CHANGES = [
 /** Counts first, and then changes no more rows than the operator has agreed to. */
 async function changeDead(change, selection, details) {
   const path = `dead/${change.verb.toLowerCase()}`;
-  const { matched } = await post(path, { ...selection, dry_run: true });
+  const { matched, successors } = await post(path, { ...selection, dry_run: true });
   if (matched === 0) return toast('No dead letter matches.');
   const act = async (reason) => {
     const { changed } = await post(path, { ...selection, limit: matched, yes: true, reason });
     return `${change.done} ${counted(changed, 'dead letter')}.`;
   };
-  return confirmChange({ ...change, title: `${change.verb} ${counted(matched, 'dead letter')}?`, details, act });
+  const title = `${change.verb} ${counted(matched, 'dead letter')}?`;
+  return confirmChange({ ...change, title, details: [details, successorsWarning([{ successors }])], act });
 }
 
 async function changeOneDead(change, id) {
@@ -71,6 +72,8 @@ export const reasonList = (reasons, subject) => reasons.map((reason) => h('div',
   h('div', { class: 'toolbar middle' }, remedies(reason, subject)),
   reason.commands.map((command) => h('code', { class: 'command' }, openStore && `POSTRIDER_STORE_NAME=${openStore} `, command))));
 
+const haltBadge = ({ holds_up: key }) => key && h('span', { title: key }, badge('holds up its key', 'warn'));
+
 const EVENT_COLUMNS = [
   ['Event', ({ id, route, event_id: event, event_type: type }) =>
     (route && !isRoute(route) ? jobLink(id, `${type} (job)`) : eventLink(event, type || event))],
@@ -78,7 +81,8 @@ const EVENT_COLUMNS = [
 ];
 const ROUTE_COLUMN = ['Route', (row) => (isRoute(row.route) ? routeLink(row.route) : null)];
 const FAILURE_COLUMN = ['Failure', (row) => (row.failure_code
-  ? [h('span', { title: row.failure_detail }, row.failure_code), ' ', row.ambiguous && badge('may have arrived')]
+  ? [h('span', { title: row.failure_detail }, row.failure_code), ' ', row.ambiguous && badge('may have arrived'),
+    ' ', haltBadge(row)]
   : null)];
 
 export const WAITING_COLUMNS = [

@@ -1,7 +1,7 @@
 // Everything that asks or tells: confirmations, payloads, signing in.
 
 import { get, openStore, post, refreshNow, session } from './api.js';
-import { h, prose, utc, visible } from './dom.js';
+import { counted, h, number, prose, utc, visible } from './dom.js';
 
 const TOAST_MS = 6000;
 let toastTimer;
@@ -55,6 +55,21 @@ function ask({ title, text, details, field, type = 'text', verb, danger, act, fi
 }
 
 export const confirmChange = (options) => ask({ field: 'Reason, for the audit log', ...options });
+
+/** Warns that a retry is out of order. `answers` are those of its dry runs. */
+export function successorsWarning(answers) {
+  const found = answers.map(({ successors }) => successors).filter(Boolean);
+  if (found.length === 0) return null;
+  const sum = (field) => found.reduce((total, each) => total + each[field], 0);
+  const count = sum('count');
+  const text = count === 0
+    ? 'The search for later jobs or events that have already run was cut short. It found none, but a retry may still '
+      + 'be out of order.'
+    : `${found.every(({ complete }) => complete) ? '' : 'At least '}${number(count)} later `
+      + `${count === 1 ? 'job or event of the same key has' : 'jobs or events of the same key have'} already run, `
+      + `after ${counted(sum('dead_letters'), 'dead letter')}. A retry runs out of order, and may undo newer work.`;
+  return h('p', { class: 'banner warn', role: 'alert' }, text);
+}
 
 /** Confirms and posts `<noun>s/<name>/<verb>`. */
 export function changeButton(verb, noun, name, text) {

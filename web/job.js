@@ -47,7 +47,7 @@ function jobTimeline(job, errors) {
     content: [
       job.percent != null && h('progress', { max: '100', value: String(job.percent), 'aria-label': 'Progress' }),
       job.note && h('p', {}, job.note),
-      reasonList(job.reasons.filter(({ code }) => code !== 'dead_letter'), job),
+      reasonList(job.reasons.filter(({ code }) => code !== 'dead_letter' || job.holds_up), job),
     ],
   };
   const title = isRoute(job.route) ? ['Created for ', eventLink(job.event_id, subjectOf(job) ?? job.event_id)] : 'Enqueued';

@@ -54,7 +54,8 @@ function jobCell(job) {
 
 function statusCell(job) {
   const progress = job.status === 'dispatched' && job.percent != null && `${job.percent}% done`;
-  return twoLines(statusBadge(job), progress || (job.attempts > 0 && counted(job.attempts, 'failure')));
+  const failures = job.attempts > 0 && counted(job.attempts, 'failure');
+  return twoLines(statusBadge(job), progress || (job.holds_up ? 'holds up its key' : failures));
 }
 
 function errorCell({ status, failure_code: code, failure_detail: detail, error_message: message }) {

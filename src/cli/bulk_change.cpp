@@ -45,6 +45,10 @@ ExitCode run_bulk_change(BulkChange& change, const BulkOptions& options, Console
     if (!preview) return console.fail(options.command, preview.error());
     console.print(*preview);
   }
+  // JSON has the warning in a field, but only after the question.
+  const bool will_ask = options.asks && !options.dry_run;
+  if (const auto warning = change.warning(); !warning.empty() && (!options.json || will_ask))
+    console.note(warning);
   if (options.dry_run) return change.report(BulkEnd::dry_run);
   if (options.asks) {
     if (const auto stopped = ask_to_go_on(options.command, change.question(), console))

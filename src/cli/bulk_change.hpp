@@ -35,6 +35,8 @@ class BulkChange {
   [[nodiscard]] virtual Result<std::size_t> find() = 0;
   /// Returns a table of the first matches, or nothing.
   [[nodiscard]] virtual Result<std::string> preview() { return std::string(); }
+  /// Returns what the operator should know before the change. It goes to standard error.
+  [[nodiscard]] virtual std::string warning() const { return {}; }
   [[nodiscard]] virtual std::string question() const = 0;
   /// Changes matches in one transaction, beginning with `first`. Returns how many it has tried.
   [[nodiscard]] virtual Result<std::size_t> change_from(std::size_t first) = 0;

@@ -4,6 +4,8 @@ postrider_feature(common
     backlog_source.hpp
     error_view.hpp error_view.cpp
     fields.hpp fields.cpp
+    halted_keys.hpp halted_keys.cpp
     paging.hpp paging.cpp
     saga_work.hpp saga_work.cpp
-    time_window.hpp time_window.cpp)
+    time_window.hpp time_window.cpp
+  SQL sql/halted_keys.sql)

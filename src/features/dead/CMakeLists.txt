@@ -1,5 +1,6 @@
 # `dead`.
 postrider_feature(dead
+  USES events
   SOURCES
     commands.hpp commands.cpp
     dead.cpp)

@@ -13,8 +13,10 @@
 #include "cli/table.hpp"
 #include "config/typed_text.hpp"
 #include "features/common/fields.hpp"
+#include "features/common/halted_keys.hpp"
 #include "features/common/time_window.hpp"
 #include "features/dead/commands.hpp"
+#include "features/events/successors.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -95,7 +97,22 @@ bool selects(const DeadOptions& options) {
          options.ambiguous.has_value() || !options.since.empty() || !options.until.empty();
 }
 
-Fields letter_fields(const DeadLetter& letter) {
+struct ShownLetter : DeadLetter {
+  std::string halted_serial_key;
+};
+
+Result<std::vector<ShownLetter>> shown_letters(const std::vector<DeadLetter>& letters,
+                                               const Session& session) {
+  auto tables = tables_of(session);
+  auto keys = POSTRIDER_TRY(halted_serial_keys(tables, letters));
+  std::vector<ShownLetter> shown;
+  shown.reserve(letters.size());
+  for (const auto& letter : letters)
+    shown.push_back({letter, keys[letter.delivery.id]});
+  return shown;
+}
+
+Fields letter_fields(const ShownLetter& letter) {
   const auto& delivery = letter.delivery;
   Fields fields;
   fields.add("id", delivery.id);
@@ -113,10 +130,22 @@ Fields letter_fields(const DeadLetter& letter) {
   fields.add("ambiguous", delivery.ambiguous)
       .detailed_as(delivery.ambiguous ? "yes: it may have arrived" : "no");
   fields.add("finished_at", delivery.finished_at);
+  const auto key = delivery.ordering_key.value_or(letter.halted_serial_key);
+  const bool halts = delivery.on_failed == OnFailed::halt && !key.empty();
+  fields.add("holds_up", key).null_if(!halts);
+  if (!halts) fields.not_in_details();
   return fields;
 }
 
-std::string table_of(const std::vector<DeadLetter>& letters, const Console& console) {
+// The last column appears only with a halted job, so that scripts can go on parsing the others.
+std::string table_of(const std::vector<ShownLetter>& letters, const Console& console) {
+  const auto is_halted_job = [](const auto& each) { return !each.halted_serial_key.empty(); };
+  if (std::ranges::any_of(letters, is_halted_job)) {
+    return rows_table(letters, letter_fields,
+                      {"id", "route", "event_type AS type", "aggregate", "failure_code AS code",
+                       "attempts", "ambiguous", "finished_at AS failed at", "holds_up AS holds up"},
+                      console);
+  }
   return rows_table(letters, letter_fields,
                     {"id", "route", "event_type AS type", "aggregate", "failure_code AS code",
                      "attempts", "ambiguous", "finished_at AS failed at"},
@@ -169,6 +198,7 @@ struct FoundLetters {
 
   std::vector<Page> pages;
   std::size_t count = 0;
+  Successors successors;
 };
 
 class LettersChange final : public BulkChange {
@@ -186,6 +216,12 @@ class LettersChange final : public BulkChange {
     return run_bulk_change(
         *this, {change_.command, !options_.yes && !is_confirmed_, options_.dry_run, options_.json},
         console_);
+  }
+
+  /// For a run in one of many stores, whose caller warns right before its question.
+  LettersChange& without_warning() {
+    warns_ = false;
+    return *this;
   }
 
   /// Changes what an earlier dry run has found.
@@ -207,15 +243,20 @@ class LettersChange final : public BulkChange {
     const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
     const auto wanted = std::min(
         most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
+    std::vector<RetriedLetter> retried;
     for (bool more = true; more && found_.count < wanted;) {
       filter_.limit = std::min(change_rows, wanted - found_.count);
       const auto letters =
           POSTRIDER_TRY(letters_in_window(*operations_, filter_, window, session_));
       keep(letters);
+      for (const auto& letter : letters)
+        retried.push_back({letter.delivery.event_seq, letter.delivery.id});
       more = letters.size() == filter_.limit;
       console_.progress(counted_letters(found_.count) + " found");
     }
     POSTRIDER_TRY(check_routes());
+    if (change_.apply == &Operations::dead_retry)
+      found_.successors = count_successors(retried, session_);
     return found_.count;
   }
 
@@ -292,15 +333,20 @@ class LettersChange final : public BulkChange {
   void print(const std::string& text, const std::string& why = "") {
     Json json{{"matched", found_.count}, {"changed", changed_}};
     if (!why.empty()) json["detail"] = why;
+    found_.successors.add_to(json);
     console_.print(options_.json ? printed(json) : text + (why.empty() ? "" : why + "\n"));
   }
 
   Result<std::string> preview() override {
     const auto more = found_.count - shown_.size();
-    return table_of(shown_, console_) +
-           (more == 0
-                ? ""
-                : fmt::format("and {} more: {} in total.\n", more, counted_letters(found_.count)));
+    const auto shown = POSTRIDER_TRY(shown_letters(shown_, session_));
+    return table_of(shown, console_) + (more == 0 ? ""
+                                                  : fmt::format("and {} more: {} in total.\n", more,
+                                                                counted_letters(found_.count)));
+  }
+
+  [[nodiscard]] std::string warning() const override {
+    return warns_ ? found_.successors.warning() : "";
   }
 
   [[nodiscard]] std::string question() const override {
@@ -340,6 +386,7 @@ class LettersChange final : public BulkChange {
   std::unique_ptr<Operations> operations_;
   FoundLetters found_;
   bool is_confirmed_ = false;
+  bool warns_ = true;
   std::vector<DeadLetter> shown_;
   std::size_t next_page_ = 0;
   std::size_t changed_ = 0;
@@ -359,7 +406,7 @@ ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOption
   dry_run.dry_run = true;
   const auto find = [&](const Session& session, Console& own) {
     LettersChange letters(change, dry_run, filter, session, own);
-    const auto code = letters.run();
+    const auto code = letters.without_warning().run();
     if (code == ExitCode::ok) found_in(session) = letters.found();
     return code;
   };
@@ -371,10 +418,15 @@ ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOption
     count += found.count;
   if (count == 0 || !options.json) console.print(matches);
   if (count == 0) return searched;
+  for (const auto& [store, found] : by_store) {
+    if (const auto warning = found.successors.warning(); !warning.empty())
+      console.note(fmt::format("{}: {}", store, warning));
+  }
   const auto question = fmt::format("{} {} in these stores?", change.verb, counted_letters(count));
   if (const auto stopped = ask_to_go_on(change.command, question, console)) return *stopped;
   const auto apply = [&](const Session& session, Console& own) {
     return LettersChange(change, options, filter, session, own)
+        .without_warning()
         .run_confirmed(std::move(found_in(session)));
   };
   return std::max(searched,
@@ -419,15 +471,17 @@ ExitCode list_letters(const Call<DeadOptions>& options, const DeadFilter& filter
     const auto& last = letters->back().delivery;
     next = fmt::format("{}:{}", last.event_seq.value(), last.route);
   }
+  const auto shown = shown_letters(*letters, session);
+  if (!shown) return console.fail("dead list", shown.error());
   if (options.flags.json) {
     Json page;
-    page["dead_letters"] = rows_json(*letters, letter_fields);
+    page["dead_letters"] = rows_json(*shown, letter_fields);
     page["next"] = next.empty() ? Json(nullptr) : Json(next);
     console.print(printed(options.flags.page ? page : page["dead_letters"]));
   } else if (letters->empty()) {
     console.print("No dead letters.\n");
   } else {
-    console.print(table_of(*letters, console));
+    console.print(table_of(*shown, console));
   }
   if (!next.empty() && !(options.flags.json && options.flags.page)) {
     const auto& settings = session.settings();
@@ -466,7 +520,9 @@ ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {
                      "there is no such dead letter. `postrider dead list` shows them.");
     return ExitCode::data;
   }
-  const auto fields = letter_fields(letters->front());
+  const auto shown = shown_letters(*letters, session);
+  if (!shown) return console.fail("dead show", shown.error());
+  const auto fields = letter_fields(shown->front());
   console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
   return ExitCode::ok;
 }

@@ -12,5 +12,6 @@ postrider_feature(events
     incident_view.hpp incident_view.cpp
     inspection.hpp inspection.cpp
     reasons.hpp reasons.cpp
+    successors.hpp successors.cpp
     timeline.hpp timeline.cpp
-  SQL sql/deliveries.sql sql/events.sql)
+  SQL sql/deliveries.sql sql/events.sql sql/successors.sql)

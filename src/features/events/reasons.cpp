@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "features/common/halted_keys.hpp"
 #include "runtime/routes/route_places.hpp"
 
 namespace postrider::inspect {
@@ -55,12 +56,19 @@ Reason behind(const Blocker& head) {
                            {"postrider deliveries show " + head.delivery_id}});
 }
 
-Reason dead_letter_reason(const Delivery& delivery) {
+std::string what_waits_for(const Delivery& delivery, const std::optional<JobDetail>& job) {
+  if (job && cli::holds_up_its_key(*job)) {
+    return fmt::format(" It holds up its serial key {}, so later jobs wait for it.",
+                       job->serial_key.value_or(""));
+  }
   const bool halts = delivery.ordering_key && delivery.on_failed == OnFailed::halt;
+  return halts ? " Later events in its order wait for it." : "";
+}
+
+Reason dead_letter_reason(const Delivery& delivery, const std::optional<JobDetail>& job) {
   return {"dead_letter",
           fmt::format("It is a dead letter: it failed with {}{}.{}", delivery.failure_code,
-                      in_brackets(delivery.failure_detail),
-                      halts ? " Later events in its order wait for it." : ""),
+                      in_brackets(delivery.failure_detail), what_waits_for(delivery, job)),
           dead_letter_commands(delivery.id.value().to_string())};
 }
 
@@ -223,7 +231,7 @@ Result<Explanation> Explainer::explain(const ListedDelivery& listed) {
   if (delivery.status == DeliveryStatus::held) {
     explanation.reasons = of_unrouted("");
   } else if (delivery.status == DeliveryStatus::failed && listed.current) {
-    explanation.reasons = {dead_letter_reason(delivery)};
+    explanation.reasons = {dead_letter_reason(delivery, detail)};
     append_reasons(explanation.reasons, of_route(delivery.route));
   } else if (delivery.status == DeliveryStatus::dispatched) {
     explanation.reasons = of_dispatched(delivery, explanation.is_job);
@@ -323,6 +331,15 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
 
 Result<void> Explainer::add_serial_key(const JobDetail& job, Reasons& reasons) {
   if (!job.serial_key) return {};
+  const auto halted = POSTRIDER_TRY(tables_->select("jobs_halted_by",
+                                                    {{":queue", job.queue},
+                                                     {":serial_key", *job.serial_key},
+                                                     {":seq", job.delivery.event_seq.value()}},
+                                                    blocker_columns));
+  if (!halted.empty()) {
+    reasons.insert(reasons.begin(), behind(halted.front()));
+    return {};
+  }
   const auto ahead = POSTRIDER_TRY(tables_->select("jobs_ahead",
                                                    {{":queue", job.queue},
                                                     {":serial_key", *job.serial_key},

@@ -9,6 +9,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/common/error_view.hpp"
+#include "features/common/halted_keys.hpp"
 #include "features/common/saga_work.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
@@ -62,11 +63,23 @@ Result<std::vector<ShownError>> errors_of(const JobDetail& job, const Session& s
   return errors;
 }
 
-Result<void> refuse_job_of_saga(const DeliveryId& id, const Session& session) {
-  const auto job = POSTRIDER_TRY(session.backend().job_operations()->job(id, session.deadline()));
-  if (!job || job->delivery.finished_at) return {};
-  auto tables = tables_of(session);
-  return check_no_saga_needs(tables, job->job, job->delivery.event_seq);
+/// A dead letter that holds up its key is discarded, because nothing else ends a failed job.
+Result<JobAnswer> cancel_one_job(const Session& session, const DeliveryId& id,
+                                 const Operator& who) {
+  const auto operations = session.backend().job_operations();
+  const auto job = POSTRIDER_TRY(operations->job(id, session.deadline()));
+  if (job && !job->delivery.finished_at) {
+    auto tables = tables_of(session);
+    POSTRIDER_TRY(check_no_saga_needs(tables, job->job, job->delivery.event_seq));
+  }
+  if (job && holds_up_its_key(*job)) {
+    DeadFilter letter;
+    letter.ids = {job->delivery.id};
+    const auto discarded = POSTRIDER_TRY(session.backend().operations()->dead_discard(
+        letter, who, std::nullopt, session.deadline()));
+    if (!discarded.empty()) return JobAnswer{JobAnswer::Kind::changed, DeliveryStatus::discarded};
+  }
+  return operations->cancel(id, who, std::nullopt, session.deadline());
 }
 
 /// What one change of a job is called, and says when it was made.
@@ -167,13 +180,8 @@ ExitCode run_job_cancel(const Call<JobSearchOptions>& options, Console& console)
   const bool is_one = !chosen.id.empty() && chosen.ids.empty() && !chosen.dry_run &&
                       described_filter(chosen).empty();
   if (!is_one) return run_jobs_cancel(options, console);
-  return run_job_change(
-      {"job cancel", "was cancelled.", "can no longer be cancelled"}, options, console,
-      [](const Session& session, const DeliveryId& id, const Operator& who) -> Result<JobAnswer> {
-        POSTRIDER_TRY(refuse_job_of_saga(id, session));
-        return session.backend().job_operations()->cancel(id, who, std::nullopt,
-                                                          session.deadline());
-      });
+  return run_job_change({"job cancel", "was cancelled.", "can no longer be cancelled"}, options,
+                        console, cancel_one_job);
 }
 
 ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console) {

@@ -59,6 +59,23 @@ Result<JobChanges> retry_jobs(std::span<const FoundJob> jobs, const Operator& wh
   return changes;
 }
 
+// A failed job was found because it holds up its key. Discarding it comes last, so that none of the
+// cancelled jobs behind it starts.
+Result<JobChanges> cancel_jobs(std::span<const FoundJob> jobs, const Operator& who,
+                               const Session& session) {
+  auto changes = POSTRIDER_TRY(update_each(jobs, "job_cancel", "job_cancel", who, session));
+  DeadFilter dead;
+  for (const auto& job : jobs) {
+    if (job.status == DeliveryStatus::failed) dead.ids.push_back(job.row);
+  }
+  if (dead.ids.empty()) return changes;
+  dead.limit = dead.ids.size();
+  const auto discarded = POSTRIDER_TRY(
+      session.backend().operations()->dead_discard(dead, who, std::nullopt, session.deadline()));
+  changes.changed += discarded.size();
+  return changes;
+}
+
 struct FinishedJob {
   EnqueueRequest request;
   store::JobOverrides overrides;
@@ -133,7 +150,7 @@ Result<JobChanges> change_jobs(JobAction action, std::span<const FoundJob> jobs,
                                const Operator& who, const Session& session) {
   if (action == JobAction::retry) return retry_jobs(jobs, who, session);
   if (action == JobAction::rerun) return rerun_jobs(jobs, who, session);
-  return update_each(jobs, "job_cancel", "job_cancel", who, session);
+  return cancel_jobs(jobs, who, session);
 }
 
 }  // namespace postrider::cli

@@ -10,6 +10,7 @@
 
 #include "cli/api_call.hpp"
 #include "cli/bulk_change.hpp"
+#include "features/events/successors.hpp"
 #include "features/jobs/job_batches.hpp"
 #include "features/jobs/job_list.hpp"
 #include "features/jobs/job_view.hpp"
@@ -87,8 +88,19 @@ class JobsChange final : public BulkChange {
     const auto limit = std::min(options_.limit.value_or(max_changed_jobs), max_changed_jobs);
     matches_ = POSTRIDER_TRY(
         find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_));
+    if (action_.action == JobAction::retry) successors_ = count_successors(failed_jobs(), session_);
     return matches_.jobs.size();
   }
+
+  [[nodiscard]] std::vector<RetriedLetter> failed_jobs() const {
+    std::vector<RetriedLetter> letters;
+    for (const auto& job : matches_.jobs) {
+      if (job.status == DeliveryStatus::failed) letters.push_back({job.event_seq, job.row});
+    }
+    return letters;
+  }
+
+  [[nodiscard]] std::string warning() const override { return successors_.warning(); }
 
   Result<std::string> preview() override {
     const auto first = std::span(matches_.jobs).first(std::min(matches_.jobs.size(), shown_jobs));
@@ -158,6 +170,7 @@ class JobsChange final : public BulkChange {
       nlohmann::ordered_json json{{"matched", matches_.jobs.size()}, {"changed", total_.changed}};
       if (!skipped.empty()) json["detail"] = skipped;
       if (action_.action == JobAction::rerun && named_ > 0) json["new_ids"] = new_ids_;
+      successors_.add_to(json);
       add_search_json(matches_, json);
       console_.print(printed(json));
       return ExitCode::ok;
@@ -181,6 +194,7 @@ class JobsChange final : public BulkChange {
   Console& console_;
   std::size_t named_ = 0;  // different ids on the command line
   JobMatches matches_;
+  Successors successors_;
   std::size_t tried_ = 0;
   JobChanges total_;
   std::vector<std::string> new_ids_;

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "config/duration.hpp"
+#include "features/common/halted_keys.hpp"
 #include "features/events/delivery_view.hpp"
 #include "features/jobs/job_view.hpp"
 
@@ -27,6 +28,7 @@ constexpr std::array hook_names{
 
 std::string status_of_job(const JobDetail& job) {
   std::string status(to_string(job.delivery.status));
+  if (holds_up_its_key(job)) return status + " (holds up its key)";
   const bool asked =
       job.cancel_requested_at.has_value() && job.delivery.status == DeliveryStatus::dispatched;
   return asked ? status + " (cancel requested)" : status;
@@ -115,6 +117,9 @@ Fields job_fields(const JobDetail& job) {
   fields.add("priority", job.priority);
   fields.add("serial_key", job.serial_key);
   fields.add("serial_limit", job.serial_limit).null_if(!job.serial_key);
+  fields.add("on_failed", delivery.on_failed);
+  if (delivery.on_failed != OnFailed::halt) fields.not_in_details();
+  fields.add("holds_up", job.serial_key).null_if(!holds_up_its_key(job)).not_in_details();
   fields.add("unique_key", job.unique_key);
   fields.add("on_worker_death", job.on_worker_death);
   fields.add("max_deaths", job.max_deaths).not_in_details();

@@ -14,6 +14,7 @@
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/halting_findings.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
@@ -148,6 +149,20 @@ Result<std::string> add_other_tables(const SiblingStores& siblings, const Sessio
       fmt::join(found, ", "));
 }
 
+/// Adds rows and returns advice if later jobs could pass a dead letter that should hold them up.
+Result<std::string> add_halting(const Session& session, std::vector<Threshold>& findings) {
+  const auto problems = POSTRIDER_TRY(halting_findings(session));
+  std::map<std::string, std::int64_t> counts;
+  std::string advice;
+  for (const auto& problem : problems) {
+    ++counts[problem.code];
+    advice += fmt::format("{}\n{} {}\n", harmless(problem.what), problem.why, problem.fix);
+  }
+  for (const auto& [code, count] : counts)
+    findings.push_back(count_finding(code, count, 0));
+  return advice;
+}
+
 std::string missing_relay_text(const Status& status, const config::Settings& settings,
                                const Console& console) {
   if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
@@ -243,15 +258,17 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
                                 ? std::string()
                                 : add_other_tables(siblings, session, findings);
   if (!other_advice) return console.fail("check", other_advice.error());
+  const auto halting_advice = add_halting(session, findings);
+  if (!halting_advice) return console.fail("check", halting_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json
-                    ? json_of(findings, exceeded)
-                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
-                          missing_relay_text(*status, session.settings(), console) +
-                          health_report_text(*health, console) +
-                          backlog_problems_text(backlogs, ages.due, console));
+  console.print(options.flags.json ? json_of(findings, exceeded)
+                                   : text_of(findings, console) + *lock_advice + *write_advice +
+                                         *other_advice + *halting_advice +
+                                         missing_relay_text(*status, session.settings(), console) +
+                                         health_report_text(*health, console) +
+                                         backlog_problems_text(backlogs, ages.due, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

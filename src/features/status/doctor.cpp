@@ -9,11 +9,13 @@
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/watch.hpp"
+#include "features/common/halted_keys.hpp"
 #include "features/config/config_findings.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/routes/route_probe.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/halting_findings.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/adoption/reading_session.hpp"
@@ -51,13 +53,25 @@ Finding not_examined(std::string subject, const Error& error) {
           "Run `postrider doctor` with a role that can read Postrider's tables."};
 }
 
+/// A job that holds up its serial key gets that as its ordering key, because it blocks in that way.
+Result<std::vector<DeadLetter>> sampled_letters(Operations& operations, const Session& session) {
+  DeadFilter first;
+  first.limit = sample;
+  auto letters = POSTRIDER_TRY(operations.dead_letters(first, session.deadline()));
+  auto tables = tables_of(session);
+  const auto keys = POSTRIDER_TRY(halted_serial_keys(tables, letters));
+  for (auto& letter : letters) {
+    if (const auto key = keys.find(letter.delivery.id); key != keys.end())
+      letter.delivery.ordering_key = key->second;
+  }
+  return letters;
+}
+
 /// What waits, fails or is paused, and patterns that match nothing.
 void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto operations = session.backend().operations();
   const auto status = operations->status(std::nullopt, session.deadline());
-  DeadFilter first;
-  first.limit = sample;
-  const auto letters = operations->dead_letters(first, session.deadline());
+  const auto letters = sampled_letters(*operations, session);
   if (status && letters) {
     append(findings, diagnose_work(*status, *letters));
     append(findings, runtime::diagnose_removed_routes(session, *status));
@@ -89,6 +103,8 @@ void examine_jobs(const Session& session, std::vector<Finding>& findings) {
   } else {
     findings.push_back(not_examined("jobs", status ? workers.error() : status.error()));
   }
+  const auto halting = halting_findings(session);
+  append(findings, halting ? *halting : std::vector{not_examined("halting", halting.error())});
 }
 
 void examine_housekeeping(const Session& session, std::vector<Finding>& findings) {

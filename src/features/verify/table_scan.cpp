@@ -20,6 +20,9 @@ struct ScannedRow {
   std::uint64_t xid = 0;
   checker::StoredDelivery delivery;
   std::string on_failed;
+  std::string queue;
+  /// Only a job's dead letter is sure to keep others from completing, so open jobs have none.
+  std::string serial_key;
 };
 
 auto scanned_columns(ScannedRow& row) {
@@ -29,7 +32,7 @@ auto scanned_columns(ScannedRow& row) {
                   event.created_at, event.routed_at, row.xid, delivery.route, delivery.event_id,
                   delivery.status, delivery.generation, delivery.current, delivery.attempts,
                   delivery.retries, row.on_failed, delivery.ordering_key, delivery.dispatched_at,
-                  delivery.finished_at);
+                  delivery.finished_at, row.queue, row.serial_key);
 }
 
 class TableScan {
@@ -98,6 +101,8 @@ class TableScan {
       auto event = event_of(*row);
       for (; row != rows->end() && row->event.seq == event.seq; ++row) {
         row->delivery.halts = row->on_failed == "halt";
+        if (!row->serial_key.empty())
+          row->delivery.ordering_key = row->queue + '/' + row->serial_key;
         if (!row->delivery.status.empty()) event.deliveries.push_back(std::move(row->delivery));
       }
       sink_(std::move(event));

@@ -18,6 +18,38 @@ class Incident(Browser):
         self.emit(type=kind, aggregate_type="order", aggregate_id=str(order), payload=payload)
         return payload
 
+    def test_a_retry_warns_of_later_jobs_and_a_halted_key_is_released_from_the_job_that_waits(self):
+        self.configure(JOB_ROUTE + 'serial_key = "{aggregate_id}"\nretry_delays = []\n' + JOB_ROUTE.replace(
+            "ship", "bill") + 'serial_key = "bill-{aggregate_id}"\nretry_delays = []\non_failed = "halt"')
+        for kind in ("parcel.lost", "parcel.found", "parcel.sent"):
+            self.write(7, kind)
+        relay = self.start("relay", "--loop")
+        self.start("worker", "--queue", "parcels", "--exec", "sh", "-c", "! grep -q lost")
+        eventually(lambda: sorted(self.sql("SELECT status FROM outbox_deliveries"))
+                   == [("completed",)] * 2 + [("failed",)] * 2 + [("pending",)] * 2)
+        self.open(relay)
+        self.browser.get(f"{relay.url}/#dead")
+        self.see("holds up its key")
+        self.screenshot("halted-dead-letters")
+        self.click("Retry all matching")
+        self.see("2 later jobs or events of the same key have already run")
+        self.escape()
+
+        [(passed,)] = self.sql("SELECT id FROM outbox_deliveries WHERE job = 'ship' AND status = 'failed'")
+        self.browser.get(f"{relay.url}/#jobs/{passed}")
+        self.click(f"Retry job {passed}")
+        self.see("2 later jobs or events of the same key have already run")
+        self.photograph("retry-out-of-order")
+        self.escape()
+
+        [(waiting,), _] = self.sql("SELECT id FROM outbox_deliveries WHERE status = 'pending'")
+        self.browser.get(f"{relay.url}/#jobs/{waiting}")
+        self.see("It waits behind dead letter")
+        self.screenshot("halted-job")
+        self.click("Discard the dead letter")
+        self.enter("Reason", "found again")
+        eventually(lambda: self.sql("SELECT count(*) FROM outbox_deliveries WHERE status = 'completed'") == [(4,)])
+
     def test_an_outage_and_a_poison_event_are_found_explained_and_repaired(self):
         search = self.enterContext(Receiver())
         self.configure(f"""

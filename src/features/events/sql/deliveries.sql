@@ -25,6 +25,20 @@ WHERE d.serial_key IS NOT NULL
 ORDER BY d.event_seq, d.id
 LIMIT :limit;
 
+-- name: jobs_halted_by
+-- The first dead letter that holds up this job's serial key. The index of halted jobs, or that of dead
+-- letters.
+SELECT CAST(d.id AS CHAR(36)), CAST(d.event_id AS CHAR(36)), d.event_seq, d.status, d.failure_code
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.status = 'failed'
+  AND d.on_failed = 'halt'
+  AND {current}
+  AND d.serial_key = :serial_key
+  AND d.queue = :queue
+  AND d.event_seq < :seq
+ORDER BY d.event_seq
+LIMIT 1;
+
 -- name: queues_state
 -- Primary key.
 SELECT paused_at, paused_by, reason, CAST(rate_limit AS {integer})

@@ -38,7 +38,9 @@ SELECT
   CAST(CASE WHEN d.current THEN 1 ELSE 0 END AS {integer}),
   CAST(d.attempts AS {integer}),
   CAST({retries} AS {integer}),
-  d.on_failed, d.ordering_key, d.dispatched_at, d.finished_at
+  d.on_failed, d.ordering_key, d.dispatched_at, d.finished_at,
+  d.queue,
+  CASE WHEN d.serial_limit = 1 AND d.status IN ('failed', 'completed') THEN d.serial_key END
 FROM {schema}{prefix}outbox_events AS e
   LEFT JOIN {schema}{prefix}outbox_deliveries AS d
     ON d.event_seq = e.seq AND d.event_seq > :after AND d.event_seq <= :last
