@@ -33,6 +33,25 @@ with db:
     postrider.start_saga(db, place_order, "4711", {})
 postrider.testing.run_jobs(worker, db, advance=60)
 """
+PARENT_SAGA = """
+import sqlite3, sys, postrider, postrider.testing
+worker, db = postrider.Worker(), sqlite3.connect("app.db")
+
+@worker.saga("label", lambda: db)
+def label(saga, parcel):
+    if parcel in sys.argv:
+        raise postrider.Refused("printer_down")
+
+@worker.saga("place_order", lambda: db)
+def place_order(saga, parcels):
+    saga.pivot()
+    saga.map("labels", label, parcels)
+
+with db:
+    db.execute("BEGIN IMMEDIATE")
+    postrider.start_saga(db, place_order, "4711", ["a", "b"])
+postrider.testing.run_jobs(worker, db)
+"""
 REFUND_SAGA = """
 import sqlite3, sys, postrider, postrider.testing
 worker, db = postrider.Worker(), sqlite3.connect("app.db")
@@ -325,6 +344,23 @@ class Dashboard(Browser, Sharded):
         self.go("Sagas")
         self.click("4711")
         self.see("needs_decision -> completed")
+
+    def test_a_child_that_has_failed_after_the_pivot_is_run_again(self):
+        def run_saga(*failing):
+            subprocess.run([sys.executable, "-B", "-c", PARENT_SAGA, *failing], cwd=self.folder, check=True,
+                           capture_output=True, env={"PYTHONPATH": str(SOURCE / "clients/python")})
+
+        run_saga("b")
+        self.open(self.start("serve"))
+        self.go("Sagas")
+        self.click("4711")
+        self.see("use “Retry step” on this saga")
+        self.click("Retry step (labels)")
+        self.see("Completed and abandoned children do not.")
+        self.enter("Reason", "the printer is back")
+        self.see("1 of 2 children")
+        run_saga()
+        self.see("running -> completed")
 
     def test_the_overview_follows_the_stream_when_polling_brings_nothing(self):
         self.open(self.start("serve"))

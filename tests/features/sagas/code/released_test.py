@@ -15,9 +15,11 @@ from stage import (
     KIND,
     LANGUAGE,
     PATIENCE,
+    PIVOT,
     SOURCE,
     Case,
     Database,
+    Flow,
     cleanups,
     refuse,
     sleep,
@@ -128,6 +130,20 @@ class SideBySide(Case):
         flow.settles()
         self.assertEqual((flow.row["state"], flow.row["next_timer_at"], flow.calls),
                          ("undo_failed", None, ["a", "undo a"]))
+
+    def test_a_parent_whose_children_run_again_waits_for_a_new_worker(self):
+        worker = self.start_worker(False)
+        flow = self.flow(queue=self.queue)
+        kids, (done, failed) = flow.children("kids", *[[transaction("a")]] * 2)
+        flow.script, again = [PIVOT, kids], Flow(self.db, [], f"{failed.key}.1")
+        failed.plan("a", "error")
+        flow.start().is_stuck("refused_after_pivot")
+        self.db.cli("saga", "retry-step", flow.id, "kids")
+        again.ends("completed")
+        flow.settles()
+        self.replace(worker, True)
+        flow.until(lambda row: flow.fire_timers() or self.db.hurry() or row["state"] in FINISHED)
+        self.assertEqual((flow.ends("completed"), done.effects, again.effects), ([None, [["A"]] * 2], ["a"], ["a"]))
 
     def order(self, ending):
         flow = self.flow(queue=self.queue)
