@@ -8,10 +8,21 @@
 ///   - the database's clock, which alone judges leases, due times and retention.
 
 #include <chrono>
+#include <compare>
 #include <concepts>
 #include <cstdint>
 #include <memory>
 #include <optional>
+
+namespace postrider {
+struct OptionalDuration;
+}
+
+// Until version 15, libstdc++ cannot order a class that derives from an optional (LWG issue 3746).
+#if defined(_GLIBCXX_RELEASE) && _GLIBCXX_RELEASE >= 12 && _GLIBCXX_RELEASE < 15
+template <>
+inline constexpr bool std::__is_optional_v<postrider::OptionalDuration> = true;
+#endif
 
 namespace postrider {
 
@@ -64,6 +75,49 @@ struct OptionalDuration : std::optional<milliseconds> {
     return static_cast<const optional&>(*this) == other;
   }
 };
+
+template <std::same_as<OptionalDuration> Both>
+constexpr std::strong_ordering operator<=>(const Both& left, const Both& right) {
+  using Plain = std::optional<milliseconds>;
+  return static_cast<const Plain&>(left) <=> static_cast<const Plain&>(right);
+}
+
+// GCC 12 prefers the standard's operator to one that is derived from `<=>`, so each is spelled out.
+#define POSTRIDER_COMPARE_WITH_OPTIONAL(op)                                                     \
+  template <class Value>                                                                        \
+  constexpr auto operator op(const OptionalDuration& left, const std::optional<Value>& right) { \
+    return static_cast<const std::optional<milliseconds>&>(left) op right;                      \
+  }                                                                                             \
+  template <class Value>                                                                        \
+  constexpr auto operator op(const std::optional<Value>& left, const OptionalDuration& right) { \
+    return left op static_cast<const std::optional<milliseconds>&>(right);                      \
+  }
+POSTRIDER_COMPARE_WITH_OPTIONAL(<)
+POSTRIDER_COMPARE_WITH_OPTIONAL(<=)
+POSTRIDER_COMPARE_WITH_OPTIONAL(>)
+POSTRIDER_COMPARE_WITH_OPTIONAL(>=)
+POSTRIDER_COMPARE_WITH_OPTIONAL(<=>)
+POSTRIDER_COMPARE_WITH_OPTIONAL(==)
+POSTRIDER_COMPARE_WITH_OPTIONAL(!=)
+#undef POSTRIDER_COMPARE_WITH_OPTIONAL
+
+/// The standard type that these two have in common, if one is a field of ours and the other is not.
+template <class Left, class Right>
+struct PlainDuration {};
+template <>
+struct PlainDuration<SaturatedDuration, milliseconds> {
+  using type = milliseconds;
+};
+template <>
+struct PlainDuration<OptionalDuration, std::optional<milliseconds>> {
+  using type = std::optional<milliseconds>;
+};
+template <>
+struct PlainDuration<milliseconds, SaturatedDuration>
+    : PlainDuration<SaturatedDuration, milliseconds> {};
+template <>
+struct PlainDuration<std::optional<milliseconds>, OptionalDuration>
+    : PlainDuration<OptionalDuration, std::optional<milliseconds>> {};
 
 /// Where a component reads the time.
 ///
@@ -120,3 +174,21 @@ class Deadline {
 };
 
 }  // namespace postrider
+
+// Programs call `std::max(options.delay, floor)`, because such fields had standard types until
+// version 0.5. That deduces one type from both arguments, and offers no other way to accept ours.
+namespace std {
+
+template <class Left, class Right,
+          class Plain = typename postrider::PlainDuration<Left, Right>::type>
+constexpr const Plain& max(const Left& left, const Right& right) {
+  return left < right ? static_cast<const Plain&>(right) : left;
+}
+
+template <class Left, class Right,
+          class Plain = typename postrider::PlainDuration<Left, Right>::type>
+constexpr const Plain& min(const Left& left, const Right& right) {
+  return right < left ? static_cast<const Plain&>(right) : left;
+}
+
+}  // namespace std

@@ -216,6 +216,22 @@ constexpr bool has_valid_renames(const T* type) {
   return true;
 }
 
+/// Returns what the decoder sees of them, which is only what stands in the namespace of `T`.
+template <class T>
+constexpr auto visible_renames(const T* type) {
+  return postrider_renamed(type);
+}
+
+/// Returns null in a program without RTTI.
+template <class T>
+const std::type_info* type_info_of() {
+#ifdef __cpp_rtti
+  return &typeid(T);
+#else
+  return nullptr;
+#endif
+}
+
 /// While it lives, it says what this thread does with an object that lacks members of its struct
 /// and has unknown ones. Without one, that is ignored. It is for Postrider's headers only.
 class RenameCheck {
@@ -231,7 +247,7 @@ class RenameCheck {
   RenameCheck(const RenameCheck&) = delete;
   RenameCheck& operator=(const RenameCheck&) = delete;
 
-  [[nodiscard]] static Result<void> report(const std::type_info& type,
+  [[nodiscard]] static Result<void> report(const std::type_info* type,
                                            std::span<const Missing> missing,
                                            std::atomic<bool>& has_warned);
 
@@ -533,7 +549,7 @@ struct FieldCodec<T> {
     if (missing.empty() && members.size() <= std::tuple_size_v<Fields>) return {};
     if (!has_unknown_value(members, known_names())) return {};
     static std::atomic<bool> has_warned = false;
-    return RenameCheck::report(typeid(T), missing, has_warned);
+    return RenameCheck::report(type_info_of<T>(), missing, has_warned);
   }
 
   static Result<T> assign(const FieldMembers& members) {
@@ -769,12 +785,17 @@ template <IntegrationEvent T>
     return name;                                                                               \
   }
 
-#define POSTRIDER_RENAMED(Type, ...)                                   \
-  [[maybe_unused]] constexpr auto postrider_renamed(const Type*) {     \
-    return ::std::to_array<::postrider::RenamedMember>({__VA_ARGS__}); \
-  }                                                                    \
-  static_assert(::postrider::has_valid_renames<Type>(nullptr),         \
-                "POSTRIDER: each pair has a member of " #Type          \
+#define POSTRIDER_RENAMED(Type, ...)                                                          \
+  [[maybe_unused]] constexpr auto postrider_renamed(const Type*) {                            \
+    return ::std::to_array<::postrider::RenamedMember>({__VA_ARGS__});                        \
+  }                                                                                           \
+  static_assert(                                                                              \
+      ::postrider::visible_renames<Type>(nullptr).size() ==                                   \
+          postrider_renamed(static_cast<const Type*>(nullptr)).size(),                        \
+      "POSTRIDER: POSTRIDER_RENAMED has no effect here. Move it into the namespace of " #Type \
+      ".");                                                                                   \
+  static_assert(::postrider::has_valid_renames<Type>(nullptr),                                \
+                "POSTRIDER: each pair has a member of " #Type                                 \
                 ", and then a name that it has no longer.");
 
 #define POSTRIDER_ENUM(Type, ...)                                      \

@@ -23,7 +23,7 @@ UnknownMembers* tally_for_rule() {
 }
 
 // The unknown names are a part of the payload, so they are not repeated.
-std::string describe_missing(const std::type_info& type,
+std::string describe_missing(const std::type_info* type,
                              std::span<const RenameCheck::Missing> missing) {
   std::string names;
   for (const auto& each : missing)
@@ -31,7 +31,7 @@ std::string describe_missing(const std::type_info& type,
   return fmt::format(
       "lacks {}, and has members that {} does not know. Declare a former name with "
       "POSTRIDER_RENAMED, or add those members.",
-      names, readable_name(type.name()));
+      names, type != nullptr ? readable_name(type->name()) : "its struct");
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ RenameCheck::~RenameCheck() {
   rename_rule = outer_;
 }
 
-Result<void> RenameCheck::report(const std::type_info& type, std::span<const Missing> missing,
+Result<void> RenameCheck::report(const std::type_info* type, std::span<const Missing> missing,
                                  std::atomic<bool>& has_warned) {
   const bool is_refused =
       rename_rule == Rule::refuse || (rename_rule == Rule::refuse_unless_optional &&
