@@ -78,13 +78,19 @@ class DriverSession final : public store::Borrowed {
   std::int64_t changes_ = 0;
 };
 
-/// Numbers and nulls become literals, and all other values become string parameters.
+/// Nulls become literals, as do numbers outside of the writes that `Statements` collects. Drivers
+/// keep each text prepared, so those must not vary. All other values become string parameters.
 class DriverQuery final : public store::Query {
  public:
   DriverQuery(DriverSession& session, std::string_view name, std::string_view sql)
       : session_(session), dialect_(session.dialect()), name_(name), sql_(sql) {}
 
   Query& bind(const char* name, std::int64_t value) override {
+    if (binds_numbers_) {
+      const auto* const cast =
+          dialect_ == Dialect::mysql ? "CAST(? AS SIGNED)" : "CAST(? AS INTEGER)";
+      return keep(name, cast, {std::to_string(value)});
+    }
     return keep(name, fmt::format(" {}", value));
   }
   Query& bind_real(const char* name, double value) override {
@@ -208,6 +214,9 @@ class DriverQuery final : public store::Query {
   std::string_view name_;
   std::string_view sql_;
   std::map<std::string, Bound> bound_;
+  bool binds_numbers_ = dialect_ != Dialect::postgres &&
+                        (name_.starts_with("write_") || name_.starts_with("jobs_enqueue") ||
+                         name_.starts_with("saga_add_"));
   bool typed_ = true;
   Result<SqlTextRows> answer_ = SqlTextRows();
   std::size_t rows_read_ = 0;

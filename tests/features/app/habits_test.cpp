@@ -2,8 +2,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -332,6 +335,51 @@ TEST_F(Habits, An_optional_duration_is_used_like_an_optional) {
   EXPECT_TRUE(delay != none && delay == -1h && delay < 0s && std::max(*delay, 1ms) == 1ms);
   delay = {};
   EXPECT_FALSE(delay);
+}
+
+template <class Left, class Right>
+std::array<bool, 7> comparisons_of(const Left& left, const Right& right) {
+  return {
+      (left < right),  (left <= right),           (left > right), (left >= right), (left == right),
+      (left != right), std::is_lt(left <=> right)};
+}
+
+TEST(Durations, Options_compare_as_the_standard_types_do) {
+  using Seconds = std::optional<std::chrono::seconds>;
+  for (const auto first : {Seconds(), Seconds(1s), Seconds(2s)}) {
+    for (const auto second : {Seconds(), Seconds(1s), Seconds(2s)}) {
+      const OptionalDuration left = first;
+      const OptionalDuration right = second;
+      const std::optional<milliseconds> plain = second;
+      const auto expected = comparisons_of(first, second);
+      EXPECT_EQ(comparisons_of(left, right), expected);
+      EXPECT_EQ(comparisons_of(left, plain), expected);
+      EXPECT_EQ(comparisons_of(left, second), expected);
+      EXPECT_EQ(comparisons_of(first, right), expected);
+      EXPECT_EQ(comparisons_of(left, 1s), comparisons_of(first, 1s));
+      EXPECT_EQ(comparisons_of(std::nullopt, left), comparisons_of(std::nullopt, first));
+      EXPECT_TRUE(std::max(left, right) == std::max(first, second));
+      EXPECT_TRUE(std::max(left, plain) == std::max(first, second));
+      EXPECT_TRUE(std::min(plain, left) == std::min(first, second));
+    }
+  }
+  EXPECT_EQ(std::max(SaturatedDuration(1s), 5ms), 1s);
+}
+
+TEST(CollectedStatements, Their_texts_do_not_vary_with_a_number) {
+  for (const auto dialect : {SqlDialect::postgres, SqlDialect::mariadb, SqlDialect::sqlite}) {
+    std::set<std::vector<std::string>> texts;
+    for (const int n : {1, 2}) {
+      Statements statements(dialect);
+      add(statements, order, {.aggregate = {"order", "a"}, .version = n, .delay = n * 1s});
+      enqueue(statements, chore, JobOptions{.delay = n * 1s, .priority = n, .timeout = n * 1s});
+      std::vector<std::string> own;
+      for (const auto& each : statements)
+        own.push_back(each.sql);
+      texts.insert(own);
+    }
+    EXPECT_THAT(texts, SizeIs(1));
+  }
 }
 
 TEST_F(Habits, The_child_of_a_fork_shares_no_budget_with_its_parent) {
