@@ -128,6 +128,17 @@ groups:
             {{ $labels.consumer }} cannot reach {{ $labels.queue }} or its handler.
           runbook: docs/operate/runbooks.md#a-receiver-is-down
 
+      - alert: PostriderOverdueHandler
+        expr: sum by (job, store, consumer, queue) (postrider_receiver_overdue_handlers) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.store }}{{ . }}: {{ end -}}
+            {{ $value }} handlers of {{ $labels.consumer }} still run after their timeout.
+          runbook: docs/operate/runbooks.md#a-handler-is-overdue
+
       - alert: PostriderReceiverMissedMessages
         expr: >-
           sum by (job, store, consumer, queue) (

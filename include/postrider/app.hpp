@@ -78,7 +78,7 @@ struct SubscriberOptions {
 struct AppHealth {
   bool live = true;    ///< False if the work has stalled or handlers hang, so a restart would help.
   bool ready = false;  ///< It runs, and reaches its database and the broker of its inbox.
-  std::string problem;  ///< why it is not ready
+  std::string problem;  ///< why it is not ready, or else that a message's handler is overdue
 };
 
 /// It installs no signal handler and opens no port, and a process may have several apps.
@@ -197,6 +197,23 @@ class App {
         app_parts::command_effect(CommandKind::question, [](const Transaction&, const Event&) {}));
   }
 
+  /// Calls `set_up(transaction)` once on each new connection whose handlers take that type of
+  /// transaction, and commits. It can prepare statements and change the session's settings.
+  /// If it throws, the handler waits for another connection without using an attempt.
+  ///
+  /// Thread safety: it is called by several threads at once.
+  template <handler_parts::HasSignature Function>
+  App& on_connect(Function set_up) {
+    if constexpr (app_parts::check_transaction<Function>()) {
+      using Driver = app_parts::DriverOf<Function>;
+      add_set_up(Driver::connector, [call = std::move(set_up)](void* open, const Transaction& tx) {
+        static_cast<void>(call_work(call, Driver::handle(open, tx)).value());
+        return true;
+      });
+    }
+    return *this;
+  }
+
   /// Adds a route to those of the configuration. It leads to `publisher`, or else to its URL.
   App& route(Route definition, std::unique_ptr<Publisher> publisher = nullptr);
   /// Returns all routes, with the job routes "app.message" and "app.saga" that feed the handlers.
@@ -272,6 +289,7 @@ class App {
 
   Handlers& handlers_for(const JobDefinition& type, const std::optional<AppConnector>& transaction);
   App& add_subscriber(const JobDefinition& type, const SubscriberOptions& options);
+  void add_set_up(const AppConnector& connector, AppConnection::Work work);
   App& add_saga(app_parts::SagaBinding saga);
   App& add_message(const std::string& type, app_parts::Effect effect);
   App& add_command(const std::string& type, app_parts::Effect effect);

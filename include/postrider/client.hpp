@@ -37,6 +37,9 @@
 namespace postrider {
 
 struct ReceivedEvent;
+namespace client {
+class LentHandle;
+}
 
 /// The application's transaction. These convert to it: a `PGconn*`, `sqlite3*` or `MYSQL*`, a
 /// transaction of libpqxx with postrider/pqxx.hpp, that of a saga's local step, and a `SqlDriver`.
@@ -44,7 +47,8 @@ struct ReceivedEvent;
 ///
 ///     const postrider::Transaction tx(work, {.names = {.schema = "shop"}});
 ///
-/// Without options, a handle that an `App` has passed to this thread uses that app's tables.
+/// Without options, a handle that an `App` has passed to this thread uses that app's tables. So
+/// does a subtransaction of it.
 ///
 /// Requires: the connection is set up as its database's outbox says, such as `SqliteOutbox`.
 /// Ownership: borrows the connection, and must be destroyed before that is closed. It never begins
@@ -58,16 +62,18 @@ class Transaction {
   template <class Connection>
   requires std::constructible_from<SagaTransaction, Connection*> Transaction(
       Connection* connection, const OutboxOptions& options)
-      : joined_(connection, options.names), limits_(options.limits) {}
+      : joined_(connection, options.names), limits_(options.limits), connection_(connection) {}
 
   template <class Handle, class Driver = typename SqlDriverFor<Handle>::type>
-  Transaction(Handle& handle) : Transaction(handle, options_of(std::addressof(handle))) {}
+  Transaction(Handle& handle)
+      : Transaction(handle, options_of(std::addressof(handle), connection_of(handle))) {}
   template <class Handle, class Driver = typename SqlDriverFor<Handle>::type>
   Transaction(Handle& handle, const OutboxOptions& options)
       : driver_(std::make_unique<Driver>(handle)),
         session_(open(*driver_, options.names)),
         joined_(*session_),
-        limits_(options.limits) {}
+        limits_(options.limits),
+        connection_(connection_of(handle)) {}
 
   Transaction(SqlDriver& driver, const OutboxOptions& options = {})
       : session_(open(driver, options.names)), joined_(*session_), limits_(options.limits) {}
@@ -81,13 +87,24 @@ class Transaction {
   [[nodiscard]] const EventLimits& limits() const noexcept { return limits_; }
 
  private:
-  static OutboxOptions options_of(const void* handle);
+  friend class client::LentHandle;
+
+  template <class Handle>
+  static const void* connection_of(Handle& handle) {
+    if constexpr (requires { SqlDriverFor<Handle>::connection_of(handle); }) {
+      return SqlDriverFor<Handle>::connection_of(handle);
+    } else {
+      return std::addressof(handle);
+    }
+  }
+  static OutboxOptions options_of(const void* handle, const void* connection = nullptr);
   static std::unique_ptr<SqlSession> open(SqlDriver& driver, const SchemaNames& names);
 
   std::unique_ptr<SqlDriver> driver_;
   std::unique_ptr<SqlSession> session_;
   SagaTransaction joined_;
   EventLimits limits_ = OutboxOptions().limits;
+  const void* connection_ = nullptr;  ///< It only tells connections apart.
 };
 
 /// What is given here takes the place of the same part of a `NewEvent`.

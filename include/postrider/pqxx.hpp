@@ -203,6 +203,7 @@ class PqxxSqlDriver final : public SqlDriver {
 template <std::derived_from<pqxx::transaction_base> Handle>
 struct SqlDriverFor<Handle> {
   using type = PqxxSqlDriver;
+  static const void* connection_of(pqxx::transaction_base& handle) { return &handle.conn(); }
 };
 
 /// Writes events. The contract stands at `Outbox`, the errors at `PostgresOutbox`. Cost: one more

@@ -40,6 +40,7 @@ class SqlDriver {
 };
 
 /// A specialisation with `using type = TheDriver` makes a `Handle&` convert to a `Transaction`.
+/// If one connection has several handles, add `static const void* connection_of(Handle&)`.
 template <class Handle>
 struct SqlDriverFor {};
 

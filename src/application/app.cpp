@@ -128,7 +128,8 @@ AppHealth App::health() const {
   if (state_->is_stuck) return {false, false, "handlers are stuck"};
   if (state_->stores) return state_->stores->health();
   const auto problem = state_->health.not_ready();
-  return {state_->health.live(), !problem, std::string(problem.value_or(""))};
+  const auto* const overdue = state_->overdue_handlers > 0 ? "a handler is overdue" : "";
+  return {state_->health.live(), !problem, std::string(problem.value_or(overdue))};
 }
 
 Handlers& App::handlers_for(const JobDefinition& type,
@@ -144,6 +145,23 @@ Handlers& App::handlers_for(const JobDefinition& type,
         own.max_attempts.value_or(static_cast<int>(own.retry_delays.size()) + 1);
   state.handlers.warn_of_rename_ = rename_log(state);
   return state.handlers;
+}
+
+void App::add_set_up(const AppConnector& connector, AppConnection::Work work) {
+  auto& state = State::to_register(*this);
+  auto logging = [&state, set_up = std::move(work)](void* handle, const Transaction& tx) {
+    try {
+      return set_up(handle, tx);
+    } catch (...) {
+      if (!state.log) throw;
+      state.log->write(Severity::error, "on_connect_failed",
+                       {{"detail",
+                         "the function of App::on_connect has failed, so handlers wait for a "
+                         "connection. App::transact throws its error."}});
+      throw;
+    }
+  };
+  state.connections.add_set_up(connector, std::move(logging));
 }
 
 App& App::add_saga(app_parts::SagaBinding saga) {

@@ -42,15 +42,18 @@ bool has_lost_database(AppConnection& connection, const std::exception_ptr& thro
 /// Notes that this thread is in a transaction of an app.
 class OpenTransaction {
  public:
-  explicit OpenTransaction(const HandlerConnections& owner) : outer_(std::exchange(of, &owner)) {}
-  ~OpenTransaction() { of = outer_; }
+  OpenTransaction(const HandlerConnections& of, AppConnection& on) : owner(&of), connection(&on) {}
+  ~OpenTransaction() { current = outer_; }
   OpenTransaction(const OpenTransaction&) = delete;
   OpenTransaction& operator=(const OpenTransaction&) = delete;
 
-  static inline thread_local const HandlerConnections* of = nullptr;
+  static inline thread_local const OpenTransaction* current = nullptr;
+
+  const HandlerConnections* const owner;
+  AppConnection* const connection;
 
  private:
-  const HandlerConnections* const outer_;
+  const OpenTransaction* const outer_ = std::exchange(current, this);
 };
 
 registry::StoreLogin login_of(const runtime::Session& session) {
@@ -63,32 +66,61 @@ bool was_handler_interrupted() {
   return HandlerScope::current != nullptr && HandlerScope::current->was_interrupted;
 }
 
-bool has_left_guard(const Transaction& tx) {
-  return tx.session().dialect() != SqlDialect::postgres && !client::release_guard(tx);
-}
-
 /// The error becomes the handler's own, which is stored, retried and thrown by `run_jobs`.
 void blame_handler(const Result<void>& released) {
   if (released || released.error().code != ErrorCode::no_transaction) return released.value();
   throw std::runtime_error(released.error().message);
 }
 
-/// Returns `done` only if the guard has outlasted all that the handler wrote. Otherwise, and
-/// after an exception, `may_have_committed` says whether a part of it could be stored.
-JobOutcome run_guarded(const Transaction& tx, const std::function<JobOutcome()>& handler,
-                       bool& may_have_committed) {
+/// What may be stored of a handler whose transaction has ended while it ran.
+struct Leftovers {
+  bool earlier_work = false;  ///< with the receipt, if the end was a commit
+  bool later_work = false;    ///< without the receipt
+};
+
+std::optional<bool> has_committed_later() {
+  auto* const watched = dynamic_cast<WatchedConnection*>(OpenTransaction::current->connection);
+  return watched != nullptr ? watched->has_committed_later() : std::nullopt;
+}
+
+/// `released` is the result of releasing the guard. If the connection cannot tell, a handler that
+/// has returned is taken to have gone on writing, and one that has thrown to have stopped.
+Leftovers leftovers_after(const Transaction& tx, const Result<void>& released, bool has_returned) {
+  constexpr std::string_view no_such_cursor = "34000";
+  const bool is_postgres = tx.session().dialect() == SqlDialect::postgres;
+  if (released || (is_postgres && released.error().native_code != no_such_cursor)) return {};
+  const bool is_connected = released.error().code == ErrorCode::no_transaction;
+  return {!is_postgres, is_connected && has_committed_later().value_or(has_returned)};
+}
+
+Leftovers leftovers_of_failure(const Transaction& tx) {
+  if (tx.session().dialect() == SqlDialect::postgres && has_committed_later() != true) return {};
+  return leftovers_after(tx, client::release_guard(tx), false);
+}
+
+JobOutcome run_watched(const Transaction& tx, const std::function<JobOutcome()>& handler,
+                       Leftovers& leftovers) {
   try {
     auto outcome = handler();
-    if (outcome.kind == JobOutcome::Kind::done) {
-      blame_handler(client::release_guard_at_end(tx));
-    } else {
-      may_have_committed = has_left_guard(tx);
-    }
+    if (outcome.kind != JobOutcome::Kind::done) leftovers = leftovers_of_failure(tx);
     return outcome;
   } catch (...) {
-    may_have_committed = has_left_guard(tx);
+    leftovers = leftovers_of_failure(tx);
     throw;
   }
+}
+
+/// Throws unless the guard has outlasted all that the handler wrote.
+void end_guard(const Transaction& tx, Leftovers& leftovers) {
+  const auto released = client::release_guard_at_end(tx);
+  leftovers = leftovers_after(tx, released, true);
+  blame_handler(released);
+}
+
+JobOutcome partly_committed() {
+  return JobOutcome::fail(partly_committed_code,
+                          "the handler has committed a part of its work. Fix it, repair the "
+                          "data, and delete its row in inbox_receipts before a retry.");
 }
 
 }  // namespace
@@ -118,6 +150,7 @@ HandlerConnections::HandlerConnections(const runtime::Session& session,
                                        const HandlerConnections& all)
     : HandlerConnections(session) {
   pool_ = all.pool_;
+  set_ups_ = all.set_ups_;
   AppConnector of_handlers;
   of_handlers.dialect = all.dialect_;
   check(of_handlers);
@@ -131,9 +164,16 @@ void HandlerConnections::check(const AppConnector& connector) {
                             "than the store's. Change its type, or correct the store's URL."));
 }
 
+void HandlerConnections::add_set_up(const AppConnector& connector, AppConnection::Work work) {
+  check(connector);
+  set_ups_.push_back({connector, std::move(work)});
+  pool_->close_idle();
+}
+
 void HandlerConnections::transact(const AppConnector& connector, const AppConnection::Work& work) {
   check(connector);
-  if (dialect_ == SqlDialect::sqlite && OpenTransaction::of == this) {
+  const auto* const outer = OpenTransaction::current;
+  if (dialect_ == SqlDialect::sqlite && outer != nullptr && outer->owner == this) {
     throw std::logic_error(
         "transact was called inside another transaction, whose lock it would wait for on SQLite. "
         "Use the open transaction instead.");
@@ -162,7 +202,7 @@ void HandlerConnections::transact_unguarded(const AppConnector& connector,
 JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
                                      const std::optional<InboxMessage>& receipt) {
   auto outcome = JobOutcome::done();
-  bool may_have_committed = false;
+  Leftovers leftovers;
   bool is_marked = false;
   const auto is_new = [&](const Transaction& tx) {
     if (dialect_ == SqlDialect::postgres)
@@ -174,8 +214,9 @@ JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
   };
   const auto work = [&](void* handle, const Transaction& tx) {
     const auto handler = [&] { return effect.apply(handle, tx, event); };
-    outcome = run_guarded(tx, handler, may_have_committed);
+    outcome = run_watched(tx, handler, leftovers);
     if (outcome.kind != JobOutcome::Kind::done) return false;
+    end_guard(tx, leftovers);
     if (is_marked) client::mark_finished(tx, *receipt);
     return true;
   };
@@ -185,15 +226,17 @@ JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,
   } catch (...) {
     outcome = outcome_of_thrown(std::current_exception());
   }
+  if (leftovers.later_work) {
+    if (receipt) store_unfinished(*receipt);
+    return partly_committed();
+  }
   if (was_handler_interrupted()) return outcome;
   if (is_lost) {
     outcome = JobOutcome::snooze(reconnect_delay);
     outcome.code = job_code::database_failed;
     outcome.detail = "the handler's connection to the database failed";
-  } else if (may_have_committed && receipt && is_stored(*receipt)) {
-    return JobOutcome::fail("partly_committed",
-                            "the handler has committed a part of its work. Fix it, repair the "
-                            "data, and delete its row in inbox_receipts before a retry.");
+  } else if (leftovers.earlier_work && receipt && is_stored(*receipt)) {
+    return partly_committed();
   }
   return outcome;
 }
@@ -216,24 +259,41 @@ JobOutcome HandlerConnections::apply_together(std::span<const Message> messages)
       receipts.push_back(*message.receipt);
     return client::claim_and_guard(tx, receipts);
   };
+  Leftovers leftovers;
+  const Message* last = nullptr;
   const auto work = [&](void* handle, const Transaction& tx) {
     for (const auto& message : messages) {
-      if (&message != &messages.front()) client::check_guard(tx);
-      const TraceScope trace(message.event->headers);
-      outcome = HandlerScope::current->stop.stop_requested()
-                    ? JobOutcome::cancelled()
-                    : message.effect->apply(handle, tx, *message.event);
+      last = &message;
+      const auto handler = [&] {
+        if (HandlerScope::current->stop.stop_requested()) return JobOutcome::cancelled();
+        const TraceScope trace(message.event->headers);
+        auto own = message.effect->apply(handle, tx, *message.event);
+        if (own.kind == JobOutcome::Kind::done && &message != &messages.back())
+          client::check_guard(tx);
+        return own;
+      };
+      outcome = run_watched(tx, handler, leftovers);
       if (outcome.kind != JobOutcome::Kind::done) return false;
     }
-    client::release_guard_at_end(tx).value();
+    end_guard(tx, leftovers);
     return true;
   };
   try {
     bool is_lost = false;
     run(Caller::handler, messages.front().effect->connector.connect, are_new, work, is_lost);
-    return outcome;
   } catch (...) {
-    return outcome_of_thrown(std::current_exception());
+    outcome = outcome_of_thrown(std::current_exception());
+  }
+  if (leftovers.later_work) store_unfinished(*last->receipt);
+  return outcome;
+}
+
+void HandlerConnections::store_unfinished(InboxMessage receipt) {
+  receipt.content_hash = {};
+  try {
+    transact({}, [&](void*, const Transaction& tx) { return claim(tx, receipt); });
+  } catch (...) {  // The attempt's result is final in any case.
+    return;
   }
 }
 
@@ -262,12 +322,13 @@ void HandlerConnections::run(Caller caller, Driver driver,
   HandlerPool::Permit permit(*pool_);
   bool has_begun = false;
   bool is_prepared = false;
+  AppConnection* connection = nullptr;
   const auto noting_begin = [&](void* handle, const Transaction& tx) {
     has_begun = true;
     if (!prepare(tx)) return false;
     is_prepared = true;
-    const client::LentHandle lent(handle, names_);
-    const OpenTransaction noted(*this);
+    const client::LentHandle lent(handle, tx, names_);
+    const OpenTransaction noted(*this, *connection);
     return work(handle, tx);
   };
   // The work may have ignored its cancelled statement.
@@ -285,9 +346,10 @@ void HandlerConnections::run(Caller caller, Driver driver,
     PipelinedConnection* pipelined = nullptr;
     try {
       if (!was_idle) open = connect(driver);
+      connection = open.connection.get();
       permit.watch(open.connection);
-      if (caller == Caller::handler)
-        pipelined = dynamic_cast<PipelinedConnection*>(open.connection.get());
+      if (!was_idle) set_up(*connection, driver);
+      if (caller == Caller::handler) pipelined = dynamic_cast<PipelinedConnection*>(connection);
       pipelined != nullptr ? pipelined->transact_pipelined(noting_begin, check_interruption)
                            : open.connection->transact(checked);
     } catch (...) {
@@ -301,6 +363,13 @@ void HandlerConnections::run(Caller caller, Driver driver,
     is_lost = false;
     if (permit.unwatch()) pool_->keep(std::move(open));
     return;
+  }
+}
+
+void HandlerConnections::set_up(AppConnection& connection, Driver driver) const {
+  for (const auto& [connector, work] : set_ups_) {
+    const bool takes_any_connection = !connector.dialect && connector.connect == nullptr;
+    if (takes_any_connection || connector.connect == driver) connection.transact(work);
   }
 }
 

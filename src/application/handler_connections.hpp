@@ -8,11 +8,15 @@
 #include <optional>
 #include <postrider/app/binding.hpp>
 #include <span>
+#include <string_view>
+#include <vector>
 #include "application/handler_pool.hpp"
 #include "registry/rds_login.hpp"
 #include "runtime/session/session.hpp"
 
 namespace postrider::app_parts {
+
+inline constexpr std::string_view partly_committed_code = "partly_committed";
 
 /// Thread safety: any thread.
 class HandlerConnections {
@@ -30,6 +34,9 @@ class HandlerConnections {
 
   /// Throws if the connector belongs to another database.
   void check(const AppConnector& connector);
+  /// Runs `work` on each new connection of this connector.
+  /// Requires: no other thread uses this object.
+  void add_set_up(const AppConnector& connector, AppConnection::Work work);
   void transact(const AppConnector& connector, const AppConnection::Work& work);
   /// Leaves it to `work` to notice that its transaction has ended. `is_lost` is as for `run`.
   /// If its first statement fails, `work` may be called again.
@@ -54,7 +61,15 @@ class HandlerConnections {
   /// Only the application can use a commit ticket, or needs a transaction without a snapshot.
   enum class Caller : bool { application, handler };
 
+  struct SetUp {
+    AppConnector connector;
+    AppConnection::Work work;
+  };
+
   [[nodiscard]] bool is_stored(const InboxMessage& receipt);
+  /// Keeps the handler from running again until an operator has deleted this receipt.
+  void store_unfinished(InboxMessage receipt);
+  void set_up(AppConnection& connection, Driver driver) const;
   /// `is_lost` says whether the database is the cause of what it throws. `prepare` is repeatable,
   /// and returns whether `work` follows in its transaction.
   void run(Caller caller, Driver driver, const std::function<bool(const Transaction&)>& prepare,
@@ -62,6 +77,7 @@ class HandlerConnections {
   [[nodiscard]] HandlerPool::Open connect(Driver driver) const;
 
   std::optional<SqlDialect> dialect_;
+  std::vector<SetUp> set_ups_;
   const std::string store_;
   const SchemaNames names_;
   const milliseconds timeout_;

@@ -48,14 +48,17 @@ HandlerPool::Permit::Permit(HandlerPool& pool, const std::function<void()>& befo
   }
   if (is_outermost) ++pool_.permits_;
   holder_->has_permit = is_outermost;
+  holder_->admitted_at = system_clock().steady();
   ++handler_->open_transactions;
 }
 
 HandlerPool::Permit::~Permit() {
   if (handler_ == nullptr) return;
   const MutexLock lock(pool_.mutex_);
+  const bool has_permit = holder_->has_permit;
   pool_.holders_.erase(holder_);
-  if (--handler_->open_transactions > 0) return;
+  --handler_->open_transactions;
+  if (!has_permit) return;
   --pool_.permits_;
   pool_.changed_.notify_one();
 }
@@ -137,6 +140,24 @@ bool HandlerPool::is_stuck(Instant overdue_since) {
     return each.has_permit && each.stop_seen_at.value_or(Instant::max()) <= overdue_since;
   });
   return std::cmp_greater_equal(overdue, limit_);
+}
+
+std::optional<Instant> HandlerPool::admitted_at(const std::stop_token& handler, Instant now) {
+  const MutexLock lock(mutex_);
+  const auto outermost = std::ranges::find(holders_, handler, &Holder::stop);
+  if (outermost == holders_.end()) return std::nullopt;
+  return outermost->admitted_at.value_or(now);
+}
+
+void HandlerPool::abandon(std::thread::id thread) {
+  const auto now = system_clock().steady();
+  const MutexLock lock(mutex_);
+  for (auto& holder : holders_) {
+    if (holder.thread != thread || !holder.stop.stop_requested()) continue;
+    holder.stop_seen_at = std::min(holder.stop_seen_at.value_or(now), now - close_socket_after);
+    if (std::exchange(holder.has_permit, false)) --permits_;
+    interrupt(holder, now);
+  }
 }
 
 void HandlerPool::interrupt(Holder& holder, Instant now) {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <postrider/app/driver.hpp>
 #include <string>
+#include <thread>
 #include <vector>
 #include "base/descriptor.hpp"
 #include "base/detached_call.hpp"
@@ -26,6 +27,8 @@ class HandlerPool {
     std::shared_ptr<AppConnection> connection;
     /// A duplicate, because the library may close its own at any time.
     Descriptor socket;
+    std::thread::id thread = std::this_thread::get_id();
+    std::optional<Instant> admitted_at;  ///< It is empty while the holder waits.
     std::optional<Instant> stop_seen_at;
     bool is_interrupted = false;
     bool has_permit = false;
@@ -34,6 +37,9 @@ class HandlerPool {
 
  public:
   using Driver = decltype(AppConnector::connect);
+
+  /// So long after its handler was asked to stop, `maintain` has ended a transaction.
+  static constexpr milliseconds ends_transaction_within{3000};
 
   struct Open {
     std::shared_ptr<AppConnection> connection;
@@ -80,6 +86,10 @@ class HandlerPool {
   void maintain(Instant now);
   /// Whether all permits belong to handlers that were asked to stop before `overdue_since`.
   [[nodiscard]] bool is_stuck(Instant overdue_since);
+  /// Returns since when the handler with this token has its transaction, or `now` while it waits.
+  [[nodiscard]] std::optional<Instant> admitted_at(const std::stop_token& handler, Instant now);
+  /// Ends the transactions of a handler that was asked to stop, and passes their permit on.
+  void abandon(std::thread::id thread);
 
  private:
   void interrupt(Holder& holder, Instant now) POSTRIDER_REQUIRES(mutex_);

@@ -4,6 +4,7 @@
 #include <mysql.h>
 
 #include <chrono>
+#include <cstdint>
 #include <postrider/mariadb.hpp>
 #include <utility>
 #include "application/native_connections.hpp"
@@ -30,22 +31,28 @@ std::shared_ptr<MYSQL> open_mariadb(const std::string& url) {
   return {owner, owner->handle()};
 }
 
-/// Returns both ends of the session with this id, or an empty string if it cannot be seen.
-std::string ends_of_session(MYSQL* handle, const std::string& id) {
-  const auto query =
-      "SELECT CONCAT_WS(' ', @@hostname, @@port, host) FROM information_schema.processlist WHERE "
-      "id = " +
-      id;
+/// Returns the last column of the first row, or an empty string.
+std::string value_of(MYSQL* handle, const std::string& query) {
   if (mysql_query(handle, query.c_str()) != 0) return {};
   const std::unique_ptr<MYSQL_RES, decltype(&mysql_free_result)> result(mysql_store_result(handle),
                                                                         mysql_free_result);
   auto* const row = result ? mysql_fetch_row(result.get()) : nullptr;
-  return row == nullptr || *row == nullptr ? "" : *row;
+  const char* const value = row == nullptr ? nullptr : row[mysql_num_fields(result.get()) - 1];
+  return value == nullptr ? "" : value;
+}
+
+/// Returns both ends of the session with this id, or an empty string if it cannot be seen.
+std::string ends_of_session(MYSQL* handle, const std::string& id) {
+  return value_of(
+      handle,
+      "SELECT CONCAT_WS(' ', @@hostname, @@port, host) FROM information_schema.processlist WHERE "
+      "id = " +
+          id);
 }
 
 /// A connection with an unread result refuses even a rollback. It is replaced, so that it neither
 /// keeps its locks nor looks like an outage.
-class MysqlAppConnection final : public AppConnection {
+class MysqlAppConnection final : public WatchedConnection {
  public:
   MysqlAppConnection(std::string url, SchemaNames names)
       : url_(std::move(url)), names_(std::move(names)) {
@@ -56,7 +63,26 @@ class MysqlAppConnection final : public AppConnection {
     if (!handle_) connect();
     const std::unique_ptr<MysqlAppConnection, decltype(&close_if_stuck)> closing(this,
                                                                                  close_if_stuck);
-    transact_natively<MariadbTransaction>(handle_.get(), names_, work);
+    transact_natively<MariadbTransaction>(handle_.get(), names_,
+                                          [&](void* handle, const Transaction& tx) {
+                                            const bool commits = work(handle, tx);
+                                            commits_ += commits ? 1 : 0;
+                                            return commits;
+                                          });
+  }
+
+  // Without autocommit a later write needs a COMMIT, which the server counts for each session.
+  std::optional<bool> has_committed_later() override {
+    const auto counted = value_of(handle_.get(), "SHOW SESSION STATUS LIKE 'Com_commit'");
+    if (counted.empty()) return false;  // The connection is lost, or has an unread result.
+    if (value_of(handle_.get(), "SELECT @@autocommit") == "1") {
+      mysql_autocommit(handle_.get(), 0);
+      return true;
+    }
+    // A proxy makes up the id that it names at the login, and shares the server's sessions.
+    if (value_of(handle_.get(), "SELECT CONNECTION_ID()") != session().id) return std::nullopt;
+    const auto own = std::exchange(commits_, std::stoull(counted));
+    return commits_ > own;
   }
 
   // The URL may now lead to another server, on which the same id is somebody else's.
@@ -78,6 +104,7 @@ class MysqlAppConnection final : public AppConnection {
 
   void connect() {
     handle_ = open_mariadb(url_);
+    commits_ = 0;
     const auto id = std::to_string(mysql_thread_id(handle_.get()));
     const auto ends = ends_of_session(handle_.get(), id);
     const MutexLock lock(mutex_);
@@ -96,6 +123,7 @@ class MysqlAppConnection final : public AppConnection {
   const std::string url_;
   const SchemaNames names_;
   std::shared_ptr<MYSQL> handle_;
+  std::uint64_t commits_ = 0;  ///< those of this session that are accounted for
   Mutex mutex_;
   ServerSession session_ POSTRIDER_GUARDED_BY(mutex_);
 };

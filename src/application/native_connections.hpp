@@ -5,13 +5,22 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <postrider/app/driver.hpp>
 #include <string>
 
 namespace postrider::app_parts {
 
+/// A connection that knows what a handler has done after the end of its transaction.
+class WatchedConnection : public AppConnection {
+ public:
+  /// Whether a later statement may have been committed. It is empty if that cannot be known.
+  /// Requires: the work of `transact` calls it. The answer counts if that transaction has ended.
+  [[nodiscard]] virtual std::optional<bool> has_committed_later() = 0;
+};
+
 /// A connection on which `store::Session::send_together` saves round trips.
-class PipelinedConnection : public AppConnection {
+class PipelinedConnection : public WatchedConnection {
  public:
   /// Like `transact`, but without a commit ticket. `work` must send a statement through its
   /// `Transaction` before anybody uses the handle. `check` is called before the transaction ends,

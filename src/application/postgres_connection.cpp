@@ -1,9 +1,12 @@
 // The connection of a handler to PostgreSQL.
 
+#include <libpq-events.h>
 #include <libpq-fe.h>
 
 #include <array>
+#include <postrider/app/lending.hpp>
 #include <postrider/libpq.hpp>
+#include <string_view>
 #include <utility>
 #include "application/native_connections.hpp"
 #include "registry/declaration.hpp"
@@ -69,6 +72,49 @@ class LibpqAppConnection final : public AppConnection {
   const SchemaNames names_;
 };
 
+/// Reads the command tags of a connection's results. A transaction can end only with an error or a
+/// ROLLBACK, because the guard refuses a commit. So does a savepoint, which looks the same here.
+///
+/// A read-only session would refuse the later writes instead, but behind a pooler also those of
+/// other clients.
+class CommandWatch {
+ public:
+  /// Ownership: this object must outlive the connection's last query.
+  void start(PGconn* connection) {
+    PQregisterEventProc(connection, on_event, "postrider", this);  // A repetition does nothing.
+    place_ = Place::first_transaction;
+    has_committed_later_ = false;
+  }
+  [[nodiscard]] bool has_committed_later() const { return has_committed_later_; }
+
+ private:
+  enum class Place : std::uint8_t { first_transaction, outside, later_transaction };
+
+  static int on_event(PGEventId event, void* details, void* self) {
+    if (event == PGEVT_RESULTCREATE)
+      static_cast<CommandWatch*>(self)->note(static_cast<PGEventResultCreate*>(details)->result);
+    return 1;
+  }
+
+  void note(PGresult* result) {
+    const std::string_view tag = PQcmdStatus(result);
+    const bool changes_no_data = tag.empty() || tag == "SET" || tag == "RESET" || tag == "SHOW" ||
+                                 tag.starts_with("DEALLOCATE");
+    if (tag == "ROLLBACK" || PQresultStatus(result) == PGRES_FATAL_ERROR) {
+      place_ = Place::outside;
+    } else if (place_ == Place::outside && (tag == "BEGIN" || tag == "START TRANSACTION")) {
+      place_ = Place::later_transaction;
+    } else if (place_ == Place::outside) {
+      has_committed_later_ |= !changes_no_data;
+    } else if (place_ == Place::later_transaction) {
+      has_committed_later_ |= tag == "COMMIT";
+    }
+  }
+
+  Place place_ = Place::first_transaction;
+  bool has_committed_later_ = false;
+};
+
 class PipelinedPostgres final : public PipelinedConnection {
  public:
   PipelinedPostgres(std::unique_ptr<AppConnection> plain, const SchemaNames& names)
@@ -76,6 +122,7 @@ class PipelinedPostgres final : public PipelinedConnection {
 
   void transact_pipelined(const Work& work, const std::function<void()>& check) override {
     const auto run = [&](void* handle) {
+      commands_.start(pipeline_.handle());
       const Transaction tx(pipeline_.handle(), options_);
       dynamic_cast<store::postgres::BorrowedPostgres&>(*store::session_behind(tx.session()))
           .use(pipeline_);
@@ -86,7 +133,10 @@ class PipelinedPostgres final : public PipelinedConnection {
     // The transaction of another library sends its own BEGIN and COMMIT.
     if (dynamic_cast<LibpqAppConnection*>(plain_.get()) == nullptr) {
       pipeline_.join();
-      return plain_->transact([&](void* handle, const Transaction&) { return run(handle); });
+      return plain_->transact([&](void* handle, const Transaction& own) {
+        const client::LentHandle lent(handle, own, options_.names);
+        return run(handle);
+      });
     }
     pipeline_.start(check).value();
     try {
@@ -100,11 +150,14 @@ class PipelinedPostgres final : public PipelinedConnection {
     return pipeline_.has_failed_at_start();
   }
 
+  std::optional<bool> has_committed_later() override { return commands_.has_committed_later(); }
+
   void transact(const Work& work) override { plain_->transact(work); }
   void cancel_query() override { plain_->cancel_query(); }
   [[nodiscard]] int socket() const override { return plain_->socket(); }
 
  private:
+  CommandWatch commands_;
   const std::unique_ptr<AppConnection> plain_;
   const OutboxOptions options_;
   store::postgres::HandlerPipeline pipeline_{[this] { return plain_->libpq_connection(); }};

@@ -128,13 +128,16 @@ void add_app_receiver(const app_parts::State& state, runtime::Runtime& work,
   auto options = runtime::receiver_options(settings).value();
   watchdog.watch_receiver(options.concurrency);
   auto source = runtime::open_rotating_source(settings).value();
-  work.add_receiver({std::move(options), std::move(source.consumer), make_handler});
+  runtime::ReceiverParts parts{std::move(options), std::move(source.consumer), make_handler};
+  parts.overdue_handlers = [&state] { return state.overdue_handlers.load(); };
+  work.add_receiver(std::move(parts));
 }
 
 void note_stopped(app_parts::State* state) {
   state->is_sampling = false;
   state->health.stopping();
   state->is_stuck = false;
+  state->overdue_handlers = 0;
   state->connections.pool().close_idle();
   state->log.reset();
 }

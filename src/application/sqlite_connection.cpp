@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include <atomic>
 #include <postrider/sqlite.hpp>
 #include <utility>
 #include "application/native_connections.hpp"
@@ -27,17 +28,49 @@ std::shared_ptr<sqlite3> open_sqlite(const std::string& url) {
   return database;
 }
 
-class SqliteAppConnection final : public AppConnection {
+/// After a rollback it refuses every commit until the next `transact`.
+class SqliteAppConnection final : public WatchedConnection {
  public:
   SqliteAppConnection(const std::string& url, SchemaNames names)
-      : handle_(open_sqlite(url)), names_(std::move(names)) {}
+      : handle_(open_sqlite(url)), names_(std::move(names)) {
+    sqlite3_rollback_hook(handle_.get(), note_rollback, this);
+    sqlite3_commit_hook(handle_.get(), refuses_commit, this);
+  }
+  ~SqliteAppConnection() override {  // A handler's statement can keep the database open.
+    sqlite3_rollback_hook(handle_.get(), nullptr, nullptr);
+    sqlite3_commit_hook(handle_.get(), nullptr, nullptr);
+  }
+  SqliteAppConnection(const SqliteAppConnection&) = delete;
+  SqliteAppConnection& operator=(const SqliteAppConnection&) = delete;
 
   void transact(const Work& work) override {
+    has_rolled_back_ = false;
     transact_natively<SqliteTransaction>(handle_.get(), names_, work);
   }
-  void cancel_query() override { sqlite3_interrupt(handle_.get()); }
+  std::optional<bool> has_committed_later() override { return false; }
+
+  // There is no socket to close, and a handler that is outside of SQLite would keep the write lock.
+  void cancel_query() override {
+    auto* const mutex = sqlite3_db_mutex(handle_.get());
+    if (mutex == nullptr || sqlite3_mutex_try(mutex) != SQLITE_OK)
+      return sqlite3_interrupt(handle_.get());
+    roll_back(handle_.get());
+    sqlite3_mutex_leave(mutex);
+  }
 
  private:
+  static void roll_back(sqlite3* handle) {
+    if (sqlite3_get_autocommit(handle) == 0)
+      sqlite3_exec(handle, "ROLLBACK", nullptr, nullptr, nullptr);
+  }
+  static void note_rollback(void* self) {
+    static_cast<SqliteAppConnection*>(self)->has_rolled_back_ = true;
+  }
+  static int refuses_commit(void* self) {
+    return static_cast<SqliteAppConnection*>(self)->has_rolled_back_ ? 1 : 0;
+  }
+
+  std::atomic<bool> has_rolled_back_ = false;
   const std::shared_ptr<sqlite3> handle_;
   const SchemaNames names_;
 };

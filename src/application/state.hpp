@@ -92,6 +92,7 @@ class State {
   std::atomic<bool> has_subscribed = false;
   std::atomic<bool> is_stuck = false;    ///< Handlers that hang keep other work from running.
   std::atomic<bool> has_routes = false;  ///< It is set when `run` begins.
+  std::atomic<std::size_t> overdue_handlers = 0;  ///< of messages; see `Watchdog`
   std::atomic<bool> is_sampling = false;
   std::unique_ptr<observe::Log> log;  ///< It exists during `run`.
   observe::Metrics metrics;

@@ -30,13 +30,19 @@ Result<void> store_hash(const Transaction& tx, const InboxMessage& receipt) {
 LentHandle::LentHandle(const void* handle, const SchemaNames& names)
     : handle_(handle), names_(names), outer_(std::exchange(innermost_handle, this)) {}
 
+LentHandle::LentHandle(const void* handle, const Transaction& tx, const SchemaNames& names)
+    : LentHandle(handle, names) {
+  connection_ = tx.connection_;
+}
+
 LentHandle::~LentHandle() {
   innermost_handle = outer_;
 }
 
 const SchemaNames* LentHandle::names_of(const void* handle) {
   for (const auto* lent = innermost_handle; lent != nullptr; lent = lent->outer_) {
-    if (lent->handle_ == handle) return &lent->names_;
+    if (handle != nullptr && (lent->handle_ == handle || lent->connection_ == handle))
+      return &lent->names_;
   }
   return nullptr;
 }
@@ -73,9 +79,11 @@ void mark_finished(const Transaction& tx, const InboxMessage& receipt) {
 
 }  // namespace client
 
-OutboxOptions Transaction::options_of(const void* handle) {
+OutboxOptions Transaction::options_of(const void* handle, const void* connection) {
   OutboxOptions options;
-  if (const auto* const names = client::LentHandle::names_of(handle)) options.names = *names;
+  const auto* names = client::LentHandle::names_of(handle);
+  if (names == nullptr) names = client::LentHandle::names_of(connection);
+  if (names != nullptr) options.names = *names;
   return options;
 }
 

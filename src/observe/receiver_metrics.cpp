@@ -15,6 +15,8 @@ constexpr Metric receiver_source_up{"postrider_receiver_source_up",
 constexpr Metric receiver_handler_up{
     "postrider_receiver_handler_up",
     "0 while the receiver's handler cannot be started or reached."};
+constexpr Metric receiver_overdue{"postrider_receiver_overdue_handlers",
+                                  "Handlers that still run after receive.timeout."};
 constexpr Metric receiver_lag{
     "postrider_receiver_lag_messages",
     "Messages that the broker has not delivered yet. NaN if it is unknown."};
@@ -43,6 +45,7 @@ void ReceiverMetrics::observe_attempt(std::chrono::duration<double> duration) {
 void ReceiverMetrics::update(const ReceiverSample& sample) {
   metrics_.gauge(receiver_source_up, labels_).Set(sample.source_up ? 1 : 0);
   metrics_.gauge(receiver_handler_up, labels_).Set(sample.handler_up ? 1 : 0);
+  metrics_.gauge(receiver_overdue, labels_).Set(static_cast<double>(sample.overdue_handlers));
   metrics_.gauge(receiver_lag, labels_)
       .Set(sample.lag ? static_cast<double>(*sample.lag)
                       : std::numeric_limits<double>::quiet_NaN());

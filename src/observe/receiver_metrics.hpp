@@ -21,6 +21,7 @@ struct ReceiverSample {
   std::uint64_t stored = 0;
   std::uint64_t failed = 0;
   std::uint64_t vanished = 0;
+  std::uint64_t overdue_handlers = 0;
 };
 
 class ReceiverMetrics {

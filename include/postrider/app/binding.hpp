@@ -42,6 +42,16 @@ concept LooksLikeTransaction = HasDriver<P> || std::same_as<std::remove_cvref_t<
   handle.commit();
 };
 
+/// An app injects no services, so such a first parameter can only be meant as a connection.
+template <class P>
+concept LooksLikeConnection = !LooksLikeTransaction<P> && !handler_parts::is_payload<P> &&
+                              (handler_parts::is_service<P> || std::is_pointer_v<P>);
+template <class Given>
+inline constexpr bool has_unknown_connection = false;
+template <class First, class... Rest>
+inline constexpr bool has_unknown_connection<Parameters<First, Rest...>> =
+    LooksLikeConnection<First>;
+
 // Each check returns false after its one message, so that no error about internals follows.
 
 template <class... P>
@@ -51,19 +61,26 @@ constexpr bool check_job(Parameters<P...> /*taken*/) {
       !has_transaction && ((LooksLikeTransaction<P> && !handler_parts::is_payload<P>) || ...);
   static_assert(!is_misplaced,
                 "POSTRIDER: a job's transaction is its first parameter. For pqxx::work&, include "
-                "<postrider/app/pqxx.hpp> instead of <postrider/pqxx.hpp>.");
+                "<postrider/app/pqxx.hpp> instead of <postrider/pqxx.hpp>. For another type, "
+                "specialize postrider::AppDriver.");
+  constexpr bool is_unknown = !is_misplaced && has_unknown_connection<Parameters<P...>>;
+  static_assert(!is_unknown,
+                "POSTRIDER: the app does not know the type of the first parameter. For a "
+                "connection, specialize postrider::AppDriver, or capture your pool and call "
+                "postrider::claim. For a payload, use POSTRIDER_STRUCT and a const reference.");
   constexpr bool finishes_late = has_transaction && Parameters<P...>::has_completion;
   static_assert(!finishes_late,
                 "POSTRIDER: a handler cannot take both a transaction and a Completion, because the "
                 "transaction commits when the handler returns.");
-  return !is_misplaced && !finishes_late;
+  return !is_misplaced && !is_unknown && !finishes_late;
 }
 
 template <class Function>
 constexpr bool check_transaction() {
   static_assert(is_transactional<Taken<Function>>,
                 "POSTRIDER: the first parameter is the transaction: PGconn*, sqlite3*, MYSQL*, "
-                "const postrider::Transaction&, or pqxx::work& with <postrider/app/pqxx.hpp>.");
+                "const postrider::Transaction&, or pqxx::work& with <postrider/app/pqxx.hpp>. "
+                "For another type, specialize postrider::AppDriver.");
   static_assert(!CoroutineResult<Returned<Function>>,
                 "POSTRIDER: a function with a transaction cannot be a coroutine, because the "
                 "commit would not wait for it. Pass an ordinary function, or use "

@@ -10,6 +10,8 @@ namespace postrider::client {
 class LentHandle {
  public:
   LentHandle(const void* handle, const SchemaNames& names);
+  /// The same holds for every other handle on the connection of `tx`.
+  LentHandle(const void* handle, const Transaction& tx, const SchemaNames& names);
   ~LentHandle();
   LentHandle(const LentHandle&) = delete;
   LentHandle& operator=(const LentHandle&) = delete;
@@ -19,6 +21,7 @@ class LentHandle {
 
  private:
   const void* handle_;
+  const void* connection_ = nullptr;
   SchemaNames names_;
   const LentHandle* outer_;
 };

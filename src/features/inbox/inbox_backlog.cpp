@@ -42,7 +42,8 @@ Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backl
   return {};
 }
 
-/// A queue is held up for as long as none of its receivers has worked.
+/// A queue is held up for as long as none of its receivers has worked. No other receiver can take
+/// over from an overdue handler, so one of those is enough.
 void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog& backlog) {
   // A Kafka receiver knows the lag of its own partitions, and the others that of the whole queue.
   const bool is_partitioned = reports.front().queue.starts_with("kafka:");
@@ -54,17 +55,21 @@ void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog&
   const auto is_up = [](const runtime::ReceiverReport& each) {
     return each.state == runtime::receiver_state::up;
   };
+  const auto is_overdue = [](const runtime::ReceiverReport& each) {
+    return each.state == runtime::receiver_state::overdue;
+  };
   const auto latest =
       std::ranges::min_element(reports, {}, [&](const runtime::ReceiverReport& each) {
+        if (is_overdue(each)) return milliseconds::min();
         return is_up(each) ? milliseconds::max() : each.state_age;
       });
   if (is_up(*latest)) return;
   add_sentence(backlog.last_failure,
                fmt::format("Receiver {}: {}", latest->process, latest->detail));
   backlog.advice = "`postrider inbox status` shows the receivers.";
-  if (std::ranges::any_of(reports, is_up)) return;
+  if (!is_overdue(*latest) && std::ranges::any_of(reports, is_up)) return;
   backlog.oldest_age = std::max(backlog.oldest_age, std::optional(latest->state_age));
-  backlog.blocked = latest->state_age >= runtime::receiver_grace;
+  backlog.blocked = is_overdue(*latest) || latest->state_age >= runtime::receiver_grace;
 }
 
 }  // namespace

@@ -260,8 +260,10 @@ Result<void> Runtime::run_receiver() {
                                             session_.settings().relay.store_timeout),
                     observer_);
   service::Runner watching(system_clock());
-  POSTRIDER_TRY(
-      watching.start(watch.services(receiver, parts.is_handler_down, session_, monitoring_.log)));
+  const auto handlers = [&parts] {
+    return HandlerState{parts.is_handler_down(), parts.overdue_handlers()};
+  };
+  POSTRIDER_TRY(watching.start(watch.services(receiver, handlers, session_, monitoring_.log)));
   auto ended = receiver.run(stop_.get_token());
   report_.receiver = receiver.counts();
   return ended;

@@ -45,6 +45,8 @@ struct ReceiverParts {
   std::unique_ptr<Consumer> consumer;
   std::function<receive::DeliveryHandler()> make_handler;
   std::function<bool()> is_handler_down = [] { return false; };
+  /// Counts the handlers that still run after their timeout.
+  std::function<std::size_t()> overdue_handlers = [] { return std::size_t{0}; };
 };
 
 struct RunReport {

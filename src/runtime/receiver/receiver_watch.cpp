@@ -106,13 +106,13 @@ receive::DeliveryHandler ReceiverWatch::timed(receive::DeliveryHandler handler) 
 }
 
 service::Services ReceiverWatch::services(const Receiver& receiver,
-                                          std::function<bool()> is_handler_down,
+                                          std::function<HandlerState()> handlers,
                                           const Session& session, observe::Log& log) {
   const auto reporter = std::make_shared<ReceiverReporter>(*this, session, log);
-  auto step = [this, &receiver, reporter, is_handler_down = std::move(is_handler_down)](
+  auto step = [this, &receiver, reporter, handlers = std::move(handlers)](
                   const service::Context& context) -> Result<service::Next> {
     const auto state_before = latest().state;
-    observe(receiver, is_handler_down(), context.now());
+    observe(receiver, handlers(), context.now());
     if (latest().state != state_before) reporter->wake();
     return service::Next::at(context.now() + observe_interval);
   };
@@ -124,12 +124,13 @@ ReceiverReport ReceiverWatch::latest() const {
   return report_;
 }
 
-void ReceiverWatch::observe(const Receiver& receiver, bool handler_down, Instant now) {
+void ReceiverWatch::observe(const Receiver& receiver, HandlerState handlers, Instant now) {
   const auto source = receiver.source_state();
   const auto counts = receiver.counts();
   health_.set_source_failing(source.failure.has_value());
-  metrics_.update({source.connected, !handler_down, source.lag, counts.processed, counts.duplicates,
-                   counts.deferred, counts.failed, counts.vanished});
+  metrics_.update({source.connected, !handlers.is_down, source.lag, counts.processed,
+                   counts.duplicates, counts.deferred, counts.failed, counts.vanished,
+                   handlers.overdue});
 
   if (!source.connected && !source.failure) return;  // It is starting.
   auto state = receiver_state::up;
@@ -137,9 +138,14 @@ void ReceiverWatch::observe(const Receiver& receiver, bool handler_down, Instant
   if (source.failure) {
     state = receiver_state::down;
     detail = clean_text(source.failure->message, max_detail_bytes);
-  } else if (handler_down) {
+  } else if (handlers.is_down) {
     state = receiver_state::handler_down;
     detail = "The handler cannot be started or reached. The receiver's log says why.";
+  } else if (handlers.overdue > 0) {
+    state = receiver_state::overdue;
+    detail =
+        "A handler still runs after receive.timeout. The log event handler_overdue names its "
+        "message.";
   }
   const MutexLock lock(mutex_);
   if (report_.state != state) state_since_ = now;

@@ -20,6 +20,11 @@
 
 namespace postrider::runtime {
 
+struct HandlerState {
+  bool is_down = false;
+  std::size_t overdue = 0;
+};
+
 /// Thread safety: any thread.
 class ReceiverWatch {
  public:
@@ -33,13 +38,13 @@ class ReceiverWatch {
   /// The metrics have a service of their own, so that they stay fresh while the database hangs.
   /// Ownership: the services borrow this object, `receiver`, `session` and `log`.
   [[nodiscard]] service::Services services(const Receiver& receiver,
-                                           std::function<bool()> is_handler_down,
+                                           std::function<HandlerState()> handlers,
                                            const Session& session, observe::Log& log);
 
   [[nodiscard]] ReceiverReport latest() const;
 
  private:
-  void observe(const Receiver& receiver, bool handler_down, Instant now);
+  void observe(const Receiver& receiver, HandlerState handlers, Instant now);
 
   observe::Health& health_;
   observe::ReceiverMetrics metrics_;

@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include <gtest/gtest.h>
+#include <libpq-fe.h>
 
 #include <postrider/app/pqxx.hpp>
 #include <postrider/testing/app.hpp>
@@ -15,6 +17,48 @@
 #include "stores/postgres_database.hpp"
 #include "support/patience.hpp"
 #include "support/servers/loopback.hpp"
+
+/// Stands for the connection class of a service.
+class ShopDb {
+ public:
+  explicit ShopDb(const std::string& conninfo) : raw_(PQconnectdb(conninfo.c_str()), PQfinish) {}
+  [[nodiscard]] PGconn* raw() const { return raw_.get(); }
+
+ private:
+  std::shared_ptr<PGconn> raw_;
+};
+
+// [driver]
+class ShopConnection final : public postrider::AppConnection {
+ public:
+  ShopConnection(const std::string& address, const postrider::SchemaNames& names)
+      : db_(address), options_{names} {}
+
+  void transact(const Work& work) override {  // An exception must roll back.
+    auto open = postrider::PostgresTransaction::begin(db_.raw()).value();
+    if (work(&db_, {db_.raw(), options_})) open.commit().value();
+  }
+  [[nodiscard]] int socket() const override { return PQsocket(db_.raw()); }
+  [[nodiscard]] PGconn* libpq_connection() const override { return db_.raw(); }
+
+  static std::unique_ptr<AppConnection> connect(const std::string& address,
+                                                const postrider::SchemaNames& names) {
+    return std::make_unique<ShopConnection>(address, names);
+  }
+
+ private:
+  ShopDb db_;
+  postrider::OutboxOptions options_;
+};
+
+template <>
+struct postrider::AppDriver<ShopDb&> {
+  static constexpr AppConnector connector{SqlDialect::postgres, ShopConnection::connect};
+  static ShopDb& handle(void* open, const Transaction& /*tx*/) {
+    return *static_cast<ShopDb*>(open);
+  }
+};
+// [driver]
 
 namespace guide {
 namespace {
@@ -129,6 +173,61 @@ TEST_F(AppGuide, An_event_starts_each_of_its_subscribers) {
   postrider::testing::run_jobs(app);
   EXPECT_EQ(invoiced, 17);
   EXPECT_EQ(indexed, 1);
+}
+
+TEST_F(AppGuide, A_subscriber_on_its_own_connection_takes_effect_once) {
+  postrider::App app({.store = url}, "shop");
+  const auto borrow_connection = [&] { return std::make_unique<pqxx::connection>(url); };
+  // [own-pool]
+  app.on<OrderPlaced>("invoice", [&](const OrderPlaced& order, const postrider::Event& event) {
+    const auto db = borrow_connection();
+    pqxx::work tx(*db);
+    if (!postrider::claim(tx, "invoice", event)) return;  // An earlier attempt has committed.
+    tx.exec_params("INSERT INTO invoices VALUES ($1)", order.id);
+    tx.commit();
+    // [own-pool]
+    throw postrider::RetryableError("result_lost");
+    // [own-pool]
+  });
+  // [own-pool]
+  app.transact([](pqxx::work& tx) { postrider::add(tx, OrderPlaced{17}); });
+  EXPECT_EQ(postrider::testing::run_jobs(app, {.advance = 1h}).size(), 2U);
+  EXPECT_EQ(sql->run("SELECT sum(id) FROM invoices"), "17");
+}
+
+TEST_F(AppGuide, A_handler_uses_a_statement_that_its_connection_has_prepared) {
+  postrider::App app({.store = url}, "shop");
+  // [on-connect]
+  app.on_connect(
+      [](pqxx::work& tx) { tx.conn().prepare("invoice", "INSERT INTO invoices VALUES ($1)"); });
+  // [on-connect]
+  app.on<OrderPlaced>("invoice", [](pqxx::work& tx, const OrderPlaced& order) {
+    tx.exec_prepared("invoice", order.id);
+  });
+  app.transact([](PGconn* db) { postrider::add_all(db, std::vector<OrderPlaced>{{17}, {3}}); });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(sql->run("SELECT sum(id) FROM invoices"), "20");
+}
+
+TEST_F(AppGuide, Every_handle_on_a_lent_connection_writes_to_the_tables_of_its_app) {
+  postrider::App app({.store = url, .settings = {{"schema", "shop"}}}, "shop");
+  const auto in_part = [](pqxx::work& tx) {
+    pqxx::subtransaction part(tx, "part");
+    postrider::add(part, OrderPlaced{1});
+    part.commit();
+  };
+  const auto on_own_class = [](ShopDb& db) { postrider::add(db.raw(), OrderPlaced{2}); };
+  const postrider::JobType<> archive{"archive"};
+  app.job(build_report, in_part).job(archive, on_own_class).migrate();
+  app.transact(in_part);
+  app.transact(on_own_class);
+  app.transact([&](pqxx::work& tx) {
+    postrider::enqueue(tx, build_report);
+    postrider::enqueue(tx, archive);
+  });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(sql->run("SELECT count(*) FROM shop.outbox_events WHERE type = 'order.placed'"), "4");
+  EXPECT_EQ(sql->run("SELECT count(*) FROM public.outbox_events"), "0");
 }
 
 TEST_F(AppGuide, A_transaction_may_set_its_isolation_but_not_roll_back) {

@@ -386,6 +386,24 @@ TEST_P(AppTest, A_raw_rollback_is_not_taken_for_a_commit) {
   expect_thrown([&] { app.transact(start_over); }, "leave COMMIT and ROLLBACK to the app");
 }
 
+TEST_P(AppTest, A_new_connection_is_set_up_once_and_a_failure_uses_no_attempt) {
+  auto app = open();
+  app.job(note_job, [](const Transaction& tx, const Placed& placed, Attempt& attempt) {
+    execute(tx, "DELETE FROM scratch");
+    note(tx, {placed.n * attempt.number()});
+  });
+  enqueue_note(app, 1);
+  enqueue_note(app, 2);
+  int calls = 0;
+  app.on_connect([&](const Transaction& tx) {
+    if (++calls == 1) throw std::runtime_error("not yet");
+    execute(tx, "CREATE TEMPORARY TABLE scratch (n integer)");
+  });
+  run_jobs(app, {.advance = 1min});
+  EXPECT_EQ(calls, 2);
+  EXPECT_THAT(notes_of(app), UnorderedElementsAre(1, 2));
+}
+
 TEST_P(AppTest, A_checkpoint_does_not_outlive_the_rollback_of_its_work) {
   auto app = open();
   app.job(note_job, [&](const Transaction& tx, Attempt& attempt) {

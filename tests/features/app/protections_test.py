@@ -8,7 +8,7 @@ import subprocess
 from typing import Any
 
 import administered
-from own_servers import BUILD, PATIENCE, eventually, keep_log
+from own_servers import BUILD, PATIENCE, PROGRAM, Redis, eventually, free_port, keep_log
 from round_trips import Wire
 
 
@@ -39,6 +39,39 @@ class WithService(administered.Administered):
     def jobs(self) -> list[tuple[str, str, int]]:
         return list(self.sql.run("SELECT job, status, attempts FROM outbox_deliveries ORDER BY event_seq"))
 
+    def receive(self, *messages: tuple[str, str, list[str]], **variables: str) -> Any:
+        """A message is its name, its key, and the steps that follow its effect."""
+        self.sql.run("CREATE TABLE effects (name varchar(20))")
+        broker = self.enterContext(Redis(self.folder, self.enterContext(free_port())))
+        broker.client.xgroup_create("orders", "shop", "0", mkstream=True)
+        for name, key, steps in messages:
+            script = json.dumps({"steps": [self.effect(name), *steps]})
+            broker.client.xadd("orders", {"postrider-type": "script", "ce_partitionkey": key, "payload": script})
+        return self.serve("run", POSTRIDER_RECEIVE_FROM=f"redis://127.0.0.1:{broker.port}",
+                          POSTRIDER_RECEIVE_FROM_QUEUE="orders", **variables)
+
+    def effect(self, name: str) -> str:
+        return f"INSERT INTO effects VALUES ('{name}')"
+
+    def effects(self) -> list[str]:
+        return sorted(name for name, in self.sql.run("SELECT name FROM effects"))
+
+    def await_overdue(self, service: Any, count: int) -> None:
+        """Waits until the metrics, `health` and `check` agree."""
+        def is_reported() -> bool:
+            seen = len(service.log())
+            self.tell(service, "report")
+            report = eventually(lambda: "problem: " in service.log()[seen:] and service.log()[seen:])
+            return (bool(re.search(rf"(?m)^postrider_receiver_overdue_handlers{{.*}} {count}$", report))
+                    and ("problem: a handler is overdue" in report) == bool(count))
+
+        def check() -> str:
+            return subprocess.run(
+                [PROGRAM, "check"], cwd=self.folder, capture_output=True, text=True, check=False).stdout
+
+        eventually(is_reported, 0.2)
+        eventually(lambda: ("still runs after receive.timeout" in check()) == bool(count), 0.2)
+
 
 class OnEachDatabase(WithService):
     ENDLESS: str
@@ -59,6 +92,22 @@ class OnEachDatabase(WithService):
         self.end(service)
         self.assertEqual(self.jobs(), [("query", "pending", 0)])
         eventually(lambda: self.blocked_queries() == 0)
+
+    def test_a_message_is_stopped_at_its_timeout_and_commits_nothing_later(self) -> None:
+        service = self.receive(("held", "a", ["hold", self.effect("late")]), ("next", "a", []),
+                               ("blocked", "b", [self.ENDLESS]), ("other", "c", []),
+                               MAX_TRANSACTIONS="1", POSTRIDER_RECEIVE_CONCURRENCY="2", POSTRIDER_RECEIVE_PREFETCH="2",
+                               POSTRIDER_RECEIVE_TIMEOUT="1s", POSTRIDER_RECEIVE_RETRY_DELAYS="10ms")
+        once = ["held", "late", "next", "other"]
+        eventually(lambda: self.effects() == once, 0.1)
+        eventually(lambda: self.sql.count("inbox_messages WHERE status = 'failed'"), 0.1)
+        self.assertEqual(self.sql.count("inbox_messages WHERE failure_code = 'timed_out' AND attempts = 2"), 1)
+        self.await_overdue(service, 1)
+        self.assertIn("handler_overdue", service.log())
+        self.tell(service, "go on")
+        self.await_overdue(service, 0)
+        self.end(service)
+        self.assertEqual(self.effects(), once)
 
 
 class OnServer(OnEachDatabase):
@@ -165,6 +214,17 @@ class OnPostgres(OnServer, administered.OnPostgres):
     ENDLESS = "SELECT pg_sleep(3600)"
     SESSION = "SELECT CAST(pg_backend_pid() AS text)"
     SESSIONS = "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database()"
+
+    def test_a_handler_that_hangs_in_a_shared_transaction_holds_up_no_other_message(self) -> None:
+        others = [(f"other{number}", str(number), []) for number in range(6)]
+        service = self.receive(("first", "a", []), ("slow", "a", ["SELECT CAST(pg_sleep(0.05) AS text)"]), *others[:3],
+                               *((f"second{number}", str(number), ["hold"]) for number in range(3)), *others[3:],
+                               POSTRIDER_RECEIVE_SHARE_TRANSACTIONS="script", POSTRIDER_RECEIVE_TIMEOUT="1s",
+                               POSTRIDER_RECEIVE_RETRY_DELAYS="10ms")
+        eventually(lambda: len(self.effects()) >= 11, 0.1)
+        self.tell(service, "go on")
+        self.end(service)
+        self.assertEqual(len(set(self.effects())), len(self.effects()))
 
     def test_migrate_waits_out_an_outage(self) -> None:
         with socket.socket() as closed:

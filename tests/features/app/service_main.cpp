@@ -7,6 +7,7 @@
 #include <iostream>
 #include <stdexcept>
 #include <thread>
+#include <vector>
 
 #include <postrider/app.hpp>
 
@@ -19,6 +20,12 @@ struct Query {
   std::string sql;
 };
 POSTRIDER_STRUCT(Query, sql)
+
+/// A step is a statement, or "hold", which blocks the first handler that reaches it.
+struct Script {
+  std::vector<std::string> steps;
+};
+POSTRIDER_STRUCT(Script, steps)
 
 const JobType<> nap{"nap"};
 const SagaType<int> hoard{"hoard"};
@@ -52,6 +59,7 @@ struct Service {
   App app{options(), "shop"};
   bool writes_at_exit = false;
   std::atomic<bool> may_go_on = false;
+  std::atomic<bool> has_held = false;
   std::jthread background;
 } service;
 
@@ -79,6 +87,16 @@ void add_handlers(App& app) {
     });
   });
   app.message("order.placed", [](const Transaction&, const Event&) {});
+  app.message("script", [](const Transaction& tx, const Script& script) {
+    for (const auto& step : script.steps) {
+      if (step != "hold") {
+        value_of(tx, step);
+      } else if (!service.has_held.exchange(true)) {
+        say("holding");
+        service.may_go_on.wait(false);
+      }
+    }
+  });
 }
 
 void obey(App& app, const std::string& command) {
@@ -88,6 +106,8 @@ void obey(App& app, const std::string& command) {
     app.migrate();
   } else if (command == "health") {
     say(app.health().live ? "live" : "not live");
+  } else if (command == "report") {
+    say(app.metrics() + "problem: " + app.health().problem + ".");
   } else if (command == "hoard") {
     app.transact([](const Transaction& tx) { start_saga(tx, hoard, "1", 1); });
   } else if (command == "go on") {

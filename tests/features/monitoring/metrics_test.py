@@ -140,6 +140,9 @@ class Metrics(Deployment):
         self.promtool_test(inputs, {f"group({query})": ["{}"] for query in grafana_queries()})
         self.assert_firing(inputs, ["Lag", "DeliveryLag", "DestinationDown", "DeadLetters",
                                     "HeldEvents", "RoutePaused", "InboxDeadLetters", "StuckSagas", "StuckWork"])
+        [overdue] = [each for each in inputs if each["series"].startswith("postrider_receiver_overdue_handlers{")]
+        self.promtool_test([overdue | {"values": "1x30"}],
+                           {'group(ALERTS{alertname="PostriderOverdueHandler",alertstate="firing"})': ["{}"]})
 
     def test_the_lag_alert_fires_while_the_relay_is_stopped_and_not_while_it_runs(self):
         self.emit(created_at=LONG_AGO)

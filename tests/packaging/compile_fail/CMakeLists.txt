@@ -7,6 +7,7 @@ set(cases
   app_completion_in_transaction.cpp
   app_message_without_transaction.cpp
   app_transact_coroutine.cpp
+  app_unknown_connection.cpp
   app_unknown_transaction.cpp
   class_without_constructor.cpp
   event_name.cpp
@@ -40,6 +41,7 @@ set(cases
   no_member_listed.cpp
   not_an_event.cpp
   process_missing_rule.cpp
+  renamed_outside_namespace.cpp
   saga_retriable_first.cpp
   saga_two_pivots.cpp
   saga_undo_after_pivot.cpp
@@ -48,6 +50,17 @@ set(cases
 
 set(compile "${CMAKE_CXX_COMPILER}" -std=c++20 "-I${PROJECT_SOURCE_DIR}/include"
     "-I${PROJECT_SOURCE_DIR}/tests")
+
+# The reverse: the flags that the releases accept. Only handlers and libpqxx have ever needed RTTI.
+file(GLOB_RECURSE without_rtti RELATIVE "${PROJECT_SOURCE_DIR}/include" CONFIGURE_DEPENDS
+     "${PROJECT_SOURCE_DIR}/include/*.hpp")
+list(FILTER without_rtti EXCLUDE REGEX
+     "/(app|app/binding|handlers|pqxx|runner/process|runner/thread|saga/function|.*_conformance)\\.hpp$")
+list(TRANSFORM without_rtti PREPEND -include)
+add_test(NAME public_headers_compile_without_rtti
+         COMMAND ${compile} -fsyntax-only -fno-rtti -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror
+                 ${without_rtti} "${CMAKE_CURRENT_SOURCE_DIR}/writer_without_rtti.cpp")
+set_tests_properties(public_headers_compile_without_rtti PROPERTIES TIMEOUT 120)
 
 # Parsing the public headers would be most of each compilation.
 set(headers "${CMAKE_CURRENT_BINARY_DIR}/headers.hpp")
