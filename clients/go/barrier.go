@@ -36,7 +36,7 @@ func (c *Client[Tx]) SagaStep(kind StepKind,
 		if err != nil {
 			return err
 		}
-		return c.inWatchedTransaction(ctx, command, func(tx Tx, watch *outageWatch) error {
+		err = c.inWatchedTransaction(ctx, command, func(tx Tx, watch *outageWatch) error {
 			return c.Answer(ctx, tx, &command.Event, kind, func() (payload any, err error) {
 				watch.hasCalledHandler = true
 				err = c.deferringCommits(tx, func(tx Tx) error {
@@ -46,6 +46,10 @@ func (c *Client[Tx]) SagaStep(kind StepKind,
 				return payload, err
 			})
 		})
+		if ended := (*endedStep)(nil); errors.As(err, &ended) {
+			return c.storeUnfinishedStep(ctx, ended)
+		}
+		return err
 	}
 }
 
@@ -121,12 +125,19 @@ func runStep(sql *statements, sagaID, step string, kind StepKind, handler func()
 	}
 	var result verdict
 	var refused refusal
-	if payload, err := handler(); errors.As(err, &refused) {
-		result = verdict{"refused", string(refused), "{}", afterRefusal}
+	payload, err := handler()
+	isRefused := errors.As(err, &refused)
+	if isRefused {
 		sql.exec("ROLLBACK TO SAVEPOINT postrider_barrier")
 	} else {
 		sql.fail(err)
 		sql.unguard("postrider_step")
+	}
+	if sql.err != nil && sql.mayHaveWrittenLater("postrider_step", err == nil || isRefused) {
+		sql.err = &endedStep{sql.err, sagaID, step}
+	} else if isRefused {
+		result = verdict{"refused", string(refused), "{}", afterRefusal}
+	} else {
 		encoded, err := encodeValue("reply", payload)
 		sql.fail(err)
 		result = verdict{"ok", "", string(encoded), afterSuccess}

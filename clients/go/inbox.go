@@ -49,6 +49,7 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 		receipts[at] = each.attempt.receipt()
 	}
 	own, mayLookFinished, hasSucceeded := receipts[0], false, false
+	var culprit *inboxMember[Tx] // Its handler may have written after the end of the transaction.
 	request := &merging.Request{}
 	beginning := c.withMerging(ctx, request, attempt, receipts)
 	err := c.inWatchedTransaction(beginning, attempt, func(tx Tx, watch *outageWatch) error {
@@ -71,16 +72,20 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 			}
 		}
 		watch.hasCalledHandler = true
-		for at, each := range members {
-			// If a handler has ended the transaction, the next one's statements would commit one by one.
-			if at > 0 && sql.err == nil && !(request.HasBegun && request.IsOpen()) {
+		for at := 0; at < len(members) && sql.err == nil; at++ {
+			sql.fail(c.deferringCommits(tx, members[at].handler))
+			hasReturned := sql.err == nil
+			if len(members) == 1 && !request.Commits {
+				sql.unguard("postrider_inbox")
+			} else if len(members) > 1 && !(request.HasBegun && request.IsOpen()) {
+				// If a handler has ended the transaction, the next one's statements would commit one by one.
 				sql.exec("MOVE 0 IN postrider_inbox")
 			}
-			if sql.err == nil {
-				sql.fail(c.deferringCommits(tx, each.handler))
+			if sql.err != nil && sql.mayHaveWrittenLater("postrider_inbox", hasReturned) {
+				culprit = &members[at]
 			}
 		}
-		if !request.Commits {
+		if len(members) > 1 && !request.Commits {
 			sql.unguard("postrider_inbox")
 		}
 		if isMarked && sql.err == nil {
@@ -98,7 +103,17 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 	if mayLookFinished && c.hasReceipt(ctx, own) {
 		return partlyCommitted("delete its row in inbox_receipts")
 	} else if hasSucceeded && request.Commits && errorMatches(endedPattern, err) {
-		return transactionEnded(err)
+		if len(members) == 1 && errorMatches(lostGuardPattern, err) {
+			culprit = &members[0]
+		}
+		err = transactionEnded(err)
+	}
+	if culprit == nil {
+		return err
+	}
+	err = c.storeUnfinished(ctx, culprit.attempt, err)
+	if len(members) > 1 {
+		return &blamedError{err, culprit.attempt}
 	}
 	return err
 }

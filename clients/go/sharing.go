@@ -26,8 +26,9 @@ type inboxMember[Tx any] struct {
 
 type messageGroup[Tx any] struct {
 	members []inboxMember[Tx]
-	// isCommitted is set before ended is closed.
+	// These two are set before ended is closed.
 	isCommitted bool
+	blamed      *blamedError
 	ended       chan struct{}
 }
 
@@ -82,6 +83,8 @@ func (c *Client[Tx]) share(own inboxMember[Tx]) error {
 	}
 	if <-joined.ended; joined.isCommitted {
 		return nil
+	} else if joined.blamed != nil && joined.blamed.attempt == own.attempt {
+		return joined.blamed.error
 	}
 	err := c.once(own)
 	if err != nil && own.ctx.Err() != nil { // The group has used up its time.
@@ -102,6 +105,7 @@ func (c *Client[Tx]) runGroup(joined *messageGroup[Tx]) {
 	}()
 	if err := c.once(joined.members...); err != nil {
 		cause = typeOfCause(err)
+		errors.As(err, &joined.blamed)
 	} else {
 		joined.isCommitted = true
 	}

@@ -185,6 +185,20 @@ class Sharing(Receiving):
         self.assertEqual(self.count("@outbox_events"), len(handled))
         self.assertIn("so each runs again alone", self.log)
 
+    def test_a_write_after_the_end_of_a_shared_transaction_does_not_take_effect_twice(self):
+        steps = ["sql ROLLBACK AND NO CHAIN", "sql BEGIN /* hidden */",
+                 "sql INSERT INTO effects (name) VALUES ('late')", "sql COMMIT -- hidden"]
+        with self.receiving(POSTRIDER_RECEIVE_RETRY_DELAYS="10ms"):
+            handled = self.introduce_handler()
+            self.send(*(batch := self.around("careless", *steps)))
+            others = [name for name, *_ in handled + batch if name != "careless"]
+            self.await_effects(len(others))
+            eventually(lambda: self.stored().get("careless", [""])[0] == "failed")
+        late = [] if self.driver == "native" else ["late"]  # Its session refuses a statement outside a transaction.
+        eventually(lambda: len(self.effects()) >= len(others + late))
+        self.assertCountEqual(self.effects(), others + late)
+        self.assertEqual(list(self.stored()), ["careless"])
+
 
 class SharingUnderFaults(Sharing):
     test_a_receipt_that_appears_while_its_message_waits_is_respected = (

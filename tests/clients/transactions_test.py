@@ -103,6 +103,34 @@ class Transactions(WithActor):
             [(percent,)] = db.sql(f"SELECT percent FROM @outbox_deliveries WHERE id = '{jobs['effect.resumed'][0]}'")
             self.assertEqual(percent, 50)
 
+    def test_a_write_after_the_end_of_the_transaction_does_not_take_effect_twice(self):
+        # No client recognises these statements. SQLite also rolls back by itself after some errors.
+        end = "sql ROLLBACK TRANSACTION own" if DIALECT == "sqlite" else "sql ROLLBACK AND NO CHAIN"
+        commit = "sql COMMIT -- hidden"
+        write = "sql INSERT INTO effects (name) VALUES ('{}.late')"
+        cases = {"plain": [end, write], "own": [end, "sql BEGIN /* hidden */", write, commit]}
+        if LANGUAGE not in ("java", "php", "cpp"):  # Their actors cannot ignore an error.
+            if DIALECT == "postgres":
+                cases["refused"] = [commit.replace("sql", "ignore", 1), write]
+            elif DIALECT == "sqlite":
+                cases["implicit"] = ["ignore INSERT OR ROLLBACK INTO effects SELECT * FROM effects", write]
+        if LANGUAGE == "cpp" or DIALECT != "mysql" and LANGUAGE not in ("java", "php"):
+            cases["thrown"] = [end, write, "once retry"]
+        with self.actor.transaction():
+            jobs = {name: self.enqueue("effect", name, [step.format(name) for step in steps])
+                    for name, steps in cases.items()}
+            if LANGUAGE not in ("java", "php", "cpp") and self.driver != "preparing":
+                for name, last in (("command", []), ("refusal", ["refuse"])):
+                    jobs[name] = self.enqueue("action", name, [end, write.format(name), *last])
+        self.run_jobs()
+        for name, job in jobs.items():
+            with self.subTest(name):
+                late = self.effects().count(f"{name}.late")
+                self.assertLessEqual(late, 1)
+                self.assertNotIn(name, self.effects())
+                final = THROWN if LANGUAGE in ("java", "php") else PARTLY_COMMITTED
+                self.assertIn(self.state_of(job), [final] if late else [final, THROWN])
+
     @except_in_java
     @except_in_cpp  # The App opens the transaction, so the user has no code around it.
     def test_an_attempt_fails_even_if_the_code_around_its_transaction_swallows_the_error(self):

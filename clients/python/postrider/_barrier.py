@@ -1,7 +1,9 @@
 """The rules of the saga barrier, as docs/reference/sql-contracts.md lists them."""
 
+from ._endings import Failure, error_of
+from ._errors import Fail
 from ._event import Event, new_id
-from ._statements import Reply, Statements, StepKind, Steps, check_names, text_of
+from ._statements import UNFINISHED_CODE, Reply, Statements, StepKind, Steps, check_names, text_of
 from ._values import encode
 
 SENT_KINDS: dict[str, StepKind] = {"action": "action", "undo": "undo"}
@@ -65,6 +67,19 @@ class Barrier:
 
     def unguard(self, sql: Statements) -> Steps[None]:
         yield from sql.unguard("postrider_step")
+
+    def after_failure(self, sql: Statements, error: Exception) -> Steps[None]:
+        """Commits the step as unfinished if its handler may have written after the end of its transaction."""
+        failure = Failure(error, "postrider_step", has_returned=self.reply is not None)
+        if (yield from failure.has_ended(sql)) and (yield from failure.may_have_written(sql)):
+            yield from error_of("ROLLBACK")
+            try:
+                yield from sql.lock_barrier(self.step)
+            except Fail:
+                return  # The handler has committed the mark.
+            yield (f"UPDATE {sql.tables}saga_barrier SET code = ? WHERE saga_id = ? AND step = ?",
+                   (UNFINISHED_CODE, *self.step))
+            yield from error_of("COMMIT")
 
     def succeed(self, result: object) -> None:
         self.reply = Reply("ok", "", encode(result).decode())

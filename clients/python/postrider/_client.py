@@ -272,18 +272,25 @@ class Client(SagaCalls):
     def saga_step(self, connect: Connect[Tx], kind: StepKind = "action",
                   ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:
         """Decorates the handler of a saga command, so that `answer` runs it in a transaction. See `inbox`."""
-        return functools.partial(in_transaction, self._place, connect, functools.partial(self._answer, kind=kind),
-                                 functools.partial(self._aanswer, kind=kind))
+        def run(attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
+            self._answer(attempt, tx, handler, kind, may_commit=attempt._test_connection is None)
+
+        async def arun(attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
+            await self._aanswer(attempt, tx, handler, kind, may_commit=attempt._test_connection is None)
+
+        return functools.partial(in_transaction, self._place, connect, run, arun)
 
     def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
         inbox = inbox_for(attempt, driver := adapt(SYNC, tx, self._tables))
         if (driver.drive if inbox.sends_begin else driver.run)(inbox.enter):
+            has_returned = False
             try:
                 with driver.deferring_commits(inbox.calls) as given:
                     attempt._inbox_result = finished(handler(given))
+                    has_returned = True
                 driver.drive(inbox.leave)
-            except Exception:
-                driver.drive(inbox.after_failure)
+            except Exception as error:
+                driver.drive(inbox.steps_after(attempt, error, has_returned=has_returned))
                 raise
         else:
             attempt._was_skipped = True
@@ -291,17 +298,20 @@ class Client(SagaCalls):
     async def _aonce(self, attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
         inbox = inbox_for(attempt, driver := adapt(ASYNC, tx, self._tables))
         if await (driver.drive if inbox.sends_begin else driver.run)(inbox.enter):
+            has_returned = False
             try:
                 async with driver.deferring_commits(inbox.calls):
                     attempt._inbox_result = finished(await handler(tx), awaited=True)
+                    has_returned = True
                 await driver.drive(inbox.leave)
-            except Exception:
-                await driver.drive(inbox.after_failure)
+            except Exception as error:
+                await driver.drive(inbox.steps_after(attempt, error, has_returned=has_returned))
                 raise
         else:
             attempt._was_skipped = True
 
-    def _answer(self, command: Event, tx: object, handler: Callable[[Any], object], kind: StepKind) -> None:
+    def _answer(self, command: Event, tx: object, handler: Callable[[Any], object], kind: StepKind, *,
+                may_commit: bool = False) -> None:
         if "saga-replay" in command.headers:
             return
         driver, barrier = adapt(SYNC, tx, self._tables), Barrier(command, kind, self._trace(command))
@@ -309,15 +319,20 @@ class Client(SagaCalls):
             try:
                 with driver.savepoint():
                     driver.drive(barrier.guard)
-                    with driver.deferring_commits() as given:
-                        barrier.succeed(finished(handler(given)))
-                    driver.drive(barrier.unguard)
+                    try:
+                        with driver.deferring_commits() as given:
+                            barrier.succeed(finished(handler(given)))
+                        driver.drive(barrier.unguard)
+                    except Exception as error:
+                        if may_commit:
+                            driver.drive(functools.partial(barrier.after_failure, error=error))
+                        raise
             except Refused as refusal:
                 barrier.refuse(refusal.code)
         driver.run(barrier.leave)
 
     async def _aanswer(self, command: Event, tx: object, handler: Callable[[Any], Awaitable[object]],
-                       kind: StepKind) -> None:
+                       kind: StepKind, *, may_commit: bool = False) -> None:
         if "saga-replay" in command.headers:
             return
         driver, barrier = adapt(ASYNC, tx, self._tables), Barrier(command, kind, self._trace(command))
@@ -325,9 +340,14 @@ class Client(SagaCalls):
             try:
                 async with driver.savepoint():
                     await driver.drive(barrier.guard)
-                    async with driver.deferring_commits():
-                        barrier.succeed(finished(await handler(tx), awaited=True))
-                    await driver.drive(barrier.unguard)
+                    try:
+                        async with driver.deferring_commits():
+                            barrier.succeed(finished(await handler(tx), awaited=True))
+                        await driver.drive(barrier.unguard)
+                    except Exception as error:
+                        if may_commit:
+                            await driver.drive(functools.partial(barrier.after_failure, error=error))
+                        raise
             except Refused as refusal:
                 barrier.refuse(refusal.code)
         await driver.run(barrier.leave)

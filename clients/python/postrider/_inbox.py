@@ -8,8 +8,9 @@ from ._async_drivers import AsyncPsycopg
 from ._attempt import Attempt
 from ._database_errors import codes_of, is_denied, is_unavailable
 from ._deferral import SET, Calls
-from ._drivers import Psycopg
-from ._errors import DatabaseFailed, Error, TransactionEnded
+from ._drivers import Operation, Psycopg
+from ._endings import Failure, error_of
+from ._errors import DatabaseFailed, Error, Fail
 from ._merging import Script, can_begin_in_script, merged_begin
 from ._statements import COMMIT_GUARD, UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed, transaction_ended
 
@@ -25,7 +26,7 @@ class Inbox:
     A shared transaction has several receipts, all of which must be new.
     """
 
-    sends_begin = False
+    sends_begin = has_left = False
 
     def __init__(self, receipts: Sequence[Receipt]) -> None:
         self.receipts, self.receipt, self.is_marked = receipts, receipts[0], False
@@ -54,22 +55,47 @@ class Inbox:
 
     def leave(self, sql: Statements) -> Steps[None]:
         yield from sql.unguard("postrider_inbox")
+        self.has_left = True
         if self.is_marked:
             yield from sql.store_hash(self.receipt, self.receipt.content_hash)
             sql.emit_functions()[f"{sql.tables}inbox_receipts"] = True  # The next receipt is inserted with its mark.
 
-    def after_failure(self, sql: Statements) -> Steps[None]:
-        """Prevents a retry if the handler has committed a receipt without the mark, which would look finished."""
-        if sql.dialect == "postgres" or self.is_marked:
+    def after_failure(self, sql: Statements, attempt: Attempt, failure: Failure) -> Steps[None]:
+        """Prevents a retry if the handler has ended its transaction, and a part of its work may be stored."""
+        if not (yield from failure.has_ended(sql)):
             return
+        may_have_written = attempt._test_connection is None and (yield from failure.may_have_written(sql))
         is_stored = False
-        with suppress(Exception):  # The handler's own error says more.
-            try:
-                yield from sql.unguard("postrider_inbox")
-            except TransactionEnded:
+        if sql.dialect != "postgres" and not self.is_marked:  # A committed receipt would look finished.
+            with suppress(Exception):  # The handler's own error says more.
                 is_stored = yield from sql.has_receipt(self.receipt)
         if is_stored:
             raise partly_committed("delete its row in inbox_receipts")
+        if may_have_written:
+            culprit = attempt._group.blame(failure.error) if self.is_shared else attempt
+            if culprit.job_id or not culprit.is_last:  # Otherwise the message becomes a dead letter now.
+                yield from store_unfinished(sql, culprit.receipt)
+
+    def steps_after(self, attempt: Attempt, error: Exception, *, has_returned: bool) -> Operation[None]:
+        """A group is checked after each handler, so what fails later cannot be blamed on its last one."""
+        def steps(sql: Statements) -> Steps[None]:
+            if not self.has_left and not (self.is_shared and has_returned):
+                failure = Failure(error, "postrider_inbox", has_returned=has_returned)
+                yield from self.after_failure(sql, attempt, failure)
+
+        return steps
+
+
+def store_unfinished(sql: Statements, receipt: Receipt) -> Steps[None]:
+    """Commits a receipt that makes every later attempt fail as partly_committed."""
+    yield from error_of("ROLLBACK")
+    try:
+        yield from sql.claim(receipt, as_unfinished=True)
+    except Fail:
+        return  # The handler has committed it.
+    except Exception as error:
+        raise partly_committed("delete any row that it has in inbox_receipts") from error
+    yield from error_of("COMMIT")
 
 
 class MergedInbox(Inbox):
@@ -103,6 +129,7 @@ class MergedInbox(Inbox):
         except Exception as error:
             if codes_of(error) & ENDED_OR_FAILED:
                 raise transaction_ended() from error
+            self.has_left = True  # The commit has failed.
             raise
 
 

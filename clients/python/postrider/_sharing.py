@@ -32,8 +32,16 @@ class Group:
         self.handlers: list[Callable[[Attempt, Any], Any]] = []
         self.ended = ended
         """An Event of threading or of asyncio."""
+        self.current: Attempt | None = None
+        """The attempt whose handler has been called last."""
         self._is_committed = False
         self._hook_error: Any = None
+        self._own_error: Exception | None = None
+
+    def blame(self, error: Exception) -> Attempt | None:
+        """Returns the attempt that has ended the transaction. It fails with this error, and does not run again."""
+        self._own_error = error
+        return self.current
 
     @contextmanager
     def running(self) -> Iterator[None]:
@@ -59,6 +67,8 @@ class Group:
         """Returns False if the message has to run alone."""
         if self._hook_error:  # The hooks of every message may have been skipped.
             raise hook_failed(self._hook_error)
+        if self._own_error and attempt is self.current:
+            raise self._own_error
         if not self._is_committed and attempt.cancelled.is_set():
             raise Cancelled
         attempt._has_receipt = self._is_committed
@@ -114,10 +124,10 @@ def open_check(driver: object) -> Operation[None]:
 def call_all(leader: Attempt, tx: Any) -> None:
     driver = adapt(SYNC, tx, "")
     for attempt, handler in zip(leader._group.attempts, leader._group.handlers, strict=True):
-        if attempt is not leader:
-            driver.run(open_check(driver))
         with turn_of(attempt):
+            leader._group.current = attempt
             finished(handler(attempt, tx))
+            driver.run(open_check(driver))
             if hasattr(tx, "expunge_all"):  # Each handler starts with an empty session of SQLAlchemy.
                 tx.flush()
                 tx.expunge_all()
@@ -126,10 +136,10 @@ def call_all(leader: Attempt, tx: Any) -> None:
 async def acall_all(leader: Attempt, tx: Any) -> None:
     driver = adapt(ASYNC_CALLS, tx, "")
     for attempt, handler in zip(leader._group.attempts, leader._group.handlers, strict=True):
-        if attempt is not leader:
-            await driver.run(open_check(driver))
         with turn_of(attempt):
+            leader._group.current = attempt
             finished(await handler(attempt, tx), awaited=True)
+            await driver.run(open_check(driver))
             if hasattr(tx, "expunge_all"):
                 await tx.flush()
                 tx.expunge_all()

@@ -1,7 +1,8 @@
 /** The rules of the saga barrier, as docs/reference/sql-contracts.md lists them. */
 
+import { errorOf, Failure } from "./endings.js";
 import { Event, newId } from "./event.js";
-import { checkNames, type SagaStep, type Statements, textOf } from "./statements.js";
+import { checkNames, type SagaStep, type Statements, textOf, UNFINISHED_CODE } from "./statements.js";
 import type { Steps } from "./steps.js";
 
 /** A question asks what became of the action. The barrier answers it without a handler. */
@@ -18,6 +19,7 @@ export class Barrier {
   private step: SagaStep;
   private readonly round: number;
   private written: string | undefined;
+  private hasLeft = false;
 
   constructor(private command: Event, private kind: StepKind, private trace: Record<string, string>) {
     for (const name of ["saga-id", "saga-step", "saga-command-id", "saga-reply-type"]) {
@@ -59,10 +61,22 @@ export class Barrier {
     const refused = reply.answer === "refused";
     if (refused) yield ["ROLLBACK TO SAVEPOINT postrider_barrier"];
     else yield* sql.unguard("postrider_step");
+    this.hasLeft = true;
     yield ["RELEASE SAVEPOINT postrider_barrier"];
     // A refused undo is not stored, so that an operator's retry runs it again.
     if (this.kind === "undo") yield* this.reply(sql, reply, refused ? undefined : "undone");
     else yield* this.reply(sql, reply, refused ? "refused" : "done");
+  }
+
+  /** Commits the step as unfinished if its handler may have written after the end of its transaction. */
+  *afterFailure(sql: Statements, error: unknown, hasReturned: boolean): Steps<void> {
+    const failure = new Failure(error, hasReturned, "postrider_step");
+    if (this.hasLeft || !(yield* failure.hasEnded(sql)) || !(yield* failure.mayHaveWritten(sql))) return;
+    yield* errorOf("ROLLBACK");
+    yield* sql.lockBarrier(this.step);
+    const mark = `UPDATE ${sql.tables}saga_barrier SET code = ? WHERE saga_id = ? AND step = ?`;
+    yield [mark, [UNFINISHED_CODE, ...this.step]];
+    yield* errorOf("COMMIT");
   }
 
   /** In a later transaction, tells whether the state that this command has written was committed. */

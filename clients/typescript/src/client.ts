@@ -13,6 +13,7 @@ import {
 import { PostriderError, Refused } from "./errors.js";
 import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
 import type { EventType } from "./event_types.js";
+import { Failure } from "./endings.js";
 import { Inbox } from "./inbox.js";
 import {
   cancelJob, getJob, JobFailed, type JobFilter, jobIdOf, type JobInfo, JobNotFound, type JobPage, listJobs, replaceJob,
@@ -347,7 +348,7 @@ export class Client {
   inbox<Tx extends Transaction, Payload>(database: Source<Tx>, handler: TransactionalHandler<Payload, Tx>) {
     const previous = {};
     const alone = this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
-      (merging?.isOn ? this.#onceMerged(tx, attempt, call)
+      (merging?.isOn ? this.#onceMerged(tx, attempt, call, merging)
         : this.#once(tx, attempt, call, proof, new Inbox(attempt.receipt, previous), merging)), true);
     const wrapped: Handler<Payload> = (attempt) => {
       if (!attempt.mayShare || !attempt.isRecallable || attempt.scope || database instanceof PerStore) {
@@ -376,7 +377,7 @@ export class Client {
     kind: StepKind = "action",
   ) {
     return this.#transactional(database, handler,
-      (tx, attempt, call, proof) => this.#answer(tx, attempt, call, kind, proof));
+      (tx, attempt, call, proof) => this.#answer(tx, attempt, call, kind, proof, !attempt.testTransaction));
   }
 
   /** @internal */
@@ -491,40 +492,57 @@ export class Client {
     const sql = new Statements(connection.dialect, this.tablesOf(tx));
     attempt.wasDuplicate = !(yield* perform(connection, inbox.enter(sql)));
     if (attempt.wasDuplicate) return;
+    let hasReturned = false;
     try {
       const result = finished(yield* deferringCommits(tx, handler));
+      hasReturned = true;
       yield* perform(connection, inbox.leave(sql), true);
       proof.find = () => sql.hasReceipt(attempt.receipt);
       return result;
     } catch (error) {
-      yield* perform(connection, inbox.afterFailure(sql), true);
+      yield* perform(connection, inbox.afterFailure(sql, new Failure(error, hasReturned), attempt), true);
       throw error;
     }
   }
 
-  *#onceMerged<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<unknown> {
+  *#onceMerged<Tx extends Transaction>(
+    tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown, merging: Merging,
+  ): Flow<unknown> {
     const sql = new Statements("postgres", this.tablesOf(tx));
     attempt.wasDuplicate = (yield* wait(beginMerged(tx as MergingClient, sql, [attempt.receipt]))) === 0;
-    if (!attempt.wasDuplicate) return finished(yield* deferringCommits(tx, handler));
-    return yield* perform(connectionOf(tx), sql.requireDuplicate(attempt.receipt), true);
+    if (attempt.wasDuplicate) return yield* perform(connectionOf(tx), sql.requireDuplicate(attempt.receipt), true);
+    const preventRetry = (error: unknown, hasReturned: boolean) =>
+      perform(connectionOf(tx), new Failure(error, hasReturned).preventRetry(sql, attempt), true);
+    merging.afterFailedCommit = (error) => drive(preventRetry(error, true));
+    try {
+      return finished(yield* deferringCommits(tx, handler));
+    } catch (error) {
+      yield* preventRetry(error, false);
+      throw error;
+    }
   }
 
   *#answer<Tx extends Transaction>(
-    tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind, proof: Proof = {},
+    tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind, proof: Proof = {}, mayCommit = false,
   ): Flow<void> {
     if ("saga-replay" in command.headers) return;
     const barrier = new Barrier(command, kind, this.#trace(command.headers));
     const connection = connectionOf(tx);
     const sql = new Statements(connection.dialect, this.tablesOf(tx));
     if (!(yield* perform(connection, barrier.enter(sql)))) return;
-    let reply: Reply;
+    let reply: Reply | undefined;
     try {
-      reply = { answer: "ok", payload: stringify(finished(yield* deferringCommits(tx, handler)) ?? {}, "reply") };
+      try {
+        reply = { answer: "ok", payload: stringify(finished(yield* deferringCommits(tx, handler)) ?? {}, "reply") };
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        reply = { answer: "refused", code: error.code };
+      }
+      yield* perform(connection, barrier.leave(sql, reply), true);
     } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      reply = { answer: "refused", code: error.code };
+      if (mayCommit) yield* perform(connection, barrier.afterFailure(sql, error, reply !== undefined), true);
+      throw error;
     }
-    yield* perform(connection, barrier.leave(sql, reply), true);
     proof.find = () => barrier.isStored(sql);
   }
 

@@ -12,6 +12,7 @@ type Method = (this: unknown, first: unknown, ...rest: unknown[]) => unknown;
 
 const BEGIN = /^\s*(BEGIN|START\s+TRANSACTION)(?!\s+NOT\s+ATOMIC)\b[\w\s,]*;?\s*$/i;
 const END = /^\s*(?:(COMMIT|END)|ROLLBACK|ABORT)(?:\s+(?:WORK|TRANSACTION))?\s*;?\s*$/i;
+const COMMENTED_ROLLBACK = /^\s*ROLLBACK\s*(?:--[^\n]*|\/\*[^*]*\*\/)\s*;?\s*$/i;
 const NOTHING = "SELECT 1";
 
 class Deferral {
@@ -53,7 +54,7 @@ class Deferral {
 
   private translate(sql: string): string {
     if (BEGIN.test(sql)) return ++this.depth === 1 ? "SAVEPOINT postrider_commit" : NOTHING;
-    const end = END.exec(sql);
+    const end = END.exec(sql) ?? COMMENTED_ROLLBACK.exec(sql);
     if (!end) return sql;
     const depth = this.depth;
     this.depth = Math.max(depth - 1, 0);

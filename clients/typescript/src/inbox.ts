@@ -1,4 +1,7 @@
+import type { Attempt } from "./attempt.js";
 import { isDenied, isUnpreparable } from "./database_errors.js";
+import { type Failure, storeUnfinished } from "./endings.js";
+import { TransactionEnded } from "./errors.js";
 import { partlyCommitted, type Receipt, type Statements, UNFINISHED_HASH } from "./statements.js";
 import type { Steps } from "./steps.js";
 
@@ -9,6 +12,7 @@ import type { Steps } from "./steps.js";
 export class Inbox {
   private isMarked = false;
   private isGuarded = false;
+  private hasLeft = false;
 
   /** If the handler's previous receipt could be updated, this one is inserted with its mark. */
   constructor(private readonly receipt: Receipt, private readonly previous: { wasUpdated?: boolean }) {}
@@ -35,6 +39,7 @@ export class Inbox {
 
   *leave(sql: Statements): Steps<void> {
     yield* this.isGuarded ? sql.unguard("postrider_inbox") : sql.requireMark(this.receipt);
+    this.hasLeft = true;
     if (!this.isMarked) return;
     try {
       yield* sql.storeHash(this.receipt, this.receipt[3]);
@@ -45,14 +50,25 @@ export class Inbox {
     }
   }
 
-  /** Prevents a retry if the handler has committed a receipt without the mark, which would look finished. */
-  *afterFailure(sql: Statements): Steps<void> {
-    if (sql.dialect === "postgres" || this.isMarked) return;
-    try {
-      return yield* sql.unguard("postrider_inbox");
-    } catch {
-      // The transaction has ended, by a commit or by a rollback.
+  /** Prevents a retry if the handler has ended its transaction, and a part of its work may be stored. */
+  *afterFailure(sql: Statements, failure: Failure, attempt: Attempt): Steps<void> {
+    if (this.hasLeft) return;
+    const hasEnded = this.isGuarded ? yield* failure.hasEnded(sql) : yield* this.lacksMark(sql);
+    if (!hasEnded) return;
+    const mayHaveWritten = !attempt.testTransaction && (yield* failure.mayHaveWritten(sql));
+    // A receipt that the handler has committed without the mark would look finished.
+    if (sql.dialect !== "postgres" && !this.isMarked && (yield* sql.hasReceipt(this.receipt))) {
+      throw partlyCommitted("delete its row in inbox_receipts");
     }
-    if (yield* sql.hasReceipt(this.receipt)) throw partlyCommitted("delete its row in inbox_receipts");
+    if (mayHaveWritten) yield* storeUnfinished(sql, attempt);
+  }
+
+  private *lacksMark(sql: Statements): Steps<boolean> {
+    try {
+      yield* sql.requireMark(this.receipt);
+      return false;
+    } catch (error) {
+      return error instanceof TransactionEnded;
+    }
   }
 }

@@ -9,6 +9,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Attempt } from "./attempt.js";
 import { deferringCommits } from "./deferral.js";
 import { connectionOf, isIdleInTransaction, perform, type Transaction } from "./drivers.js";
+import { Failure } from "./endings.js";
 import { PostriderError } from "./errors.js";
 import { currentTrace } from "./event.js";
 import { beginMerged, type MergingClient } from "./merged_inbox.js";
@@ -25,6 +26,8 @@ const MAX_WAIT_MS = 100;
 export interface Member {
   attempt: Attempt;
   call(tx: Transaction): unknown;
+  /** Is set if its handler has ended the group's transaction. It then fails with this, and does not run again. */
+  blamed?: { error: unknown };
 }
 
 /** The groups on one database. */
@@ -38,7 +41,7 @@ export class Line {
     attempt.mayShare = false; // An inbox that its handler calls runs alone.
     if (this.forming) {
       this.forming.members.push(member);
-      return conclude(attempt, await this.forming.committed, alone);
+      return conclude(member, await this.forming.committed, alone);
     }
     let end: (isCommitted: boolean) => void = () => undefined;
     const group = { members: [member], committed: new Promise<boolean>((resolve) => (end = resolve)) };
@@ -58,11 +61,12 @@ export class Line {
     } finally {
       end(isCommitted);
     }
-    return conclude(attempt, isCommitted, alone);
+    return conclude(member, isCommitted, alone);
   }
 }
 
-function conclude(attempt: Attempt, isCommitted: boolean, alone: () => unknown): unknown {
+function conclude({ attempt, blamed }: Member, isCommitted: boolean, alone: () => unknown): unknown {
+  if (blamed) throw blamed.error;
   attempt.hasReceipt = isCommitted;
   return isCommitted ? undefined : alone();
 }
@@ -85,11 +89,21 @@ export function* callAll(tx: Transaction, tables: string, members: Member[], pro
   const claimed = yield* merging.isOn ? wait(beginMerged(tx as MergingClient, sql, receipts))
     : perform(connection, claimAll(sql, receipts));
   if (claimed !== receipts.length) throw new PostriderError("One of the messages already has a receipt.");
-  for (const [at, { attempt: { headers, isCancelled }, call }] of members.entries()) {
-    if (at > 0 && !isIdleInTransaction(tx)) yield* perform(connection, requireOpen(), true);
+  for (const member of members) {
+    const { attempt: { headers, isCancelled }, call } = member;
     if (isCancelled) throw new PostriderError("One of the messages was cancelled.");
     const isTraced = headers.traceparent ?? currentTrace.getStore();
-    finished(yield* deferringCommits(tx, (given) => (isTraced ? currentTrace.run(headers, call, given) : call(given))));
+    let hasReturned = false;
+    try {
+      const traced = (given: Transaction) => (isTraced ? currentTrace.run(headers, call, given) : call(given));
+      finished(yield* deferringCommits(tx, traced));
+      hasReturned = true;
+      if (!isIdleInTransaction(tx)) yield* perform(connection, requireOpen(), true);
+    } catch (error) {
+      const failure = new Failure(error, hasReturned);
+      if (yield* perform(connection, failure.preventRetry(sql, member.attempt), true)) member.blamed = { error };
+      throw error;
+    }
   }
   if (!merging.isOn) yield* perform(connection, sql.unguard("postrider_inbox"), true);
   proof.find = () => hasAll(sql, receipts);

@@ -8,7 +8,7 @@ import { type Event, JSON_TYPE } from "./event.js";
 import { type Dialect, PROCEED, type Statement, type Steps, type Write } from "./steps.js";
 
 const IS_CLAIMED = "EXISTS (SELECT FROM claimed)";
-const UNFINISHED_CODE = "postrider:unfinished";
+export const UNFINISHED_CODE = "postrider:unfinished";
 export const UNFINISHED_HASH = Buffer.alloc(32);
 
 /** A point in time, or milliseconds from the database's now. */

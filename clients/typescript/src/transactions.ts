@@ -1,7 +1,7 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
 import type { Attempt } from "./attempt.js";
-import { isDenied, isDeniedOnPostgres } from "./database_errors.js";
+import { isDenied, isDeniedOnPostgres, lacksGuard } from "./database_errors.js";
 import { isOnSqlite, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { commitMerged } from "./merged_inbox.js";
@@ -40,6 +40,8 @@ export interface Merging {
   sendsBatches?: boolean;
   /** Is set if the client itself has begun the transaction, on a connection of a pool. */
   isPooled?: boolean;
+  /** The body sets this. It is called while the connection is still held. */
+  afterFailedCommit?: (error: unknown) => unknown;
 }
 
 /** What a transaction holds. The less that is, the fewer statements have to surround it. */
@@ -289,8 +291,11 @@ async function inPooledTransaction<Tx>(
     if (merging && !isMysql && (!merging.sendsBatches || canBatch(connection))) {
       merging.isOn = true;
       await body(tx);
-      if (!merging.sendsBatches) await commitMerged(connection);
-      return;
+      if (merging.sendsBatches) return;
+      return await commitMerged(connection).catch(async (error: unknown) => {
+        if (lacksGuard(error)) await merging.afterFailedCommit?.(error);
+        throw error;
+      });
     }
     if (stopsAutocommit) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
     await connection.query("BEGIN");

@@ -13,6 +13,9 @@ final class Inbox
 {
     private const KEY = 'WHERE consumer = ? AND source = ? AND message_id = ?';
     private const UNFINISHED = '0000000000000000000000000000000000000000000000000000000000000000';
+    /** Marks a receipt whose handler went on after the end of its transaction, and may have committed since. */
+    private const ENDED = 'ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff';
+    private const INSERT = 'INSERT INTO @inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ';
     private const MYSQL_DENIED = [1142, 1143];
 
     /** @var array<string, string> The trace context of the message whose handler runs. */
@@ -30,21 +33,22 @@ final class Inbox
         $key = array_map(fn ($part) => Values::name('A consumer, source or id', $part ?? ''), $message['receipt']);
         $hash = $this->sql->hash($message['hash']);
         $isMarked = $this->mayMarkUnfinished();
-        $insert = 'INSERT INTO @inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, '
-            . ($isMarked ? $this->sql->hash(self::UNFINISHED) : $hash) . ')';
+        $insert = self::INSERT . ($isMarked ? $this->sql->hash(self::UNFINISHED) : $hash) . ')';
         if (!$this->sql->insertIfAbsent($insert, $key)) {
             [$stored] = $this->sql->existing('SELECT content_hash FROM @inbox_receipts ' . self::KEY, $key);
             return match (bin2hex($stored)) {
                 $message['hash'] => false,
                 self::UNFINISHED => throw new PartlyCommitted('An earlier attempt committed in the middle of its'
                     . ' handler. Check its work, delete its row in inbox_receipts, and retry.'),
+                self::ENDED => throw new NoTransaction('An earlier attempt went on after the end of its transaction,'
+                    . ' and may have committed. Check its work, delete its row in inbox_receipts, and retry.'),
                 default => throw new ContentConflict('A message with this id but other content was already processed.'),
             };
         }
         $outer = self::$trace;
         self::$trace = array_intersect_key($message['event']['headers'] ?? [], ['traceparent' => 0, 'tracestate' => 0]);
         try {
-            $this->guard($work);
+            $this->guard($work, $key);
         } finally {
             self::$trace = $outer;
         }
@@ -67,20 +71,63 @@ final class Inbox
         }
     }
 
-    /** Throws if the transaction has ended during $work, because PDO's commit() could then succeed in vain. */
-    private function guard(callable $work): void
+    /**
+     * Throws if the transaction has ended during $work, because PDO's commit() could then succeed in vain.
+     *
+     * @param list<string> $key
+     */
+    private function guard(callable $work, array $key): void
     {
         $name = 'postrider_inbox_' . ++self::$guards;
         // PostgreSQL runs the query of a held cursor at COMMIT, and this query fails.
         $this->sql->pdo->exec(!$this->sql->isPostgres ? "SAVEPOINT $name" : "DECLARE $name CURSOR WITH HOLD FOR
             SELECT current_setting('A handler must not commit the transaction that Postrider has given it')");
-        $work();
+        try {
+            $work();
+        } catch (NoTransaction $refusal) {
+            $probe = $this->sql->isPostgres ? "MOVE 0 IN $name" : "RELEASE SAVEPOINT $name";
+            if (str_contains($this->errorOf($probe), $name)) {
+                $this->preventRepetition($key);
+            }
+            throw $refusal;
+        }
         $this->sql->requireExceptions();
         try {
             $this->sql->pdo->exec($this->sql->isPostgres ? "CLOSE $name" : "RELEASE SAVEPOINT $name");
         } catch (\PDOException $error) {
             $advice = 'The transaction has ended inside the handler. Let database errors propagate, and do not commit.';
-            throw str_contains($error->getMessage(), $name) ? new NoTransaction($advice, 0, $error) : $error;
+            if (!str_contains($error->getMessage(), $name)) {
+                throw $error;
+            }
+            $this->preventRepetition($key);
+            throw new NoTransaction($advice, 0, $error);
+        }
+    }
+
+    /**
+     * Commits a receipt that keeps the handler from running again, because its later statements may be stored.
+     *
+     * @param list<string> $key
+     */
+    private function preventRepetition(array $key): void
+    {
+        $looksOpen = $this->sql->pdo->inTransaction();
+        $this->errorOf('ROLLBACK');
+        $this->sql->insertIfAbsent(self::INSERT . $this->sql->hash(self::ENDED) . ')', $key);
+        $this->errorOf('COMMIT');
+        if ($looksOpen) {
+            $this->errorOf('BEGIN'); // The caller will roll it back.
+        }
+    }
+
+    /** Returns the message of the statement's error, or an empty string. */
+    private function errorOf(string $statement): string
+    {
+        try {
+            $this->sql->pdo->exec($statement);
+            return '';
+        } catch (\PDOException $error) {
+            return $error->getMessage();
         }
     }
 }

@@ -6,11 +6,18 @@ import static io.postrider.PostriderException.Reason.TRANSACTION_ENDED;
 
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /** The statements of the inbox. */
 record Receipts(Sql sql) {
   /** Marks a receipt while its handler runs, because MySQL cannot refuse the handler's commit. */
   private static final byte[] UNFINISHED = new byte[32];
+  /** Marks a receipt whose handler has returned after the end of its transaction, and may have committed since. */
+  private static final byte[] ENDED = HexFormat.of().parseHex("ff".repeat(32));
+  private static final String INSERT =
+      "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)";
+  private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
+  private static final int MYSQL_IN_TRANSACTION = 1568;
   private static final String KEY = " WHERE consumer = ? AND source = ? AND message_id = ?";
   private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
 
@@ -22,8 +29,7 @@ record Receipts(Sql sql) {
   }
 
   private boolean claim(Receipt receipt, byte[] hashToStore) throws SQLException {
-    if (sql.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
-        receipt.consumer, receipt.source, receipt.messageId, hashToStore)) {
+    if (sql.insertIfAbsent(INSERT, receipt.consumer, receipt.source, receipt.messageId, hashToStore)) {
       return true;
     }
     byte[] stored = sql.latest(row -> row.getBytes(1), "SELECT content_hash FROM @inbox_receipts" + KEY,
@@ -32,6 +38,9 @@ record Receipts(Sql sql) {
     if (Arrays.equals(stored, UNFINISHED)) {
       throw new PostriderException(PARTLY_COMMITTED, "An earlier attempt at " + message + " committed in the middle of"
           + " its handler. Check its work, delete its row in inbox_receipts, and retry.");
+    } else if (Arrays.equals(stored, ENDED)) {
+      throw new PostriderException(TRANSACTION_ENDED, "An earlier attempt at " + message + " went on after the end of"
+          + " its transaction, and may have committed. Check its work, delete its row in inbox_receipts, and retry.");
     } else if (receipt.comparesContent && !Arrays.equals(stored, receipt.contentHash)) {
       throw new PostriderException(CONTENT_CONFLICT, "The inbox has processed " + message + " before, with different"
           + " content. If it is a copy in another encoding, skip it with @Inbox(ignoreContent = true) or"
@@ -64,6 +73,7 @@ record Receipts(Sql sql) {
     try {
       sql.execute(sql.pick("CLOSE ", "RELEASE SAVEPOINT ") + guard);
     } catch (SQLException error) {
+      preventRepetition(receipt, error);
       throw new PostriderException(TRANSACTION_ENDED, "The transaction has ended or failed while the handler ran. A"
           + " handler must not commit, roll back, ignore a database error or, on MySQL, run DDL.", error);
     }
@@ -72,5 +82,32 @@ record Receipts(Sql sql) {
           receipt.source, receipt.messageId);
     }
     return true;
+  }
+
+  /** Commits a receipt that keeps the handler from running again, if the guard's error shows that it must not. */
+  private void preventRepetition(Receipt receipt, SQLException ofGuard) {
+    try {
+      // A deadlock is common on MySQL, and what follows it is in a new transaction.
+      if (sql.isPostgres ? "34000".equals(ofGuard.getSQLState())
+          : ofGuard.getErrorCode() == MYSQL_NO_SUCH_SAVEPOINT && !isInMysqlTransaction()) {
+        sql.execute("ROLLBACK");
+        sql.insertIfAbsent(INSERT, receipt.consumer, receipt.source, receipt.messageId, ENDED);
+        sql.execute("COMMIT");
+      }
+    } catch (SQLException error) {
+      ofGuard.addSuppressed(error);
+    }
+  }
+
+  private boolean isInMysqlTransaction() throws SQLException {
+    try {
+      sql.execute("SET TRANSACTION READ WRITE");
+      return false;
+    } catch (SQLException error) {
+      if (error.getErrorCode() == MYSQL_IN_TRANSACTION) {
+        return true;
+      }
+      throw error;
+    }
   }
 }

@@ -1,0 +1,64 @@
+"""Judges a handler whose transaction has ended while it ran. docs/internals/clients.md explains the rules."""
+
+from collections.abc import Iterator
+
+from ._database_errors import codes_of
+from ._errors import NoTransaction, Refused
+from ._statements import Statements, Steps
+
+REFUSED_COMMIT = "A handler must not commit the transaction"
+NO_SUCH_CURSOR, IN_FAILED_TRANSACTION, MYSQL_IN_TRANSACTION = "34000", "25P02", "1568"
+LOST_SAVEPOINT = {"3B001", "25P01", "1305"}
+
+
+def error_of(statement: str) -> Steps[Exception | None]:
+    try:
+        yield statement, ()
+    except Exception as error:
+        return error
+    return None
+
+
+def chain_of(error: BaseException | None) -> Iterator[BaseException]:
+    seen = set[int]()
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        yield error
+        error = error.__cause__ or error.__context__
+
+
+def lacks_guard(error: BaseException | None) -> bool:
+    return bool(codes_of(error) & {NO_SUCH_CURSOR, *LOST_SAVEPOINT}) or any(
+        "no such savepoint" in str(each) for each in chain_of(error))
+
+
+class Failure:
+    """The error of an attempt. It is the client's own if the handler has returned."""
+
+    def __init__(self, error: Exception, guard: str, *, has_returned: bool) -> None:
+        self.error, self.guard = error, guard
+        self.went_on = (has_returned or isinstance(error, NoTransaction | Refused)
+                        or (guard in str(error) and lacks_guard(error)))
+        """True if the handler has not noticed the end of its transaction."""
+
+    def has_ended(self, sql: Statements) -> Steps[bool]:
+        """On PostgreSQL the guard stays, in case the code around the handler commits after all."""
+        if self.went_on and lacks_guard(self.error):
+            return True
+        probe = "MOVE 0 IN" if sql.dialect == "postgres" else "RELEASE SAVEPOINT"
+        return lacks_guard((yield from error_of(f"{probe} {self.guard}")))
+
+    def may_have_written(self, sql: Statements) -> Steps[bool]:
+        """Tells whether statements after the end may have been committed."""
+        if sql.dialect == "mysql":  # A deadlock is common there, and what follows it is in a new transaction.
+            return self.went_on and MYSQL_IN_TRANSACTION not in codes_of(
+                (yield from error_of("SET TRANSACTION READ WRITE")))
+        if self.went_on:
+            return True
+        if sql.dialect == "sqlite":  # Some of its errors roll back by themselves.
+            return not any(type(each).__module__ == "sqlite3" and "savepoint" not in str(each)
+                           for each in chain_of(self.error))
+        if any(REFUSED_COMMIT in str(each) for each in chain_of(self.error)):
+            return False
+        # If the failed probe has left a transaction, the driver begins one for every statement.
+        return IN_FAILED_TRANSACTION not in codes_of((yield from error_of("SELECT 1")))
