@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -76,8 +77,6 @@ struct HeartbeatAnswer {
 struct QueueTake {
   std::string queue;
   std::size_t at_most = 0;
-  /// The jobs of these routes are left for other workers. They keep their places in their keys.
-  std::vector<std::string> passed_routes = {};
 };
 
 struct TakeRequest {
@@ -94,6 +93,13 @@ struct TakeRequest {
   /// from its last position. A job that is committed with a due time before that position is then
   /// found up to this much later, and `TaskBatch::next_in` says when. Zero: no job is found late.
   milliseconds max_delay{0};
+  /// By queue, the routes whose jobs are left for other workers. They keep their places in keys.
+  std::map<std::string, std::vector<std::string>> passed_routes = {};
+
+  [[nodiscard]] std::vector<std::string> passed_in(const std::string& queue) const {
+    const auto found = passed_routes.find(queue);
+    return found != passed_routes.end() ? found->second : std::vector<std::string>();
+  }
 };
 
 struct TaskBatch {

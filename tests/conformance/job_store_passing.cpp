@@ -18,7 +18,7 @@ JobChange on_route(std::string route) {
 }
 
 TakeRequest passing(TakeRequest request, std::vector<std::string> routes) {
-  request.queues.front().passed_routes = std::move(routes);
+  request.passed_routes["mail"] = std::move(routes);
   return request;
 }
 

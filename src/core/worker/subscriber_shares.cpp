@@ -106,9 +106,9 @@ void SubscriberShares::on_fetch(TakeRequest& request) {
   has_left_jobs_ = false;
   rests_until_ = Instant::min();
   for (auto& [route, share] : shares_) {
-    const auto asked = std::ranges::find(request.queues, share.queue, &QueueTake::queue);
-    const bool is_passed = asked != request.queues.end() && share.planned != Reason::none;
-    if (is_passed) asked->passed_routes.push_back(route);
+    const bool is_passed = share.planned != Reason::none &&
+                           std::ranges::count(request.queues, share.queue, &QueueTake::queue) > 0;
+    if (is_passed) request.passed_routes[share.queue].push_back(route);
     share.was_passed = is_passed && share.planned != Reason::lacked;
     has_left_jobs_ = has_left_jobs_ || share.was_passed;
     is_turn_ = is_turn_ || share.planned == Reason::served;

@@ -136,7 +136,7 @@ class JobTaker {
   TaskBatch take(const TakeRequest& request) {
     max_bytes_ = request.max_bytes;
     for (const auto& share : request.queues) {
-      passed_routes_ = share.passed_routes;
+      passed_routes_ = request.passed_in(share.queue);
       auto waiting = pending([&](const JobEntry& entry) {
         return entry.job->transport == JobTransport::database &&
                entry.job->policy.queue == share.queue;

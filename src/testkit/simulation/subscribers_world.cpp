@@ -261,7 +261,7 @@ class SubscribersWorld {
 
   void perform(Process& worker, core::worker_action::Take& take) {
     take.request.now = run_.clock.wall();
-    if (run_.planted("passed_routes_fetched")) take.request.queues.front().passed_routes.clear();
+    if (run_.planted("passed_routes_fetched")) take.request.passed_routes.clear();
     if (run_.now() < worker.away_until) take.request.queues.clear();
     answer(worker, core::worker_input::Taken{worker.store->take(take.request, no_wait_).value(),
                                              run_.now()});

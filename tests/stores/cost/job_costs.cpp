@@ -183,11 +183,9 @@ void fetch_and_record(JobClient& client) {
 }
 
 void fetch_past_a_backlog(JobClient& client) {
-  const TakeRequest request{client.worker.id,
-                            {{"mail", cost_batch, {"passed"}}},
-                            cost_batch,
-                            milliseconds(0),
-                            client.now};
+  TakeRequest request{
+      client.worker.id, {{"mail", cost_batch}}, cost_batch, milliseconds(0), client.now};
+  request.passed_routes["mail"] = {"passed"};
   const auto tasks = value_of(client.store->take(request, soon())).tasks;
   EXPECT_EQ(tasks.size(), cost_batch);
   for (const auto& task : tasks)

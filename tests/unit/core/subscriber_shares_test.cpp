@@ -13,6 +13,11 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
+struct Asked {
+  std::size_t at_most = 0;
+  std::vector<std::string> passed_routes;
+};
+
 class SharesScript : public WorkerScript {
  public:
   explicit SharesScript(const std::vector<std::string>& subscribers, std::size_t queue_limit = 0,
@@ -26,15 +31,13 @@ class SharesScript : public WorkerScript {
   }
 
   /// Waits for the next fetch, which stays open.
-  QueueTake next_fetch() {
+  Asked next_fetch() {
     for (int step = 0; step < 200 && !wants<worker_action::Take>(); ++step) {
       settle_beats();
       advance(milliseconds(10));
     }
     const auto request = take<worker_action::Take>().request;
-    auto asked = request.queues.at(0);
-    asked.at_most = std::min(asked.at_most, request.limit);
-    return asked;
+    return {std::min(request.queues.at(0).at_most, request.limit), request.passed_in("shipping")};
   }
 
   void bring(const std::string& job, std::size_t count, bool more = true) {

@@ -34,8 +34,8 @@ struct FetchRequest {
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
     worker = request.worker;
     ageing = request.ageing;
-    for (const auto& [queue, at_most, passed_routes] : request.queues)
-      sources.push_back({queue, std::min(at_most, limit), passed_routes});
+    for (const auto& [queue, at_most] : request.queues)
+      sources.push_back({queue, std::min(at_most, limit), request.passed_in(queue)});
   }
   explicit FetchRequest(const HandOutRequest& request)
       : FetchRequest(request.limit, request.now, request.max_bytes, request.max_delay) {
