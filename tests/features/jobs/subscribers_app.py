@@ -29,6 +29,8 @@ def handler_of(account):
         db.cursor().execute(f"INSERT INTO ledger (account, n) VALUES ('{account}', {job.payload})")
 
     def handle(job):
+        if Path(f"{account}.refuses.{job.payload}").exists():
+            raise postrider.Fail("refused")
         book(job)
         if Path(f"{account}.unconfirmed").exists():  # It is as if the worker had died after the commit.
             raise postrider.Snooze(0.2)

@@ -15,6 +15,7 @@ from own_servers import PATIENCE, PROGRAM, eventually
 HERE = Path(__file__).resolve().parent
 ALL = {"on": "a.*", "retry_delays": [0.05] * 20, "max_deaths": 20}
 BILL = ALL | {"name": "Bill", "renamed_from": "invoice"}
+HALT = {"on_failed": "halt"}
 RELAY = route("audit", events="*")
 
 
@@ -147,6 +148,36 @@ class Moves(Subscribed):
         (self.folder / "invoice.unconfirmed").unlink()
         self.await_booked("invoice", *range(9))
         self.assert_once_and_in_order([n for n in self.booked("invoice") if n < 9], 9)
+
+    def halt_first_aggregate(self):
+        """Event 0 becomes a dead letter, and event 3 waits behind it."""
+        (self.folder / "invoice.refuses.0").touch()
+        worker = self.worker({"invoice": ALL | HALT})
+        self.write(*range(6))
+        self.await_booked("invoice", 1, 2, 4, 5)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'failed'") == 1)
+        return worker
+
+    def assert_halted_until_retry(self):
+        self.write(7)
+        self.await_booked("invoice", 7)
+        self.assertEqual(sorted(self.booked("invoice")), [1, 2, 4, 5, 7])
+        (self.folder / "invoice.refuses.0").unlink()
+        self.cli("dead", "retry", "--all", "--yes")
+        self.await_booked("invoice", 0, 3)
+        self.assertEqual(self.booked("invoice")[5:], [0, 3])
+
+    def test_a_halted_key_stays_halted_under_a_new_name_and_queue(self):
+        old = self.halt_first_aggregate()
+        self.worker({"invoice": BILL | HALT | {"queue": "slow"}})
+        self.stop(old)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill' AND queue = 'slow'") == 2, 0.1)
+        self.assert_halted_until_retry()
+
+    def test_a_key_is_halted_before_the_migration_of_its_index(self):
+        self.cli("migrate", "--down-to=36")
+        self.halt_first_aggregate()
+        self.assert_halted_until_retry()
 
     def test_a_worker_reads_only_while_no_relay_runs(self):
         self.worker({"invoice": ALL})

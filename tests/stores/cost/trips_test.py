@@ -54,6 +54,7 @@ class RoundTrips:
             self.check_relay(size)
             self.check_jobs(size)
         for check in (self.check_batches, self.check_renewal, self.check_many_jobs, self.check_deferred_jobs,
+                      self.check_ordered_jobs,
                       self.check_lost_jobs, self.check_schedules, self.check_adopted_rows, self.check_inbox_lines,
                       self.check_saga_repair, self.check_priorities):
             self.forget_trips()
@@ -173,6 +174,17 @@ class RoundTrips:
         self.run_until_none("outbox_deliveries WHERE job = 'many' AND status <> 'completed'",
                             "worker", "--queue", "default", "--concurrency", "200", *handler())
         assert_trips(self, "300 jobs", self.wire.in_order, self.LIMITS["300 jobs"])
+
+    def check_ordered_jobs(self):
+        """Each has its own serial key, and no statement is made for a single key."""
+        self.cli("job", "enqueue", "ordered", "--queue", "keys", "--payloads", "{}\n" * 300)
+        self.sql("UPDATE outbox_deliveries SET serial_key = id, serial_limit = 1 WHERE job = 'ordered'")
+        self.forget_trips()
+        self.run_until_none("outbox_deliveries WHERE job = 'ordered' AND status <> 'completed'",
+                            "worker", "--queue", "keys", "--concurrency", "20", *handler())
+        sent = b"".join(self.wire.in_order)
+        self.assertLess(sent.count(b"open_serial_key = "), 150)
+        self.assertLess(sent.count(b"fetch_serial_jobs"), 8)
 
     def enqueue_and_change(self, name, assignments, *words):
         self.cli("job", "enqueue", name, "--queue", "parcels", "--payloads", "{}\n" * ROWS, *words)
