@@ -48,6 +48,11 @@ void check_ordering(std::vector<std::string>& faults, const Route& route) {
     faults.emplace_back(
         "on_failed is halt on a job route without a serial_key. Set it to skip, or give the "
         "serial_key that a dead letter should hold up.");
+  } else if (route.on_failed == OnFailed::halt && !route.job->unique_key.empty()) {
+    faults.emplace_back(
+        "with both on_failed = halt and a unique_key, a job behind a dead letter would hold the "
+        "key "
+        "that its retry needs. Remove one of them.");
   }
 }
 

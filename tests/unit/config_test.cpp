@@ -241,6 +241,9 @@ TEST_F(ConfigTest, a_job_route_can_halt_only_its_serial_key) {
               ElementsAre(HasSubstr("without a serial_key")));
   EXPECT_THAT(problems(job_route_with("on_failed = \"stop\"\nserial_key = \"x\"\n")),
               ElementsAre(HasSubstr("on_failed is stop on a job route")));
+  EXPECT_THAT(
+      problems(job_route_with("on_failed = \"halt\"\nserial_key = \"x\"\nunique_key = \"x\"\n")),
+      ElementsAre(HasSubstr("would hold the key that its retry needs")));
 }
 
 TEST_F(ConfigTest, a_route_publishes_or_makes_jobs_and_the_keys_of_the_other_are_refused) {
