@@ -27,8 +27,8 @@ Error frozen_handler_error() {
 
 Error stuck_handlers_error() {
   return {ErrorCode::unavailable, Disposition::stop,
-          "handlers that do not stop hold every slot or connection of a queue, so their process "
-          "has to be restarted. Give their blocking calls a timeout.",
+          "handlers that do not stop hold every slot or connection of a queue or a subscriber, so "
+          "their process has to be restarted. Give their blocking calls a timeout.",
           "handler", ""};
 }
 

@@ -1,6 +1,7 @@
 #include "core/worker/subscriber_shares.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <utility>
 
@@ -22,34 +23,49 @@ SubscriberShares::SubscriberShares(const std::vector<QueueShare>& queues, std::s
 
 void SubscriberShares::declare(const std::vector<DeclaredSubscriber>& subscribers) {
   for (const auto& each : subscribers) {
-    own_routes_.insert({each.route, each.former_route});
     const auto queue = queues_.find(each.queue);
-    if (queue == queues_.end()) continue;
-    ++queue->second.subscribers;
-    ++declared_;
+    if (queue != queues_.end()) {
+      ++queue->second.subscribers;
+      ++declared_;
+    }
+    shares_[each.route] = {each.queue, each.priority};
+    if (!each.former_route.empty()) shares_[each.former_route] = {each.queue, each.priority, true};
   }
 }
 
-SubscriberShares::Share* SubscriberShares::find(const Job& job) {
-  const auto found = shares_.find(job.route);
-  return found != shares_.end() ? &found->second : nullptr;
+SubscriberShares::Share* SubscriberShares::share_of(const Job& job) {
+  return queues_.contains(job.queue) && is_subscriber(job) ? &shares_[job.route] : nullptr;
 }
 
 // ---- the next fetch
 
 std::size_t SubscriberShares::free_in(const Queue& queue, std::size_t free, std::size_t running) {
-  if (queue.subscribers < 2 || queue.concurrency == 0) return free;
+  if (!queue.divides_limit()) return free;
   return std::min(free, queue.concurrency - std::min(running, queue.concurrency));
 }
 
 std::size_t SubscriberShares::room_of(std::string_view queue, std::size_t held) const {
   const auto found = queues_.find(queue);
   if (!are_several() || found == queues_.end()) return any_number_of_jobs;
-  return fair_room(held, free_in(found->second, free_, found->second.running));
+  const auto& own = found->second;
+  const auto room = fair_room(held, free_in(own, free_, own.running));
+  return own.divides_limit() || held >= equal_part_ ? room : std::max(room, equal_part_ - held);
+}
+
+// While every subscriber runs a job, no slot has to be kept for one that is idle.
+std::size_t SubscriberShares::equal_part() const {
+  auto slots = free_;
+  std::size_t busy = 0;
+  for (const auto& [route, share] : shares_) {
+    slots += share.running;
+    if (share.running > 0 && share.priority && !share.is_former_name) ++busy;
+  }
+  return busy > 0 && busy >= declared_ ? (slots + busy - 1) / busy : 0;
 }
 
 void SubscriberShares::plan(std::size_t free, Instant now) {
-  free_ = free;
+  free_ = free + others_running_;
+  equal_part_ = equal_part();
   for (auto& [route, share] : shares_) {
     if (now < share.lacked_until) {
       share.planned = Reason::lacked;
@@ -58,20 +74,41 @@ void SubscriberShares::plan(std::size_t free, Instant now) {
       share.planned = is_full ? Reason::full : Reason::none;
     }
   }
-  plan_turn(now);
+  for (auto& [name, queue] : queues_)
+    queue.has_turn = false;
+  if (now >= turn_at_) plan_turns();
 }
 
-void SubscriberShares::plan_turn(Instant now) {
-  if (now < turn_at_) return;
-  const auto has_had_enough = [](const auto& each) {
-    const auto& share = each.second;
-    return share.planned == Reason::full || (share.planned == Reason::none && share.is_served);
-  };
-  if (std::cmp_greater_equal(std::ranges::count_if(shares_, has_had_enough), declared_))
-    return begin_round(now + rest);
-  for (auto& [route, share] : shares_) {
-    if (share.planned == Reason::none && share.is_served) share.planned = Reason::served;
+void SubscriberShares::plan_turns() {
+  bool has_turn = false;
+  for (auto& [name, queue] : queues_) {
+    queue.has_turn = queue.subscribers > 1 && plan_turn_in(name);
+    has_turn = has_turn || queue.has_turn;
   }
+  const auto is_served = [](const auto& each) { return each.second.is_served; };
+  if (!has_turn && std::ranges::any_of(shares_, is_served)) begin_round(Instant::max());
+}
+
+bool SubscriberShares::plan_turn_in(const std::string& queue) {
+  std::vector<Share*> open;
+  std::optional<int> served_priority;
+  for (auto& [route, share] : shares_) {
+    if (share.queue != queue || share.planned != Reason::none) continue;
+    open.push_back(&share);
+    const int priority = share.priority.value_or(0);
+    if (share.is_served) served_priority = std::min(priority, served_priority.value_or(priority));
+  }
+  const auto is_passed = [&](const Share* share) {
+    return share->is_served || share->priority.value_or(0) > served_priority;
+  };
+  const auto may_wait = [&](const Share* share) {
+    return share->priority && !share->is_former_name && !is_passed(share);
+  };
+  if (!served_priority || std::ranges::none_of(open, may_wait)) return false;
+  for (auto* const share : open) {
+    if (is_passed(share)) share->planned = Reason::turn;
+  }
+  return true;
 }
 
 void SubscriberShares::begin_round(Instant turn_at) {
@@ -111,7 +148,12 @@ void SubscriberShares::on_fetch(TakeRequest& request) {
     if (is_passed) request.passed_routes[share.queue].push_back(route);
     share.was_passed = is_passed && share.planned != Reason::lacked;
     has_left_jobs_ = has_left_jobs_ || share.was_passed;
-    is_turn_ = is_turn_ || share.planned == Reason::served;
+  }
+  for (const auto& asked : request.queues) {
+    const auto& queue = queues_.at(asked.queue);
+    if (!queue.has_turn) continue;
+    is_turn_ = true;
+    std::ranges::copy(queue.other_routes, std::back_inserter(request.passed_routes[asked.queue]));
   }
 }
 
@@ -119,11 +161,16 @@ bool SubscriberShares::on_fetched(const TaskBatch& batch, Instant now) {
   if (!are_several()) return false;
   if (has_left_jobs_ && !batch.more) rests_until_ = now + rest;
   if (is_turn_) {
-    begin_round(batch.more ? now : now + rest);
-  } else if (!batch.more) {
+    if (batch.tasks.empty()) empty_turn_at_ = now;
+    begin_round(batch.more ? now : Instant::max());
+  } else if (batch.more) {
+    turn_at_ = std::min<Instant>(turn_at_, now + rest);
+  } else if (!batch.next_in) {
     begin_round(Instant::max());
-  } else if (turn_at_ == Instant::max()) {
-    begin_round(now + rest);
+  } else if (!batch.tasks.empty()) {
+    // A rate may have cut the batch short. The turn must then come with the queue's next token.
+    const auto due_at = now + *batch.next_in;
+    turn_at_ = due_at >= empty_turn_at_ + rest ? due_at : Instant::max();
   }
   return is_turn_;
 }
@@ -132,11 +179,13 @@ bool SubscriberShares::on_fetched(const TaskBatch& batch, Instant now) {
 
 void SubscriberShares::on_opened(const Job& job) {
   const auto queue = queues_.find(job.queue);
-  if (queue == queues_.end()) return;
+  auto* const share = share_of(job);
+  if (share == nullptr) {
+    ++others_running_;
+    if (queue != queues_.end() && are_several()) queue->second.other_routes.insert(job.route);
+    return;
+  }
   ++queue->second.running;
-  auto* share = find(job);
-  if (share == nullptr && !is_subscriber(job)) return;
-  if (share == nullptr) share = &shares_[job.route];
   share->queue = job.queue;
   share->is_served = share->is_served || !is_turn_;
   ++share->running;
@@ -145,37 +194,39 @@ void SubscriberShares::on_opened(const Job& job) {
 void SubscriberShares::on_closed(const Job& job, bool was_stuck) {
   const std::size_t stuck = was_stuck ? 1 : 0;
   stuck_ -= stuck;
-  const auto queue = queues_.find(job.queue);
-  if (queue == queues_.end()) return;
-  --queue->second.running;
-  queue->second.stuck -= stuck;
-  auto* const share = find(job);
+  auto* const share = share_of(job);
   // The job may have had a successor that the last fetch could not get.
   if (share == nullptr || !share->was_passed) rests_until_ = Instant::min();
-  if (share == nullptr) return;
-  share->running -= std::min<std::size_t>(share->running, 1);
-  share->stuck -= std::min(share->stuck, stuck);
+  if (share == nullptr) {
+    --others_running_;
+    return;
+  }
+  auto& queue = queues_.at(job.queue);
+  --queue.running;
+  queue.stuck -= stuck;
+  --share->running;
+  share->stuck -= stuck;
 }
 
 bool SubscriberShares::on_stuck(const Job& job) {
   ++stuck_;
-  const auto found = queues_.find(job.queue);
-  if (found == queues_.end()) return false;
-  auto& queue = found->second;
-  ++queue.stuck;
-  if (auto* const share = find(job)) ++share->stuck;
+  if (auto* const share = share_of(job)) {
+    ++share->stuck;
+    ++queues_.at(job.queue).stuck;
+  }
   const auto free = slots_ - std::min(stuck_, slots_);
   return are_several() && std::ranges::any_of(shares_, [&](const auto& each) {
            const auto& share = each.second;
+           if (share.stuck == 0) return false;
            const auto& own = queues_.at(share.queue);
-           return share.stuck > 0 && fair_room(share.stuck, free_in(own, free, own.stuck)) == 0;
+           return fair_room(share.stuck, free_in(own, free, own.stuck)) == 0;
          });
 }
 
 // A subscriber of this worker is refused only for a type of event, and has other jobs to run.
 bool SubscriberShares::on_refused(const Job& job, Instant until) {
-  auto* const share = find(job);
-  if (share == nullptr || own_routes_.contains(job.route)) return false;
+  auto* const share = share_of(job);
+  if (share == nullptr || share->priority) return false;
   share->lacked_until = until;
   return true;
 }

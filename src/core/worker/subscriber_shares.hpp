@@ -4,10 +4,12 @@
 /// waits for another. A fetch passes over a subscriber for one of three reasons:
 ///
 ///   lacked  The handler has refused a job of it. Its jobs are left for other workers for a while.
-///   full    It holds its share of the slots; see `fair_room`. Where several subscribers are in a
-///           queue with a limit, the share is one of that limit.
-///   served  It has a backlog, behind which the jobs of another subscriber may wait. Such a fetch
-///           is the *turn* of the others, and they get every second fetch while they can fill it.
+///   full    It holds its share of the slots; see `fair_room`. Other jobs have no share, so their
+///           slots count as free. Where several subscribers are in a queue with a limit, the share
+///           is one of that limit.
+///   turn    It has a backlog, behind which another subscriber of its queue and priority may wait.
+///           Those get every second fetch while they can fill it. Such a *turn* also passes over
+///           jobs that are less urgent or belong to no subscriber, as it is not meant for them.
 ///
 /// The last two apply only in a worker that has several subscribers. A fetch cannot know whose jobs
 /// it will bring, so it asks for no more than each subscriber that it does not pass over may get.
@@ -17,6 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -60,42 +63,53 @@ class SubscriberShares {
   [[nodiscard]] bool on_refused(const Job& job, Instant until);
 
  private:
-  enum class Reason : std::uint8_t { none, lacked, full, served };
+  enum class Reason : std::uint8_t { none, lacked, full, turn };
 
   struct Queue {
     std::size_t concurrency = 0;  ///< 0: no limit of its own
     std::size_t subscribers = 0;  ///< as declared
-    std::size_t running = 0;
+    std::size_t running = 0;      ///< of subscribers
     std::size_t stuck = 0;
+    std::set<std::string> other_routes;  ///< that have had a job here
+    bool has_turn = false;               ///< as planned
+
+    [[nodiscard]] bool divides_limit() const { return subscribers > 1 && concurrency > 0; }
   };
-  /// It exists from the first job of a subscriber on.
+  /// It exists from the declaration or the first job of a subscriber on.
   struct Share {
     std::string queue;
+    std::optional<int> priority;  ///< if the worker has the subscriber
+    bool is_former_name = false;
     std::size_t running = 0;
     std::size_t stuck = 0;
     Instant lacked_until = Instant::min();
     bool is_served = false;  ///< since the last turn of the others
     Reason planned = Reason::none;
-    bool was_passed = false;  ///< The last fetch passed over it, as full or served.
+    bool was_passed = false;  ///< The last fetch passed over it, and it is not lacked.
   };
 
   [[nodiscard]] bool are_several() const { return declared_ > 1; }
-  [[nodiscard]] Share* find(const Job& job);
+  /// Returns null unless it is a subscriber's job in a queue of this worker.
+  [[nodiscard]] Share* share_of(const Job& job);
   /// Returns how many of `free` slots the subscribers of a queue divide, while it has `running`.
   [[nodiscard]] static std::size_t free_in(const Queue& queue, std::size_t free,
                                            std::size_t running);
   [[nodiscard]] std::size_t room_of(std::string_view queue, std::size_t held) const;
-  void plan_turn(Instant now);
+  [[nodiscard]] std::size_t equal_part() const;
+  void plan_turns();
+  bool plan_turn_in(const std::string& queue);
   void begin_round(Instant turn_at);
 
   const std::size_t slots_;
   std::map<std::string, Queue, std::less<>> queues_;
-  std::set<std::string> own_routes_;
   std::size_t declared_ = 0;
   std::map<std::string, Share> shares_;  ///< by route
+  std::size_t others_running_ = 0;
   std::size_t stuck_ = 0;
   std::size_t free_ = 0;              ///< as planned
+  std::size_t equal_part_ = 0;        ///< as planned
   Instant turn_at_ = Instant::max();  ///< It is never while there is no backlog.
+  Instant empty_turn_at_ = Instant::min();
   Instant rests_until_ = Instant::min();
   bool is_turn_ = false;  ///< of the last fetch
   bool has_left_jobs_ = false;

@@ -44,6 +44,7 @@ struct DeclaredSubscriber {
   std::string route;
   std::string queue;
   std::string former_route = {};
+  int priority = 0;
 };
 
 namespace worker_input {

@@ -121,7 +121,7 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
   std::vector<core::DeclaredSubscriber> subscribers;
   subscribers.reserve(declared.subscribers.size());
   for (const auto& route : declared.subscribers)
-    subscribers.push_back({route.name, route.job->queue, route.renamed_from});
+    subscribers.push_back({route.name, route.job->queue, route.renamed_from, route.job->priority});
   if (worker_) worker_->declare_subscribers(std::move(subscribers));
   // This precedes any relay of the process. After an outage, the subscribers' relay stores them.
   const auto registry = register_subscribers(session_, declared);

@@ -25,7 +25,7 @@ class SharesScript : public WorkerScript {
       : WorkerScript(ten_slots(queue_limit), can_kill, true, true) {
     worker_input::Begin begin;
     for (const auto& job : subscribers)
-      begin.subscribers.push_back({"subscriber." + job, "shipping"});
+      begin.subscribers.push_back({"subscriber." + job, "shipping", "", job == "urgent" ? -1 : 0});
     give(std::move(begin));
     beat();
   }
@@ -40,14 +40,16 @@ class SharesScript : public WorkerScript {
     return {std::min(request.queues.at(0).at_most, request.limit), request.passed_in("shipping")};
   }
 
-  void bring(const std::string& job, std::size_t count, bool more = true) {
+  void bring(const std::string& job, std::size_t count, bool more = true,
+             std::optional<milliseconds> next_in = {}) {
     std::vector<Task> tasks;
     for (; count > 0; --count) {
       auto& task = tasks.emplace_back(task_numbered(++fetched_));
       task.job.job = job;
-      task.job.route = "subscriber." + job;
+      task.job.route = job == "enqueued" ? "@enqueue" : "subscriber." + job;
     }
-    give(taken(tasks, more));
+    give(worker_input::Taken{{tasks, more, next_in}, clock_.steady()});
+    if (more) give(worker_input::Woken{});  // A real batch would be full.
   }
 
   /// Lets the subscriber have all that the next fetch asks for.
@@ -87,6 +89,16 @@ TEST(SubscriberShares, Subscribers_that_hang_leave_a_slot_to_another) {
   EXPECT_THAT(last.passed_routes, ElementsAre("subscriber.mail", "subscriber.stock"));
 }
 
+TEST(SubscriberShares, No_slot_is_kept_free_while_every_subscriber_is_busy) {
+  SharesScript script({"mail", "invoice"});
+  for (const std::string job : {"mail", "invoice"}) {
+    script.next_fetch();
+    script.bring(job, 4);
+  }
+
+  EXPECT_EQ(script.fill_with("mail") + script.fill_with("invoice"), 2U);
+}
+
 TEST(SubscriberShares, The_limit_of_a_shared_queue_is_divided_like_the_slots) {
   SharesScript script({"mail", "invoice"}, 5);
   EXPECT_EQ(script.fill_with("mail"), 4U);
@@ -120,6 +132,41 @@ TEST(SubscriberShares, The_others_get_a_turn_during_a_backlog_of_quick_jobs) {
   script.bring("mail", 1);
   EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
   script.bring("invoice", 0, false);
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, A_subscriber_can_win_the_slots_of_enqueued_jobs) {
+  SharesScript script({"mail", "invoice"});
+  script.fill_with("enqueued");
+  script.next_fetch();
+  script.bring("mail", 1);
+
+  EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, A_turn_is_not_for_enqueued_jobs_or_less_urgent_subscribers) {
+  const auto passed_in_backlog_of = [](const std::string& job) {
+    SharesScript script({"urgent", "mail"});
+    script.next_fetch();
+    script.bring("enqueued", 1);
+    script.next_fetch();
+    script.clock_.advance(SubscriberShares::rest);
+    script.bring(job, 1);
+    return script.next_fetch().passed_routes;
+  };
+
+  EXPECT_THAT(passed_in_backlog_of("mail"), ElementsAre("subscriber.mail", "@enqueue"));
+  EXPECT_THAT(passed_in_backlog_of("urgent"), IsEmpty());
+}
+
+TEST(SubscriberShares, Subscribers_take_turns_with_the_tokens_of_a_rate) {
+  const milliseconds token_in{200};
+  SharesScript script({"mail", "invoice"});
+  script.next_fetch();
+  script.bring("mail", 1, false, token_in);
+
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+  script.bring("invoice", 1, false, token_in);
   EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
 }
 
