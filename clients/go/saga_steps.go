@@ -172,6 +172,8 @@ type userCode struct {
 	hasRun bool
 	// lateEntry is set once the action of an outside step has started in this turn.
 	lateEntry *stepEntry
+	// mayHaveWritten is set if the code has ended its transaction, and its later statements may have been committed.
+	mayHaveWritten bool
 	// isRunning stays true if the user's code ends its goroutine.
 	isRunning bool
 }
@@ -208,7 +210,7 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 		}
 	}()
 	u.info, u.hasRun = StepInfo{u.name, entry.Attempts + 1, isUndo && entry.Undo == "started" || !isUndo && !u.isNew()}, false
-	if u.kind == "transaction" {
+	if u.mayHaveWritten = false; u.kind == "transaction" {
 		err = u.runInTransaction(entry, isUndo)
 	} else {
 		err = u.runOutside(entry, isUndo)
@@ -283,13 +285,8 @@ func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error)
 
 func (u *userCode) runInTransaction(entry stepEntry, isUndo bool) error {
 	return u.turn.fenced(workOf(isUndo)|userWork, func(j *journal) error {
-		if marked := entry; j.dialect != Postgres { // There the guard refuses a commit.
-			if isUndo {
-				marked.Undo = "unfinished"
-			} else {
-				marked.Status = "unfinished"
-			}
-			j.fail(u.turn.save(j, &marked))
+		if j.dialect != Postgres { // There the guard refuses a commit.
+			j.fail(u.turn.save(j, unfinished(entry, isUndo)))
 		}
 		if !j.merged.HasBegun {
 			j.guard(sagaGuard)
@@ -298,17 +295,29 @@ func (u *userCode) runInTransaction(entry stepEntry, isUndo bool) error {
 			return j.err
 		}
 		result, err := u.call(j.tx, entry, isUndo)
-		if err != nil {
-			return err
+		hasReturned, steps := err == nil, *j.statements
+		if steps.fail(err); !j.merged.HasBegun { // Otherwise the write ends the guard.
+			steps.unguard(sagaGuard) // If this fails, the user's code has ended the transaction.
 		}
-		if !j.merged.HasBegun { // Otherwise the write ends the guard.
-			steps := *j.statements // If this fails, the user's code has ended the transaction.
-			if steps.unguard(sagaGuard); steps.err != nil {
+		if steps.err == nil {
+			// Any other error means that the guard has ended in order, and the commit has failed.
+			if steps.err = u.succeed(j, entry, isUndo, result); !errors.Is(steps.err, ErrTransactionEnded) {
 				return steps.err
 			}
 		}
-		return u.succeed(j, entry, isUndo, result)
+		u.mayHaveWritten = u.turn.rehearsal == nil && stopOf(steps.err) == nil && !errors.As(steps.err, new(refusal)) &&
+			steps.mayHaveWrittenLater(sagaGuard, hasReturned)
+		return steps.err
 	})
+}
+
+func unfinished(entry stepEntry, isUndo bool) *stepEntry {
+	if isUndo {
+		entry.Undo = "unfinished"
+	} else {
+		entry.Status = "unfinished"
+	}
+	return &entry
 }
 
 func (u *userCode) key() string {
@@ -355,7 +364,8 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 		}
 		t.logError(fmt.Sprintf("has failed to %s %q (attempt %d).", verb, u.name, entry.Attempts), err)
 	}
-	return t.fenced(oldWork, func(j *journal) error {
+	var stop error
+	stored := t.fenced(oldWork, func(j *journal) error {
 		if chosen.kind != "snooze" {
 			t.storeError(j, u.name, err)
 		}
@@ -371,6 +381,10 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 			return u.giveUp(j, entry, isUndo, "failed", code, history...)
 		} else if !mayRetry {
 			return u.giveUp(j, entry, isUndo, "failed", "retries_exhausted", history...)
+		} else if u.mayHaveWritten {
+			stop = stuck("partly_committed", u.name, "The step has gone on after the end of its transaction. Check its"+
+				" work, and then retry or skip the step.")
+			return t.save(j, unfinished(entry, isUndo), history...)
 		}
 		var minimum time.Duration
 		if u.isUndoOverdue(entry) {
@@ -378,6 +392,7 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 		}
 		return t.saveWait(j, entry, sagaWait{For: "retry"}, clamp(orDefault(chosen.delay, delay), minimum, maxDelay), history...)
 	})
+	return firstError(stored, stop)
 }
 
 // undoIfLate is for a worker that was frozen. Its action may have taken effect after another worker

@@ -98,6 +98,19 @@ Leftovers leftovers_of_failure(const Transaction& tx) {
   return leftovers_after(tx, client::release_guard(tx), false);
 }
 
+/// A saga's step checks its own guard. Requires: its exception is being handled.
+bool has_step_written_later(const Transaction& tx) {
+  try {
+    throw;
+  } catch (const Exception& failure) {
+    const bool has_gone_on = failure.code() == ErrorCode::no_transaction;
+    return leftovers_of_failure(tx).later_work ||
+           (has_gone_on && leftovers_after(tx, failure.error(), true).later_work);
+  } catch (...) {
+    return leftovers_of_failure(tx).later_work;
+  }
+}
+
 JobOutcome run_watched(const Transaction& tx, const std::function<JobOutcome()>& handler,
                        Leftovers& leftovers) {
   try {
@@ -196,7 +209,18 @@ void HandlerConnections::transact(const AppConnector& connector, const AppConnec
 void HandlerConnections::transact_unguarded(const AppConnector& connector,
                                             const AppConnection::Work& work, bool& is_lost) {
   const auto always = [](const Transaction&) { return true; };
-  run(Caller::handler, connector.connect, always, work, is_lost);
+  const auto watched = [&](void* handle, const Transaction& tx) {
+    try {
+      return work(handle, tx);
+    } catch (...) {
+      if (!has_step_written_later(tx)) throw;
+      throw Exception({ErrorCode::no_transaction, Disposition::reject,
+                       "the step has committed statements after the end of its transaction. Leave "
+                       "COMMIT and ROLLBACK to the app.",
+                       "app", std::string(partly_committed_code)});
+    }
+  };
+  run(Caller::handler, connector.connect, always, watched, is_lost);
 }
 
 JobOutcome HandlerConnections::apply(const Effect& effect, const Event& event,

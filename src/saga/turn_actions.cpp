@@ -173,6 +173,9 @@ class UserStep : public Step {
       refusal = clean_code(refused.code);
     } catch (const RetryableError& error) {
       failure = Failure{current_error(), clean_code(error.code()), false, true, error.delay()};
+    } catch (const Exception& error) {
+      if (error.error().native_code == "partly_committed") stop_as_unfinished(as_begun(entry));
+      failure = Failure{current_error()};
     } catch (...) {
       failure = Failure{current_error()};
     }
@@ -182,6 +185,16 @@ class UserStep : public Step {
     if (ledger_.attempt().stop_requested())
       throw Stop{Stop::Kind::interrupted, JobOutcome::cancelled()};
     record_failure(as_begun(entry), *failure);
+  }
+
+  /// Requires: the host's report of the later writes is being handled.
+  [[noreturn]] void stop_as_unfinished(Entry entry) {
+    (is_undo_ ? entry.undo : entry.status) = "unfinished";
+    ledger_.record(Work::old, [&] { save(entry); });
+    throw stuck("partly_committed", name_,
+                "The step has gone on after the end of its transaction. Check its work, and then "
+                "retry or skip the step.",
+                current_error());
   }
 
   /// Adds what the start of the attempt has stored, or would have without its rollback.

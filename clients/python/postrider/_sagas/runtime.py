@@ -67,6 +67,8 @@ class Runtime:
         self.connection: Any = None
         self.may_merge = self.is_merged = False
         """Whether the next transaction may leave BEGIN and COMMIT to its body, and whether the current one does."""
+        self.has_returned = False
+        """Whether the last function of `call_in_transaction` has returned."""
         self._stack = ExitStack()
 
     @asynccontextmanager
@@ -147,8 +149,11 @@ class Runtime:
         self.attempt.update(extend=seconds)
 
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
+        self.has_returned = False
         with self.driver.deferring_commits(Calls(has_savepoint=self.is_merged)) as connection:
-            return function(connection, *arguments)
+            result = function(connection, *arguments)
+            self.has_returned = True
+        return result
 
     @contextmanager
     def watching_loop(self) -> Iterator[Callable[[], bool]]:
@@ -222,8 +227,11 @@ class AsyncRuntime(Runtime):
         await self.attempt.aupdate(extend=seconds)
 
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
+        self.has_returned = False
         async with self.driver.deferring_commits(Calls(has_savepoint=self.is_merged)):
-            return await self.call(function, self.connection, *arguments)
+            result = await self.call(function, self.connection, *arguments)
+            self.has_returned = True
+        return result
 
     @contextmanager
     def watching_loop(self) -> Iterator[Callable[[], bool]]:

@@ -14,8 +14,9 @@ from typing import Any
 
 from .._calls import log
 from .._codec import check_read_back
+from .._endings import Failure
 from .._error_text import error_text
-from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused
+from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused, TransactionEnded
 from .._event import to_json
 from .._statements import MAX_DELAY_MS
 from .._values import is_parsed_json
@@ -53,6 +54,8 @@ class UserCode(Step):
     """Is set if the undo has the variables of the function's first run, as under 0.2.0."""
     own_values: dict[Place, object] = field(default_factory=dict, init=False)
     has_run: bool = field(default=False, init=False)
+    may_have_written: bool = field(default=False, init=False)
+    """Is set if the code has ended its transaction, and its later statements may have been committed."""
 
     @property
     def has_undo(self) -> bool:
@@ -212,10 +215,15 @@ class UserCode(Step):
                 await self.give_up(entry, undoing, "failed", code, *history)
             elif delay is None:
                 await self.give_up(entry, undoing, "failed", "retries_exhausted", *history)
+            elif self.may_have_written:
+                await self.save(unfinished(entry, undoing), *history)
             else:
                 if chosen.get("delay_ms") is not None:
                     delay = min(max(chosen["delay_ms"], delay if self.is_undo_overdue(entry) else 0), MAX_DELAY_MS)
                 await self.save(entry, *history, wait={"for": "retry"}, delay_ms=delay)
+        if self.may_have_written and not is_final and delay is not None:
+            raise Stuck("partly_committed", self.name, "The step has gone on after the end of its transaction. Check"
+                                                       " its work, and then retry or skip the step.")
 
     def function_for(self, entry: Entry, undoing: bool) -> tuple[Callable[..., object], tuple[object, ...]]:
         """Returns the function, and the arguments that follow the connection or the key."""
@@ -252,11 +260,15 @@ class UserCode(Step):
         return result
 
 
+def unfinished(entry: Entry, undoing: bool) -> Entry:
+    return entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished")
+
+
 class Transaction(UserCode):
     kind = "transaction"
 
     async def attempt(self, entry: Entry, undoing: bool) -> None:
-        self.has_run = False
+        self.has_run = self.may_have_written = False
         try:
             await super().attempt(entry, undoing)
         except Interrupted as interruption:
@@ -283,14 +295,28 @@ class Transaction(UserCode):
         function, arguments = self.function_for(entry, undoing)
         async with ledger.transaction(new_work=not undoing, has_user_code=True):
             if runtime.driver.dialect != "postgres":  # There the guard refuses a commit.
-                await self.save(entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished"))
+                await self.save(unfinished(entry, undoing))
             if not runtime.is_merged:  # Otherwise the fence has set the guard, and the write ends it.
                 await runtime.drive(lambda sql: sql.guard(GUARD))
             self.has_run = True
-            result = self.result_of(await runtime.call_in_transaction(function, *arguments), undoing)
-            if not runtime.is_merged:
-                await runtime.drive(lambda sql: sql.unguard(GUARD))
-            await self.succeed(entry, undoing, result)
+            result = None
+            try:
+                result = self.result_of(await runtime.call_in_transaction(function, *arguments), undoing)
+                if not runtime.is_merged:
+                    await runtime.drive(lambda sql: sql.unguard(GUARD))
+                await self.succeed(entry, undoing, result)
+            except Exception as error:
+                # Otherwise the guard has ended in order, and the commit has failed.
+                if result is None or isinstance(error, TransactionEnded):
+                    await self.look_for_later_writes(error)
+                raise
+
+    async def look_for_later_writes(self, error: Exception) -> None:
+        runtime = self.ledger.runtime
+        if not isinstance(error, Refused) and not runtime.attempt._joins_transaction:
+            failure = Failure(error, GUARD, has_returned=runtime.has_returned)
+            self.may_have_written = (await runtime.drive(failure.has_ended)
+                                     and await runtime.drive(failure.may_have_written))
 
 
 class Outside(UserCode):

@@ -2,8 +2,9 @@
 
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { isUnpreparable } from "../database_errors.js";
+import { Failure } from "../endings.js";
 import { errorText } from "../error_text.js";
-import { Refused, Retry } from "../errors.js";
+import { Refused, Retry, TransactionEnded } from "../errors.js";
 import { Postponed } from "../postponed.js";
 import { OUTCOME, typeName } from "../reasons.js";
 import type { Outcome } from "../results.js";
@@ -72,6 +73,9 @@ export abstract class UserStep extends Step {
   override undo(entry: Entry): Promise<void> {
     return this.context.runInAsyncScope(() => super.undo(entry));
   }
+
+  /** Is set if the code has ended its transaction, and its later statements may have been committed. */
+  protected mayHaveWritten = false;
 
   protected abstract perform(entry: Entry, isUndo: boolean): Promise<void>;
 
@@ -145,6 +149,7 @@ export abstract class UserStep extends Step {
     const record = (journal: Journal) => {
       if (isFinal) return this.giveUp(journal, entry, isUndo, "failed", code, history);
       if (usualMs === undefined) return this.giveUp(journal, entry, isUndo, "failed", "retries_exhausted", history);
+      if (this.mayHaveWritten) return this.save(journal, unfinished(entry, isUndo), history);
       const wantedMs = chosen?.delay_ms ?? NaN;
       const minMs = this.isUndoOverdue(entry) ? usualMs : 0;
       const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, minMs), MAX_DELAY_MS);
@@ -152,15 +157,21 @@ export abstract class UserStep extends Step {
     };
     await ledger.transaction((journal) =>
       ledger.withError(journal, this.name, isSnooze ? undefined : error, record(journal)));
+    if (this.mayHaveWritten && !isFinal && usualMs !== undefined) {
+      throw new Stuck("partly_committed", this.name,
+        "The step has gone on after the end of its transaction. Check its work, and then retry or skip the step.");
+    }
   }
 }
+
+const unfinished = (entry: Entry, isUndo: boolean): Entry => ({ ...entry, [isUndo ? "undo" : "status"]: "unfinished" });
 
 export class TransactionStep extends UserStep {
   readonly kind = "transaction";
   private hasRun = false;
 
   protected override async advance(entry: Entry, isUndo: boolean): Promise<void> {
-    this.hasRun = false;
+    this.hasRun = this.mayHaveWritten = false;
     try {
       await super.advance(entry, isUndo);
     } catch (error) {
@@ -186,18 +197,28 @@ export class TransactionStep extends UserStep {
 
   private *body({ journal, merged, run, runForUser, call }: Open, entry: Entry, isUndo: boolean): Flow<void> {
     if (journal.sql.dialect !== "postgres") { // There the guard refuses a commit.
-      yield* run(this.save(journal, { ...entry, [isUndo ? "undo" : "status"]: "unfinished" }, []));
+      yield* run(this.save(journal, unfinished(entry, isUndo), []));
     }
     const isGuarded = merged !== undefined || (yield* run(guard(journal)));
-    let result: string;
+    let result: string | undefined;
     try {
       [this.hasRun, this.turn.currentStep] = [true, this.describe(entry, isUndo)];
       result = this.resultOf(yield* call(this.codeFor(entry, isUndo)), isUndo);
+      if (merged) return yield* merged.commit(this.succeed(journal, entry, isUndo, result));
+      yield* runForUser(isGuarded ? journal.sql.unguard(GUARD) : this.requireMark(journal));
+    } catch (error) {
+      // After a result, any other error means that the guard has ended in order, and the commit has failed.
+      const hasEnded = error instanceof TransactionEnded;
+      if (!(error instanceof Stop || error instanceof Refused) && (result === undefined || hasEnded) &&
+        this.ledger.runtime.attempt.testTransaction === undefined) {
+        const failure = new Failure(error, result !== undefined, GUARD);
+        this.mayHaveWritten = (isGuarded ? yield* runForUser(failure.hasEnded(journal.sql)) : hasEnded) &&
+          (yield* runForUser(failure.mayHaveWritten(journal.sql)));
+      }
+      throw error;
     } finally {
       this.turn.currentStep = undefined;
     }
-    if (merged) return yield* merged.commit(this.succeed(journal, entry, isUndo, result));
-    yield* runForUser(isGuarded ? journal.sql.unguard(GUARD) : this.requireMark(journal));
     yield* run(this.succeed(journal, entry, isUndo, result));
   }
 

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -106,7 +107,12 @@ func (a actor[Tx]) act(ctx context.Context, saga *postrider.Saga[Tx], label stri
 	case "commit":
 		return nil, execute("COMMIT")
 	case "sql":
-		return nil, execute(answer.Value.(string))
+		for _, statement := range strings.Split(answer.Value.(string), "\n") {
+			if err := execute(statement); err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
 	case "block":
 		milliseconds, _ := answer.Value.(json.Number).Int64()
 		time.Sleep(durations(milliseconds)[0])

@@ -204,6 +204,21 @@ class Steps(Case):
             flow.is_stuck("partly_committed")
         self.assertEqual(flow.effects, ["a"])
 
+    def test_what_a_step_or_an_undo_writes_after_its_own_rollback_takes_no_effect_twice(self):
+        # No client recognises these statements.
+        end = "ROLLBACK TRANSACTION own" if self.db.url.startswith("sqlite") else "ROLLBACK AND NO CHAIN"
+        for label, lines in (("a", [end, "{}"]), ("undo a", [end, "BEGIN /* hidden */", "{}", "COMMIT -- hidden"])):
+            with self.subTest(label):
+                flow = self.flow(transaction("a", retry_ms=[0], undo_retry_ms=[0]), refuse("no"))
+                write = f"INSERT INTO effects (saga_key, label) VALUES ('late {flow.key}', '')"
+                flow.plan(label, ("sql", "\n".join(lines).format(write))).start()
+                is_stuck = flow.until(lambda row: row["stuck_reason"] or row["state"] == "compensated")["stuck_reason"]
+                if self.db.sql("SELECT 1 FROM effects WHERE saga_key = ?", f"late {flow.key}") or is_stuck:
+                    self.assertEqual((is_stuck, flow.calls.count(label)), ("partly_committed", 1))
+                    self.db.cli("saga", "retry-step", flow.id, "a")
+                flow.ends("compensated", "no")
+                self.assertEqual(flow.effects, ["a", "undo a"])
+
     def test_a_saga_moves_to_the_queue_that_it_names(self):
         flow = self.flow(wait("go"), saga="placed")
         flow.signal("early")

@@ -1,5 +1,6 @@
 // The C++ client behind the cases of this suite; see ../README.md.
 
+#include <sstream>
 #include <thread>
 
 #include <postrider/app/pqxx.hpp>
@@ -78,7 +79,9 @@ struct Act {
     if (then == "error") throw std::runtime_error("c4n4ry");
     if (then == "not_json") return {"{"};
     if (then == "commit" && tx != nullptr) execute(*tx, "COMMIT");
-    if (then == "sql" && tx != nullptr) execute(*tx, value.get<std::string>());
+    std::istringstream statements(then == "sql" ? value.get<std::string>() : "");
+    for (std::string each; tx != nullptr && std::getline(statements, each);)
+      execute(*tx, each);
     if (then == "block") std::this_thread::sleep_for(milliseconds(value.get<int>()));
     if (then == "nest") saga.sleep("inner", {});
     return {value.dump()};

@@ -128,7 +128,8 @@ async def act(saga, op, is_undo, given, *values):
         case "commit":
             await execute(given, "COMMIT")
         case "sql":
-            await execute(given, answer["value"])
+            for statement in answer["value"].splitlines():
+                await execute(given, statement)
         case "block":
             time.sleep(seconds(answer["value"]))
         case "nest":

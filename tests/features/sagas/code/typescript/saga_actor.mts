@@ -101,7 +101,7 @@ async function act(saga: Saga, op: Operation, isUndo: boolean, given: unknown, .
   if (then === "error") throw new Error("c4n4ry");
   if (then === "not_json") return { lost: new Set([1]) };
   if (then === "commit") await backend.execute(tx, "COMMIT /* This comment keeps the client from deferring it. */");
-  if (then === "sql") await backend.execute(tx, value);
+  for (const statement of then === "sql" ? String(value).split("\n") : []) await backend.execute(tx, statement);
   if (then === "block") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(value));
   if (then === "nest") await saga.sleep("inner", 0);
   return value;
