@@ -5,6 +5,7 @@ postrider_test(app_test
   ONE_PROCESS ON
   SOURCES app_test.cpp habits_test.cpp
   DEPENDS app base test_servers)
+target_link_libraries(app_test PRIVATE postrider_dep_sqlite3)
 if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
   target_sources(app_test PRIVATE app_guide_test.cpp)
   target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx postrider_dep_libpq)
@@ -25,7 +26,8 @@ endif()
 # What needs a process of its own: crashes, hung handlers, forks and the exit.
 add_executable(app-service service_main.cpp)
 postrider_test_flags(app-service)
-target_link_libraries(app-service PRIVATE postrider::app GTest::gmock)
+target_link_libraries(app-service PRIVATE postrider::app postrider_application postrider_runner_thread
+                                          postrider_runtime GTest::gmock)
 postrider_label_needs(app app-service)
 postrider_database_test(protections_test.OnSqlite)
 if(POSTRIDER_HAS_POSTGRES)

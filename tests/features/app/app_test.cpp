@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <gmock/gmock.h>
+#include <sqlite3.h>
 
 #include <postrider/mariadb.hpp>
 #include <postrider/runner/thread.hpp>
@@ -384,6 +385,72 @@ TEST_P(AppTest, A_raw_rollback_is_not_taken_for_a_commit) {
     execute(tx, "ROLLBACK");
   };
   expect_thrown([&] { app.transact(start_over); }, "leave COMMIT and ROLLBACK to the app");
+}
+
+constexpr const char* book_sql = "INSERT INTO ledger VALUES ('paid')";
+
+/// Registers a handler that sends these statements in its first attempt, and ignores their errors.
+template <class Handle, class Send>
+void send_carelessly(App& app, const std::vector<const char*>& statements, Send send) {
+  app.job(note_job, [&statements, send](Handle* db, Attempt& attempt) {
+    if (attempt.number() > 1) return send(db, book_sql);
+    for (const std::string_view each : statements) {
+      if (each == "throw") throw std::runtime_error("on purpose");
+      send(db, each.data());
+    }
+  });
+}
+
+TEST_P(AppTest, A_write_after_a_rollback_does_not_take_effect_twice) {
+  auto app = open();
+  std::vector<const char*> statements;
+  if (GetParam() == "sqlite") {
+    send_carelessly<sqlite3>(app, statements, [](sqlite3* db, const char* sql) {
+      sqlite3_exec(db, sql, nullptr, nullptr, nullptr);
+    });
+  }
+#ifdef APP_TEST_POSTGRES
+  if (GetParam() == "postgres")
+    send_carelessly<PGconn>(app, statements,
+                            [](PGconn* db, const char* sql) { PQclear(PQexec(db, sql)); });
+#endif
+#ifdef APP_TEST_MARIADB
+  if (GetParam() == "mariadb")
+    send_carelessly<MYSQL>(app, statements,
+                           [](MYSQL* db, const char* sql) { mysql_query(db, sql); });
+#endif
+  const auto* const create = "CREATE TABLE ledger (entry varchar(9))";
+#ifdef APP_TEST_MARIADB
+  if (GetParam() == "mariadb") mariadb->open_session()->run(create);
+#endif
+  if (GetParam() != "mariadb") app.transact([&](const Transaction& tx) { execute(tx, create); });
+  const auto* const write = book_sql;
+  // Each has the databases on which its write is committed. The others retry the job.
+  const std::vector<std::pair<std::vector<const char*>, std::string_view>> cases{
+      {{write, "ROLLBACK"}, ""},
+      {{write, "ROLLBACK", "throw"}, ""},
+      {{"ROLLBACK", "BEGIN", write}, ""},
+      {{"SAVEPOINT own", "ROLLBACK TO own", write, "throw"}, ""},
+      {{"ROLLBACK", write}, "postgres"},
+      {{"ROLLBACK", write, "throw"}, "postgres"},
+      {{"ROLLBACK", "BEGIN", write, "COMMIT", "throw"}, "postgres mariadb"},
+      {{"COMMIT", write, "COMMIT"}, "postgres mariadb sqlite"}};
+  for (const auto& [given, committing] : cases) {
+    statements = given;
+    SCOPED_TRACE(::testing::PrintToString(statements));
+    enqueue_note(app, 0);
+    const auto last = run_jobs(app, {.advance = 1h, .throw_failures = false}).back();
+    const bool is_final = committing.find(GetParam()) != std::string_view::npos;
+    EXPECT_EQ(last.status, is_final ? DeliveryStatus::failed : DeliveryStatus::completed);
+    EXPECT_EQ(last.outcome.code == "partly_committed", is_final);
+    const auto booked = app.transact([](const Transaction& tx) {
+      const SqlCall read{"read", "SELECT entry FROM ledger", {}, {SqlType::text}};
+      const auto rows = tx.session().run(read).value().rows.size();
+      execute(tx, "DELETE FROM ledger");
+      return rows;
+    });
+    EXPECT_EQ(booked, 1U);
+  }
 }
 
 TEST_P(AppTest, A_new_connection_is_set_up_once_and_a_failure_uses_no_attempt) {

@@ -39,15 +39,15 @@ class WithService(administered.Administered):
     def jobs(self) -> list[tuple[str, str, int]]:
         return list(self.sql.run("SELECT job, status, attempts FROM outbox_deliveries ORDER BY event_seq"))
 
-    def receive(self, *messages: tuple[str, str, list[str]], **variables: str) -> Any:
-        """A message is its name, its key, and the steps that follow its effect."""
+    def receive(self, *messages: tuple[str, str, list[str]], first: str = "health", **variables: str) -> Any:
+        """A message is its name, its key, and the steps that follow its effect. `first` precedes `run`."""
         self.sql.run("CREATE TABLE effects (name varchar(20))")
         broker = self.enterContext(Redis(self.folder, self.enterContext(free_port())))
         broker.client.xgroup_create("orders", "shop", "0", mkstream=True)
         for name, key, steps in messages:
             script = json.dumps({"steps": [self.effect(name), *steps]})
             broker.client.xadd("orders", {"postrider-type": "script", "ce_partitionkey": key, "payload": script})
-        return self.serve("run", POSTRIDER_RECEIVE_FROM=f"redis://127.0.0.1:{broker.port}",
+        return self.serve(first, "run", POSTRIDER_RECEIVE_FROM=f"redis://127.0.0.1:{broker.port}",
                           POSTRIDER_RECEIVE_FROM_QUEUE="orders", **variables)
 
     def effect(self, name: str) -> str:
@@ -214,6 +214,15 @@ class OnPostgres(OnServer, administered.OnPostgres):
     ENDLESS = "SELECT pg_sleep(3600)"
     SESSION = "SELECT CAST(pg_backend_pid() AS text)"
     SESSIONS = "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database()"
+
+    def test_under_the_default_timeout_an_overdue_message_is_reported_and_runs_on(self) -> None:
+        service = self.receive(("held", "a", ["hold", self.effect("late")]), first="shorten the default timeout")
+        self.await_overdue(service, 1)
+        self.assertIn("Set receive.timeout", service.log())
+        self.cli("check", code=1)
+        self.tell(service, "go on")
+        eventually(lambda: self.effects() == ["held", "late"], 0.1)
+        self.assertEqual(self.sql.count("inbox_messages"), 0)
 
     def test_a_handler_that_hangs_in_a_shared_transaction_holds_up_no_other_message(self) -> None:
         others = [(f"other{number}", str(number), []) for number in range(6)]

@@ -11,6 +11,8 @@
 
 #include <postrider/app.hpp>
 
+#include "application/state.hpp"
+
 namespace {
 
 using namespace postrider;
@@ -106,6 +108,11 @@ void obey(App& app, const std::string& command) {
     app.migrate();
   } else if (command == "health") {
     say(app.health().live ? "live" : "not live");
+  } else if (command == "shorten the default timeout") {  // No setting can do that.
+    auto& session = app_parts::State::of(app).session;
+    auto loaded = session.loaded();
+    loaded.settings.receive.timeout = 100ms;
+    session.use(std::move(loaded), session.path());
   } else if (command == "report") {
     say(app.metrics() + "problem: " + app.health().problem + ".");
   } else if (command == "hoard") {
