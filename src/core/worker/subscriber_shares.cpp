@@ -74,19 +74,9 @@ void SubscriberShares::plan(std::size_t free, Instant now) {
       share.planned = is_full ? Reason::full : Reason::none;
     }
   }
+  is_turn_due_ = now >= turn_at_;
   for (auto& [name, queue] : queues_)
-    queue.has_turn = false;
-  if (now >= turn_at_) plan_turns();
-}
-
-void SubscriberShares::plan_turns() {
-  bool has_turn = false;
-  for (auto& [name, queue] : queues_) {
-    queue.has_turn = queue.subscribers > 1 && plan_turn_in(name);
-    has_turn = has_turn || queue.has_turn;
-  }
-  const auto is_served = [](const auto& each) { return each.second.is_served; };
-  if (!has_turn && std::ranges::any_of(shares_, is_served)) begin_round(Instant::max());
+    queue.has_turn = is_turn_due_ && queue.subscribers > 1 && plan_turn_in(name);
 }
 
 bool SubscriberShares::plan_turn_in(const std::string& queue) {
@@ -155,6 +145,11 @@ void SubscriberShares::on_fetch(TakeRequest& request) {
     is_turn_ = true;
     std::ranges::copy(queue.other_routes, std::back_inserter(request.passed_routes[asked.queue]));
   }
+  const auto is_served = [](const auto& each) { return each.second.is_served; };
+  const auto has_turn = [](const auto& each) { return each.second.has_turn; };
+  if (is_turn_due_ && std::ranges::none_of(queues_, has_turn) &&
+      std::ranges::any_of(shares_, is_served))
+    begin_round(Instant::max());
 }
 
 bool SubscriberShares::on_fetched(const TaskBatch& batch, Instant now) {
@@ -167,7 +162,7 @@ bool SubscriberShares::on_fetched(const TaskBatch& batch, Instant now) {
     turn_at_ = std::min<Instant>(turn_at_, now + rest);
   } else if (!batch.next_in) {
     begin_round(Instant::max());
-  } else if (!batch.tasks.empty()) {
+  } else if (!batch.tasks.empty() || turn_at_ != Instant::max()) {
     // A rate may have cut the batch short. The turn must then come with the queue's next token.
     const auto due_at = now + *batch.next_in;
     turn_at_ = due_at >= empty_turn_at_ + rest ? due_at : Instant::max();

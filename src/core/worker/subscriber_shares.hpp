@@ -96,7 +96,6 @@ class SubscriberShares {
                                            std::size_t running);
   [[nodiscard]] std::size_t room_of(std::string_view queue, std::size_t held) const;
   [[nodiscard]] std::size_t equal_part() const;
-  void plan_turns();
   bool plan_turn_in(const std::string& queue);
   void begin_round(Instant turn_at);
 
@@ -111,7 +110,8 @@ class SubscriberShares {
   Instant turn_at_ = Instant::max();  ///< It is never while there is no backlog.
   Instant empty_turn_at_ = Instant::min();
   Instant rests_until_ = Instant::min();
-  bool is_turn_ = false;  ///< of the last fetch
+  bool is_turn_due_ = false;  ///< as planned
+  bool is_turn_ = false;      ///< of the last fetch
   bool has_left_jobs_ = false;
 };
 

@@ -135,6 +135,16 @@ TEST(SubscriberShares, The_others_get_a_turn_during_a_backlog_of_quick_jobs) {
   EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
 }
 
+TEST(SubscriberShares, Subscribers_take_turns_in_a_single_slot) {
+  SharesScript script({"mail", "invoice"}, 1);
+  script.fill_with("mail");
+  script.advance(SubscriberShares::rest);
+  script.end(1);
+  script.record();
+
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+}
+
 TEST(SubscriberShares, A_subscriber_can_win_the_slots_of_enqueued_jobs) {
   SharesScript script({"mail", "invoice"});
   script.fill_with("enqueued");
