@@ -21,7 +21,7 @@ struct OptionalDuration;
 // Until version 15, libstdc++ cannot order a class that derives from an optional (LWG issue 3746).
 #if defined(_GLIBCXX_RELEASE) && _GLIBCXX_RELEASE >= 12 && _GLIBCXX_RELEASE < 15
 template <>
-inline constexpr bool std::__is_optional_v<postrider::OptionalDuration> = true;
+inline constexpr bool std::__is_optional_v<postrider::OptionalDuration> = true;  // NOLINT
 #endif
 
 namespace postrider {
@@ -177,6 +177,7 @@ class Deadline {
 
 // Programs call `std::max(options.delay, floor)`, because such fields had standard types until
 // version 0.5. That deduces one type from both arguments, and offers no other way to accept ours.
+// NOLINTBEGIN(cert-dcl58-cpp)
 namespace std {
 
 template <class Left, class Right,
@@ -192,3 +193,4 @@ constexpr const Plain& min(const Left& left, const Right& right) {
 }
 
 }  // namespace std
+// NOLINTEND(cert-dcl58-cpp)
