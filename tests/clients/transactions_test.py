@@ -131,6 +131,14 @@ class Transactions(WithActor):
                 final = THROWN if LANGUAGE in ("java", "php") else PARTLY_COMMITTED
                 self.assertIn(self.state_of(job), [final] if late else [final, THROWN])
 
+    def test_a_handler_that_throws_right_after_its_rollback_is_retried(self):
+        is_watched = LANGUAGE == "python" and self.driver in ("sqlite3", "psycopg", "psycopg_async")
+        if is_watched or LANGUAGE == "typescript" or (LANGUAGE == "python" and DIALECT == "mysql"):
+            with self.actor.transaction():
+                job = self.enqueue("effect", "careful", ["sql ROLLBACK", "retry"])
+            self.run_jobs()
+            self.assertEqual(self.state_of(job), "again")
+
     @except_in_java
     @except_in_cpp  # The App opens the transaction, so the user has no code around it.
     def test_an_attempt_fails_even_if_the_code_around_its_transaction_swallows_the_error(self):

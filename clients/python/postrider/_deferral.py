@@ -3,11 +3,14 @@
 While the handler runs, `commit` sets a savepoint, `rollback` returns to it, and `close` does nothing.
 """
 
+import functools
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, asynccontextmanager, contextmanager, nullcontext, suppress
 from typing import Any
 
+from ._endings import judged
 from ._errors import TransactionEnded, hook_failed
+from ._merging import PSYCOPG_IDLE
 
 SAVEPOINT = "postrider_commit"
 SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT {SAVEPOINT}" for verb in ("", "RELEASE ", "ROLLBACK TO "))
@@ -64,6 +67,35 @@ def savepoint_methods(execute: Callable[[str], object], calls: Calls) -> Iterato
     calls.check()
 
 
+class IdleCommands:
+    """Counts psycopg's commands that leave no transaction open. Only those after the first can commit a late write."""
+
+    def __init__(self, connection: Any) -> None:
+        self._connection, self._count = connection, 0
+
+    @contextmanager
+    def counting(self) -> Iterator[None]:
+        try:
+            yield
+        finally:
+            self._count += self._connection.pgconn.transaction_status == PSYCOPG_IDLE
+
+    def has_stopped(self) -> bool:
+        return self._count == 1 and self._connection.pgconn.pipeline_status == 0
+
+
+@contextmanager
+def watched_in_psycopg(connection: Any) -> Iterator[None]:
+    idle, real_wait = IdleCommands(connection), connection.wait
+
+    def wait(*arguments: Any, **options: Any) -> Any:
+        with idle.counting():
+            return real_wait(*arguments, **options)
+
+    with replaced(connection, wait=wait), judged(idle.has_stopped):
+        yield
+
+
 @asynccontextmanager
 async def deferred_in_psycopg(connection: Any, calls: Calls) -> AsyncIterator[object]:
     execute: Callable[[str], Awaitable[object]] = connection.execute
@@ -80,9 +112,14 @@ async def deferred_in_psycopg(connection: Any, calls: Calls) -> AsyncIterator[ob
     async def close() -> None:
         pass
 
+    async def wait(*arguments: Any, **options: Any) -> Any:
+        with idle.counting():
+            return await real_wait(*arguments, **options)
+
     if not calls.has_savepoint:
         await execute(SET)
-    with replaced(connection, commit=commit, rollback=rollback, close=close):
+    idle, real_wait = IdleCommands(connection), connection.wait
+    with replaced(connection, commit=commit, rollback=rollback, close=close, wait=wait), judged(idle.has_stopped):
         yield connection
     calls.check()
 
@@ -208,7 +245,41 @@ class Proxy:
         (self.rollback if error_type else self.commit)()
 
 
+@functools.cache
+def watching_cursor() -> type:
+    import sqlite3  # Some builds of Python lack it.
+
+    class Cursor(sqlite3.Cursor):
+        changes_at_ends: list[int]
+
+        def execute(self, sql: str, parameters: Any = (), /) -> Any:
+            was_open = self.connection.in_transaction
+            try:
+                return super().execute(sql, parameters)
+            finally:
+                if was_open and not self.connection.in_transaction:
+                    self.changes_at_ends.append(self.connection.total_changes)
+
+    return Cursor
+
+
 class SqliteProxy(Proxy):
+    def __init__(self, connection: Any, methods: dict[str, Callable[..., None]]) -> None:
+        super().__init__(connection, methods)
+        vars(self)["_changes_at_ends"] = []
+        if type(connection).__module__ == "sqlite3":  # A subclass may have cursors of its own.
+            vars(self).update(cursor=self._cursor, execute=lambda *given: self._cursor().execute(*given))
+
+    def _cursor(self, factory: type | None = None) -> Any:
+        if factory is not None:
+            return self._connection.cursor(factory)
+        cursor = self._connection.cursor(watching_cursor())
+        cursor.changes_at_ends = self._changes_at_ends
+        return cursor
+
+    def _has_stopped(self) -> bool:
+        return bool(self._changes_at_ends) and self._changes_at_ends[0] == self._connection.total_changes
+
     def executescript(self, script: str) -> Any:
         """The original commits first."""
         import sqlite3  # Some builds of Python lack it.

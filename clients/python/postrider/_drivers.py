@@ -20,7 +20,9 @@ from ._deferral import (
     deferred_in_sqlalchemy,
     replaced,
     savepoint_methods,
+    watched_in_psycopg,
 )
+from ._endings import judged
 from ._errors import Error, NoTransaction, hook_failed
 from ._merging import COMMIT, PSYCOPG_IDLE, Script, collecting, running
 from ._statements import INSERT_IGNORE, REAL_MYSQL, Dialect, Rows, Statement, Statements, Steps, as_sent
@@ -221,7 +223,9 @@ class Sqlite(Driver):
     @contextmanager
     def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
         with savepoint_methods(self.execute, calls or Calls()) as methods:
-            yield SqliteProxy(self.connection, methods)
+            proxy = SqliteProxy(self.connection, methods)
+            with judged(proxy._has_stopped):
+                yield proxy
 
 
 class PyMysql(Driver):
@@ -310,6 +314,11 @@ class Psycopg(Driver):
             with synchronized(self.connection):
                 cursor.execute(percent_style(sql), tuple(values))
             return cast(Rows, cursor.fetchall() if cursor.description else [])
+
+    @contextmanager
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
+        with super().deferring_commits(calls) as given, watched_in_psycopg(self.connection):
+            yield given
 
     def begin(self) -> AbstractContextManager[object]:
         return unsuppressed(self.connection.transaction())  # It swallows psycopg.Rollback.

@@ -1,6 +1,7 @@
 """Judges a handler whose transaction has ended while it ran. docs/internals/clients.md explains the rules."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 
 from ._database_errors import codes_of
 from ._errors import NoTransaction, Refused
@@ -8,6 +9,7 @@ from ._statements import Statements, Steps
 
 REFUSED_COMMIT = "A handler must not commit the transaction"
 NO_SUCH_CURSOR, IN_FAILED_TRANSACTION, MYSQL_IN_TRANSACTION = "34000", "25P02", "1568"
+HAS_STOPPED = "_postrider_has_stopped"
 LOST_SAVEPOINT = {"3B001", "25P01", "1305"}
 
 
@@ -32,6 +34,16 @@ def lacks_guard(error: BaseException | None) -> bool:
         "no such savepoint" in str(each) for each in chain_of(error))
 
 
+@contextmanager
+def judged(has_stopped: Callable[[], bool]) -> Iterator[None]:
+    """Notes on a handler's error whether it is known to have written nothing after the end of its transaction."""
+    try:
+        yield
+    except Exception as error:
+        vars(error)[HAS_STOPPED] = has_stopped()
+        raise
+
+
 class Failure:
     """The error of an attempt. It is the client's own if the handler has returned."""
 
@@ -50,6 +62,8 @@ class Failure:
 
     def may_have_written(self, sql: Statements) -> Steps[bool]:
         """Tells whether statements after the end may have been committed."""
+        if vars(self.error).get(HAS_STOPPED):
+            return False
         if sql.dialect == "mysql":  # A deadlock is common there, and what follows it is in a new transaction.
             return self.went_on and MYSQL_IN_TRANSACTION not in codes_of(
                 (yield from error_of("SET TRANSACTION READ WRITE")))
