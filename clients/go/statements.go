@@ -31,8 +31,6 @@ type statements struct {
 	functions *emitFunctions
 	database  func() any // see Driver.Database; can be nil
 	err       error
-
-	hasSnapshotSetting string // is the server's answer, once it has been asked
 }
 
 // due is a point in time if at is set, and otherwise a delay from the database's now.
@@ -51,28 +49,6 @@ type receipt struct {
 	contentHash                 []byte
 }
 
-// snapshotIsolationOff keeps MariaDB from rolling back the transaction if our statement locks a row that is newer
-// than its snapshot.
-const snapshotIsolationOff = "/*M!101108 SET STATEMENT innodb_snapshot_isolation=0 FOR */ "
-
-// changesJobOnMySQL asks the server, so that a change of a job reaches MySQL as a plain UPDATE.
-func (s *statements) changesJobOnMySQL(statement string) bool {
-	if !strings.HasPrefix(statement, "UPDATE") || !strings.Contains(statement, "outbox_deliveries") {
-		return false
-	} else if s.hasSnapshotSetting == "" {
-		if rows, _ := s.sendQuery(s.ctx, "SELECT 0 /*M!101108 + 1 */"); len(rows) > 0 {
-			s.hasSnapshotSetting = rows[0][0]
-		}
-	}
-	return s.hasSnapshotSetting == "0"
-}
-
-func takesLocks(statement string) bool {
-	verb, _, _ := strings.Cut(statement, " ")
-	return isOneOf(verb, "INSERT", "UPDATE", "DELETE") ||
-		strings.HasSuffix(statement, " FOR UPDATE") || strings.HasSuffix(statement, " LOCK IN SHARE MODE")
-}
-
 // expand replaces each @ after a space with the tables' schema and prefix, and ? with the dialect's
 // placeholders.
 func (s *statements) expand(statement string, args []any) string {
@@ -81,8 +57,6 @@ func (s *statements) expand(statement string, args []any) string {
 		for number := range args {
 			statement = strings.Replace(statement, "?", "$"+strconv.Itoa(number+1), 1)
 		}
-	} else if s.dialect == MySQL && takesLocks(statement) && !s.changesJobOnMySQL(statement) {
-		return snapshotIsolationOff + statement
 	}
 	return statement
 }

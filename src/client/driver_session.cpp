@@ -10,7 +10,6 @@
 #include "base/timestamp_text.hpp"
 #include "base/try.hpp"
 #include "client/events.hpp"
-#include "store/common/snapshot_isolation.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/sql/factories.hpp"
@@ -181,9 +180,6 @@ class DriverQuery final : public store::Query {
       }
       rest.remove_prefix(word.size());
     }
-    // A read stays as it is, because a driver may tell by the first word whether to expect rows.
-    if (dialect_ == Dialect::mysql && store::is_write(made.sql))
-      made.sql = store::without_snapshot_isolation(made.sql);
     return made;
   }
 

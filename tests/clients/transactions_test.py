@@ -16,7 +16,6 @@ import subprocess
 import unittest
 
 import contract_test
-import pymysql
 from contract_test import (
     DIALECT,
     DRIVERS,
@@ -241,38 +240,6 @@ class FirstDriver(Transactions):
         self.assertEqual({self.state_of(job) for job in jobs}, {"completed"})
 
 
-class Snapshots(WithActor):
-    """MariaDB's default from 11.6 on refuses to lock a row that is newer than the transaction's snapshot."""
-
-    @classmethod
-    def setUpClass(cls):
-        with pymysql.connect(host="127.0.0.1", port=db.connection.port, user="root") as admin:
-            [(before,)] = db.sql("SELECT@@GLOBAL.innodb_snapshot_isolation")
-            admin.query("SET GLOBAL innodb_snapshot_isolation = ON")
-            try:
-                super().setUpClass()
-                cls.actor("begin")  # It is connected when this returns.
-                cls.actor("rollback")
-            finally:
-                admin.query(f"SET GLOBAL innodb_snapshot_isolation = {before}")
-
-    def test_newer_rows_of_postrider_roll_back_no_transaction(self):
-        rival = Actor(self.driver)
-        self.addCleanup(rival.close)
-        earlier = rival.write("enqueue", "a", unique_key="k")
-        with self.actor.transaction():
-            self.actor("enqueue", "a", unique_key="takes the snapshot")
-            rival.write("emit", "first", aggregate=["order", "new"])
-            keyed = rival.write("emit", "keyed", idempotency_key="k")
-            db.sql(f"UPDATE @outbox_deliveries SET attempts = 1 WHERE id = '{earlier}'")
-            self.actor("emit", "second", aggregate=["order", "new"])
-            if self.driver not in ("query_function", "sql_driver"):  # These get their reads without the setting.
-                self.assertEqual(self.actor("emit", "keyed", idempotency_key="k"), keyed)
-                self.assertEqual(self.actor("enqueue", "a", unique_key="k"), earlier)
-                self.assertNotEqual(self.actor("enqueue", "a", unique_key="k", replace=True), earlier)
-        self.assertEqual(self.events("type", "type <> 'a'"), [("first",), ("keyed",), ("second",)])
-
-
 @unittest.skipUnless(DIALECT == "mysql", "only there a receipt's mark needs a privilege")
 class WithoutUpdate(WithActor, unittest.TestCase):
     driver = DRIVERS[0]
@@ -389,5 +356,3 @@ class PreparingAdapter(Transactions, unittest.TestCase):
 for each in DRIVERS:
     base = FirstDriver if each == DRIVERS[0] and KIND != "sqlite" else Transactions
     globals()[f"With_{each}"] = type(f"With_{each}", (base, unittest.TestCase), {"driver": each})
-    if KIND == "mariadb":
-        globals()[f"Snapshots_{each}"] = type(f"Snapshots_{each}", (Snapshots, unittest.TestCase), {"driver": each})

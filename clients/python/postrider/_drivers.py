@@ -25,7 +25,7 @@ from ._deferral import (
 from ._endings import judged
 from ._errors import Error, NoTransaction, hook_failed
 from ._merging import COMMIT, PSYCOPG_IDLE, Script, collecting, running
-from ._statements import INSERT_IGNORE, REAL_MYSQL, Dialect, Rows, Statement, Statements, Steps, as_sent
+from ._statements import INSERT_IGNORE, Dialect, Rows, Statement, Statements, Steps
 
 T = TypeVar("T")
 Operation = Callable[[Statements], Steps[T]]
@@ -125,14 +125,11 @@ class Driver:
 
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
         with closing(self.cursor()) as cursor:
-            cursor.execute(self.placeholders(self.for_server(sql)), tuple(values))
+            cursor.execute(self.placeholders(sql), tuple(values))
             if sql.startswith(INSERT_IGNORE):
                 return [(cursor.rowcount,)]
             rows = cursor.fetchall() if cursor.description else []
         return [tuple(row.values() if isinstance(row, Mapping) else row) for row in rows]
-
-    def for_server(self, sql: str) -> str:
-        return as_sent(self.dialect, sql)
 
     def placeholders(self, sql: str) -> str:
         return percent_style(sql)
@@ -234,9 +231,6 @@ class PyMysql(Driver):
     _is_unchecked = False
     _in_handlers: ClassVar[set[int]] = set()
     """The connections whose transaction the client has begun, and checks before it commits."""
-
-    def for_server(self, sql: str) -> str:
-        return sql if REAL_MYSQL.match(getattr(self.connection, "server_version", "")) else super().for_server(sql)
 
     def in_transaction(self) -> bool:
         # The status that PyMySQL keeps is out of date after a SELECT and after an error.
@@ -523,8 +517,7 @@ class SqlAlchemy(Driver):
 
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
         numbers = itertools.count()
-        named = re.sub(r"\?", lambda _: f":p{next(numbers)}", as_sent(self.dialect, sql))
-        text = importlib.import_module("sqlalchemy").text(named)
+        text = importlib.import_module("sqlalchemy").text(re.sub(r"\?", lambda _: f":p{next(numbers)}", sql))
         result = self.bind().execute(text, {f"p{number}": value for number, value in enumerate(values)})
         if sql.startswith(INSERT_IGNORE):
             return [(result.rowcount,)]

@@ -28,21 +28,12 @@ MAX_DELAY_MS = 10 * 365 * 86_400_000
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 INSERT_IGNORE = "INSERT IGNORE"
 """Its result is the driver's row count. MySQL's row_count() is lost when a driver pings between two statements."""
-SNAPSHOT_ISOLATION_OFF = "/*M!101108 SET STATEMENT innodb_snapshot_isolation=0 FOR */ "
-REAL_MYSQL = re.compile(r"8\.0\.(2[3-9]|[3-9]\d)|8\.[1-9]|9\.")
-"""The versions that need no such comment. A proxy in front of MariaDB names an older one."""
-LOCKING = re.compile(r"INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$")
 EVENT_COLUMNS = "id, type, payload, payload_bytes, headers, aggregate_type, aggregate_id, content_type"
 UNFINISHED_HASH = bytes(32)
 UNFINISHED_CODE = "postrider:unfinished"
 # PostgreSQL runs a held cursor's query at COMMIT. This one fails, so the transaction rolls back instead.
 COMMIT_GUARD = ("DECLARE {} CURSOR WITH HOLD FOR"
                 " SELECT current_setting('A handler must not commit the transaction that Postrider has given it')")
-
-
-def as_sent(dialect: Dialect, sql: str) -> str:
-    """Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot."""
-    return SNAPSHOT_ISOLATION_OFF + sql if dialect == "mysql" and LOCKING.match(sql) else sql
 
 
 def check_names(**names: str | None) -> None:

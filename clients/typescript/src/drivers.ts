@@ -4,7 +4,7 @@ import { type Connection, CountingMysql, Mysql, Postgres, Sqlite, SynchronousSql
 import { noTransaction } from "./database_errors.js";
 import { NoTransaction } from "./errors.js";
 import { requireOwnTurn } from "./sqlite_turns.js";
-import { type Dialect, drive, type Flow, forMysql, isRead, REAL_MYSQL, type Rows, type Steps } from "./steps.js";
+import { type Dialect, drive, type Flow, isRead, type Rows, type Steps } from "./steps.js";
 
 /** Any other driver or ORM. `query` must run the statement on the connection that has the open transaction. */
 export interface Queryable {
@@ -140,19 +140,14 @@ export function connectionOf(tx: Transaction, admitsPool = false): Connection {
     throw new TypeError('Expected a database connection. For an ORM, use an adapter of "postrider/adapters".');
   }
   if (!admitsPool && isPool(tx)) throw noTransaction();
-  if (isOrm(tx) && tx.countsRows) return new CountingMysql((sql, values) => tx.query(forMysql(sql, true), values));
+  if (isOrm(tx) && tx.countsRows) return new CountingMysql((sql, values) => tx.query(sql, values));
   if (isAdapter(tx)) {
-    if (tx.dialect === "mysql") return new Mysql((sql, values) => tx.query(forMysql(sql, isOrm(tx)), values));
-    return new { postgres: Postgres, sqlite: Sqlite }[tx.dialect]((sql, values) => tx.query(sql, values));
+    return new { postgres: Postgres, mysql: Mysql, sqlite: Sqlite }[tx.dialect]((sql, values) => tx.query(sql, values));
   }
   if (typeof tx.dialect === "string") throw new TypeError('dialect must be "postgres", "mysql" or "sqlite".');
   if ("execute" in tx) {
-    const { connection } = tx as { connection?: { _handshakePacket?: { serverVersion?: string } } };
-    const isRealMysql = REAL_MYSQL.test(connection?._handshakePacket?.serverVersion ?? "");
-    return new Mysql(async (text, values) => {
-      const sql = isRealMysql ? text : forMysql(text, true);
-      return (await (values.length > 0 ? tx.execute(sql, values as never[]) : tx.query(sql)))[0];
-    }, true);
+    return new Mysql(
+      async (sql, values) => (await (values.length > 0 ? tx.execute(sql, values as never[]) : tx.query(sql)))[0], true);
   }
   return new Postgres(
     async (sql, values) => (await tx.query(sql, values as never[])).rows,

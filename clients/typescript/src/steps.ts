@@ -30,21 +30,7 @@ export interface Write {
 /** An operation yields requests, and is sent their rows or thrown their errors. */
 export type Steps<T> = Generator<Statement | Write, T, Rows>;
 
-const SNAPSHOT_ISOLATION_OFF = "/*M!101108 SET STATEMENT innodb_snapshot_isolation=0 FOR */ ";
-
-/** The versions that need no such comment. A proxy in front of MariaDB names an older one. */
-export const REAL_MYSQL = /^(8\.0\.(2[3-9]|[3-9]\d)|8\.[1-9]|9\.)/;
-
-export const isRead = (sql: string) => /^(SELECT|WITH)/.test(sql) || sql.startsWith(`${SNAPSHOT_ISOLATION_OFF}SELECT`);
-
-/**
- * Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot.
- * An application's own adapter may tell a read by its first word, so it gets this only for writes.
- */
-export function forMysql(sql: string, includesReads: boolean): string {
-  const locks = /^(INSERT|UPDATE|DELETE)/.test(sql) || (includesReads && /(FOR UPDATE|LOCK IN SHARE MODE)$/.test(sql));
-  return locks ? SNAPSHOT_ISOLATION_OFF + sql : sql;
-}
+export const isRead = (sql: string) => /^(SELECT|WITH)/.test(sql);
 
 /** Code that yields where an async function would await. */
 export type Flow<T> = Generator<unknown, T, unknown>;

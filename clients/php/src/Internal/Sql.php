@@ -11,9 +11,6 @@ use Postrider\Exception\SchemaOutdated;
 final class Sql
 {
     private const MYSQL_DUPLICATE_KEY = 1062;
-    /** Keeps MariaDB from rolling back the transaction if we lock a row that is newer than its snapshot. */
-    private const SNAPSHOT_ISOLATION_OFF = '/*M!101108 SET STATEMENT innodb_snapshot_isolation=0 FOR */ ';
-    private const LOCKING = '/^(INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$)/s';
     private const MISSING_OBJECT = ['42P01', '42883', '3F000', '42S02'];
 
     public readonly bool $isPostgres;
@@ -55,9 +52,6 @@ final class Sql
     public function run(string $sql, array $values = []): \PDOStatement
     {
         $schema = $this->schema === '' ? '' : ($this->isMysql ? "`$this->schema`." : "\"$this->schema\".");
-        if ($this->isMysql && preg_match(self::LOCKING, $sql) === 1) {
-            $sql = self::SNAPSHOT_ISOLATION_OFF . $sql;
-        }
         try {
             $statement = $this->pdo->prepare(preg_replace('/(?<=\s)@(?=\w)/', $schema . $this->prefix, $sql));
             foreach (array_values($values) as $index => $value) {

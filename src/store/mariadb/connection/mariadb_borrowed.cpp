@@ -8,7 +8,6 @@
 #include <cstring>
 #include <iterator>
 
-#include "store/common/snapshot_isolation.hpp"
 #include "store/common/statement_words.hpp"
 
 namespace postrider::store::mariadb {
@@ -69,10 +68,8 @@ Result<void> BorrowedMariadb::check_transaction() {
 }
 
 Result<ResultRows> BorrowedMariadb::execute(const std::string& sql, std::string_view doing) {
-  const bool locks = dialect() == Dialect::mariadb && (is_write(sql) || is_locking_read(sql));
-  const auto text = locks ? without_snapshot_isolation(sql) : sql;
-  if (auto checked = check_size(text, doing); !checked) return checked.error();
-  auto rows = send(connection_, text, doing, Phase::ordinary);
+  if (auto checked = check_size(sql, doing); !checked) return checked.error();
+  auto rows = send(connection_, sql, doing, Phase::ordinary);
   if (rows.ok() && rows.value() == nullptr) {
     changes_ = static_cast<std::int64_t>(mysql_affected_rows(connection_));
   }

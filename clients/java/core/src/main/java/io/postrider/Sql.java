@@ -24,10 +24,6 @@ import java.util.regex.Pattern;
 final class Sql {
   private static final Set<String> MISSING_OBJECT = Set.of("42P01", "42703", "42883", "3F000", "42S02", "42S22");
   private static final String HIDDEN_TABLES = "The search path has two sets of Postrider tables";
-  /** Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot. */
-  private static final String SNAPSHOT_ISOLATION_OFF = "/*M!101108 SET STATEMENT innodb_snapshot_isolation=0 FOR */ ";
-  private static final Pattern LOCKING =
-      Pattern.compile("INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$", Pattern.DOTALL);
   private static final Pattern PLACEHOLDER = Pattern.compile("\\?");
   private static final int MAX_CHUNK_ROWS = 500;
   private static final int MAX_CHUNK_BYTES = 1 << 20;
@@ -220,9 +216,6 @@ final class Sql {
     Iterator<Object> value = Arrays.asList(values).iterator();
     String statement = Arrays.stream(values).noneMatch(this::needsHex) ? text
         : PLACEHOLDER.matcher(text).replaceAll(found -> needsHex(value.next()) ? "unhex(?)" : "?");
-    if (database.equals("mariadb") && LOCKING.matcher(statement).lookingAt()) {
-      statement = SNAPSHOT_ISOLATION_OFF + statement;
-    }
     return statement.replace(" @", schema.isEmpty() ? " " + prefix : " \"" + schema + "\"." + prefix);
   }
 
