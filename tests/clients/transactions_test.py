@@ -115,6 +115,8 @@ class Transactions(WithActor):
                 cases["implicit"] = ["ignore INSERT OR ROLLBACK INTO effects SELECT * FROM effects", write]
         if LANGUAGE == "cpp" or DIALECT != "mysql" and LANGUAGE not in ("java", "php"):
             cases["thrown"] = [end, write, "once retry"]
+        if LANGUAGE == "python" and self.driver in ("sqlite3", "psycopg", "psycopg_async"):
+            cases["committed"] = [*cases["own"], "sql SELECT nothing FROM nowhere"]
         with self.actor.transaction():
             jobs = {name: self.enqueue("effect", name, [step.format(name) for step in steps])
                     for name, steps in cases.items()}

@@ -80,8 +80,8 @@ class IdleCommands:
         finally:
             self._count += self._connection.pgconn.transaction_status == PSYCOPG_IDLE
 
-    def has_stopped(self) -> bool:
-        return self._count == 1 and self._connection.pgconn.pipeline_status == 0
+    def wrote_late(self) -> bool | None:
+        return self._count > 1 if self._count and self._connection.pgconn.pipeline_status == 0 else None
 
 
 @contextmanager
@@ -92,7 +92,7 @@ def watched_in_psycopg(connection: Any) -> Iterator[None]:
         with idle.counting():
             return real_wait(*arguments, **options)
 
-    with replaced(connection, wait=wait), judged(idle.has_stopped):
+    with replaced(connection, wait=wait), judged(idle.wrote_late):
         yield
 
 
@@ -119,7 +119,7 @@ async def deferred_in_psycopg(connection: Any, calls: Calls) -> AsyncIterator[ob
     if not calls.has_savepoint:
         await execute(SET)
     idle, real_wait = IdleCommands(connection), connection.wait
-    with replaced(connection, commit=commit, rollback=rollback, close=close, wait=wait), judged(idle.has_stopped):
+    with replaced(connection, commit=commit, rollback=rollback, close=close, wait=wait), judged(idle.wrote_late):
         yield connection
     calls.check()
 
@@ -277,8 +277,12 @@ class SqliteProxy(Proxy):
         cursor.changes_at_ends = self._changes_at_ends
         return cursor
 
-    def _has_stopped(self) -> bool:
-        return bool(self._changes_at_ends) and self._changes_at_ends[0] == self._connection.total_changes
+    def _wrote_late(self) -> bool | None:
+        if not self._changes_at_ends:
+            return None
+        if self._changes_at_ends[0] == self._connection.total_changes:
+            return False
+        return True if len(self._changes_at_ends) > 1 or not self._connection.in_transaction else None
 
     def executescript(self, script: str) -> Any:
         """The original commits first."""

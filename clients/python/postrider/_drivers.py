@@ -221,7 +221,7 @@ class Sqlite(Driver):
     def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
         with savepoint_methods(self.execute, calls or Calls()) as methods:
             proxy = SqliteProxy(self.connection, methods)
-            with judged(proxy._has_stopped):
+            with judged(proxy._wrote_late):
                 yield proxy
 
 

@@ -9,7 +9,7 @@ from ._statements import Statements, Steps
 
 REFUSED_COMMIT = "A handler must not commit the transaction"
 NO_SUCH_CURSOR, IN_FAILED_TRANSACTION, MYSQL_IN_TRANSACTION = "34000", "25P02", "1568"
-HAS_STOPPED = "_postrider_has_stopped"
+WROTE_LATE = "_postrider_wrote_late"
 LOST_SAVEPOINT = {"3B001", "25P01", "1305"}
 
 
@@ -35,12 +35,12 @@ def lacks_guard(error: BaseException | None) -> bool:
 
 
 @contextmanager
-def judged(has_stopped: Callable[[], bool]) -> Iterator[None]:
-    """Notes on a handler's error whether it is known to have written nothing after the end of its transaction."""
+def judged(wrote_late: Callable[[], bool | None]) -> Iterator[None]:
+    """Notes on a handler's error whether it has committed after the end of its transaction, if that is known."""
     try:
         yield
     except Exception as error:
-        vars(error)[HAS_STOPPED] = has_stopped()
+        vars(error)[WROTE_LATE] = wrote_late()
         raise
 
 
@@ -55,15 +55,15 @@ class Failure:
 
     def has_ended(self, sql: Statements) -> Steps[bool]:
         """On PostgreSQL the guard stays, in case the code around the handler commits after all."""
-        if self.went_on and lacks_guard(self.error):
+        if vars(self.error).get(WROTE_LATE) or (self.went_on and lacks_guard(self.error)):
             return True
         probe = "MOVE 0 IN" if sql.dialect == "postgres" else "RELEASE SAVEPOINT"
         return lacks_guard((yield from error_of(f"{probe} {self.guard}")))
 
     def may_have_written(self, sql: Statements) -> Steps[bool]:
         """Tells whether statements after the end may have been committed."""
-        if vars(self.error).get(HAS_STOPPED):
-            return False
+        if (seen := vars(self.error).get(WROTE_LATE)) is not None:
+            return bool(seen)
         if sql.dialect == "mysql":  # A deadlock is common there, and what follows it is in a new transaction.
             return self.went_on and MYSQL_IN_TRANSACTION not in codes_of(
                 (yield from error_of("SET TRANSACTION READ WRITE")))
