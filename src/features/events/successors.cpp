@@ -13,6 +13,8 @@
 #include "cli/table.hpp"
 #include "features/events/event_search.hpp"
 #include "features/events/inspection.hpp"
+#include "runtime/routes/registry_tables.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -92,6 +94,7 @@ class SuccessorSearch {
   using ReadSlice = std::function<Result<void>(std::int64_t after, std::int64_t last)>;
 
   Result<void> search(std::span<const RetriedLetter> letters) {
+    read_former_names();
     const auto step = letters.size() <= max_letters_read_singly ? 1 : letters_per_range;
     for (std::size_t first = 0; first < letters.size(); first += step) {
       if (!may_go_on(retried_ids_.size() < max_keyed_letters)) break;
@@ -118,17 +121,38 @@ class SuccessorSearch {
     std::set<std::string> ids;
     for (const auto& letter : letters)
       ids.insert(letter.id.value().to_string());
-    const auto rows = POSTRIDER_TRY(inspection_.tables().select(
+    auto rows = POSTRIDER_TRY(inspection_.tables().select(
         "successors_keys",
         {{":low", letters.front().event_seq.value()}, {":high", letters.back().event_seq.value()}},
         keyed_columns));
-    for (const auto& row : rows) {
+    for (auto& row : rows) {
       if (!ids.contains(row.id)) continue;
+      follow_subscriber(row);
       retried_ids_.insert(row.id);
       auto& retried = row.queue.empty() ? routes_[row.route] : queues_[row.queue];
       retried.keys[row.key].letters.insert(row.seq);
     }
     return {};
+  }
+
+  void read_former_names() {
+    // Without the privilege to read them, the jobs of a former name are merely not counted.
+    const auto registry = runtime::read_registry(inspection_.tables());
+    if (!registry) return;
+    for (const auto& [name, state] : registry->states) {
+      for (const auto& [former, target] : state.former_names)
+        current_names_[former] = name;
+    }
+  }
+
+  /// A subscriber's dead letters move to its new name and queue, but its finished jobs do not.
+  void follow_subscriber(KeyedRow& job) const {
+    if (!job.route.starts_with(subscriber_prefix) ||
+        !job.key.starts_with(own_key_prefix(job.route)))
+      return;
+    job.queue = "@subscribers";
+    if (const auto name = current_names_.find(job.route); name != current_names_.end())
+      job.key = renamed_key(job.key, job.route, name->second);
   }
 
   /// `slice_end` is the statement that finds the last seq of a slice.
@@ -147,11 +171,13 @@ class SuccessorSearch {
     auto oldest = queues_.begin()->second.oldest_letter();
     for (const auto& [queue, retried] : queues_)
       oldest = std::min(oldest, retried.oldest_letter());
-    const auto key = queues_.size() == 1 ? queues_.begin()->second.only_key() : "";
+    const auto key =
+        queues_.size() == 1 && current_names_.empty() ? queues_.begin()->second.only_key() : "";
     const auto read = [&](std::int64_t after, std::int64_t last) -> Result<void> {
-      const auto jobs = POSTRIDER_TRY(inspection_.tables().select(
+      auto jobs = POSTRIDER_TRY(inspection_.tables().select(
           "successors_jobs", {{":after", after}, {":last", last}, {":key", key}}, keyed_columns));
-      for (const auto& job : jobs) {
+      for (auto& job : jobs) {
+        follow_subscriber(job);
         const auto queue = queues_.find(job.queue);
         if (queue == queues_.end() || retried_ids_.contains(job.id)) continue;
         if (auto* const passed = queue->second.passed_by(job.key, job.seq)) add(*passed, job.seq);
@@ -212,6 +238,7 @@ class SuccessorSearch {
   Deadline deadline_ = Deadline::after(successor_timeout);
   int slices_ = 0;
   std::set<std::string> retried_ids_;
+  std::map<std::string, std::string> current_names_;  // of routes, by their former names
   std::map<std::string, RetriedKeys> queues_;
   std::map<std::string, RetriedKeys> routes_;
   Successors found_;

@@ -174,6 +174,17 @@ class Moves(Subscribed):
         eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill' AND queue = 'slow'") == 2, 0.1)
         self.assert_halted_until_retry()
 
+    def test_a_retry_counts_the_later_jobs_of_a_former_name_and_queue(self):
+        (self.folder / "invoice.refuses.0").touch()
+        old = self.worker({"invoice": ALL})
+        self.write(0, 3, 6)
+        self.await_booked("invoice", 3, 6)
+        self.worker({"invoice": BILL | {"queue": "slow"}})
+        self.stop(old)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill'") == 1, 0.1)
+        answer = json.loads(self.cli("job", "retry", "--all", "--dry-run", "--format=json"))
+        self.assertEqual(answer["successors"]["count"], 2)
+
     def test_a_key_is_halted_before_the_migration_of_its_index(self):
         self.cli("migrate", "--down-to=36")
         self.halt_first_aggregate()
