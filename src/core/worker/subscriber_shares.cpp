@@ -64,7 +64,7 @@ std::size_t SubscriberShares::equal_part() const {
 }
 
 void SubscriberShares::plan(std::size_t free, Instant now) {
-  free_ = free + others_running_;
+  free_ = free + borrowers_.size();
   equal_part_ = equal_part();
   for (auto& [route, share] : shares_) {
     if (now < share.lacked_until) {
@@ -174,16 +174,20 @@ bool SubscriberShares::on_fetched(const TaskBatch& batch, Instant now) {
 
 void SubscriberShares::on_opened(const Job& job) {
   const auto queue = queues_.find(job.queue);
+  if (queue == queues_.end()) return;
   auto* const share = share_of(job);
-  if (share == nullptr) {
-    ++others_running_;
-    if (queue != queues_.end() && are_several()) queue->second.other_routes.insert(job.route);
-    return;
+  if (share == nullptr && has_left_jobs_) {
+    borrowers_.insert(job.delivery_id);
+  } else {
+    ++queue->second.running;
   }
-  ++queue->second.running;
-  share->queue = job.queue;
-  share->is_served = share->is_served || !is_turn_;
-  ++share->running;
+  if (share != nullptr) {
+    share->queue = job.queue;
+    share->is_served = share->is_served || !is_turn_;
+    ++share->running;
+  } else if (are_several()) {
+    queue->second.other_routes.insert(job.route);
+  }
 }
 
 void SubscriberShares::on_closed(const Job& job, bool was_stuck) {
@@ -192,13 +196,11 @@ void SubscriberShares::on_closed(const Job& job, bool was_stuck) {
   auto* const share = share_of(job);
   // The job may have had a successor that the last fetch could not get.
   if (share == nullptr || !share->was_passed) rests_until_ = Instant::min();
-  if (share == nullptr) {
-    --others_running_;
-    return;
-  }
-  auto& queue = queues_.at(job.queue);
-  --queue.running;
-  queue.stuck -= stuck;
+  const auto queue = queues_.find(job.queue);
+  if (queue == queues_.end()) return;
+  if (!borrowers_.extract(job.delivery_id)) --queue->second.running;
+  if (share == nullptr) return;
+  queue->second.stuck -= stuck;
   --share->running;
   share->stuck -= stuck;
 }

@@ -4,9 +4,10 @@
 /// waits for another. A fetch passes over a subscriber for one of three reasons:
 ///
 ///   lacked  The handler has refused a job of it. Its jobs are left for other workers for a while.
-///   full    It holds its share of the slots; see `fair_room`. Other jobs have no share, so their
-///           slots count as free. Where several subscribers are in a queue with a limit, the share
-///           is one of that limit.
+///   full    It holds its share of the slots; see `fair_room`. Other jobs have no share. The
+///           slots that they get while it is passed over still count as free, or their backlog
+///           would leave it a single one. Where several subscribers are in a queue with a limit,
+///           the share is one of that limit.
 ///   turn    It has a backlog, behind which another subscriber of its queue and priority may wait.
 ///           Those get every second fetch while they can fill it. Such a *turn* also passes over
 ///           jobs that are less urgent or belong to no subscriber, as it is not meant for them.
@@ -68,7 +69,7 @@ class SubscriberShares {
   struct Queue {
     std::size_t concurrency = 0;  ///< 0: no limit of its own
     std::size_t subscribers = 0;  ///< as declared
-    std::size_t running = 0;      ///< of subscribers
+    std::size_t running = 0;      ///< apart from `borrowers_`
     std::size_t stuck = 0;
     std::set<std::string> other_routes;  ///< that have had a job here
     bool has_turn = false;               ///< as planned
@@ -103,7 +104,7 @@ class SubscriberShares {
   std::map<std::string, Queue, std::less<>> queues_;
   std::size_t declared_ = 0;
   std::map<std::string, Share> shares_;  ///< by route
-  std::size_t others_running_ = 0;
+  std::multiset<DeliveryId> borrowers_;  ///< other jobs in the slots that subscribers have left
   std::size_t stuck_ = 0;
   std::size_t free_ = 0;              ///< as planned
   std::size_t equal_part_ = 0;        ///< as planned

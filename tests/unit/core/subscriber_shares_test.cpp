@@ -150,8 +150,21 @@ TEST(SubscriberShares, A_subscriber_can_win_the_slots_of_enqueued_jobs) {
   script.fill_with("enqueued");
   script.next_fetch();
   script.bring("mail", 1);
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
+  script.bring("enqueued", 1);
+
+  script.end(1);
 
   EXPECT_THAT(script.next_fetch().passed_routes, IsEmpty());
+}
+
+TEST(SubscriberShares, Long_enqueued_jobs_and_a_subscriber_that_hangs_leave_a_slot_to_another) {
+  SharesScript script({"mail", "invoice"});
+  script.next_fetch();
+  script.bring("enqueued", 2);
+
+  EXPECT_EQ(script.fill_with("mail"), 6U);
+  EXPECT_THAT(script.next_fetch().passed_routes, ElementsAre("subscriber.mail"));
 }
 
 TEST(SubscriberShares, A_turn_is_not_for_enqueued_jobs_or_less_urgent_subscribers) {
