@@ -131,15 +131,20 @@ void obey(App& app, const std::string& command) {
   }
 }
 
+App& the_app() {
+  return service.app;
+}
+
 }  // namespace
 
 int main() {
-  add_handlers(service.app);
+  App& app = the_app();
+  add_handlers(app);
   for (std::string command; std::getline(std::cin, command);) {
     if (!command.starts_with("fork ")) {
-      obey(service.app, command);
+      obey(app, command);
     } else if (::fork() == 0) {
-      obey(service.app, command.substr(5));
+      obey(app, command.substr(5));
       return 0;
     } else if (int status = 0; ::wait(&status) < 0 || status != 0) {
       return 1;
