@@ -126,6 +126,13 @@ RunnerReport frozen_report() {
           EndCause::handler_unavailable};
 }
 
+/// An endpoint that crashes closes the connections of all its messages.
+bool has_lost_connection(const RunnerReport& report) {
+  const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+  return report.cause == EndCause::handler_suspect && outcome != nullptr &&
+         outcome->code == "connection_lost";
+}
+
 bool has_stopped_early(const RunnerReport& report) {
   const auto* const outcome = std::get_if<JobOutcome>(&report.end);
   return outcome == nullptr || outcome->kind == JobOutcome::Kind::cancelled;
@@ -234,7 +241,8 @@ void MessageDispatcher::collect_reports() {
     for (auto& report : reports) {
       const auto attempt = running_.find(report.dispatch_id);
       if (attempt == running_.end()) continue;  // It was stuck, and has been given up.
-      if (std::holds_alternative<WorkerDeath>(report.end)) suspect_all();
+      const bool has_died = std::holds_alternative<WorkerDeath>(report.end);
+      if ((has_died && traits_.shares_process) || has_lost_connection(report)) suspect_all();
       attempt->second.report = std::move(report);
       attempt->second.changed->notify_one();
     }
@@ -282,7 +290,7 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
       attempt.stuck ? note_stuck(delivery) : runner_->kill(id);
     } else {
       attempt.timed_out = now >= attempt.deadline;
-      if (attempt.timed_out && !runner_->responsive()) suspect_all();
+      if (attempt.timed_out && traits_.shares_process && !runner_->responsive()) suspect_all();
       attempt.kill_at = now + options_.kill_grace;
       runner_->request_stop(id);
     }
@@ -292,7 +300,8 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
     report.end = attempt.timed_out ? AttemptEnd(TimedOut{}) : AttemptEnd(Interrupted{});
     report.cause = EndCause::job;
   }
-  if (attempt.suspected && !std::holds_alternative<JobOutcome>(report.end))
+  if (attempt.suspected &&
+      (!std::holds_alternative<JobOutcome>(report.end) || has_lost_connection(report)))
     report.end = JobOutcome::retry(job_code::crash_suspect);
   running_.erase(id);
   return report;
@@ -300,11 +309,21 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
 
 void MessageDispatcher::suspect_all() {
   const auto runs = [](const auto& each) { return !each.second.report && !each.second.stuck; };
-  if (!traits_.shares_process || std::ranges::count_if(running_, runs) < 2) return;
+  if (std::ranges::count_if(running_, runs) < 2) return;
   for (auto& each : running_) {
     const bool timed_out_earlier = each.second.timed_out && each.second.kill_at;
     if (runs(each) && !timed_out_earlier) each.second.suspected = true;
   }
+}
+
+std::size_t MessageDispatcher::stuck_handlers() {
+  const MutexLock lock(mutex_);
+  return count_stuck();
+}
+
+std::size_t MessageDispatcher::count_stuck() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(running_, [](const auto& each) { return each.second.stuck; }));
 }
 
 void MessageDispatcher::note_stuck(const Delivery& delivery) {
@@ -322,8 +341,7 @@ bool MessageDispatcher::gives_up() {
   const auto now = system_clock().steady();
   silent_since_ = runner_->responsive() ? std::nullopt : std::optional(silent_since_.value_or(now));
   if (stop_at_ || failure_) return true;
-  const auto stuck = static_cast<std::size_t>(
-      std::ranges::count_if(running_, [](const auto& each) { return each.second.stuck; }));
+  const auto stuck = count_stuck();
   // If all others wait, the stuck ones hold their connections.
   const auto runs = [](const auto& each) { return each.second.started && !each.second.stuck; };
   const bool starved = stuck > 0 && stuck < running_.size() && std::ranges::none_of(running_, runs);

@@ -52,6 +52,9 @@ class MessageDispatcher final : public AttemptDesk {
   /// Whether the last attempt found the handler unavailable.
   [[nodiscard]] bool is_unavailable() const { return unavailable_; }
 
+  /// Counts the handlers that were asked to stop, cannot be killed, and still run.
+  [[nodiscard]] std::size_t stuck_handlers();
+
   /// The first call starts the grace period, and the second ends it.
   void shut_down();
 
@@ -86,6 +89,7 @@ class MessageDispatcher final : public AttemptDesk {
   [[nodiscard]] bool await_database(milliseconds least, const Delivery& delivery);
   void wake_all() POSTRIDER_REQUIRES(mutex_);
   void suspect_all() POSTRIDER_REQUIRES(mutex_);
+  [[nodiscard]] std::size_t count_stuck() const POSTRIDER_REQUIRES(mutex_);
   void note_stuck(const Delivery& delivery) POSTRIDER_REQUIRES(mutex_);
   /// Whether the receiver is shutting down, which this begins if the handlers can do no more work.
   [[nodiscard]] bool gives_up() POSTRIDER_REQUIRES(mutex_);

@@ -204,7 +204,8 @@ class ReceiveRun {
 
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
     runtime_.add_receiver({options, std::move(source.consumer), make_handler_,
-                           [this] { return dispatcher_.is_unavailable(); }});
+                           [this] { return dispatcher_.is_unavailable(); },
+                           [this] { return dispatcher_.stuck_handlers(); }});
     const auto stop = [&] {
       monitor_.stopping();
       runtime_.request_stop();

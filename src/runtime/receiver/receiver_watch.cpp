@@ -144,8 +144,8 @@ void ReceiverWatch::observe(const Receiver& receiver, HandlerState handlers, Ins
   } else if (handlers.overdue > 0) {
     state = receiver_state::overdue;
     detail =
-        "A handler still runs after receive.timeout. The log event handler_overdue names its "
-        "message.";
+        "A handler still runs after receive.timeout. See the log event handler_overdue or "
+        "handler_stuck.";
   }
   const MutexLock lock(mutex_);
   if (report_.state != state) state_since_ = now;
