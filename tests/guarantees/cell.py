@@ -19,6 +19,7 @@ from columns import COLUMNS, Report
 from databases import DATABASES
 from director import Director
 from harness import PATIENCE, Client, eventually, keep_log
+from own_servers import free_port
 from runners import PROGRAM, Runner, Words
 from table import Outcome, Promise
 
@@ -76,10 +77,12 @@ class Cell(contextlib.ExitStack):
         self.is_supervised = False  # While the cell waits, it restarts a process that has crashed.
         self._processes: list[Process] = []
         self._server: Process | None = None
+        self._endpoint: Process | None = None
         self._seen: object = None
         test.addCleanup(self.close)
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.database = self.enter_context(DATABASES[store](self.folder))
+        self._endpoint_port = self.enter_context(free_port()) if runner.endpoint else 0
         self.column = COLUMNS[column](self)
         self.callback(self._end_processes)
         self.director = self.enter_context(Director(lambda: self.process.popen.kill()))
@@ -116,7 +119,11 @@ class Cell(contextlib.ExitStack):
             kill_grace = "{200 if policy.ignores_stop else 30_000}ms"
             {self.column.configuration()}""")
         draft.replace(self.folder / "postrider.toml")
-        self.process = self._spawn(self.runner.command(self.column.arguments()),
+        arguments = self.column.arguments()
+        if self.runner.endpoint:
+            self._start_endpoint()
+            arguments.append(f"--http=http://127.0.0.1:{self._endpoint_port}")
+        self.process = self._spawn(self.runner.command(arguments),
                                    POSTRIDER_RELAY_STORE_TIMEOUT=f"{policy.store_timeout_ms}ms")
         self._await("the process starts", lambda: self.process.has_ended()
                     or self.process.records("(relay|worker|receiver|app)_started"))
@@ -142,18 +149,15 @@ class Cell(contextlib.ExitStack):
     def wait(self, what: str, condition: Callable[[], Any]) -> Any:
         """Returns the first true result of the condition."""
         while True:
-            result = self._await(what, lambda: condition() or (self.is_supervised and self.process.has_ended()))
-            if not (self.is_supervised and self.process.has_ended()):
+            result = self._await(what, lambda: condition() or self._has_crashed())
+            if not self._has_crashed():
                 return result
             self.test.assertLess(len(self._processes), MAX_STARTS, f"Expected that {what}.\n{self.describe()}")
-            self.database.pass_time(600)  # Its leases expire, and its retries become due.
-            self.start()
-
-    def _await(self, what: str, condition: Callable[[], Any]) -> Any:
-        try:
-            return eventually(condition, 0.02)
-        except AssertionError as failure:
-            raise AssertionError(f"Expected that {what}: {failure}\n{self.describe()}") from None
+            if self._endpoint:
+                self._start_endpoint()
+            else:
+                self.database.pass_time(600)  # Its leases expire, and its retries become due.
+                self.start()
 
     def cli(self, *words: str) -> str:
         done = self._run(*words)
@@ -197,9 +201,23 @@ class Cell(contextlib.ExitStack):
             self.test.assertCountEqual(self.values("SELECT item FROM effects"), self.offered, self.describe())
 
     def describe(self) -> str:
-        log = "".join(self.process.log[-25:])
+        log = "".join(line for process in self._processes[-3:] for line in process.log[-15:])
         return (f"started: {self.director.started}\nfinished: {self.director.finished}\n"
                 f"dead letters: {self.column.dead_letters()}\nlast report: {self._seen}\n{log}")
+
+    def _await(self, what: str, condition: Callable[[], Any]) -> Any:
+        try:
+            return eventually(condition, 0.02)
+        except AssertionError as failure:
+            raise AssertionError(f"Expected that {what}: {failure}\n{self.describe()}") from None
+
+    def _has_crashed(self) -> bool:
+        return self.is_supervised and (self._endpoint or self.process).has_ended()
+
+    def _start_endpoint(self) -> None:
+        if not self._endpoint or self._endpoint.has_ended():
+            endpoint = self._endpoint = self._spawn((*self.runner.endpoint, str(self._endpoint_port)))
+            self._await("the endpoint starts", lambda: "listening\n" in endpoint.log)
 
     def _report(self) -> Report | None:
         if self.promise.outcome is Outcome.UNREPORTED:

@@ -29,17 +29,9 @@ def add_test(row: str, column: str, promise: Promise) -> None:
     setattr(Cells, f"test_{column}_{row}", test)
 
 
-def awaits_fix(row: str, column: str) -> bool:
-    if column == "message" and RUNNER.name == "cpp":
-        return row in ("times_out", "ignores_timeout", "is_stopped", "is_missing_for_a_week")
-    if (row, column) == ("ignores_timeout", "message"):
-        return RUNNER.name in ("python", "typescript", "go")
-    return row == "crashes" and (column == "saga" or RUNNER.name == "java")
-
-
 for row in ROWS:
     for column in RUNNER.columns:
-        if (promise := promise_of(row, column, RUNNER.name, STORE)) and not awaits_fix(row, column):
+        if promise := promise_of(row, column, RUNNER.name, STORE):
             add_test(row, column, promise)
 
 

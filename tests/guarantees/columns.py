@@ -127,7 +127,7 @@ class Message(Column):
     reports = {
         Outcome.DELAYED: Report({"inbox_age"}, {"PostriderStuckWork"}),
         Outcome.DEAD_LETTER: Report({"inbox_failed"}, {"PostriderInboxDeadLetters"}),
-        Outcome.STUCK_HANDLER: Report({"inbox_blocked"}, {"PostriderStuckWork"}),
+        Outcome.STUCK_HANDLER: Report({"inbox_blocked"}, {"PostriderOverdueHandler"}),
         Outcome.OUTAGE: Report({"inbox_blocked"}, {"PostriderStuckWork"}),
     }
 

@@ -20,14 +20,13 @@ class Runner:
     columns: tuple[str, ...]
     application: Words = ()  # It starts the program itself, or needs none.
     handler: Words = ()  # Otherwise the program is started with these arguments.
+    endpoint: Words = ()  # Or it calls this server, whose last argument is a port.
     has_inbox: bool = True  # Its handlers write the table `effects`, together with a receipt.
     has_protocol: bool = True  # Its handlers can say that they lack a job, or have lost the database.
 
     def command(self, arguments: list[str]) -> Words:
         """`arguments` are those with which the program would do the column's work."""
-        if self.application:
-            return self.application if self.has_protocol else (*self.application, *arguments)
-        return (PROGRAM, *arguments, *(() if arguments[0] == "relay" else self.handler))
+        return self.application or (PROGRAM, *arguments, *(() if arguments[0] == "relay" else self.handler))
 
 
 ANY_LANGUAGE = ("job", "job_route", "message")
@@ -41,7 +40,7 @@ RUNNERS = {runner.name: runner for runner in (
     Runner("python", CLIENT, application=PYTHON_APP),
     Runner("typescript", CLIENT, application=("node", COMPILED / "guarantees_app.mjs")),
     Runner("go", CLIENT, application=(COMPILED / "actor", "guarantees")),
-    Runner("java", ANY_LANGUAGE, application=(CLIENTS / "java/actor", COMPILED / "java", "guarantees"),
+    Runner("java", ANY_LANGUAGE, endpoint=(CLIENTS / "java/actor", COMPILED / "java", "guarantees"),
            has_protocol=False),
     Runner("php", ANY_LANGUAGE, handler=("--exec", "php", CLIENTS / "php/guarantees_app.php"), has_protocol=False),
 )}

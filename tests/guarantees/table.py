@@ -90,6 +90,8 @@ DIFFERENCES = [
     Difference("ignores_timeout", "message", Promise(DEAD_LETTER, "a2", "a1 a2"),
                "The program kills a handler that it has started, and hangs up on an endpoint.",
                runners=f"{STARTED_BY_THE_PROGRAM} java"),
+    Difference("ignores_timeout", "message", Promise(DEAD_LETTER, "a2", "a1 a2"),
+               "An App ends the handler's transaction, so it can safely go on without it.", runners="cpp"),
     Difference("hangs", "message", Promise(UNREPORTED, "a2", "a1 a2"),
                "Messages stay in the broker until an attempt fails, so `receive.timeout` bounds the silence."),
     Difference("hangs_for_every_key", "message", Promise(UNREPORTED, "a2 n1", "a1 a2"),

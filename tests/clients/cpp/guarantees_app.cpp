@@ -126,9 +126,14 @@ auto handler_for_sqlite(App& app) {
                 postrider::Attempt& attempt) {
     auto outcome = ask_for_job(item_of(payload), attempt);
     if (outcome.kind != JobOutcome::Kind::done) return outcome;
-    app.transact([&](const Transaction& tx) {
-      if (claim(tx, "suite", event)) insert_item(tx, item_of(payload));
-    });
+    try {
+      app.transact([&](const Transaction& tx) {
+        if (claim(tx, "suite", event)) insert_item(tx, item_of(payload));
+      });
+    } catch (const postrider::Exception& failure) {  // The app excuses only its own transactions.
+      if (failure.code() != postrider::ErrorCode::busy) throw;
+      return JobOutcome::snooze(milliseconds(100));
+    }
     return outcome;
   };
 }

@@ -51,7 +51,7 @@ public final class Actor {
 
   public static void main(String[] arguments) throws Exception {
     if (arguments[0].equals("guarantees")) {
-      Guarantees.serve(List.of(arguments).subList(1, arguments.length));
+      Guarantees.serve(Integer.parseInt(arguments[1]));
       return;
     }
     if (!arguments[0].equals("requests")) {

@@ -11,8 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executors;
 
 /** The application of tests/guarantees, whose README.md describes it. */
@@ -22,16 +20,13 @@ final class Guarantees {
 
   private Guarantees() {}
 
-  /** Serves the endpoint, and starts the program with these arguments. */
-  static void serve(List<String> arguments) throws Exception {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  /** Serves the endpoint for the program's option --http. */
+  static void serve(int port) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
     server.setExecutor(Executors.newCachedThreadPool());
     server.createContext("/", Guarantees::respond);
     server.start();
-    List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig=KILL", System.getenv("POSTRIDER")));
-    command.addAll(arguments);
-    command.addAll(List.of("--http", "http://127.0.0.1:" + server.getAddress().getPort()));
-    Handlers.runProgram(command);
+    System.err.println("listening");
   }
 
   private static String ask(String item) throws IOException {

@@ -43,11 +43,6 @@ final class Handlers {
     command.addAll(List.of("--http", "http://127.0.0.1:" + server.getAddress().getPort()));
     Map.of("--schema=", System.getenv("ACTOR_SCHEMA"), "--prefix=", System.getenv("ACTOR_PREFIX"))
         .forEach((option, name) -> command.addAll(name.isEmpty() ? List.of() : List.of(option + name)));
-    runProgram(command);
-  }
-
-  /** Passes a stop signal on to the program, and exits when the program has. */
-  static void runProgram(List<String> command) throws Exception {
     Process program = new ProcessBuilder(command).inheritIO().start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> {
       program.destroy();
