@@ -99,6 +99,8 @@ DIFFERENCES = [
     Difference("hangs hangs_for_every_key ignores_timeout", "message", None,
                "An App's handler runs in a transaction, and SQLite has only one, so everything waits for it.",
                runners="cpp", stores="sqlite"),
+    Difference("loses_the_database", "message", Promise(OUTAGE, "a2", "a1 a2 a3", may_wait="a1"),
+               "An App's handler may notice that its transaction is lost, and give up.", runners="cpp"),
     Difference("loses_the_database", "message", Promise(OUTAGE, "a1 a2", "a1 a2 a3"),
                "An App's handler has SQLite's lock while it runs, so it can lose it only before it starts.",
                runners="cpp", stores="sqlite"),
