@@ -134,7 +134,7 @@ class Order:
         relay = self.start("relay", "--loop")
         eventually(lambda: self.sql("SELECT 1 FROM outbox_housekeeping WHERE process = 'relay'"))
         self.sql("""INSERT INTO outbox_workers (id, name, host, pid, version, queues, state, started_at, last_seen_at)
-                    SELECT '0199c3a0-52b1-7c11-8e0a-3f6f1d2b9a44', name, host, pid, '0.6.0+stuck.1', queues, 'running',
+                    SELECT '0199c3a0-52b1-7c11-8e0a-3f6f1d2b9a44', name, host, pid, '0.6.0', queues, 'running',
                       started_at, last_seen_at FROM outbox_workers""")
         self.sql("UPDATE outbox_housekeeping SET version = 600 WHERE process = 'relay'")
         self.assertEqual(self.exceeded(), set())
