@@ -91,7 +91,10 @@ Result<BacklogSearch::Found> BacklogSearch::find(LaneQueries& reads, std::size_t
   const bool reached_end = POSTRIDER_TRY(current_.read_on(reads, last_due_at, startable));
   if (reached_end) former_.reset();
   if (current_.is_unfinished) {
-    if (!former_) former_.emplace().end = {now - SerialBacklog::min_age};
+    if (!former_) {
+      former_ = Pass{};
+      former_->end = {now - SerialBacklog::min_age};
+    }
     POSTRIDER_TRY(former_->read_on(reads, last_due_at, startable));
   }
 
