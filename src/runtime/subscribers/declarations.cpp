@@ -78,7 +78,7 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 }  // namespace
 
 Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription subscription) {
-  auto& [events, is_ordered, renamed_from, on_failed] = subscription;
+  auto [events, is_ordered, renamed_from, on_failed] = std::move(subscription);
   auto policy = job.policy;
   if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) return {};
   const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
