@@ -49,10 +49,11 @@ std::size_t SubscriberShares::room_of(std::string_view queue, std::size_t held) 
   if (!are_several() || found == queues_.end()) return any_number_of_jobs;
   const auto& own = found->second;
   const auto room = fair_room(held, free_in(own, free_, own.running));
-  return own.divides_limit() || held >= equal_part_ ? room : std::max(room, equal_part_ - held);
+  if (own.divides_limit() || held >= equal_part_ || free_ == 0) return room;
+  return std::max(room, std::min(equal_part_ - held, free_ - 1));
 }
 
-// While every subscriber runs a job, no slot has to be kept for one that is idle.
+// While every subscriber runs a job, only the last slot has to be kept, for other jobs.
 std::size_t SubscriberShares::equal_part() const {
   auto slots = free_;
   std::size_t busy = 0;

@@ -89,14 +89,15 @@ TEST(SubscriberShares, Subscribers_that_hang_leave_a_slot_to_another) {
   EXPECT_THAT(last.passed_routes, ElementsAre("subscriber.mail", "subscriber.stock"));
 }
 
-TEST(SubscriberShares, No_slot_is_kept_free_while_every_subscriber_is_busy) {
+TEST(SubscriberShares, Only_one_slot_is_kept_for_other_jobs_while_every_subscriber_is_busy) {
   SharesScript script({"mail", "invoice"});
   for (const std::string job : {"mail", "invoice"}) {
     script.next_fetch();
     script.bring(job, 4);
   }
 
-  EXPECT_EQ(script.fill_with("mail") + script.fill_with("invoice"), 2U);
+  EXPECT_EQ(script.fill_with("mail") + script.fill_with("invoice"), 1U);
+  EXPECT_EQ(script.fill_with("enqueued"), 1U);
 }
 
 TEST(SubscriberShares, The_limit_of_a_shared_queue_is_divided_like_the_slots) {
