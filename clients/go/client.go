@@ -72,7 +72,7 @@ type Client[Tx any] struct {
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver, slots: &slots{held: map[string]int{}}, groups: &groupLine[Tx]{},
+	return &Client[Tx]{driver: driver, slots: &slots{held: map[slotOwner]int{}}, groups: &groupLine[Tx]{},
 		functions: &emitFunctions{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
 }
 

@@ -94,7 +94,7 @@ type transactor[Tx any] func(ctx context.Context, body func(Tx) error) error
 
 func (c *Client[Tx]) releasingSlot(attempt *Attempt, begin transactor[Tx]) transactor[Tx] {
 	return func(ctx context.Context, body func(Tx) error) error {
-		defer c.slots.give(attempt.storeInPool())
+		defer c.slots.give(attempt.slotOwner())
 		return begin(ctx, body)
 	}
 }

@@ -7,23 +7,31 @@ import weakref
 from collections.abc import AsyncIterator, Iterator
 from concurrent.futures import Future
 from contextlib import asynccontextmanager, contextmanager
-from typing import Any
+from typing import Any, NamedTuple
 
 from ._attempt import Attempt
 from ._errors import NotStarted
+
+
+class _Owner(NamedTuple):
+    store: str
+    """It is empty unless several stores share the pool."""
+    subscriber: str
+    """It is empty for other jobs."""
 
 
 class Slots:
     """A semaphore for threads and tasks alike. It serves them in order, and an attempt needs at most one slot.
 
     One of many stores holds at most twice as many slots as it leaves free, plus one. If its transactions hang, the
-    other stores go on.
+    other stores go on. For the same reason, a subscriber holds at most four times as many as it leaves free, or one.
     """
 
     def __init__(self, count: int) -> None:
         self._free, self._lock = count, threading.Lock()
-        self._turns: collections.deque[tuple[int, Future[None], str]] = collections.deque()
-        self._held: collections.Counter[str] = collections.Counter()
+        self._turns: collections.deque[tuple[int, Future[None], _Owner]] = collections.deque()
+        self._by_store: collections.Counter[str] = collections.Counter()
+        self._by_subscriber: collections.Counter[str] = collections.Counter()
         self._holders: set[int] = set()
 
     def is_held_by(self, attempt: Attempt) -> bool:
@@ -32,15 +40,15 @@ class Slots:
     def ask(self, attempt: Attempt) -> Future[None] | None:
         """Takes a slot, or returns a future that completes when one has been handed over."""
         with self._lock:
-            if self._admits(store := _store_of(attempt)):
-                self._count(store, 1)
+            if self._admits(owner := _owner_of(attempt)):
+                self._count(owner, 1)
                 return None
             place, turn, at = attempt._run.get("id", 0), Future[None](), len(self._turns)
             if "place" in attempt._run and not attempt._has_transacted:  # It was recalled, and keeps its place.
                 self._turns = collections.deque(each for each in self._turns if not each[1].cancelled())
                 place = attempt._run["place"]
                 at = next((i for i, other in enumerate(self._turns) if other[0] > place), len(self._turns))
-            self._turns.insert(at, (place, turn, store))
+            self._turns.insert(at, (place, turn, owner))
             return turn
 
     @contextmanager
@@ -71,32 +79,36 @@ class Slots:
             self._holders.discard(id(attempt))
             self._give(attempt)
 
-    def _admits(self, store: str) -> bool:
-        return self._free > 0 and (not store or self._held[store] <= 2 * (self._free - 1))
+    def _admits(self, owner: _Owner) -> bool:
+        left = self._free - 1
+        if left < 0 or (owner.store and self._by_store[owner.store] > 2 * left):
+            return False
+        return not owner.subscriber or self._by_subscriber[owner.subscriber] < max(4 * left, 1)
 
-    def _count(self, store: str, taken: int) -> None:
+    def _count(self, owner: _Owner, taken: int) -> None:
         self._free -= taken
-        self._held[store] += taken
+        self._by_store[owner.store] += taken
+        self._by_subscriber[owner.subscriber] += taken
 
     def _give(self, attempt: Attempt) -> None:
         with self._lock:
-            self._count(_store_of(attempt), -1)
+            self._count(_owner_of(attempt), -1)
             at = 0
             while self._free and at < len(self._turns):
-                _, turn, store = self._turns[at]
-                if not turn.cancelled() and not self._admits(store):
+                _, turn, owner = self._turns[at]
+                if not turn.cancelled() and not self._admits(owner):
                     at += 1
                     continue
                 del self._turns[at]
                 if turn.set_running_or_notify_cancel():
-                    self._count(store, 1)
+                    self._count(owner, 1)
                     turn.set_result(None)
 
 
-def _store_of(attempt: Attempt) -> str:
-    """It is empty unless several stores share the pool."""
-    scope = attempt._scope
-    return scope.store.name if scope and scope.layout == "one_database" else ""
+def _owner_of(attempt: Attempt) -> _Owner:
+    scope, run = attempt._scope, attempt._run
+    return _Owner(scope.store.name if scope and scope.layout == "one_database" else "",
+                  run.get("job", "") if run.get("job_receipt") else "")
 
 
 @contextmanager

@@ -174,6 +174,11 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     return this.#run.timeout_ms;
   }
 
+  /** @internal It is empty unless this is a subscriber's job. */
+  get subscriber(): string {
+    return this.#run.job_receipt ? this.#run.job ?? "" : "";
+  }
+
   /** @internal */
   get receipt(): Receipt {
     const { receipt, job_receipt: own, job = "", queue } = this.#run;

@@ -20,18 +20,19 @@ const storeOf = ({ scope }: Attempt) => (scope?.layout === "one_database" ? scop
 
 /**
  * One of many stores holds at most twice as many slots as it leaves free, plus one. If its transactions hang, the other
- * stores go on.
+ * stores go on. For the same reason, a subscriber holds at most four times as many as it leaves free, or one.
  */
 export class Slots {
-  private readonly waiting: { place: number; store: string; wake: () => void }[] = [];
-  private readonly held = new Map<string, number>();
+  private readonly waiting: { place: number; attempt: Attempt; wake: () => void }[] = [];
+  private readonly byStore = new Map<string, number>();
+  private readonly bySubscriber = new Map<string, number>();
 
   /** With `canExtend`, a wait that Postrider is not told of moves the attempt's deadline instead. */
   constructor(private free: number, private readonly canExtend = true) {}
 
   /** Rejects with {@link NotStarted} if the attempt is recalled while it waits. */
   async take(attempt: Attempt): Promise<void> {
-    if (this.admit(storeOf(attempt))) return;
+    if (this.admit(attempt)) return;
     if (attempt.hasTransacted || !attempt.reportWait(true)) return this.waitInJob(attempt);
     try {
       await new Promise<void>((resolve, reject) => {
@@ -45,30 +46,34 @@ export class Slots {
   }
 
   give(attempt: Attempt): void {
-    this.count(storeOf(attempt), -1);
+    this.count(attempt, -1);
     while (this.free > 0) {
-      const at = this.waiting.findIndex(({ store }) => this.admit(store));
+      const at = this.waiting.findIndex((each) => this.admit(each.attempt));
       if (at < 0) return;
       this.waiting.splice(at, 1)[0]?.wake();
     }
   }
 
-  /** Takes a slot if the store may have one. */
-  private admit(store: string): boolean {
-    if ((this.held.get(store) ?? 0) > 2 * (this.free - 1)) return false;
-    this.count(store, 1);
+  /** Takes a slot if the attempt's store and subscriber may have one. */
+  private admit(attempt: Attempt): boolean {
+    if ((this.byStore.get(storeOf(attempt)) ?? 0) > 2 * (this.free - 1)) return false;
+    const held = this.bySubscriber.get(attempt.subscriber) ?? 0;
+    if (held > 0 && held >= 4 * (this.free - 1)) return false;
+    this.count(attempt, 1);
     return true;
   }
 
-  private count(store: string, taken: number): void {
+  private count(attempt: Attempt, taken: number): void {
     this.free -= taken;
-    if (store) this.held.set(store, (this.held.get(store) ?? 0) + taken);
+    const add = (held: Map<string, number>, name: string) => name && held.set(name, (held.get(name) ?? 0) + taken);
+    add(this.byStore, storeOf(attempt));
+    add(this.bySubscriber, attempt.subscriber);
   }
 
   private join(attempt: Attempt, wake: () => void): void {
     const { number: place, isKept } = attempt.place;
     const at = isKept ? this.waiting.findIndex((other) => other.place > place) : -1;
-    this.waiting.splice(at < 0 ? this.waiting.length : at, 0, { place, store: storeOf(attempt), wake });
+    this.waiting.splice(at < 0 ? this.waiting.length : at, 0, { place, attempt, wake });
   }
 
   private leave(wake: () => void): boolean {
