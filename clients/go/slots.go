@@ -12,7 +12,7 @@ type slots struct {
 	free  int
 	// held counts for each store and for each subscriber, so its keys have only one of the two.
 	held map[slotOwner]int
-	line  []*slotWait
+	line []*slotWait
 }
 
 type slotOwner struct {

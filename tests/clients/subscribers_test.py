@@ -9,6 +9,8 @@ which moves time on by a minute. It has the plain job order.export and these sub
 - `mail` takes order.placed without an order, and fails in its definition's only attempt. APP_NEXT retires it.
 - `Cart:sum` takes cart.changed, with the header `by` and the aggregate id as its unique key.
 - `ledger` exists with APP_LEDGER. It takes account.*, halts, and fails for account.opened if that variable is `down`.
+- `crm` exists with APP_HANG, except in C++. It takes lead.*, and hangs in its transaction until that file exists. The
+  pool then has five connections.
 """
 
 import collections
@@ -151,6 +153,17 @@ class Subscribers(Tenants):
         self.cli("job", "retry", "--all", "--yes")
         self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=up")
         self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger completed": 2})
+
+    if LANGUAGE != "cpp" and KIND != "sqlite":
+        def test_one_that_hangs_in_its_transactions_leaves_a_connection_to_the_others(self) -> None:
+            self.one_store()
+            self.emit(*["lead.found"] * 6)
+            with self.working(f"APP_HANG={self.folder / 'release'}"):
+                self.await_jobs({"crm dispatched": 6})
+                self.emit("order.placed", "order.paid")
+                self.await_jobs(JOBS_OF_AN_ORDER | {"crm dispatched": 6})
+                (self.folder / "release").touch()
+                self.await_jobs(JOBS_OF_AN_ORDER | {"crm completed": 6})
 
     if LANGUAGE != "cpp":
         def test_an_older_program_is_an_error(self) -> None:

@@ -48,6 +48,15 @@ func serveSubscribers(ctx context.Context, mode string) error {
 	worker.Subscriber("Cart:sum", postrider.Subscription{On: []string{"cart.changed"},
 		Options: postrider.JobOptions{UniqueKey: "{header:by}/{aggregate_id}"}}, nothing)
 	worker.Job("order.export", nothing)
+	if release := os.Getenv("APP_HANG"); release != "" {
+		worker.Subscriber("crm", postrider.Subscription{On: []string{"lead.*"}, Unordered: true},
+			client.Inbox(func(context.Context, *sql.Tx, *postrider.Attempt) error {
+				for _, err := os.Stat(release); err != nil; _, err = os.Stat(release) {
+					time.Sleep(50 * time.Millisecond)
+				}
+				return nil
+			}))
+	}
 	if ledger := os.Getenv("APP_LEDGER"); ledger != "" {
 		worker.Subscriber("ledger", postrider.Subscription{On: []string{"account.*"},
 			Options: postrider.JobOptions{MaxAttempts: 1}, OnFailed: postrider.HaltAfterFailure},

@@ -3,6 +3,7 @@
 import dataclasses
 import os
 import sys
+import time
 from typing import Any
 
 import sqlalchemy
@@ -13,7 +14,8 @@ from postrider.testing import run_jobs
 MODE, IS_NEXT = sys.argv[1], "APP_NEXT" in os.environ
 scheme, rest = os.environ["APP_URL"].split(":", 1)
 connect = sqlalchemy.create_engine(
-    {"postgresql": "postgresql+psycopg:", "sqlite": "sqlite:///"}.get(scheme, "mysql+pymysql:") + rest).connect
+    {"postgresql": "postgresql+psycopg:", "sqlite": "sqlite:///"}.get(scheme, "mysql+pymysql:") + rest,
+    **({"pool_size": 5, "max_overflow": 0} if "APP_HANG" in os.environ else {})).connect
 worker = postrider.Worker()
 
 
@@ -54,6 +56,13 @@ def ledger(job: postrider.Attempt) -> None:
         raise postrider.Retry("down")
 
 
+def crm(_job: postrider.Attempt, _tx: Any) -> None:
+    while not os.path.exists(os.environ["APP_HANG"]):
+        time.sleep(0.05)
+
+
+if "APP_HANG" in os.environ:
+    worker.job("crm", on="lead.*", ordered=False)(postrider.inbox(connect)(crm))
 if "APP_LEDGER" in os.environ:
     worker.job("ledger", on="account.*", max_attempts=1, on_failed="halt")(ledger)
 

@@ -1,5 +1,8 @@
 /** The application of subscribers_test.py, which describes it. */
 
+import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
 import Sqlite from "better-sqlite3";
 import mysql from "mysql2/promise";
 import pg from "pg";
@@ -7,8 +10,11 @@ import { defineEvent, defineJob, emit, inbox, jsonCodec, Retry, Worker } from "p
 import { runJobs } from "postrider/testing";
 
 const [mode, url, isNext] = [process.argv[2], process.env.APP_URL ?? "", "APP_NEXT" in process.env];
-const pool = url.startsWith("postgresql:") ? new pg.Pool({ connectionString: url })
-  : (url.startsWith("sqlite:") ? new Sqlite(url.slice(7)) : mysql.createPool(url)) as unknown as pg.Pool;
+const hangsUntil = process.env.APP_HANG;
+const max = hangsUntil ? 5 : 10;
+const pool = url.startsWith("postgresql:") ? new pg.Pool({ connectionString: url, max })
+  : (url.startsWith("sqlite:") ? new Sqlite(url.slice(7))
+    : mysql.createPool({ uri: url, connectionLimit: max })) as unknown as pg.Pool;
 const worker = new Worker();
 
 const json = jsonCodec<{ name: string }>();
@@ -32,6 +38,11 @@ if (isNext) {
 }
 worker.job("Cart:sum", () => undefined, { on: "cart.changed", uniqueKey: "{header:by}/{aggregate_id}" });
 worker.job("order.export", () => undefined);
+if (hangsUntil) {
+  worker.job("crm", inbox(pool, async () => {
+    while (!existsSync(hangsUntil)) await sleep(50);
+  }), { on: "lead.*", ordered: false });
+}
 if (process.env.APP_LEDGER) {
   worker.job("ledger", (job) => {
     if (job.type === "account.opened" && process.env.APP_LEDGER === "down") throw new Retry("down");
