@@ -6,4 +6,4 @@
 -- Nobody waits if you first run the statement yourself, with CREATE INDEX CONCURRENTLY.
 CREATE INDEX IF NOT EXISTS {prefix}outbox_jobs_halted_idx
   ON {schema}{prefix}outbox_deliveries (serial_key, queue, event_seq)
-  WHERE status = 'failed' AND on_failed = 'halt' AND current AND serial_key IS NOT NULL;
+  WHERE coalesce(status = 'failed' AND on_failed = 'halt' AND current AND serial_key IS NOT NULL, false);

@@ -26,8 +26,8 @@ ORDER BY d.event_seq, d.id
 LIMIT :limit;
 
 -- name: jobs_halted_by
--- The first dead letter that holds up this job's serial key. The index of halted jobs, or that of dead
--- letters.
+-- The first dead letter that holds up this job's serial key. The index of dead letters, or on SQLite
+-- that of halted jobs.
 SELECT CAST(d.id AS CHAR(36)), CAST(d.event_id AS CHAR(36)), d.event_seq, d.status, d.failure_code
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.status = 'failed'

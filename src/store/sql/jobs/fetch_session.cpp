@@ -22,17 +22,21 @@ std::vector<sql::store_sql::Statement> fetch_statements() {
 }
 
 // Whether a dead letter holds up the job that is the word's argument. PostgreSQL first asks, once
-// for the statement, whether any key is halted. For BETWEEN, see its piece open_of_key.
+// for the statement, whether any key is halted. For BETWEEN, see its piece open_of_key. The
+// coalesce of its index hides the status, or stale statistics would lead it to all dead letters.
 constexpr Placeholder is_halted_by_index{
     "{is_halted}",
     R"(EXISTS (SELECT 1 FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
       WHERE x.serial_key = @.serial_key AND x.queue = @.queue AND {halts_its_key x}
         AND x.event_seq < @.event_seq))",
     R"(((SELECT true FROM {schema}{prefix}outbox_deliveries AS x
-        WHERE x.serial_key IS NOT NULL AND {halts_its_key x} ORDER BY x.serial_key LIMIT 1) IS TRUE
+        WHERE coalesce(x.status = 'failed' AND x.on_failed = 'halt' AND x.current
+          AND x.serial_key IS NOT NULL, false) AND x.route <> {enqueued}
+        ORDER BY x.serial_key LIMIT 1) IS TRUE
       AND (SELECT x.event_seq FROM {schema}{prefix}outbox_deliveries AS x
         WHERE x.serial_key BETWEEN @.serial_key AND @.serial_key AND x.queue = @.queue
-          AND {halts_its_key x}
+          AND coalesce(x.status = 'failed' AND x.on_failed = 'halt' AND x.current
+            AND x.serial_key IS NOT NULL, false) AND x.route <> {enqueued}
         ORDER BY x.serial_key, x.queue, x.event_seq LIMIT 1) < @.event_seq) IS TRUE)",
     R"(((SELECT 1 FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
       WHERE x.halted_serial_key = @.serial_key AND x.queue = @.queue AND x.route <> {enqueued}
