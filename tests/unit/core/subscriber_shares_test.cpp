@@ -12,6 +12,7 @@ namespace {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
+using ::testing::UnorderedElementsAre;
 
 struct Asked {
   std::size_t at_most = 0;
@@ -96,8 +97,10 @@ TEST(SubscriberShares, Only_one_slot_is_kept_for_other_jobs_while_every_subscrib
     script.bring(job, 4);
   }
 
-  EXPECT_EQ(script.fill_with("mail") + script.fill_with("invoice"), 1U);
-  EXPECT_EQ(script.fill_with("enqueued"), 1U);
+  EXPECT_EQ(script.fill_with("mail"), 1U);
+  const auto last = script.next_fetch();
+  EXPECT_EQ(last.at_most, 1U);
+  EXPECT_THAT(last.passed_routes, UnorderedElementsAre("subscriber.mail", "subscriber.invoice"));
 }
 
 TEST(SubscriberShares, The_limit_of_a_shared_queue_is_divided_like_the_slots) {
