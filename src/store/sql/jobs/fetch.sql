@@ -14,7 +14,7 @@ WHERE d.status = 'pending' AND d.transport = {lane_transport}
 
 -- piece: lowest_priority
 SELECT min(d.priority)
-FROM {prefix}outbox_deliveries AS d
+FROM {prefix}outbox_deliveries AS d {only_by_index outbox_jobs_take}
 WHERE d.status = 'pending' AND d.transport = 'database' AND d.queue = :queue
 
 -- piece: with_serial_key
