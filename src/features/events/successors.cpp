@@ -55,6 +55,7 @@ auto sent_columns(SentEvent& row) {
 struct RetriedKeys {
   struct Key {
     std::set<std::int64_t> letters;
+    std::set<std::string> routes;  ///< of the letters
     std::int64_t last_successor = 0;
   };
 
@@ -131,6 +132,7 @@ class SuccessorSearch {
       retried_ids_.insert(row.id);
       auto& retried = row.queue.empty() ? routes_[row.route] : queues_[row.queue];
       retried.keys[row.key].letters.insert(row.seq);
+      retried.keys[row.key].routes.insert(row.route);
     }
     return {};
   }
@@ -147,12 +149,25 @@ class SuccessorSearch {
 
   /// A subscriber's dead letters move to its new name and queue, but its finished jobs do not.
   void follow_subscriber(KeyedRow& job) const {
-    if (!job.route.starts_with(subscriber_prefix) ||
-        !job.key.starts_with(own_key_prefix(job.route)))
-      return;
+    if (!job.route.starts_with(subscriber_prefix)) return;
+    const auto former = job.route;
+    if (const auto name = current_names_.find(former); name != current_names_.end())
+      job.route = name->second;
+    if (!job.key.starts_with(own_key_prefix(former))) return;
     job.queue = "@subscribers";
-    if (const auto name = current_names_.find(job.route); name != current_names_.end())
-      job.key = renamed_key(job.key, job.route, name->second);
+    job.key = renamed_key(job.key, former, job.route);
+  }
+
+  /// Returns null unless the job comes after a retried dead letter of its queue or its subscriber.
+  RetriedKeys::Key* key_passed_by(const KeyedRow& job) {
+    RetriedKeys::Key* found = nullptr;
+    for (auto& [queue, retried] : queues_) {
+      auto* const key = retried.passed_by(job.key, job.seq);
+      if (key == nullptr) continue;
+      if (queue == job.queue) return key;
+      if (job.route.starts_with(subscriber_prefix) && key->routes.contains(job.route)) found = key;
+    }
+    return found;
   }
 
   /// `slice_end` is the statement that finds the last seq of a slice.
@@ -178,9 +193,8 @@ class SuccessorSearch {
           "successors_jobs", {{":after", after}, {":last", last}, {":key", key}}, keyed_columns));
       for (auto& job : jobs) {
         follow_subscriber(job);
-        const auto queue = queues_.find(job.queue);
-        if (queue == queues_.end() || retried_ids_.contains(job.id)) continue;
-        if (auto* const passed = queue->second.passed_by(job.key, job.seq)) add(*passed, job.seq);
+        if (retried_ids_.contains(job.id)) continue;
+        if (auto* const passed = key_passed_by(job)) add(*passed, job.seq);
       }
       return {};
     };

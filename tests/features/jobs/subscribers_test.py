@@ -175,11 +175,17 @@ class Moves(Subscribed):
         self.assert_halted_until_retry()
 
     def test_a_retry_counts_the_later_jobs_of_a_former_name_and_queue(self):
+        self.assert_counts_across_a_move({})
+
+    def test_a_retry_counts_those_of_a_chosen_serial_key_too(self):
+        self.assert_counts_across_a_move({"serial_key": "books/{aggregate_id}"})
+
+    def assert_counts_across_a_move(self, options):
         (self.folder / "invoice.refuses.0").touch()
-        old = self.worker({"invoice": ALL})
+        old = self.worker({"invoice": ALL | options})
         self.write(0, 3, 6)
         self.await_booked("invoice", 3, 6)
-        self.worker({"invoice": BILL | {"queue": "slow"}})
+        self.worker({"invoice": BILL | options | {"queue": "slow"}})
         self.stop(old)
         eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'Bill'") == 1, 0.1)
         answer = json.loads(self.cli("job", "retry", "--all", "--dry-run", "--format=json"))
