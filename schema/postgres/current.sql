@@ -1446,7 +1446,7 @@ CREATE INDEX outbox_deliveries_waiting_heads_idx ON public.outbox_deliveries USI
 CREATE UNIQUE INDEX outbox_jobs_event_key ON public.outbox_deliveries USING btree (event_seq, job, queue, generation) WHERE ((kind = 'job'::text) AND (route <> '@enqueue'::text));
 CREATE INDEX outbox_jobs_expiry_idx ON public.outbox_deliveries USING btree (expires_at) WHERE ((expires_at IS NOT NULL) AND (status = 'pending'::text));
 CREATE INDEX outbox_jobs_fairness_idx ON public.outbox_deliveries USING btree (queue, fairness_key, transport, priority, available_at, id) WHERE ((fairness_key IS NOT NULL) AND (status = 'pending'::text));
-CREATE INDEX outbox_jobs_halted_idx ON public.outbox_deliveries USING btree (serial_key, queue, event_seq) WHERE ((status = 'failed'::text) AND (on_failed = 'halt'::text) AND current AND (serial_key IS NOT NULL));
+CREATE INDEX outbox_jobs_halted_idx ON public.outbox_deliveries USING btree (serial_key, queue, event_seq) WHERE COALESCE(((status = 'failed'::text) AND (on_failed = 'halt'::text) AND current AND (serial_key IS NOT NULL)), false);
 CREATE INDEX outbox_jobs_hand_out_idx ON public.outbox_deliveries USING btree (route, available_at, id) WHERE ((status = 'pending'::text) AND (transport = 'broker'::text));
 CREATE INDEX outbox_jobs_serial_idx ON public.outbox_deliveries USING btree (queue, serial_key, event_seq, id) WHERE ((serial_key IS NOT NULL) AND (status = ANY (ARRAY['pending'::text, 'dispatched'::text])));
 CREATE UNIQUE INDEX outbox_jobs_serial_slot_key ON public.outbox_deliveries USING btree (queue, serial_key, serial_slot) WHERE (serial_slot IS NOT NULL);
