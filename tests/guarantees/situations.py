@@ -74,8 +74,14 @@ def crashes(cell: Cell) -> None:
     cell.offer("a1 a2")
     cell.await_started("a1")
     cell.director.tell(DONE, "b1")
-    cell.wait("a1 is set aside", cell.column.is_set_aside)
-    cell.director.tell(HANG, "a1")  # A saga would go on crashing.
+
+    def ends_crashes() -> bool:
+        """A saga would go on crashing, and could do so before every look at it has ended."""
+        if is_set_aside := cell.column.is_set_aside():
+            cell.director.tell(HANG, "a1")
+        return is_set_aside
+
+    cell.wait("a1 is set aside", ends_crashes)
     cell.check_trouble("worker_died|relay_crashed|receiver_crashed|connection_lost")
     cell.test.assertLessEqual(len(cell.column.dead_letters()), 1, cell.describe())
     blamed = cell.values("SELECT id FROM outbox_deliveries WHERE status = 'completed' AND attempts > 0")
