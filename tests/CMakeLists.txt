@@ -30,8 +30,8 @@ if(TARGET postrider AND POSTRIDER_HAS_SQLITE)
     features/adoption features/app features/cli features/dashboard features/inbox
     features/jobs features/jobs/engine features/jobs/runners
     features/monitoring features/outbox features/relay features/relay/scale features/replay
-    features/retention features/sagas features/sagas/code features/schema features/security
-    features/connections
+    features/retention features/routes features/sagas features/sagas/code features/schema
+    features/security features/connections
     connectors/amqp connectors/aws connectors/brokers connectors/http connectors/kafka
     connectors/local connectors/mail connectors/telegram
     faults faults/clusters faults/fuzz faults/models faults/scenarios faults/simulation

@@ -96,7 +96,3 @@ if(POSTRIDER_HAS_MARIADB)
   postrider_database_test(former_owner_test.OnMariadb PART mariadb)
   postrider_database_test(former_owner_test.OnMysql PART stores)
 endif()
-
-if(POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
-  postrider_python_tests(routes_test Routes)
-endif()

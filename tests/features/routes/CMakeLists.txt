@@ -1,0 +1,23 @@
+# The registry of routes: deployments, processes that disagree, and the events that a route is owed.
+postrider_test_folder()
+
+postrider_database_test(owed_test.OnSqlite)
+postrider_database_test(definitions_test.OnSqlite)
+postrider_database_test(deployments_test.OnSqlite)
+if(POSTRIDER_HAS_POSTGRES)
+  postrider_database_test(owed_test.OnPostgres)
+  postrider_database_test(definitions_test.OnPostgres)
+  postrider_database_test(deployments_test.OnPostgres)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_test(owed_test.OnMariadb PART mariadb)
+  postrider_database_test(owed_test.OnMysql)
+  postrider_database_test(definitions_test.OnMariadb PART mariadb)
+  postrider_database_test(definitions_test.OnMysql PART stores)
+  postrider_database_test(deployments_test.OnMariadb PART mariadb)
+  postrider_database_test(deployments_test.OnMysql)
+endif()
+
+if(POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+  postrider_python_tests(routes_test Routes)
+endif()
