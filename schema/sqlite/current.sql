@@ -385,6 +385,16 @@ BEGIN
   SELECT count(*) FROM json_each(NEW.headers);
 END;
 
+CREATE TRIGGER outbox_events_keep_open
+BEFORE DELETE ON outbox_events
+WHEN EXISTS (
+    SELECT 1
+    FROM outbox_deliveries AS d
+    WHERE d.event_seq = OLD.seq AND (d.finished_at IS NULL OR (d.status = 'failed' AND d.current = 1)))
+BEGIN
+  SELECT RAISE(ABORT, 'a job, an open delivery or a dead letter needs this event: delete events with postrider purge');
+END;
+
 CREATE TRIGGER outbox_events_keep_owed
 BEFORE DELETE ON outbox_events
 WHEN EXISTS (
@@ -651,9 +661,9 @@ CREATE TABLE outbox_route_absences (
 
 CREATE TABLE outbox_route_gaps (
   route TEXT NOT NULL,
+  discarded_at TEXT NOT NULL,
   first_seq INTEGER NOT NULL,
   last_seq INTEGER NOT NULL,
-  discarded_at TEXT NOT NULL,
   PRIMARY KEY (route, discarded_at)
 ) STRICT, WITHOUT ROWID;
 

@@ -259,15 +259,21 @@ class OnSqlite(Accidents, ProgramTest):
     def open_database(self):
         return Sqlite(self.folder / "app.db")
 
+    def run_unchecked(self, statements):
+        guard = "outbox_events_keep_open"
+        [(create,)] = self.sql.run(f"SELECT sql FROM sqlite_master WHERE name = '{guard}'")
+        self.sql.connection.executescript(
+            f"BEGIN IMMEDIATE; DROP TRIGGER {guard}; {statements} {create}; COMMIT"
+        )
+
     def delete_unchecked(self, rows):
-        self.sql.run(f"DELETE FROM {rows}")
+        self.run_unchecked(f"DELETE FROM {rows};")
 
     def reset_numbering(self, keep_deliveries=False):
         tables = ["outbox_events", "sqlite_sequence"] + ["outbox_deliveries"] * (
             not keep_deliveries
         )
-        deletes = "".join(f"DELETE FROM {table};" for table in tables)
-        self.sql.connection.executescript(f"BEGIN IMMEDIATE; {deletes} COMMIT")
+        self.run_unchecked("".join(f"DELETE FROM {table};" for table in tables))
 
     def back_up(self):
         with contextlib.closing(sqlite3.connect(self.folder / "backup.db")) as backup:

@@ -28,6 +28,13 @@ std::string read_file(const std::filesystem::path& path) {
 class SqliteHarness final : public StoreHarness {
  public:
   explicit SqliteHarness(const SchemaNames& names) : names_(names), database_(names) {}
+  /// Every scenario and every case of the conformance suite must leave a sound file.
+  ~SqliteHarness() override {
+    RawConnection raw(database_.path());
+    sqlite3_busy_timeout(raw.handle(), 30'000);
+    if (has_malformed_event_) raw.must("PRAGMA ignore_check_constraints = ON");
+    EXPECT_EQ(raw.lines("PRAGMA integrity_check"), "ok\n");
+  }
 
   std::unique_ptr<Store> open_store() override { return database_.store(); }
   std::unique_ptr<Operations> open_operations() override {
@@ -45,6 +52,7 @@ class SqliteHarness final : public StoreHarness {
     RawConnection raw(database_.path());
     raw.must("PRAGMA ignore_check_constraints = ON");
     raw.must("INSERT INTO " + names_.prefix + "outbox_events (type, headers) VALUES ('t', '[]')");
+    has_malformed_event_ = true;
     return true;
   }
 
@@ -78,6 +86,7 @@ class SqliteHarness final : public StoreHarness {
  private:
   SchemaNames names_;
   SqliteDatabase database_;
+  bool has_malformed_event_ = false;
 };
 
 }  // namespace
@@ -102,6 +111,10 @@ RawConnection::RawConnection(const std::string& path) {
 
 int RawConnection::run(const std::string& sql) {
   return sqlite3_exec(handle_, sql.c_str(), nullptr, nullptr, nullptr);
+}
+
+void RawConnection::disable_triggers() {
+  EXPECT_EQ(sqlite3_db_config(handle_, SQLITE_DBCONFIG_ENABLE_TRIGGER, 0, nullptr), SQLITE_OK);
 }
 
 void RawConnection::must(const std::string& sql) {

@@ -46,6 +46,8 @@ class RawConnection {
   int run(const std::string& sql);
   /// The same, and a failure fails the test.
   void must(const std::string& sql);
+  /// Lets this connection plant damage that the triggers would refuse.
+  void disable_triggers();
   [[nodiscard]] std::string last_message() const { return sqlite3_errmsg(handle_); }
   /// First column of the first row as text; "(none)" without a row, "(null)" for NULL.
   [[nodiscard]] std::string value(const std::string& sql);

@@ -230,6 +230,7 @@ TEST(SqliteDoctor, Rows_that_contradict_each_other_are_told_when_it_looks_deep) 
   EXPECT_THAT(findings[0].what, HasSubstr("1 held"));
 
   raw.must("PRAGMA foreign_keys = OFF");
+  raw.disable_triggers();
   raw.must("DELETE FROM outbox_events");
   EXPECT_THAT(examine(database, deep()).findings.at(0).what, HasSubstr("and 1 to none"));
 }

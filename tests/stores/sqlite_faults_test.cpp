@@ -378,6 +378,7 @@ TEST(SqliteFaults, A_delivery_whose_event_was_deleted_behind_our_back_comes_with
   relay.lease();
   store_delivery(*store, relay, order_event("1"));
   RawConnection raw(database.path());
+  raw.disable_triggers();
   raw.must("DELETE FROM outbox_events");  // SQLite's default leaves foreign keys unchecked.
 
   const auto due = store->due(relay.due_request(), soon());

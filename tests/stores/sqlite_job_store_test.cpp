@@ -643,6 +643,7 @@ TEST(SqliteJobs, A_job_never_gets_another_event_that_has_its_seq) {
   file.plant(3);
   RawConnection raw(file.database().path());
   raw.must("PRAGMA foreign_keys = OFF");
+  raw.disable_triggers();
   raw.must("DELETE FROM outbox_events WHERE seq = 1");
   raw.must("UPDATE outbox_deliveries SET event_id = id WHERE event_seq = 2");
 

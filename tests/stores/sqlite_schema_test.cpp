@@ -159,6 +159,7 @@ TEST(SqliteDeliveries, Constraints_keep_out_impossible_rows) {
        set("id = 'x'", "id_is_a_lower_case_uuid"),
        set("dispatch_id = 'x'", "dispatch_id_is_a_lower_case_uuid"),
        set("status = 'discarded', current = 0", "only_failed_rows_become_history")});
+  raw.disable_triggers();  // One of them would refuse the DELETE before the foreign key does.
   const std::string copy =
       "INSERT INTO outbox_deliveries (id, event_seq, event_id, route, status, available_at, ";
   const std::string from = " FROM outbox_deliveries";

@@ -1,0 +1,2 @@
+-- The step changed nothing on MariaDB and MySQL.
+DO 0;
