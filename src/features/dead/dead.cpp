@@ -14,9 +14,12 @@
 #include "config/typed_text.hpp"
 #include "features/common/fields.hpp"
 #include "features/common/halted_keys.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/common/time_window.hpp"
 #include "features/dead/commands.hpp"
 #include "features/events/successors.hpp"
+#include "runtime/routes/stored_routes.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -237,9 +240,15 @@ class LettersChange final : public BulkChange {
   using Page = FoundLetters::Page;
 
   Result<std::size_t> find() override {
+    filter_.route = POSTRIDER_TRY(route_filter_of(session_, filter_.route));
+    auto tables = tables_of(session_);
+    if (options_.current_policy) {
+      // A relay's stored routes may be older than the configuration, which never has subscribers.
+      auto stored = POSTRIDER_TRY(runtime::read_stored_routes(tables));
+      routes_ = known_routes(session_.settings(), {{subscribers_owner, stored[subscribers_owner]}});
+    }
     if (is_confirmed_) return found_.count;
     filter_ = POSTRIDER_TRY(with_latest_rows(filter_, session_));
-    auto tables = tables_of(session_);
     const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
     const auto wanted = std::min(
         most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
@@ -275,8 +284,8 @@ class LettersChange final : public BulkChange {
   }
 
   [[nodiscard]] std::optional<RetryPolicy> current_policy(const std::string& name) const {
-    for (const auto& configured : session_.settings().routes) {
-      const auto& route = configured.route;
+    for (const auto& known : routes_) {
+      const auto& route = known.route;
       if (route.name != name) continue;
       return RetryPolicy{route.retry_delays, route.timeout,
                          route.job ? route.job->timeout_limit : route.timeout};
@@ -384,6 +393,7 @@ class LettersChange final : public BulkChange {
   const Session& session_;
   Console& console_;
   std::unique_ptr<Operations> operations_;
+  std::vector<FoundRoute> routes_;  // only for --current-policy
   FoundLetters found_;
   bool is_confirmed_ = false;
   bool warns_ = true;
@@ -461,7 +471,10 @@ ExitCode list_letters(const Call<DeadOptions>& options, const DeadFilter& filter
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return console.fail("dead list", window.error());
+  const auto route = route_filter_of(session, filter.route);
+  if (!route) return console.fail("dead list", route.error());
   auto one_more = filter;
+  one_more.route = *route;
   ++one_more.limit;
   auto letters = letters_in_window(*session.backend().operations(), one_more, *window, session);
   if (!letters) return console.fail("dead list", letters.error());

@@ -4,6 +4,7 @@
 #include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/common/saga_work.hpp"
 #include "features/common/time_window.hpp"
 #include "features/events/commands.hpp"
@@ -167,10 +168,13 @@ ExitCode run_pending_change(PendingChange change, fmt::format_string<std::string
 }  // namespace
 
 ExitCode run_deliveries(const Call<DeliveriesOptions>& options, Console& console) {
-  const auto filter = filter_of(options.flags);
+  auto filter = filter_of(options.flags);
   if (!filter) return console.fail("deliveries", filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto route = route_filter_of(session, filter->route);
+  if (!route) return console.fail("deliveries", route.error());
+  filter->route = *route;
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return console.fail("deliveries", window.error());

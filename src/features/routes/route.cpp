@@ -8,6 +8,7 @@
 #include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/routes/commands.hpp"

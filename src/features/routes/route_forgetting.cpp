@@ -7,6 +7,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "core/routes/places.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/routes/commands.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
@@ -184,9 +185,12 @@ std::string owed_sentence(const std::string& subject, const runtime::OwedExtent&
 }  // namespace
 
 ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
-  const auto& flags = options.flags;
+  auto flags = options.flags;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto name = route_name_of(session, flags.name);
+  if (!name) return console.fail("route forget", name.error());
+  flags.name = *name;
   RouteForgetting forgetting(session, flags);
   if (flags.dry_run || (flags.discard && !flags.yes)) {
     const auto owed = forgetting.preview();

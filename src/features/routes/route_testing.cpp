@@ -12,11 +12,12 @@
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/routes/commands.hpp"
-#include "features/routes/find_route.hpp"
 #include "features/routes/route_probe.hpp"
 #include "runtime/retention/archive.hpp"
 #include "runtime/routes/destinations.hpp"
+#include "runtime/routes/stored_routes.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -96,9 +97,10 @@ class RouteTestRun {
       : options_(options), session_(session), timeout_(timeout) {}
 
   Result<RouteTestReport> run() {
-    const auto& routes = session_.settings().routes;
-    if (routes.empty()) return unusable_test("no route is configured. Add one, or use --to.");
     const bool has_event = !options_.event.type.empty() || !options_.event_id.empty();
+    const auto routes = routes_to_test(has_event);
+    if (routes.empty() && options_.name.empty())
+      return unusable_test("no route is configured. Add one, or use --to.");
     if (has_event || options_.send) {
       event_ = POSTRIDER_TRY(options_.event_id.empty() ? described_event(options_)
                                                        : stored_event(session_, options_.event_id));
@@ -108,7 +110,7 @@ class RouteTestRun {
       if (has_event) {
         report.matches.push_back({each.route.name, mismatch_of(each.route, *event_)});
       } else if (options_.name.empty()) {
-        report.probes.push_back(probe_route(session_, each, nullptr, timeout_));
+        report.probes.push_back(probe_of(each, nullptr));
       }
     }
     if (options_.name.empty()) return report;
@@ -118,10 +120,32 @@ class RouteTestRun {
   }
 
  private:
+  // Destinations can be tested while the database is down, so stored routes are optional.
+  [[nodiscard]] std::vector<FoundRoute> routes_to_test(bool has_event) const {
+    const auto& settings = session_.settings();
+    if (!has_event) return known_routes(settings, {});
+    auto tables = tables_of(session_);
+    auto stored = runtime::read_stored_routes(tables);
+    if (!stored) return known_routes(settings, {});
+    if (!settings.routes.empty()) stored->erase(program_relays);  // The configuration is newer.
+    return known_routes(settings, *stored);
+  }
+
+  /// Requires: the route is configured, or has no destination.
+  [[nodiscard]] RouteProbe probe_of(const FoundRoute& found, const Event* event) const {
+    config::RouteSettings stored;
+    stored.route = found.route;
+    return probe_route(session_, found.configured != nullptr ? *found.configured : stored, event,
+                       timeout_);
+  }
+
   [[nodiscard]] Result<RouteProbe> test_named_route() const {
-    const auto found = POSTRIDER_TRY(find_route(session_.settings(), options_.name));
-    const auto& route = *found;
-    if (!options_.send) return probe_route(session_, route, event_.get(), timeout_);
+    const auto route = POSTRIDER_TRY(find_route(session_, options_.name));
+    if (route.configured == nullptr && (!route.route.job || !route.route.destination.empty())) {
+      return unusable_test(
+          "the destination of this route is not stored. Use the configuration that has it.");
+    }
+    if (!options_.send) return probe_of(route, event_.get());
     if (route.route.job) {
       return unusable_test("this route creates jobs. Test it with `postrider job enqueue`.");
     }
@@ -129,7 +153,7 @@ class RouteTestRun {
     POSTRIDER_TRY(session_.backend().operations()->record_in_audit(
         "route_test", options_.name, {operator_name(options_.operator_name), options_.reason},
         std::nullopt, session_.deadline()));
-    return send_test_event(session_, route, event_, timeout_);
+    return send_test_event(session_, *route.configured, event_, timeout_);
   }
 
   const RouteOptions& options_;
