@@ -5,31 +5,6 @@ set(POSTRIDER_SANITIZE "" CACHE STRING "Sanitizers, for example address,undefine
 set(POSTRIDER_OPTIMIZE_ONLY "" CACHE STRING
     "The libraries that a release build optimises, for example core;engine. Empty means all.")
 
-# A ten-line change should not cost a full build after switching branches and back.
-if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
-  find_program(POSTRIDER_CCACHE ccache)
-  mark_as_advanced(POSTRIDER_CCACHE)
-  if(POSTRIDER_CCACHE)
-    set(CMAKE_CXX_COMPILER_LAUNCHER "${POSTRIDER_CCACHE}")
-    set(CMAKE_C_COMPILER_LAUNCHER "${POSTRIDER_CCACHE}")
-  endif()
-endif()
-
-# A unity file takes the compiler up to 2 GiB, so a machine with many cores and little memory would
-# run out of it.
-if(PROJECT_IS_TOP_LEVEL AND CMAKE_UNITY_BUILD)
-  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
-  cmake_host_system_information(RESULT compilers QUERY NUMBER_OF_LOGICAL_CORES)
-  math(EXPR affordable "(${memory_mib} + 512) / 2048")
-  if(affordable LESS 1)
-    set(compilers 1)
-  elseif(affordable LESS compilers)
-    set(compilers ${affordable})
-  endif()
-  set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
-  set(CMAKE_JOB_POOL_COMPILE compilers)
-endif()
-
 # Some hundred test programs are linked again after each change of a library.
 if(PROJECT_IS_TOP_LEVEL)
   include(CheckLinkerFlag)

@@ -48,6 +48,20 @@ macro(postrider_parse function one_value multi_value)
   endif()
 endmacro()
 
+# What all libraries below src/ are compiled with. <level> is empty, or a lower optimisation.
+function(postrider_library_flags target level)
+  postrider_compile_flags(${target})
+  postrider_harden(${target})
+  target_compile_features(${target} PUBLIC cxx_std_20)
+  # Applications link the archives into shared libraries too. Nobody replaces our functions at load
+  # time, so the compiler may still inline them.
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  target_compile_options(${target} PRIVATE $<$<NOT:$<PLATFORM_ID:Darwin>>:-fno-semantic-interposition>)
+  if(level)
+    postrider_optimize_less(${target} ${level})
+  endif()
+endfunction()
+
 # postrider_library(<name> [OPTIMIZE <level>] SOURCES <file>... [DEPENDS <target>...]
 #                   [PRIVATE_DEPENDS <target>...] [SUBJECTS <folder>...])
 #
@@ -83,19 +97,11 @@ function(postrider_library name)
   set(target postrider_${name})
   add_library(${target} STATIC ${arg_SOURCES})
   add_library(postrider::${name} ALIAS ${target})
-  postrider_compile_flags(${target})
-  postrider_harden(${target})
-  target_compile_features(${target} PUBLIC cxx_std_20)
-  # Applications link the archives into shared libraries too. Nobody replaces our functions at load
-  # time, so the compiler may still inline them.
-  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
-  target_compile_options(${target} PRIVATE $<$<NOT:$<PLATFORM_ID:Darwin>>:-fno-semantic-interposition>)
   if(POSTRIDER_OPTIMIZE_ONLY AND NOT name IN_LIST POSTRIDER_OPTIMIZE_ONLY)
     set(arg_OPTIMIZE -Og)
   endif()
-  if(arg_OPTIMIZE)
-    postrider_optimize_less(${target} ${arg_OPTIMIZE})
-  endif()
+  postrider_library_flags(${target} "${arg_OPTIMIZE}")
+  postrider_precompile_for(${target} "${arg_OPTIMIZE}" ${arg_DEPENDS} ${arg_PRIVATE_DEPENDS})
 
   set(root "${PROJECT_BINARY_DIR}/include_roots/${name}")
   cmake_path(GET folder PARENT_PATH parent)

@@ -57,7 +57,7 @@ class SubscribersWorld {
     play_moves(*this, moves, run_.choices, run_.history);
     run_.history.note("faults end");
     const auto end = run_.now() + time_to_recover;
-    const auto is_open = [this](const Work& work) { return !is_done(work); };
+    const auto is_open = [](const Work& work) { return !is_done(work); };
     while (std::ranges::any_of(work_, is_open) && !run_.history.violation()) {
       if (run_.now() > end) return run_.history.violate("G12", "a subscriber's job never ends");
       for (auto& work : work_)
