@@ -42,7 +42,7 @@
 /// members, or spells the name differently, such as order_id for orderId.
 ///
 /// A payload that lacks members and has unknown ones may predate a rename. That stops a saga,
-/// and is logged once for a job or a message. After the type's own macro, in its namespace,
+/// and is logged once for a job or a message. After the type's own macro,
 /// POSTRIDER_RENAMED(Type, {"member", "former name"}…) lets members be read by former names too.
 ///
 /// Never put secrets or personal data into an event: it is copied to every receiver, kept, and
@@ -216,10 +216,29 @@ constexpr bool has_valid_renames(const T* type) {
   return true;
 }
 
-/// Returns what the decoder sees of them, which is only what stands in the namespace of `T`.
+/// The compiler finds that overload only in the namespace of `T`. A macro in another namespace
+/// stores its names here, before `main` begins.
 template <class T>
-constexpr auto visible_renames(const T* type) {
-  return postrider_renamed(type);
+inline std::span<const RenamedMember> renames_declared_elsewhere;
+
+template <class T>
+inline constexpr auto renames_declared_beside = postrider_renamed(static_cast<const T*>(nullptr));
+
+template <class T, class Declaration>
+bool store_renames() {
+  static constexpr auto renames = Declaration::renames();
+  renames_declared_elsewhere<T> = renames;
+  return true;
+}
+
+template <class T, class Declaration>
+inline const bool are_renames_known =
+    !renames_declared_beside<T>.empty() || store_renames<T, Declaration>();
+
+template <class T>
+std::span<const RenamedMember> renames_of() {
+  if (renames_declared_beside<T>.empty()) return renames_declared_elsewhere<T>;
+  return renames_declared_beside<T>;
 }
 
 /// Returns null in a program without RTTI.
@@ -597,7 +616,7 @@ struct FieldCodec<T> {
 
   static const FieldValue* find(const FieldMembers& members, std::string_view name) {
     const auto* found = find_member(members, name);
-    for (const auto& each : postrider_renamed(static_cast<const T*>(nullptr))) {
+    for (const auto& each : renames_of<T>()) {
       if (found == nullptr && each.name == name) found = find_member(members, each.former_name);
     }
     return found;
@@ -607,7 +626,7 @@ struct FieldCodec<T> {
     std::vector<std::string_view> known;
     std::apply([&](const auto&... field) { (known.push_back(field.name), ...); },
                postrider_fields(static_cast<const T*>(nullptr)));
-    for (const auto& each : postrider_renamed(static_cast<const T*>(nullptr)))
+    for (const auto& each : renames_of<T>())
       known.push_back(each.former_name);
     return known;
   }
@@ -785,17 +804,20 @@ template <IntegrationEvent T>
     return name;                                                                               \
   }
 
-#define POSTRIDER_RENAMED(Type, ...)                                                          \
-  [[maybe_unused]] constexpr auto postrider_renamed(const Type*) {                            \
-    return ::std::to_array<::postrider::RenamedMember>({__VA_ARGS__});                        \
-  }                                                                                           \
-  static_assert(                                                                              \
-      ::postrider::visible_renames<Type>(nullptr).size() ==                                   \
-          postrider_renamed(static_cast<const Type*>(nullptr)).size(),                        \
-      "POSTRIDER: POSTRIDER_RENAMED has no effect here. Move it into the namespace of " #Type \
-      ".");                                                                                   \
-  static_assert(::postrider::has_valid_renames<Type>(nullptr),                                \
-                "POSTRIDER: each pair has a member of " #Type                                 \
+#define POSTRIDER_RENAMED(Type, ...)                                    \
+  [[maybe_unused]] constexpr auto postrider_renamed(const Type*) {      \
+    return ::std::to_array<::postrider::RenamedMember>({__VA_ARGS__});  \
+  }                                                                     \
+  [[maybe_unused]] inline bool postrider_declare_renames(const Type*) { \
+    struct Declaration {                                                \
+      static constexpr auto renames() {                                 \
+        return postrider_renamed(static_cast<const Type*>(nullptr));    \
+      }                                                                 \
+    };                                                                  \
+    return ::postrider::are_renames_known<Type, Declaration>;           \
+  }                                                                     \
+  static_assert(::postrider::has_valid_renames<Type>(nullptr),          \
+                "POSTRIDER: each pair has a member of " #Type           \
                 ", and then a name that it has no longer.");
 
 #define POSTRIDER_ENUM(Type, ...)                                      \

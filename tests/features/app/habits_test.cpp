@@ -52,6 +52,14 @@ struct Order {
 POSTRIDER_STRUCT(Order, id, lines)
 POSTRIDER_RENAMED(Order, {"lines", "items"})  // It was called `items`.
 // [renamed]
+namespace inner {
+struct Moved {
+  int id;
+  std::vector<std::string> lines;
+};
+POSTRIDER_STRUCT(Moved, id, lines)
+}  // namespace inner
+POSTRIDER_RENAMED(inner::Moved, {"lines", "items"})
 struct WithNote {
   int id;
   std::optional<std::string> note;
@@ -141,6 +149,11 @@ TEST_F(Habits, A_renamed_member_of_an_input_a_result_or_a_signal_stops_the_saga)
   deploy<After<0>>(2h);
   for (const int key : {1, 2, 3})
     EXPECT_EQ(read_saga(key).stuck_reason, "handler_failed") << key;
+}
+
+TEST(FormerNames, They_count_when_they_are_declared_outside_the_namespace_of_their_struct) {
+  const auto moved = decode_payload<inner::Moved>(R"({"id":1,"items":["a","b"]})");
+  EXPECT_THAT(moved.value().lines, ElementsAre("a", "b"));
 }
 
 TEST_F(Habits, A_former_name_lets_running_sagas_go_on) {

@@ -41,7 +41,6 @@ set(cases
   no_member_listed.cpp
   not_an_event.cpp
   process_missing_rule.cpp
-  renamed_outside_namespace.cpp
   saga_retriable_first.cpp
   saga_two_pivots.cpp
   saga_undo_after_pivot.cpp
