@@ -74,6 +74,7 @@ if(NOT TARGET postrider_application)
   return()
 endif()
 
+postrider_example(first_app SOURCES first_app/main.cpp DEPENDS app_sqlite postrider_dep_sqlite3)
 postrider_example(delivery SOURCES delivery/main.cpp DEPENDS app)
 postrider_example(demo SOURCES demo/demo.cpp demo/services.hpp DEPENDS app_sqlite)
 postrider_example(coroutines SOURCES coroutines/main.cpp DEPENDS app_sqlite postrider_dep_boost)

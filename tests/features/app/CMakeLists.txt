@@ -45,6 +45,11 @@ if(TARGET example_coroutines)
   postrider_label_needs(app example_coroutines)
 endif()
 
+if(TARGET example_first_app)
+  postrider_database_test(first_app_test.OnSqlite)
+  postrider_label_needs(app example_first_app)
+endif()
+
 if(TARGET example_orders)
   postrider_database_test(orders_test.OnPostgres.test_it_runs_until_sigterm)
   postrider_database_test(orders_test.OnPostgres.test_it_shares_its_routes_with_the_program)

@@ -83,6 +83,14 @@ package_test(an_application_by_conan PART library
   /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_conan.sh" "${PROJECT_SOURCE_DIR}" "${work}/conan")
 set_tests_properties(package.an_application_by_conan PROPERTIES PROCESSORS 2 TIMEOUT 2400)
 
+# The program of the README, with the lines of CMake that it shows.
+if(TARGET example_first_app)
+  package_project(the_program_of_the_readme ../../../examples/cpp/first_app PART library
+    TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
+    SHOP=shop /usr/bin/python3 -B -m unittest first_app_test)
+endif()
+
 # The order service, with each way to get the library. What was built then places some orders.
 if(TARGET example_orders)
   set(orders ../../../examples/cpp/orders PART library)

@@ -1,0 +1,8 @@
+# Copy this folder, and give add_subdirectory the path of Postrider's source.
+# [project]
+cmake_minimum_required(VERSION 3.25)
+project(shop CXX)
+add_subdirectory(../../.. postrider)  # Postrider's folder; FetchContent and find_package work too
+add_executable(shop main.cpp)
+target_link_libraries(shop PRIVATE postrider::app_sqlite)
+# [project]
