@@ -11,6 +11,7 @@ postrider_subject(routes
     registry_tables.hpp registry_tables.cpp
     removed_routes.hpp removed_routes.cpp
     report_fence.hpp report_fence.cpp
+    route_ages.hpp route_ages.cpp
     route_history.hpp route_history.cpp
     route_log.hpp route_log.cpp
     route_places.hpp route_places.cpp

@@ -101,6 +101,12 @@ SELECT routes
 FROM {schema}{prefix}outbox_stored_routes
 WHERE id = 1;
 
+-- name: route_ages_former
+-- The second time is later only if the clock was put back. Primary keys.
+SELECT {now},
+  (SELECT {routed_at} FROM {schema}{prefix}outbox_events AS e ORDER BY e.seq DESC LIMIT 1),
+  (SELECT routes FROM {schema}{prefix}outbox_stored_routes WHERE id = 1);
+
 -- name: stored_routes_set
 -- Primary key.
 INSERT INTO {schema}{prefix}outbox_stored_routes (id, routes)

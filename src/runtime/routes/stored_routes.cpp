@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/routes/route_ages.hpp"
 #include "runtime/routes/route_history.hpp"
 
 namespace postrider::runtime {
@@ -37,7 +38,7 @@ Result<StoredRoutes> rewrite_stored_routes(
     group.precedes_relay = had_no_relay && !stored.contains(program_relays);
   if (encode_stored_routes(stored, true) != before)
     POSTRIDER_TRY(tables.execute("stored_routes_fence"));
-  const auto text = encode_stored_routes(stored);
+  const auto text = POSTRIDER_TRY(with_route_ages(tables, encode_stored_routes(stored)));
   POSTRIDER_TRY(tables.execute("stored_routes_set", {{":routes", text}}));
   return decode_stored_routes(text);  // What no relay could read is not committed.
 }
