@@ -49,19 +49,30 @@ final class Handlers
             header_remove('Status');
             header("HTTP/1.1 $status");
         });
-        ob_start(fn (): string => ''); // Output would send the status too soon.
+        $body = '';
+        ob_start(function (string $output, int $phase) use (&$body): string {
+            return $phase & PHP_OUTPUT_HANDLER_FINAL ? $body : ''; // Output would send the status too soon.
+        });
+        // The worker keeps the body of a failure as the job's error message.
+        $describe = function (\Throwable $error) use (&$body): void {
+            $body = $error::class . ": {$error->getMessage()}";
+        };
         Values::check((string) $token !== '', "Give Handlers::http() the token of the worker's Authorization header.");
         $status = match (true) {
             !hash_equals("Bearer $token", $_SERVER['HTTP_AUTHORIZATION'] ?? '') => '401 Unauthorized',
-            self::dispatch($load, 'php://input', $_SERVER) !== null => '422 Unprocessable Content',
+            self::dispatch($load, 'php://input', $_SERVER, $describe) !== null => '422 Unprocessable Content',
             default => '204 No Content',
         };
         header("HTTP/1.1 $status"); // The application may have replaced the callback.
     }
 
     /** @param array<string, mixed> $server */
-    private static function dispatch(\Closure $load, string $input, array $server): ?PermanentFailure
-    {
+    private static function dispatch(
+        \Closure $load,
+        string $input,
+        array $server,
+        ?\Closure $describe = null,
+    ): ?PermanentFailure {
         $message = \Postrider::read(file_get_contents($input), $server);
         $handlers = $load();
         Values::check(is_array($handlers), 'The function must return the handlers as [name => callable].');
@@ -72,7 +83,11 @@ final class Handlers
             return null;
         } catch (PermanentFailure $failure) {
             error_log($failure::class . ": {$failure->getMessage()}");
+            $describe?->__invoke($failure);
             return $failure;
+        } catch (\Throwable $error) {
+            $describe?->__invoke($error);
+            throw $error;
         }
     }
 }

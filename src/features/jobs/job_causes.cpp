@@ -26,7 +26,21 @@ bool is_status_number(std::string_view word, std::string previous) {
   constexpr std::array labels{"http", "status", "code", "error", "errno", "sqlstate"};
   for (char& c : previous)
     c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return word.size() <= 5 && std::ranges::count(labels, previous) > 0;
+  constexpr std::array endings{"状态码", "错误码", "错误代码"};
+  const auto is_ending = [&](std::string_view ending) { return previous.ends_with(ending); };
+  return word.size() <= 5 &&
+         (std::ranges::count(labels, previous) > 0 || std::ranges::any_of(endings, is_ending));
+}
+
+/// Chinese, Japanese and Thai have no spaces, and Korean has none after a number. So a word also
+/// ends where characters of three or more bytes, which include all of these, begin or end.
+std::string_view up_to_other_script(std::string_view word) {
+  const auto is_wide = [](char lead) { return static_cast<unsigned char>(lead) >= 0xE0U; };
+  const auto is_other = [&](char byte) {
+    const bool continues = (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
+    return !continues && is_wide(byte) != is_wide(word.front());
+  };
+  return {word.begin(), std::ranges::find_if(word, is_other)};
 }
 
 /// Returns the first line, with an asterisk for each word that has a digit or an at sign.
@@ -35,7 +49,7 @@ std::string error_pattern(std::string_view text) {
   std::string pattern;
   std::string previous;
   while (!text.empty()) {
-    auto word = text.substr(0, text.find_first_of(" \t\"'`()[]{}<>,;:=/?&"));
+    auto word = up_to_other_script(text.substr(0, text.find_first_of(" \t\"'`()[]{}<>,;:=/?&")));
     word = word.substr(0, word.find_last_not_of('.') + 1);
     if (word.empty()) {
       pattern += text.front();

@@ -5,6 +5,7 @@ endif()
 postrider_library(runner_exec
   OPTIMIZE -Og
   SOURCES
+    error_message.hpp error_message.cpp
     exec_runner.cpp
     exec_verdict.hpp exec_verdict.cpp
     result_line.hpp result_line.cpp

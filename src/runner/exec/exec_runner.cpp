@@ -16,6 +16,7 @@
 #include "base/utf8.hpp"
 #include "runner/common/handler_process.hpp"
 #include "runner/common/process_supervisor.hpp"
+#include "runner/exec/error_message.hpp"
 #include "runner/exec/exec_verdict.hpp"
 #include "runner/exec/result_line.hpp"
 #include "values/event_line.hpp"
@@ -103,13 +104,12 @@ std::size_t kept_output_bytes(const ExecOptions& options) {
   return options.excerpts ? max_excerpt_bytes : 0;
 }
 
-/// The last line of a failed command's output is usually its error message.
 void add_output_as_error(std::string_view output, AttemptEnd& verdict) {
   auto* const outcome = std::get_if<JobOutcome>(&verdict);
   if (outcome == nullptr || is_done(verdict)) return;
   output = output.substr(0, output.find_last_not_of(" \t\r\n") + 1);
-  const auto last_line = output.substr(output.rfind('\n') + 1);
-  outcome->error = ErrorText::of("", last_line, last_line == output ? "" : output);
+  const auto message = runner::error_message_in(output);
+  outcome->error = ErrorText::of("", message, message == output ? "" : output);
 }
 
 /// The end of the output, because that is where a stack trace is.

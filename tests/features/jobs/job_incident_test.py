@@ -108,6 +108,27 @@ class Incident(Base):
         self.assertEqual([each["jobs"] for each in self.cli_json("job", "list", "--by-cause")["causes"]], [2])
         self.assertIn("postrider migrate", self.cli("job", "list", "--error-contains", "tax", code=78))
 
+    def test_stack_traces_and_texts_without_spaces_keep_their_causes_apart(self) -> None:
+        outputs = {
+            "PHP Fatal error:  Uncaught DomainException: no address in /a.php:7\nStack trace:\n#0 {main}\n"
+            "  thrown in /a.php on line 7": "DomainException: no address",
+            "Fatal error: Uncaught PDOException: gone in /a.php:7\nStack trace:\n#0 {main}\n\n"
+            "Next RuntimeException: not saved in /a.php:9\nStack trace:\n#0 {main}\n"
+            "  thrown in /a.php on line 9": "RuntimeException: not saved",
+            "/a.js:1\nthrow error;\n^\n\nError: refused\n    at main (/a.js:1:7) {\n  code: 'X'\n}\n\n"
+            "Node.js v20.1.0": "Error: refused",
+            "Caused by: java.io.IOException: closed\n\tat A.main(A.java:3)\n\t... 2 more":
+                "Caused by: java.io.IOException: closed",
+            "panic: no card\n\ngoroutine 1 [running]:\nmain.main()\n\t/a.go:4 +0x25": "panic: no card",
+            "started\n  the last line": "  the last line",
+            "订单101不存在": "订单*不存在", "订单202不存在": "订单*不存在", "用户a@b.example余额不足": "用户*余额不足",
+            "状态码503，请重试": "状态码503，请重试"}
+        self.enqueue_many("bill", outputs, "--retry-delays", "none")
+        fail = "import json, sys; sys.exit(json.loads(json.load(sys.stdin)['payload']))"
+        self.work("--exec", sys.executable, "-X", "utf8", "-c", fail)
+        causes = self.cli_json("job", "list", "--by-cause")["causes"]
+        self.assertCountEqual([each["error_message"] for each in causes], set(outputs.values()))
+
     def test_failed_jobs_are_counted_by_cause_and_a_cause_selects_exactly_its_jobs(self) -> None:
         texts = ["bad HTTP 503", "bad HTTP 503", "bad HTTP 404", "good"]
         texts += [f"bad café c-{7**number} of {name}@shop.example." for number, name in enumerate("abcd")]

@@ -156,6 +156,8 @@ class Php:
             self.assertEqual(state, ["failed", 2], name)
             self.assertIn(code, ["http_500"] if over_http else ["exit_75", "exit_255"], name)
         self.assertEqual((self.count("bookings"), self.count("inbox_receipts")), (0, 0))
+        errors = self.cli_json("job", "errors", ids["exception"])["errors"]
+        self.assertEqual({each["message"] for each in errors}, {"Exception: no"})
         if not over_http:
             self.assertIn("Allowed memory size", self.cli("job", "errors", ids["memory"]))
 
