@@ -161,6 +161,18 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 	return job
 }
 
+// UnroutedPolicy says what happens to an event that no subscriber and no route matches.
+type UnroutedPolicy string
+
+const (
+	// HoldUnrouted keeps the event until a subscriber or a route matches it.
+	HoldUnrouted UnroutedPolicy = "hold"
+	// DiscardUnrouted lets it be purged like any handled event.
+	DiscardUnrouted UnroutedPolicy = "discard"
+	// FailUnrouted makes it a dead letter.
+	FailUnrouted UnroutedPolicy = "fail"
+)
+
 // declarations has the fields of the frame hello that describe the worker's handlers.
 type declarations struct {
 	Schedules   []*scheduleRow `json:"schedules,omitempty"`
@@ -168,11 +180,12 @@ type declarations struct {
 	Retired     []string       `json:"retired,omitempty"`
 	Jobs        []string       `json:"jobs,omitempty"`
 	Messages    []string       `json:"messages,omitempty"`
+	Unrouted    UnroutedPolicy `json:"unrouted,omitempty"`
 }
 
 // declarations leaves the handlers' names out of a large frame, because they only serve warnings.
 func (w *Worker) declarations() *declarations {
-	all := &declarations{Schedules: w.schedules, Subscribers: w.subscribers, Retired: w.retired}
+	all := &declarations{Schedules: w.schedules, Subscribers: w.subscribers, Retired: w.retired, Unrouted: w.Unrouted}
 	for name := range w.jobs {
 		all.Jobs = append(all.Jobs, name)
 	}

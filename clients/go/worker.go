@@ -30,6 +30,9 @@ type Worker struct {
 	Args []string
 	// Relay makes that command also deliver events to the routes of its configuration.
 	Relay bool
+	// Unrouted says what happens to a new event that no subscriber and no route matches, while this
+	// worker reads the events. It replaces the setting relay.unrouted, whose default is HoldUnrouted.
+	Unrouted UnroutedPolicy
 	// RenamedFrom is the first name of a renamed consumer, under which Receive keeps its receipts.
 	RenamedFrom string
 	// ErrorLog receives the errors and panics of handlers. If it is nil, the standard logger does.
@@ -117,6 +120,13 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 		if limit < 1 || limit > 1000 {
 			return invalid("the QueueConcurrency of " + queue + " must be from 1 to 1000")
 		}
+	}
+	switch w.Unrouted {
+	case "":
+	case HoldUnrouted, DiscardUnrouted, FailUnrouted:
+		variables = append(variables, "POSTRIDER_RELAY_UNROUTED="+string(w.Unrouted)) // The hello is late for Relay.
+	default:
+		return invalid("Unrouted must be HoldUnrouted, DiscardUnrouted or FailUnrouted")
 	}
 	if os.Getenv("POSTRIDER_STDIO") != "" {
 		output, err := takeStdout()

@@ -28,6 +28,7 @@
 #include <postrider/client.hpp>
 #include <postrider/notice.hpp>
 #include <postrider/publisher.hpp>
+#include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/saga.hpp>
 #include <postrider/saga/function.hpp>
@@ -59,6 +60,9 @@ struct AppOptions {
   /// Whether a newly named app takes over the queue and the receipts of the database's unnamed app.
   /// By default it does if the two have the same executable and an event type in common.
   std::optional<bool> replaces_unnamed = {};
+  /// What happens to a new event that no subscriber, handler or route matches, while this app reads
+  /// the events. It replaces the setting `relay.unrouted`, whose default is `hold`.
+  std::optional<Unrouted> unrouted = {};
 };
 
 /// Returns options with which an app reads `file` and the environment as the program does. The

@@ -53,6 +53,10 @@ runtime::Session open_session(const AppOptions& options, const std::optional<std
     check_setting(key);
     request.overrides.push_back({key, value, "AppOptions::settings"});
   }
+  if (options.unrouted) {
+    request.overrides.push_back(
+        {"relay.unrouted", std::string(to_string(*options.unrouted)), "AppOptions::unrouted"});
+  }
   if (!options.store.empty())
     request.overrides.push_back({"store", options.store, "AppOptions::store"});
   runtime::Session session;

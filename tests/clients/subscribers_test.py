@@ -11,6 +11,8 @@ which moves time on by a minute. It has the plain job order.export and these sub
 - `ledger` exists with APP_LEDGER. It takes account.*, halts, and fails for account.opened if that variable is `down`.
 - `crm` exists with APP_HANG, except in C++. It takes lead.*, and hangs in its transaction until that file exists. The
   pool then has five connections.
+
+With APP_DISCARD, the worker is made with the option to discard events without a subscriber.
 """
 
 import collections
@@ -120,6 +122,14 @@ class Subscribers(Tenants):
             for store in stores:
                 self.await_jobs(JOBS_OF_AN_ORDER, store)
                 self.check_order(store)
+
+    def test_the_worker_can_discard_events_without_a_subscriber(self) -> None:
+        self.one_store()
+        self.emit("user.deleted", "cart.changed")
+        with self.working("APP_DISCARD=1"):
+            self.await_jobs({"Cart:sum completed": 1})
+        self.assertEqual(self.sql("main", "SELECT count(*) FROM outbox_deliveries"), [(1,)])
+        self.assertEqual(self.sql("main", "SELECT count(*) FROM outbox_events WHERE routed_at IS NULL"), [(0,)])
 
     def test_run_jobs_runs_them_once_for_each_event_without_the_program(self) -> None:
         self.one_store()

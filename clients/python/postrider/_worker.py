@@ -4,7 +4,7 @@ import asyncio
 import inspect
 import os
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from . import _django, _program, _subscribers
 from ._attempt import Attempt, Frame, Handler
@@ -45,12 +45,19 @@ class Worker:
 
     `queue_concurrency` limits the jobs that run at once from each named queue, as in {"reports": 2}.
 
+    `unrouted` says what happens to a new event that no subscriber and no route matches, while this worker reads the
+    events. It replaces the setting `relay.unrouted`, whose default is "hold".
+
     A handler that still runs when the worker has stopped could overlap its job's next attempt, so the worker then ends
     the process with exit code 75. `keep_process` prevents that.
     """
 
     def __init__(self, *, concurrency: int = 10, schema: str = "", prefix: str = "",
-                 keep_process: bool = False, queue_concurrency: Mapping[str, int] | None = None) -> None:
+                 keep_process: bool = False, queue_concurrency: Mapping[str, int] | None = None,
+                 unrouted: Literal["hold", "discard", "fail"] | None = None) -> None:
+        if unrouted not in (None, "hold", "discard", "fail"):
+            raise ValueError('unrouted must be "hold", "discard" or "fail".')
+        self._unrouted = unrouted
         self._concurrency, self._names, self._keep_process = concurrency, (schema, prefix), keep_process
         self._queue_concurrency = {queue: whole_number(f"queue_concurrency[{queue!r}]", limit, 1, 1000)
                                    for queue, limit in (queue_concurrency or {}).items()}
@@ -285,7 +292,7 @@ class Worker:
     def _declarations(self) -> Frame:
         """The fields of `hello`. The handlers' names only serve warnings, so a large frame goes without them."""
         replies = {f"saga.{name}.reply" for name in self._sagas}
-        fields: Frame = {"schedules": self._declared(), "retired": sorted(self._retired),
+        fields: Frame = {"schedules": self._declared(), "retired": sorted(self._retired), "unrouted": self._unrouted,
                          "subscribers": [each.declaration() for each in self._pipeline.subscribers.values()]}
         names = {"jobs": self._job_names(),
                  "messages": [name for kind, name in self._handlers if kind == "message" and name not in replies]}
@@ -359,6 +366,7 @@ class Worker:
         if os.environ.get("POSTRIDER_STDIO"):
             pipes, idle_timeout = take_standard_streams(), None
         else:
+            variables = {**variables, "POSTRIDER_RELAY_UNROUTED": self._unrouted or ""}  # `hello` is late for --relay.
             environment = _program.environment(store) | {name: value for name, value in variables.items() if value}
             child = _program.Child(_program.command(words, *self._names), environment)
             assert child.process.stdout and child.process.stdin

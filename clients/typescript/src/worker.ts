@@ -42,6 +42,11 @@ export interface WorkerOptions extends Names {
    * ends the process with exit code 75. This option prevents that.
    */
   keepProcess?: boolean;
+  /**
+   * What happens to a new event that no subscriber and no route matches, while this worker reads the events. It
+   * replaces the setting `relay.unrouted`, whose default is "hold".
+   */
+  unrouted?: "hold" | "discard" | "fail";
 }
 
 interface ServeOptions {
@@ -99,7 +104,11 @@ export class Worker {
   readonly logger: Logger;
 
   constructor(options: WorkerOptions = {}) {
-    checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess"]);
+    checkOptionsLeniently(options,
+      ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess", "unrouted"]);
+    if (!["hold", "discard", "fail"].includes(options.unrouted ?? "hold")) {
+      throw new RangeError('unrouted must be "hold", "discard" or "fail".');
+    }
     for (const [queue, limit] of Object.entries(options.queueConcurrency ?? {})) {
       integerIn(`queueConcurrency.${queue}`, limit, 1, 1000);
     }
@@ -310,11 +319,12 @@ export class Worker {
 
   async #serve(words: string[], options: WorkOptions & { broker?: string }, defaults?: string): Promise<void> {
     const { store, broker, args = [], signal } = options;
-    const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker, POSTRIDER_DEFAULT_QUEUES: defaults };
+    const { concurrency, queueConcurrency, keepProcess = false, unrouted } = this.#options;
+    const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker, POSTRIDER_DEFAULT_QUEUES: defaults,
+      POSTRIDER_RELAY_UNROUTED: unrouted }; // `hello` is late for --relay.
     const program = process.env.POSTRIDER_STDIO
       ? undefined
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
-    const { concurrency, queueConcurrency, keepProcess = false } = this.#options;
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
@@ -334,7 +344,7 @@ export class Worker {
     });
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
-      starts: true, stores: true, pid, ...this.#declarations() });
+      starts: true, stores: true, pid, unrouted, ...this.#declarations() });
     const removeExitHook = atExit((isBySignal) => (isBySignal ? session.stop() : session.flush()));
     const signals = new StopSignals((hurry) => {
       if (hurry && session.ready) program?.hurry();

@@ -72,6 +72,9 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
     POSTRIDER_TRY(declared.retire(job));
   if (!hello["jobs"].is_null()) declared.jobs = hello["jobs"].get<Names>();
   declared.messages = declared_field(hello, "messages", Names());
+  if (hello["unrouted"].is_null()) return declared;
+  declared.unrouted = parse_unrouted(hello["unrouted"].get<std::string>());
+  if (!declared.unrouted) return config_error("unrouted must be hold, discard or fail.");
   return declared;
 }
 

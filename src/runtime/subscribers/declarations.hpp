@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <postrider/job_operations.hpp>
+#include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 
 namespace postrider::runtime {
@@ -25,6 +26,7 @@ struct Declarations {
   std::vector<std::string> retired;              ///< the routes of retired subscribers
   std::optional<std::vector<std::string>> jobs;  ///< all that have a handler, if that is known
   std::vector<std::string> messages;             ///< the types that only a receiver can feed
+  std::optional<Unrouted> unrouted = {};         ///< It replaces the setting `relay.unrouted`.
 
   /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
   [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, Subscription subscription);

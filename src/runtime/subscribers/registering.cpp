@@ -39,6 +39,7 @@ Session session_of_subscribers(const Session& session, const Declarations& decla
     settings.routes.emplace_back().route = route;
   settings.retired_routes = declared.retired;
   settings.removed_routes = {};
+  settings.relay.unrouted = declared.unrouted.value_or(settings.relay.unrouted);
   settings.schedules.clear();
   settings.relay.name = replica_name();
   // The replication slot belongs to the relay that has been configured for it.

@@ -214,7 +214,9 @@ void audit(const Transaction& tx, const Event& event, Attempt& attempt) {
 void serve_subscribers(const std::string& mode) {
   const auto ending = block_sigterm();
   const bool is_next = !variable("APP_NEXT").empty();
-  App app(load_config());
+  auto options = load_config();
+  if (!variable("APP_DISCARD").empty()) options.unrouted = Unrouted::discard;
+  App app(std::move(options));
   app.on<OrderPlaced>("invoice", [](const Transaction& tx, const OrderPlaced& order) {
     add_text(tx, "invoice.written", order.name);
   });

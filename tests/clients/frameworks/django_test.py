@@ -267,6 +267,13 @@ class Project(unittest.TestCase):
         self.configure('POSTRIDER = globals().get("POSTRIDER", {}) | {"QUEUE_CONCURRENCY": {"reports": 0}}')
         self.assertIn("queue_concurrency", self.manage("work", code=1))
 
+    def test_the_setting_unrouted_reaches_the_worker(self):
+        self.configure('POSTRIDER = globals().get("POSTRIDER", {}) | {"UNROUTED": "discard"}')
+        script = "from postrider.django import _app; print(_app.loaded_worker()._declarations()['unrouted'])"
+        self.assertIn("discard", self.manage("shell", "--command", script))
+        self.configure('POSTRIDER = globals().get("POSTRIDER", {}) | {"UNROUTED": "drop"}')
+        self.assertIn('POSTRIDER["UNROUTED"] must be', self.manage("check", code=1))
+
     def test_processes_are_replaced_after_their_jobs_and_after_a_change_of_the_code(self):
         def notes():
             return [email.split()[:2] for email, in self.db.sql("SELECT email FROM accounts_account ORDER BY id")]

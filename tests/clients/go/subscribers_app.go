@@ -20,6 +20,9 @@ func serveSubscribers(ctx context.Context, mode string) error {
 		return err
 	}
 	client, worker := postrider.NewClient(driver), &postrider.Worker{}
+	if os.Getenv("APP_DISCARD") != "" {
+		worker.Unrouted = postrider.DiscardUnrouted
+	}
 	emit := func(ctx context.Context, tx *sql.Tx, eventType, text string) error {
 		_, err := client.Emit(ctx, tx, postrider.NewEvent{Type: eventType, Payload: text})
 		return err

@@ -16,7 +16,7 @@ scheme, rest = os.environ["APP_URL"].split(":", 1)
 connect = sqlalchemy.create_engine(
     {"postgresql": "postgresql+psycopg:", "sqlite": "sqlite:///"}.get(scheme, "mysql+pymysql:") + rest,
     **({"pool_size": 5, "max_overflow": 0} if "APP_HANG" in os.environ else {})).connect
-worker = postrider.Worker()
+worker = postrider.Worker(unrouted="discard" if "APP_DISCARD" in os.environ else None)
 
 
 @dataclasses.dataclass

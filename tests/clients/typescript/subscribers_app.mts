@@ -15,7 +15,7 @@ const max = hangsUntil ? 5 : 10;
 const pool = url.startsWith("postgresql:") ? new pg.Pool({ connectionString: url, max })
   : (url.startsWith("sqlite:") ? new Sqlite(url.slice(7))
     : mysql.createPool({ uri: url, connectionLimit: max })) as unknown as pg.Pool;
-const worker = new Worker();
+const worker = new Worker(process.env.APP_DISCARD ? { unrouted: "discard" } : {});
 
 const json = jsonCodec<{ name: string }>();
 const placed = defineEvent("order.placed", {

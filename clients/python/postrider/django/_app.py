@@ -64,7 +64,7 @@ def client() -> Client:
 @functools.cache
 def worker() -> Worker:
     made = ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX,
-                         queue_concurrency=options().QUEUE_CONCURRENCY)
+                         queue_concurrency=options().QUEUE_CONCURRENCY, unrouted=options().UNROUTED)
     if options().OPENTELEMETRY:
         made.use(middleware.opentelemetry())
     return made

@@ -5,7 +5,7 @@ import os
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
-from typing import Any
+from typing import Any, Literal
 from urllib.parse import quote, urlencode
 
 from django.conf import settings
@@ -31,6 +31,7 @@ class Options:
     QUEUES: Sequence[str] = ()
     CONCURRENCY: int = 10
     QUEUE_CONCURRENCY: Mapping[str, int] | None = None
+    UNROUTED: Literal["hold", "discard", "fail"] | None = None
     IMPORTS: Sequence[str] = ()
     OPENTELEMETRY: bool = False
 
@@ -43,6 +44,8 @@ def options() -> Options:
     for key in ("QUEUES", "IMPORTS"):
         if isinstance(given.get(key), str):
             raise ImproperlyConfigured(f'POSTRIDER["{key}"] must be a list of names, not one string.')
+    if given.get("UNROUTED") not in (None, "hold", "discard", "fail"):
+        raise ImproperlyConfigured('POSTRIDER["UNROUTED"] must be "hold", "discard" or "fail".')
     defaults: dict[str, Any] = {}
     if "DATABASE" not in given and settings.DATABASE_ROUTERS:
         defaults["DATABASE"] = routed_database(tuple(map(str, settings.DATABASE_ROUTERS)))
