@@ -17,9 +17,12 @@ const FLAGS = [
   ['archive', 'Include archived events'],
   ['include_discarded', 'Include discarded events'],
   ['include_empty', 'Include erased and empty events'],
+  ['include_purged', 'Include events whose jobs were deleted'],
   ['skip_failed', 'Skip events that fail'],
 ];
-const LEFT_OUT = { undelivered: 'not delivered yet', discarded: 'discarded', empty: 'erased or empty', unreadable: 'damaged' };
+const LEFT_OUT = {
+  has_job: 'with a job', undelivered: 'not delivered yet', discarded: 'discarded', empty: 'erased or empty', unreadable: 'damaged',
+};
 const TYPING_PAUSE_MS = 400;
 const SHOWN_REPLAYS = 10;
 
@@ -31,6 +34,8 @@ function planInWords(plan) {
     ` of ${plan.type ? `type ${plan.type}` : 'all types'} and ${plan.aggregate ?? 'all aggregates'}, written`,
     plan.since && ` from ${time(plan.since)}`, ` until ${utc(plan.until)}.`,
     leftOut.length > 0 && ` Left out: ${leftOut.join(', ')}.`,
+    plan.follow_newer > 0 && ` ${counted(plan.follow_newer, 'event')} would follow a newer event of the same aggregate.`,
+    plan.purged_jobs > 0 && ` The jobs of ${counted(plan.purged_jobs, 'event')} have been deleted, and may have run.`,
   ];
 }
 
@@ -83,7 +88,8 @@ function openReplayDialog(route, preset) {
   }
 
   const dialog = openDialog(`Replay events to ${route}`, [
-    h('p', {}, 'The events are sent again with the same ids, in order per aggregate. Other routes receive nothing.'),
+    h('p', {}, 'The events are sent again with the same ids, in order per aggregate. Other routes receive nothing.',
+      ' A subscriber or a job route gets only the events that have no job yet.'),
     h('div', { class: 'fields' }, FIELDS.map((field) => control(field, preset[field.name])),
       FLAGS.map(([name, label]) =>
         h('label', { class: 'flag' }, h('input', { type: 'checkbox', name, checked: preset[name] }), label))),

@@ -1,6 +1,5 @@
 # `replay`.
 postrider_feature(replay
-  USES routes
   SOURCES
     backlog.cpp
     commands.hpp commands.cpp

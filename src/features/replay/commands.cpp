@@ -8,7 +8,7 @@ namespace {
 using admin::Role;
 
 void add_replay_start(Command app, ReplayOptions& chosen) {
-  app.option("--route", "NAME", chosen.route, "Route to send the events to");
+  app.option("--route", "NAME", chosen.route, "Route or subscriber that gets the events");
   app.option("--since", "WHEN", chosen.since, "Written at or after this time, or this long ago");
   app.option("--until", "WHEN", chosen.until, "Written at or before this time, or this long ago");
   app.option("--type", "TYPE", chosen.type,
@@ -19,6 +19,8 @@ void add_replay_start(Command app, ReplayOptions& chosen) {
            "Also send events that were discarded on this route");
   app.flag("--include-empty", chosen.include_empty,
            "Also send events without payload and headers, such as erased ones");
+  app.flag("--include-purged", chosen.include_purged,
+           "Also make jobs for events whose jobs have been deleted, and may have run");
   app.number("--rate", chosen.rate, {1, 1'000'000},
              "Maximum number of events per second [default: 1000]");
   app.flag("--dry-run", chosen.dry_run, "Only count the events");
@@ -27,15 +29,17 @@ void add_replay_start(Command app, ReplayOptions& chosen) {
 
 void add_replay_commands(Command app) {
   auto& chosen = app.flags<ReplayOptions>();
-  auto start = app.command("replay", "Send retained events to one route again",
-                           "  postrider replay --route search --since 1h --dry-run\n"
-                           "  postrider replay --route search --aggregate order/4711 --yes --wait\n"
-                           "  postrider replay list\n\n"
-                           "A relay that runs with --loop sends the events.");
+  auto start = app.command(
+      "replay", "Send retained events to a route again, or give a subscriber what it missed",
+      "  postrider replay --route search --since 1h --dry-run\n"
+      "  postrider replay --route search --aggregate order/4711 --yes --wait\n"
+      "  postrider replay list\n\n"
+      "A relay that runs with --loop sends the events. A subscriber or a job route gets a\n"
+      "job only for each event that has none, and a subscriber's worker makes those jobs.");
   start.runs(run_replay)
       .post("/api/v1/replays/start", Role::operate,
             {"route", "since", "until", "type", "aggregate", "archive", "include_discarded",
-             "include_empty", "skip_failed", "rate", "dry_run", "yes", "reason"});
+             "include_empty", "include_purged", "skip_failed", "rate", "dry_run", "yes", "reason"});
   add_replay_start(start, chosen);
 
   auto list = start.command("list", "List replays with their progress, newest first",

@@ -23,6 +23,7 @@ struct ReplayOptions {
   bool archive = false;
   bool include_discarded = false;
   bool include_empty = false;
+  bool include_purged = false;
   bool skip_failed = false;
   std::int64_t rate = 1000;
   std::int64_t limit = 100;

@@ -8,10 +8,10 @@
 #include "cli/given.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/common/time_window.hpp"
 #include "features/replay/commands.hpp"
 #include "features/replay/replay_view.hpp"
-#include "features/routes/find_route.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/replay/replay_table.hpp"
 #include "runtime/routes/destinations.hpp"
@@ -23,11 +23,17 @@ Error replay_refused(std::string message) {
   return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "replay", ""};
 }
 
-Result<const Route*> find_replay_route(const config::Settings& settings, const std::string& name) {
-  const auto* const found = POSTRIDER_TRY(find_route(settings, name));
-  const auto obstacle = runtime::replay_obstacle(found->route);
-  if (obstacle.empty()) return &found->route;
-  return replay_refused(fmt::format("the route {} {}.", name, obstacle));
+Result<replay::ReplayedRoute> find_replay_route(const Session& session, Tables& tables,
+                                                const ReplayOptions& options) {
+  const auto route = POSTRIDER_TRY(find_route(session, options.route)).route;
+  if (const auto obstacle = runtime::replay_obstacle(route); !obstacle.empty())
+    return replay_refused(fmt::format("the route {} {}.", route.name, obstacle));
+  if (route.job && options.archive) {
+    return replay_refused(
+        "archived events have been purged with their jobs, so a replay cannot know which of them "
+        "were missed, and cannot make jobs for them. Leave out --archive.");
+  }
+  return replay::read_replayed_route(tables, route);
 }
 
 Result<replay::Selection> replay_selection_of(const ReplayOptions& options, Tables& tables) {
@@ -72,24 +78,29 @@ class ReplayCommand {
     console_.end_progress();
     if (!request) return fail(request.error());
     const auto selected = replay_selection_text(*request);
+    const auto& jobs = findings_.jobs;
+    const bool is_in_doubt = jobs && jobs->purged_jobs > 0 && !options_.include_purged;
     if (options_.dry_run || request->total == 0) {
-      const auto text =
-          fmt::format("{} {} to route {}.\n{}",
-                      options_.dry_run ? "A replay would send" : "No replay was started: there are",
-                      selected, request->route, replay_left_out_text(left_out_));
-      console_.print(options_.json ? replay_start_json(*request, left_out_) : text);
+      const auto text = fmt::format(
+          "{} {} to {}.\n{}{}",
+          options_.dry_run ? "A replay would send" : "No replay was started: there are", selected,
+          target_, replay_findings_text(findings_),
+          is_in_doubt ? "It would not start, because " + purged_jobs_text(*jobs) + "\n" : "");
+      console_.print(options_.json ? replay_start_json(*request, findings_) : text);
       return ExitCode::ok;
     }
-    console_.note(replay_left_out_text(left_out_));
-    if (const auto declined =
-            confirm(fmt::format("Send {} to route {}?", selected, request->route)))
+    if (is_in_doubt) return fail(replay_refused(purged_jobs_text(*jobs)));
+    console_.note(replay_findings_text(findings_));
+    if (const auto declined = confirm(fmt::format("Send {} to {}?", selected, target_)))
       return *declined;
     return report(replay::create_replay(*database_, *request, selected, session_.deadline()));
   }
 
   ExitCode list() {
     replay::ReplayFilter filter;
-    filter.route = options_.route;
+    const auto route = route_name_of(session_, options_.route);
+    if (!route) return fail(route.error());
+    filter.route = *route;
     filter.limit = options_.paging.rows_needed(options_.limit);
     auto rows = replay::list_replays(*tables_, filter);
     if (!rows) return fail(rows.error());
@@ -118,19 +129,26 @@ class ReplayCommand {
 
   /// Counts the selected events, and finds the range of seqs that the relay has to read.
   Result<replay::Replay> plan() {
-    const auto route = POSTRIDER_TRY(find_replay_route(session_.settings(), options_.route));
+    const auto replayed = POSTRIDER_TRY(find_replay_route(session_, *tables_, options_));
+    const auto& route = replayed.route;
+    target_ = route_in_words(route);
     const auto selection = POSTRIDER_TRY(replay_selection_of(options_, *tables_));
 
     replay::Replay request;
-    request.route = options_.route;
+    request.route = route.name;
     request.selection = selection;
-    request.skip_failed = options_.skip_failed || route->on_failed == OnFailed::skip;
+    request.skip_failed = options_.skip_failed || (!route.job && route.on_failed == OnFailed::skip);
     request.rate = options_.rate;
     request.created_by = who().name;
     request.reason = options_.reason;
-    replay::EventReader reader(*tables_, *route, selection,
+    replay::EventReader reader(*tables_, replayed, selection,
                                runtime::archive_source_of(session_.settings()),
                                replay::EventReader::Purpose::count);
+    replay::JobSurvey survey(*tables_, replayed);
+    if (route.job) {
+      POSTRIDER_TRY(survey.begin(selection.since));
+      reader.report_to(survey);
+    }
     constexpr auto end = std::numeric_limits<std::int64_t>::max();
     constexpr std::size_t batch_events = 2000;
     for (std::int64_t after = 0; after < end;) {
@@ -143,7 +161,8 @@ class ReplayCommand {
       }
       console_.progress(fmt::format("Counting: {} so far", counted(request.total, "event")));
     }
-    left_out_ = reader.left_out();
+    findings_.left_out = reader.left_out();
+    if (route.job) findings_.jobs = survey.outlook();
     return request;
   }
 
@@ -169,7 +188,7 @@ class ReplayCommand {
     if (!options_.json) {
       console_.print(replay_text(*row));
     } else {
-      console_.print(name_ == "replay" ? replay_start_json(*row, left_out_) : replay_json(*row));
+      console_.print(name_ == "replay" ? replay_start_json(*row, findings_) : replay_json(*row));
     }
     const bool all_sent =
         row->state == replay::state::completed && row->progress.sent >= row->total;
@@ -182,7 +201,8 @@ class ReplayCommand {
   Session session_;
   std::optional<Tables> tables_;
   std::unique_ptr<Database> database_;
-  replay::LeftOut left_out_;
+  std::string target_;
+  ReplayFindings findings_;
 };
 
 }  // namespace

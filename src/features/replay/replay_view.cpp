@@ -4,6 +4,7 @@
 
 #include "features/common/fields.hpp"
 #include "features/common/paging.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -36,6 +37,8 @@ std::string replay_explanation(const replay::Replay& row) {
     return fmt::format("It starts when replay {} of this route has ended.", row.first_in_line);
   if (row.is_leased() || progress.detail.starts_with(replay::obstacle_opening))
     return progress.detail;
+  if (row.route.starts_with(subscriber_prefix))
+    return "It starts when a worker with this subscriber picks it up.";
   return "It starts when a relay with this route picks it up. Relays do that with --loop.";
 }
 
@@ -73,6 +76,21 @@ Fields replay_fields(const replay::Replay& row) {
   return fields;
 }
 
+std::string job_outlook_text(const replay::JobOutlook& jobs) {
+  std::string text;
+  if (jobs.retained_since) {
+    text += fmt::format(
+        "No event from before {} is retained. Events are purged with their jobs, so a replay "
+        "cannot know whether earlier ones were missed, and leaves them out.\n",
+        text_if(*jobs.retained_since));
+  }
+  if (jobs.follow_newer > 0) {
+    text += fmt::format("Out of order: {}{} would follow a newer event of the same aggregate.\n",
+                        jobs.is_estimated ? "about " : "", counted(jobs.follow_newer, "event"));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string replay_selection_text(const replay::Replay& request) {
@@ -89,13 +107,24 @@ std::string replay_selection_text(const replay::Replay& request) {
   return harmless(text);
 }
 
-std::string replay_left_out_text(const replay::LeftOut& left_out) {
+std::string purged_jobs_text(const replay::JobOutlook& jobs) {
+  return fmt::format(
+      "the jobs of {} have been purged or deleted, so a replay cannot know whether they have run. "
+      "The last of those events was written at {}. Choose a later --since, or add --include-purged "
+      "to make those jobs again.",
+      counted(jobs.purged_jobs, "event"), text_if(jobs.last_purged_at));
+}
+
+std::string replay_findings_text(const ReplayFindings& findings) {
+  const auto& [left_out, jobs] = findings;
   std::string text;
   const auto add = [&text](std::int64_t count, std::string_view why) {
     if (count > 0) text += fmt::format("Left out: {} {}.\n", counted(count, "event"), why);
   };
-  add(left_out.undelivered,
-      "not yet delivered to this route (the relay sends those; dead letters need `dead retry`)");
+  add(left_out.has_job, "with a job (`job retry` and `job rerun` repeat those)");
+  add(left_out.undelivered, jobs ? "whose job is still to be made without a replay"
+                                 : "not yet delivered to this route (the relay sends those; dead "
+                                   "letters need `dead retry`)");
   add(left_out.discarded, "discarded on this route (add --include-discarded)");
   add(left_out.empty, "without payload and headers, as after `erase` (add --include-empty)");
   add(left_out.unreadable, "whose row is damaged");
@@ -105,7 +134,7 @@ std::string replay_left_out_text(const replay::LeftOut& left_out) {
         "decompress it.\n",
         counted(left_out.unreadable_lines, "line"));
   }
-  return text;
+  return jobs ? text + job_outlook_text(*jobs) : text;
 }
 
 std::string replay_progress_text(const replay::Replay& row) {
@@ -142,13 +171,20 @@ std::string replays_json(const std::vector<replay::Replay>& rows, const std::str
                   {"next", next_json(next)}});
 }
 
-std::string replay_start_json(const replay::Replay& row, const replay::LeftOut& left_out) {
+std::string replay_start_json(const replay::Replay& row, const ReplayFindings& findings) {
+  const auto& [left_out, jobs] = findings;
   auto json = (row.id == 0 ? with_selection({}, row) : replay_fields(row)).json();
   if (row.id == 0) json["id"] = nullptr;
   json["left_out"] = {{"undelivered", left_out.undelivered},
                       {"discarded", left_out.discarded},
                       {"empty", left_out.empty},
                       {"unreadable", left_out.unreadable + left_out.unreadable_lines}};
+  if (!jobs) return printed(json);
+  json["left_out"]["has_job"] = left_out.has_job;
+  json["follow_newer"] = jobs->follow_newer;
+  json["follow_newer_estimated"] = jobs->is_estimated;
+  json["purged_jobs"] = jobs->purged_jobs;
+  json["retained_since"] = json_if(jobs->retained_since);
   return printed(json);
 }
 

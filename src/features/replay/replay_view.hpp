@@ -2,6 +2,7 @@
 /// \file
 /// Replays as text and as JSON.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,10 +12,18 @@
 
 namespace postrider::cli {
 
+/// What counting has found out besides the number of events.
+struct ReplayFindings {
+  replay::LeftOut left_out;
+  std::optional<replay::JobOutlook> jobs;  ///< It is set for a job route.
+};
+
 /// Describes the count and the filter: "12 events of type order.placed written since …".
 [[nodiscard]] std::string replay_selection_text(const replay::Replay& request);
-/// One line for each kind of event that is left out, with what to do about it.
-[[nodiscard]] std::string replay_left_out_text(const replay::LeftOut& left_out);
+/// One line for each kind of event that is left out or runs late, with what to do about it.
+[[nodiscard]] std::string replay_findings_text(const ReplayFindings& findings);
+/// Says why the replay cannot know whether some events were missed.
+[[nodiscard]] std::string purged_jobs_text(const replay::JobOutlook& jobs);
 /// One line with the state, the progress and the current problem.
 [[nodiscard]] std::string replay_progress_text(const replay::Replay& row);
 
@@ -27,6 +36,6 @@ namespace postrider::cli {
                                        const std::string& next);
 /// The result of `postrider replay`. `row` has the id 0 if no replay was created.
 [[nodiscard]] std::string replay_start_json(const replay::Replay& row,
-                                            const replay::LeftOut& left_out);
+                                            const ReplayFindings& findings);
 
 }  // namespace postrider::cli

@@ -137,6 +137,7 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
   auto store =
       reads_for_subscribers_ ? open_relay_store(own) : RelayStore{own.backend().store(), nullptr};
   add_service(diverted_jobs_);
+  add_service(replay_service(own, monitoring_.log));
   subscribers_.emplace(RelayContext{own, monitoring_.log, telemetry_, observer_}, std::move(store),
                        std::move(routes), services_);
   return {};

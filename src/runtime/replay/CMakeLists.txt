@@ -1,12 +1,16 @@
-# Sends replays beside the relay.
+# Runs replays beside the relay, or beside a worker's subscribers.
 postrider_subject(replay
   USES routes session
   SOURCES
     archive_file.hpp archive_file.cpp
     event_reader.hpp event_reader.cpp
     event_record.hpp event_record.cpp
+    job_run.cpp
+    job_survey.hpp job_survey.cpp
     replay.hpp
     replay_cursor.hpp replay_cursor.cpp
+    replay_pace.hpp replay_pace.cpp
     replay_run.hpp replay_run.cpp
     replay_service.hpp replay_service.cpp
-    replay_table.hpp replay_table.cpp)
+    replay_table.hpp replay_table.cpp
+    replayed_route.hpp replayed_route.cpp)

@@ -16,6 +16,7 @@ struct ReplayedRow {
   std::optional<std::int64_t> empty;  ///< It is set if there is neither a payload nor a header.
   std::string status;  ///< It is that of a delivery to the route that did not complete.
   bool is_owed = false;
+  bool has_job = false;
 };
 
 namespace {
@@ -34,11 +35,15 @@ auto replayed_columns(ReplayedRow& row) {
 
 }  // namespace
 
-EventReader::EventReader(Tables& tables, const Route& route, Selection selection,
+EventReader::EventReader(Tables& tables, const ReplayedRoute& replayed, Selection selection,
                          const ArchiveSource& archive, Purpose purpose)
-    : tables_(tables), route_(route), selection_(std::move(selection)), purpose_(purpose) {
+    : tables_(tables),
+      route_(replayed.route),
+      former_names_(replayed.former_names),
+      selection_(std::move(selection)),
+      purpose_(purpose) {
   if (!selection_.type.empty()) type_filter_.events = {selection_.type};
-  if (selection_.with_archive) archive_.emplace(archive);
+  if (selection_.with_archive && !route_.job) archive_.emplace(archive);
 }
 
 Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size_t max_events) {
@@ -48,11 +53,14 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
     last = std::min(last, archive_->batch_end(after, max_events, max_batch_bytes));
   }
   const auto extent = POSTRIDER_TRY(table_batch_end(after, last, max_events));
-  const std::string payloads = purpose_ == Purpose::send ? "yes" : "no";
+  const std::string payloads = purpose_ == Purpose::send && !route_.job ? "yes" : "no";
   auto parameters =
       range(after, extent.last_row, {{":route", route_.name}, {":payloads", payloads}});
   auto found =
       POSTRIDER_TRY(tables_.select("replay_events_read", std::move(parameters), replayed_columns));
+
+  // This comes second, because an owed event can get its job in between.
+  const auto jobs = POSTRIDER_TRY(read_jobs(after, found.empty() ? after : extent.last_row));
 
   Batch batch{{}, extent.end};
   if (archive_) {
@@ -63,7 +71,10 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
     batch.end = std::min(batch.end, archive_->batch_end(after, max_events, max_batch_bytes));
   }
   for (auto& row : found) {
-    if (row.event.seq <= batch.end) add_row(row, batch);
+    const auto job = jobs.find(row.event.seq);
+    row.has_job = job != jobs.end();
+    const bool is_enqueued = row.has_job && job->second;
+    if (row.event.seq <= batch.end && !is_enqueued) POSTRIDER_TRY(add_row(row, batch));
   }
   if (archive_) POSTRIDER_TRY(add_archived(after, batch));
   return batch;
@@ -78,9 +89,10 @@ LeftOut EventReader::left_out() const {
 SqlParameters EventReader::range(std::int64_t after, std::int64_t last,
                                  const SqlParameters& more) const {
   // The database compares exact types. `is_selected` applies patterns.
-  const auto type = selection_.type.ends_with('*') ? std::string() : selection_.type;
-  auto all =
-      inspect::event_filter(type, selection_.aggregate, {selection_.since, selection_.until}, more);
+  const bool reads_all = survey_ != nullptr;
+  const auto type = reads_all || selection_.type.ends_with('*') ? std::string() : selection_.type;
+  const auto until = reads_all ? std::nullopt : std::optional(selection_.until);
+  auto all = inspect::event_filter(type, selection_.aggregate, {selection_.since, until}, more);
   all.insert(all.end(), {{":after", after}, {":last", last}});
   return all;
 }
@@ -107,13 +119,37 @@ Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std
   return Extent{scanned_end, at_end ? last : scanned_end};
 }
 
-void EventReader::add_row(ReplayedRow& row, Batch& batch) {
+// A rename moves jobs to the present name, so that is read last.
+Result<std::map<std::int64_t, bool>> EventReader::read_jobs(std::int64_t after, std::int64_t last) {
+  std::map<std::int64_t, bool> are_enqueued;
+  if (!route_.job || last <= after) return are_enqueued;
+  auto names = former_names_;
+  names.push_back(route_.name);
+  for (const auto& name : names) {
+    const auto rows = POSTRIDER_TRY(
+        tables_.select<std::int64_t, bool>("replay_events_jobs", {{":after", after},
+                                                                  {":last", last},
+                                                                  {":route", name},
+                                                                  {":job", route_.job->job},
+                                                                  {":queue", route_.job->queue}}));
+    for (const auto& [seq, is_enqueued] : rows)
+      are_enqueued[seq] |= is_enqueued;
+  }
+  return are_enqueued;
+}
+
+Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
   const bool discarded = row.status == "discarded";
   if (row.event.payload.empty()) row.event.payload = std::move(row.payload_bytes);
   auto read = store::read_event(std::move(row.event));
-  if (!is_selected(*read.event)) return;
   // A copy of an undelivered event could arrive before its predecessor has ever arrived.
-  if (!row.routed_at || row.is_owed || (!row.status.empty() && !discarded)) {
+  const bool is_undelivered = !row.routed_at || row.is_owed || (!row.status.empty() && !discarded);
+  if (survey_ != nullptr && (row.has_job || is_undelivered) && matches(route_, *read.event))
+    survey_->add_taken(*read.event);
+  if (!is_selected(*read.event)) return {};
+  if (row.has_job) {
+    ++left_out_.has_job;
+  } else if (is_undelivered) {
     ++left_out_.undelivered;
   } else if (discarded && !selection_.with_discarded) {
     ++left_out_.discarded;
@@ -122,8 +158,10 @@ void EventReader::add_row(ReplayedRow& row, Batch& batch) {
   } else if (!read.malformed.empty()) {
     ++left_out_.unreadable;
   } else {
+    if (survey_ != nullptr) POSTRIDER_TRY(survey_->add_missed(*read.event, *row.routed_at));
     batch.events.push_back(std::move(read.event));
   }
+  return {};
 }
 
 Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
@@ -156,14 +194,6 @@ bool EventReader::is_selected(const Event& event) const {
   return event.created_at >= selection_.since && event.created_at <= selection_.until &&
          (selection_.aggregate.id.empty() || event.aggregate == selection_.aggregate) &&
          matches(type_filter_, event.type) && matches(route_, event);
-}
-
-Result<bool> BacklogProbe::relays_are_behind(Tables& tables) {
-  const auto found = POSTRIDER_TRY(
-      tables.select<std::int64_t, bool>("replay_events_probe", {{":seq", newest_seq_}}));
-  const auto [newest, is_waiting] = found.at(0);
-  newest_seq_ = newest;
-  return is_waiting;
 }
 
 }  // namespace postrider::replay

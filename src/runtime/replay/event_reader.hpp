@@ -1,19 +1,24 @@
 #pragma once
 /// \file
 /// Reads the events of a replay in batches, in the order of `seq`, from the table and the archive.
+/// A job route gets only those that have no job of it, and has no archive.
 ///
 /// Thread safety: one thread at a time.
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include <postrider/route.hpp>
 
 #include "runtime/replay/archive_file.hpp"
+#include "runtime/replay/job_survey.hpp"
 #include "runtime/replay/replay.hpp"
+#include "runtime/replay/replayed_route.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::replay {
@@ -22,6 +27,7 @@ namespace postrider::replay {
 struct LeftOut {
   std::int64_t undelivered =
       0;  ///< The relay still owes them to the route, or they are dead letters.
+  std::int64_t has_job = 0;
   std::int64_t discarded = 0;
   std::int64_t empty = 0;
   std::int64_t unreadable = 0;
@@ -39,15 +45,17 @@ class EventReader {
  public:
   enum class Purpose { count, send };
 
-  /// Ownership: borrows `tables` and `route`. A reader that only counts may omit payloads.
-  EventReader(Tables& tables, const Route& route, Selection selection, const ArchiveSource& archive,
-              Purpose purpose);
+  /// Ownership: borrows `tables` and `replayed`. A reader that only counts may omit payloads.
+  EventReader(Tables& tables, const ReplayedRoute& replayed, Selection selection,
+              const ArchiveSource& archive, Purpose purpose);
 
   /// Reads the next events in (after, last]. One call examines a bounded number of rows and returns
   /// about `max_events` events and 8 MiB at most, plus one event.
   [[nodiscard]] Result<Batch> next(std::int64_t after, std::int64_t last, std::size_t max_events);
 
   [[nodiscard]] LeftOut left_out() const;
+  /// Shows `survey` the events of a job route, also those outside the selection. It is borrowed.
+  void report_to(JobSurvey& survey) { survey_ = &survey; }
 
  private:
   struct Extent {
@@ -58,27 +66,20 @@ class EventReader {
   [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
                                     const SqlParameters& more) const;
   Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
-  void add_row(ReplayedRow& row, Batch& batch);
+  Result<std::map<std::int64_t, bool>> read_jobs(std::int64_t after, std::int64_t last);
+  Result<void> add_row(ReplayedRow& row, Batch& batch);
   Result<void> add_archived(std::int64_t after, Batch& batch);
   [[nodiscard]] bool is_selected(const Event& event) const;
 
   Tables& tables_;
   const Route& route_;
+  const std::vector<std::string>& former_names_;
+  JobSurvey* survey_ = nullptr;
   Selection selection_;
   Route type_filter_;
   std::optional<ArchiveFile> archive_;
   Purpose purpose_;
   LeftOut left_out_;
-};
-
-/// Tells whether the relays keep up with new events: an event that was the newest at the previous
-/// call should have been routed by now.
-class BacklogProbe {
- public:
-  [[nodiscard]] Result<bool> relays_are_behind(Tables& tables);
-
- private:
-  std::int64_t newest_seq_ = 0;
 };
 
 }  // namespace postrider::replay

@@ -1,7 +1,8 @@
 #pragma once
 /// \file
-/// A replay sends retained events to one route again. It is a row of `outbox_replays`: a command
-/// inserts it, and one relay at a time works through its events in the order of `seq`.
+/// A replay sends retained events to one route again, or makes the jobs that a job route has
+/// missed. It is a row of `outbox_replays`: a command inserts it, and one process at a time works
+/// through its events in the order of `seq`.
 
 #include <cstdint>
 #include <string>

@@ -84,7 +84,7 @@ WHERE id = :id
 -- Renewing the lease is no progress. MySQL assigns from left to right. Primary key.
 UPDATE {schema}{prefix}outbox_replays
 SET updated_at = CASE WHEN done_seq = :done_seq THEN updated_at ELSE {now} END,
-  done_seq = :done_seq, sent = :sent, failed = :failed, detail = :detail,
+  done_seq = :done_seq, total = :total, sent = :sent, failed = :failed, detail = :detail,
   leased_until = :leased_until
 WHERE id = :id
   AND token = :token;
@@ -117,7 +117,7 @@ SELECT
   e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type,
   CASE WHEN :payloads = 'yes' THEN e.payload END,
   CASE WHEN :payloads = 'yes' THEN e.payload_bytes END,
-  e.content_type, e.headers, e.created_at, e.available_at, {routed_at},
+  e.content_type, e.headers, e.created_at, {event_available_at}, {routed_at},
   CASE WHEN e.payload IS NULL AND e.payload_bytes IS NULL AND e.headers IS NULL THEN e.seq END,
   (
     SELECT max(d.status)
@@ -147,3 +147,69 @@ SELECT
         SELECT 1
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.event_seq = e.seq));
+
+-- name: replay_events_jobs
+-- The events that have a job of the route, and with 1 those of enqueued jobs, which go to no route.
+-- An event can have a job only once in a queue, whatever the route. The index on (event_seq, route,
+-- generation).
+SELECT d.event_seq, CASE WHEN d.route = '@enqueue' THEN 1 ELSE 0 END
+FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+WHERE d.event_seq > :after
+  AND d.event_seq <= :last
+  AND {current}
+  AND d.kind = 'job'
+  AND (d.route = '@enqueue' OR d.route = :route OR (d.job = :job AND d.queue = :queue));
+
+-- name: replay_jobs_waiting
+-- The number and the first seq of the route's jobs that only wait for a worker. Those behind a
+-- retry or a halted dead letter must not hold up the replay. The same index; per job those of
+-- serial keys and of halted jobs.
+SELECT count(*), min(j.event_seq)
+FROM {schema}{prefix}outbox_deliveries AS j {by_index outbox_deliveries_generation_key}
+WHERE j.event_seq > :after
+  AND j.event_seq <= :last
+  AND j.route = :route
+  AND j.status = 'pending'
+  AND j.available_at <= {now}
+  AND (
+    j.serial_key IS NULL
+    OR (
+      (
+        SELECT CASE WHEN d.available_at > {now} THEN 1 ELSE 0 END
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE {has_open_serial_key}
+          AND d.queue = j.queue
+          AND d.{open_serial_key} = j.serial_key
+        ORDER BY d.event_seq
+        LIMIT 1) = 0
+      AND (
+        j.on_failed <> 'halt'
+        OR (
+          SELECT 1
+          FROM {schema}{prefix}outbox_deliveries AS d
+          WHERE d.status = 'failed'
+            AND d.on_failed = 'halt'
+            AND {current}
+            AND d.serial_key = j.serial_key
+            AND d.queue = j.queue
+            AND d.event_seq < j.event_seq
+          LIMIT 1) IS NULL)));
+
+-- name: replay_events_oldest
+-- Primary key.
+SELECT e.seq, e.created_at
+FROM {schema}{prefix}outbox_events AS e
+ORDER BY e.seq
+LIMIT 1;
+
+-- name: replay_route_gaps
+-- The table has a row for each time that a route was retired.
+SELECT first_seq, last_seq
+FROM {schema}{prefix}outbox_route_gaps
+WHERE route = :route;
+
+-- name: replay_history_span
+-- When the routes of a time came into force, and when the next ones did. Primary key.
+SELECT
+  (SELECT max(started_at) FROM {schema}{prefix}outbox_route_history WHERE started_at <= :at),
+  (SELECT min(started_at) FROM {schema}{prefix}outbox_route_history WHERE started_at > :at);

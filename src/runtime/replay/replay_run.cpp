@@ -11,6 +11,7 @@
 #include "core/failure/batch_isolator.hpp"
 #include "runtime/replay/event_reader.hpp"
 #include "runtime/replay/replay_cursor.hpp"
+#include "runtime/replay/replay_pace.hpp"
 #include "runtime/replay/replay_table.hpp"
 
 namespace postrider::replay {
@@ -19,19 +20,13 @@ namespace {
 using service::Context;
 using service::Next;
 
-// A batch has the events of 100 ms, and progress is stored after each batch.
-constexpr std::int64_t batches_per_second = 10;
-constexpr std::int64_t max_batch_events = 1000;
 // How far a replay reads past an event that holds up its position. A restart repeats these events.
 constexpr std::size_t max_events_ahead = 10'000;
 constexpr std::size_t max_bytes_held = 8U << 20U;
 constexpr core::CircuitPolicy replay_circuit{milliseconds(100), milliseconds(5000)};
-constexpr milliseconds max_renewal_interval{1000};
-constexpr milliseconds probe_interval{1000};
 constexpr milliseconds poll_interval{20};
 constexpr milliseconds max_connect_timeout{5000};
 constexpr milliseconds drain_timeout{1000};
-constexpr milliseconds pause_after_giving_up{5000};
 // A broker deduplicates by event id and generation. Each replay has a generation of its own, which
 // no retried dead letter reaches.
 constexpr std::int64_t first_replay_generation = 1'000'000;
@@ -45,17 +40,18 @@ Route limited_by(Route route, const PublisherTraits& traits) {
 
 class ReplayRun final : public service::Service {
  public:
-  ReplayRun(Replay replay, const Route& route, RunConnections connections,
+  ReplayRun(Replay replay, ReplayedRoute replayed, RunConnections connections,
             const RunOptions& options)
       : Service(run_name(replay)),
         replay_(std::move(replay)),
-        route_(route),
+        replayed_(std::move(replayed)),
         connections_(std::move(connections)),
         options_(options),
         tables_(*connections_.tables, options.store_timeout),
-        reader_(tables_, route, replay_.selection, options.archive, EventReader::Purpose::send),
-        sender_(limited_by(route, connections_.publisher->traits()), replay_circuit, *random_),
-        cursor_(replay_) {
+        reader_(tables_, replayed_, replay_.selection, options.archive, EventReader::Purpose::send),
+        sender_(limited_by(route_, connections_.publisher->traits()), replay_circuit, *random_),
+        cursor_(replay_),
+        pace_(replay_.rate) {
     options_.on_start(replay_);
   }
 
@@ -71,15 +67,15 @@ class ReplayRun final : public service::Service {
     }
     if (wants_batch(context.now())) {
       POSTRIDER_TRY(end_batch(context));
-      if (!is_over() && context.now() >= next_batch_) {
+      if (!is_over() && context.now() >= pace_.next_batch()) {
         POSTRIDER_TRY(read_batch(context));
         return Next::at_once();
       }
     }
     if (is_over() || exchange_messages(context)) return Next::at_once();
     const auto now = context.now();
-    return Next::at(
-        std::min(now + poll_interval, next_batch_ > now ? next_batch_ : Instant::max()));
+    const auto next_batch = pace_.next_batch();
+    return Next::at(std::min(now + poll_interval, next_batch > now ? next_batch : Instant::max()));
   }
 
   void finish(const Context& context) override {
@@ -112,9 +108,7 @@ class ReplayRun final : public service::Service {
 
   Result<void> read_batch(const Context& context) {
     const auto began = context.now();
-    const auto size =
-        std::clamp<std::int64_t>(replay_.rate / batches_per_second, 1, max_batch_events);
-    auto batch = reader_.next(cursor_.read_seq(), replay_.last_seq, static_cast<std::size_t>(size));
+    auto batch = reader_.next(cursor_.read_seq(), replay_.last_seq, pace_.batch_size());
     if (!batch) {
       if (batch.error().disposition == Disposition::retry) return batch.error();
       obstacle_ = batch.error();
@@ -126,26 +120,18 @@ class ReplayRun final : public service::Service {
       sender_.add(std::move(event), last_failure);
     }
     cursor_.mark_read(batch->end);
-    next_batch_ = began + std::chrono::microseconds(batch_events_ * 1'000'000 / replay_.rate);
+    pace_.begin_batch(began, batch_events_);
     reading_time_ = context.now() - began;
     return {};
   }
 
-  /// Live traffic goes first: the replay leaves the database alone for as long as it has used it,
-  /// and sends one batch per second while the relays are behind with new events.
   Result<void> end_batch(const Context& context) {
     if (!reading_time_) return {};
     const auto began = context.now();
     if (batch_events_ > 0) POSTRIDER_TRY(save(options_.lease_time, context));
-    const auto now = context.now();
-    next_batch_ = std::max(next_batch_, now + *reading_time_ + (now - began));
+    const auto used = *reading_time_ + (context.now() - began);
     reading_time_.reset();
-    if (now < next_probe_) return {};
-    const auto behind = probe_.relays_are_behind(tables_);
-    next_probe_ = context.now() + probe_interval;
-    if (!behind) return behind.error();
-    if (*behind) next_batch_ = std::max(next_batch_, next_probe_);
-    return {};
+    return pace_.end_batch(tables_, context.clock, used);
   }
 
   /// Returns whether anything was in flight.
@@ -220,7 +206,8 @@ class ReplayRun final : public service::Service {
   }
 
   Replay replay_;
-  const Route& route_;
+  const ReplayedRoute replayed_;
+  const Route& route_ = replayed_.route;
   const RunConnections connections_;
   const RunOptions& options_;
   const std::unique_ptr<Random> random_ = system_random();
@@ -228,13 +215,11 @@ class ReplayRun final : public service::Service {
   EventReader reader_;
   core::OrderedSender sender_;
   ReplayCursor cursor_;
-  BacklogProbe probe_;
+  ReplayPace pace_;
 
   std::int64_t batch_events_ = 0;
   std::optional<Instant::duration> reading_time_;  // It is set until the last batch has ended.
-  Instant next_batch_;
   Instant next_renewal_;
-  Instant next_probe_;
   bool allowed_ = true;
   bool released_ = false;
   std::optional<Error> obstacle_;  // Another relay may be able to go on, so this one gives up.
@@ -246,9 +231,10 @@ std::string run_name(const Replay& replay) {
   return "replay_" + std::to_string(replay.id);
 }
 
-std::shared_ptr<service::Service> make_run(Replay replay, const Route& route,
+std::shared_ptr<service::Service> make_run(Replay replay, ReplayedRoute replayed,
                                            RunConnections connections, const RunOptions& options) {
-  return std::make_shared<ReplayRun>(std::move(replay), route, std::move(connections), options);
+  return std::make_shared<ReplayRun>(std::move(replay), std::move(replayed), std::move(connections),
+                                     options);
 }
 
 }  // namespace postrider::replay

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Sends one replay for as long as this relay has its lease.
+/// Runs one replay for as long as this process has its lease.
 
 #include <functional>
 #include <memory>
@@ -11,10 +11,14 @@
 #include "core/failure/ordered_sender.hpp"
 #include "runtime/replay/archive_file.hpp"
 #include "runtime/replay/replay.hpp"
+#include "runtime/replay/replayed_route.hpp"
 #include "service/service.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::replay {
+
+inline constexpr milliseconds max_renewal_interval{1000};
+inline constexpr milliseconds pause_after_giving_up{5000};
 
 struct RunOptions {
   milliseconds lease_time{0};
@@ -31,7 +35,7 @@ struct RunOptions {
 struct RunConnections {
   std::unique_ptr<TableReader> tables;
   std::unique_ptr<Database> database;
-  std::unique_ptr<Publisher> publisher;
+  std::unique_ptr<Publisher> publisher;  ///< A job route has none.
 };
 
 /// Returns the name of the service that sends this replay.
@@ -40,9 +44,13 @@ struct RunConnections {
 /// Returns a service that sends events until the replay ends, is cancelled or paused, or loses its
 /// lease. When it is done or stopped, it has stored its progress and released the lease.
 ///
-/// Requires: this relay has just taken the lease. Ownership: borrows `route` and `options`.
-[[nodiscard]] std::shared_ptr<service::Service> make_run(Replay replay, const Route& route,
+/// Requires: this relay has just taken the lease. Ownership: borrows `options`.
+[[nodiscard]] std::shared_ptr<service::Service> make_run(Replay replay, ReplayedRoute replayed,
                                                          RunConnections connections,
                                                          const RunOptions& options);
+/// The same for a job route. This run also ends when the route's definition changes.
+[[nodiscard]] std::shared_ptr<service::Service> make_job_run(Replay replay, ReplayedRoute replayed,
+                                                             RunConnections connections,
+                                                             const RunOptions& options);
 
 }  // namespace postrider::replay

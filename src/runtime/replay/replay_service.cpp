@@ -14,11 +14,13 @@
 #include "runtime/replay/replay_table.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "service/runner.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 namespace {
 
 constexpr std::size_t max_concurrent_replays = 4;
+constexpr milliseconds max_poll_interval{2000};
 constexpr milliseconds max_poll_timeout{2000};  // A relay that stops waits for a running poll.
 
 struct ReplayRoute {
@@ -60,12 +62,14 @@ replay::RunOptions run_options_of(const config::Settings& settings, observe::Log
 
 class ReplayService final : public service::Service {
  public:
-  ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log)
-      : Service("replay"),
+  ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log,
+                bool of_subscribers)
+      : Service(of_subscribers ? "subscriber_replay" : "replay"),
         relay_name_(session.settings().relay.name),
-        poll_interval_(
-            std::clamp(session.settings().relay.sleep, milliseconds(250), milliseconds(2000)) *
-            (session.settings().pool.serves_many_stores ? 5 : 1)),
+        poll_interval_((of_subscribers ? max_poll_interval
+                                       : std::clamp(session.settings().relay.sleep,
+                                                    milliseconds(250), max_poll_interval)) *
+                       (session.settings().pool.serves_many_stores ? 5 : 1)),
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),
@@ -109,13 +113,18 @@ class ReplayService final : public service::Service {
     const auto target = std::ranges::find_if(
         routes_, [&](const ReplayRoute& each) { return each.route.name == seen.route; });
     if (target == routes_.end()) return {};  // Another relay may have this route.
+    auto replayed = POSTRIDER_TRY(replay::read_replayed_route(tables_, target->route));
+    // A subscriber's jobs move to another name or queue only while no process has the stored ones.
+    if (target->route.job && !are_placed_alike(target->route, replayed.route)) return {};
     auto database = backend_.saga_store();
     const auto taken = POSTRIDER_TRY(take_lease(*database, seen, relay_name_, options_.lease_time,
                                                 Deadline::after(poll_timeout())));
     if (!taken.has_value()) return {};
-    return runs_->start(make_run(
-        *taken, target->route,
-        {backend_.table_reader(), std::move(database), target->make_publisher()}, options_));
+    const auto make = target->route.job ? replay::make_job_run : replay::make_run;
+    auto publisher = target->route.job ? nullptr : target->make_publisher();
+    return runs_->start(make(*taken, std::move(replayed),
+                             {backend_.table_reader(), std::move(database), std::move(publisher)},
+                             options_));
   }
 
   const std::string relay_name_;
@@ -134,8 +143,7 @@ replay::ArchiveSource archive_source_of(const config::Settings& settings) {
 }
 
 std::string_view replay_obstacle(const Route& route) {
-  if (route.job)
-    return "creates jobs, and a replay never runs a job again. Use `postrider job enqueue`";
+  if (route.job) return {};
   if (route.destination.starts_with("sagas:"))
     return "runs sagas, and a replay would start finished ones again";
   if (route.destination.starts_with("stdout:"))
@@ -147,6 +155,10 @@ std::shared_ptr<service::Service> replay_service(const Session& session, observe
   std::vector<ReplayRoute> routes;
   for (const auto& each : session.settings().routes) {
     if (!replay_obstacle(each.route).empty()) continue;
+    if (each.route.job) {
+      routes.push_back({each.route, nullptr});
+      continue;
+    }
     auto options = options_of(each);
     options.target_store = session.backend().target_store;
     // The relay has refused to start with a destination that cannot be found.
@@ -154,7 +166,9 @@ std::shared_ptr<service::Service> replay_service(const Session& session, observe
       routes.push_back({each.route, found->publisher});
   }
   if (routes.empty()) return nullptr;
-  return std::make_shared<ReplayService>(session, std::move(routes), log);
+  const bool of_subscribers = std::ranges::all_of(
+      routes, [](const ReplayRoute& each) { return is_subscriber(each.route); });
+  return std::make_shared<ReplayService>(session, std::move(routes), log, of_subscribers);
 }
 
 }  // namespace postrider::runtime

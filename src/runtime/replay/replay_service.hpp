@@ -1,6 +1,7 @@
 #pragma once
 /// \file
-/// The part of `relay --loop` that finds replays and sends them, beside the relay itself.
+/// Finds the replays of a process's own routes and runs them, beside a looping relay or a worker's
+/// subscribers.
 
 #include <memory>
 #include <string_view>

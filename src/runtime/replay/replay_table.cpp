@@ -155,22 +155,28 @@ Result<std::optional<Replay>> take_lease(Database& database, const Replay& seen,
   });
 }
 
+Result<bool> store_progress(Tables& tables, const Replay& held, Timestamp leased_until) {
+  const auto saved =
+      POSTRIDER_TRY(tables.execute("replays_save_progress", {{":done_seq", held.progress.done_seq},
+                                                             {":total", held.total},
+                                                             {":sent", held.progress.sent},
+                                                             {":failed", held.progress.failed},
+                                                             {":detail", held.progress.detail},
+                                                             {":leased_until", leased_until},
+                                                             {":id", held.id},
+                                                             {":token", held.token}}));
+  if (saved == 0) return false;
+  if (held.state != state::running) POSTRIDER_TRY(store_state(tables, held, state::running));
+  return true;
+}
+
 Result<std::optional<Replay>> save_progress(Database& database, const Replay& held,
                                             milliseconds lease_time, Deadline deadline) {
   using Saved = std::optional<Replay>;
   return transact(database, deadline, [&](Tables& tables) -> Result<Saved> {
     const auto row = POSTRIDER_TRY(read_replay(tables, held.id));
-    const auto saved = POSTRIDER_TRY(
-        tables.execute("replays_save_progress", {{":done_seq", held.progress.done_seq},
-                                                 {":sent", held.progress.sent},
-                                                 {":failed", held.progress.failed},
-                                                 {":detail", held.progress.detail},
-                                                 {":leased_until", Timestamp(row.now + lease_time)},
-                                                 {":id", held.id},
-                                                 {":token", held.token}}));
-    if (saved == 0) return Saved();
-    if (held.state != state::running) POSTRIDER_TRY(store_state(tables, held, state::running));
-    return Saved(row);
+    const auto saved = POSTRIDER_TRY(store_progress(tables, held, row.now + lease_time));
+    return saved ? Saved(row) : Saved();
   });
 }
 

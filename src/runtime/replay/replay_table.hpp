@@ -44,6 +44,11 @@ struct ReplayFilter {
                                                        const std::string& relay,
                                                        milliseconds lease_time, Deadline deadline);
 
+/// Stores the progress of `held`, and its state as `save_progress` does. Returns false if another
+/// process has the lease now. Requires: `tables` is a transaction.
+[[nodiscard]] Result<bool> store_progress(Tables& tables, const Replay& held,
+                                          Timestamp leased_until);
+
 /// Stores the progress of `held` and renews its lease; a `lease_time` of zero releases it. Also
 /// stores its state if that is completed or failed, unless the replay was cancelled.
 ///

@@ -70,9 +70,7 @@ Result<void> add_rows_of_moves(Tables& tables, const core::TransferStep& step) {
       auto row = jobs->delivery_of(*event, DeliveryId(ids.next()));
       if (!move.waiting.malformed.empty())
         core::fail(row, job_code::undecodable, move.waiting.malformed);
-      const auto due = std::max(now, event->available_at.value_or(now));
-      const auto columns = owed_job_columns(row, row.job.value(), due, now);
-      POSTRIDER_TRY(tables.execute_queued("places_add_job", columns));
+      POSTRIDER_TRY(add_job_of_event(tables, row, *event, now));
     } else if (move.fails) {
       core::RelayEntry entry;
       entry.event = event;
@@ -137,6 +135,12 @@ Result<void> move_deliveries(Tables& tables, const core::TransferStep& step) {
 }
 
 }  // namespace
+
+Result<void> add_job_of_event(Tables& tables, const NewDelivery& row, const Event& event,
+                              Timestamp now) {
+  const auto due = std::max(now, event.available_at.value_or(now));
+  return tables.execute_queued("places_add_job", owed_job_columns(row, row.job.value(), due, now));
+}
 
 Result<void> move_waiting_events(Tables& tables, const core::TransferStep& step) {
   if (step.moves.empty()) return {};

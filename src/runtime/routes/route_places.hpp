@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include <postrider/store_values.hpp>
+
 #include "core/routes/transfers.hpp"
 #include "tables/tables.hpp"
 
@@ -40,6 +42,11 @@ struct OwedExtent {
 [[nodiscard]] Result<core::TransferPage> read_waiting_events(
     Tables& tables, const Transfer& transfer, std::size_t max_events = max_page_events);
 [[nodiscard]] Result<void> move_waiting_events(Tables& tables, const core::TransferStep& step);
+
+/// Gives a routed event its job, unless it has one or the job's unique key is taken. Any
+/// transaction will do.
+[[nodiscard]] Result<void> add_job_of_event(Tables& tables, const NewDelivery& row,
+                                            const Event& event, Timestamp now);
 
 /// Carries out a step that moves the jobs of a subscriber.
 [[nodiscard]] Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step);

@@ -5,6 +5,7 @@
 
 #include "runtime/routes/health_report.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -49,13 +50,14 @@ Result<Timestamp> measure_steady_epoch(Tables& tables, const Clock& clock) {
 }
 
 /// The events of other processes' routes leave no rows either, so the history needs those too.
+/// With the subscribers, it tells a job that has been deleted from one that was never made.
 Result<RecordedRoutes> with_routes_of_others(Tables& tables, RecordedRoutes routes) {
   const auto stored = runtime::read_stored_routes(tables);
   if (!stored) return stored.error();
   for (const auto& [owner, group] : *stored) {
     for (const auto& route : group.routes) {
       const auto is_it = [&](const RecordedRoute& each) { return each.route.name == route.name; };
-      if (!route.job && std::ranges::none_of(routes, is_it))
+      if ((!route.job || owner == subscribers_owner) && std::ranges::none_of(routes, is_it))
         routes.push_back({route, "(" + owner + ")"});
     }
   }

@@ -417,7 +417,7 @@ class Policies(Replays):
             (billing, 64, "Use --yes"),
             ((*billing, "--rate", "0"), 64, "--rate"),
             (("--route", "biling"), 65, "Did you mean billing?"),
-            (("--route", "ship"), 65, "creates jobs"),
+            (("--route", "ship", "--archive"), 65, "cannot make jobs for them"),
             ((*billing, "--since", "yesterday"), 65, "neither a duration nor a time"),
             ((*billing, "--since", "1h", "--until", "2h"), 65, "later than --until"),
             ((*billing, "--aggregate", "order/"), 65, "TYPE/ID"),

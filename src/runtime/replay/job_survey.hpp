@@ -1,0 +1,59 @@
+#pragma once
+/// \file
+/// Finds out what an operator should know before a job route gets the events that it has missed.
+///
+/// Thread safety: one thread at a time.
+
+#include <cstdint>
+#include <optional>
+#include <tuple>
+#include <unordered_map>
+#include <vector>
+
+#include "runtime/replay/replayed_route.hpp"
+
+namespace postrider::replay {
+
+struct JobOutlook {
+  /// The missed events that would run after a newer event of their aggregate.
+  std::int64_t follow_newer = 0;
+  bool is_estimated = false;  ///< That number comes from a sample of the aggregates.
+  /// The events without a job that were routed while the route asked for them. Their jobs have been
+  /// deleted, and may have run.
+  std::int64_t purged_jobs = 0;
+  Timestamp last_purged_at;  ///< When the newest of those was written.
+  /// It is set if the purge may have taken selected events from before this time.
+  std::optional<Timestamp> retained_since;
+};
+
+class JobSurvey {
+ public:
+  /// Ownership: borrows both.
+  JobSurvey(Tables& tables, const ReplayedRoute& replayed) : tables_(tables), replayed_(replayed) {}
+
+  /// `since` is the beginning of the selection.
+  [[nodiscard]] Result<void> begin(Timestamp since);
+  /// These two take the events of the route in the order of `seq`.
+  [[nodiscard]] Result<void> add_missed(const Event& event, Timestamp routed_at);
+  void add_taken(const Event& event);
+
+  [[nodiscard]] const JobOutlook& outlook() const { return outlook_; }
+
+ private:
+  [[nodiscard]] Result<bool> has_had_job(const Event& event, Timestamp routed_at);
+
+  Tables& tables_;
+  const ReplayedRoute& replayed_;
+  JobOutlook outlook_;
+  std::vector<std::tuple<std::int64_t, std::int64_t>> gaps_;  // Retirements have dropped these.
+  // The route had these filters from `recorded_from_` until before `recorded_until_`.
+  std::vector<Route> recorded_;
+  Timestamp recorded_from_;
+  Timestamp recorded_until_;
+  // The missed events that no newer one has passed yet, by the hash of their aggregate. Only hashes
+  // that `sample_step_` divides are kept.
+  std::unordered_map<std::uint64_t, std::int64_t> unpassed_;
+  std::uint64_t sample_step_ = 1;
+};
+
+}  // namespace postrider::replay
