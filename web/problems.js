@@ -57,8 +57,8 @@ function* eventProblems(overview, queues) {
       link('#dead', 'Retry or discard'));
   }
   if (held) {
-    yield problem(WARNING, ['No route matches ', link('#events?state=held&jobs=shown', counted(held, 'event')),
-      '. Add one to the configuration.']);
+    yield problem(WARNING, ['No subscriber and no route matches ', link('#events?state=held&jobs=shown', counted(held, 'event')),
+      prose('. Deploy one, or drop them with `postrider events discard --type TYPE`.')]);
   }
   for (const route of status.paused_routes) {
     yield problem(PAUSED, ['The route ', routeLink(route), ' is paused.'], pauseButton('route', route, true));

@@ -125,7 +125,8 @@ std::string full_name(const CLI::App& command) {
 }
 
 CommandTree::CommandTree()
-    : app("Delivers events from a SQL database's outbox, reliably and in order.", "postrider") {
+    : app("Delivers a SQL database's events to subscribers and routes, reliably and in order.",
+          "postrider") {
   app.formatter(std::make_shared<PlainFormatter>());  // commands added below inherit it
   app.footer(
       "Getting started:\n"
@@ -133,6 +134,9 @@ CommandTree::CommandTree()
       "  postrider migrate\n"
       "  postrider emit --type order.placed --aggregate order/1 --payload '{\"id\":1}'\n"
       "  postrider relay\n\n"
+      "Subscribers need no relay and no configuration file, because your application's worker\n"
+      "runs them. Watch them with `postrider status`, `postrider check` and `postrider "
+      "dashboard`.\n\n"
       "Run `postrider COMMAND --help` for a command's options and examples. Flags override\n"
       "environment variables (POSTRIDER_...), which override postrider.toml.");
   declare_commands(*this);

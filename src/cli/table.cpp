@@ -135,6 +135,15 @@ std::string Table::upright(const Console& console) const {
   return text;
 }
 
+std::string shell_word(std::string_view text) {
+  if (text.find_first_of("\"|;&<>()*? $`\\'{}[]#~!") == std::string_view::npos)
+    return harmless(text);
+  std::string word = "'";
+  for (const char c : harmless(text))
+    word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
 std::string age_text(std::optional<milliseconds> age) {
   if (!age) return "-";
   struct Unit {

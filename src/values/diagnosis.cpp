@@ -32,9 +32,10 @@ void add_held(const Status& status, std::vector<Finding>& findings) {
   if (held == 0) return;
   findings.push_back(
       {"events_held", FindingSeverity::warning, "outbox_events",
-       fmt::format("{} events are held: no route matches them.", held),
-       "They are not delivered until a route matches them.",
-       "See `postrider events --state held`, and add a route or correct a pattern."});
+       fmt::format("{} events are held: no subscriber and no route matches them.", held),
+       "They wait until one does.",
+       "See `postrider events --state held`. Add a subscriber or a route, or run `postrider events "
+       "discard`."});
 }
 
 void add_dead(const std::vector<DeadLetter>& letters, std::vector<Finding>& findings) {
@@ -77,16 +78,16 @@ void add_unrouted(const Status& status, bool owned, std::vector<Finding>& findin
   if (!age || waiting <= 0) return;
   if (!owned && *age > unattended_event) {
     findings.push_back({"no_relay", FindingSeverity::warning, "outbox_events",
-                        fmt::format("{} events wait, the oldest for {}, and no relay owns a "
-                                    "partition.",
+                        fmt::format("{} events wait, the oldest for {}, and no process reads "
+                                    "them.",
                                     waiting, seconds_text(*age)),
                         "They are not being delivered.", "Start `postrider relay --loop`."});
   } else if (owned && *age > old_event) {
     findings.push_back(
         {"events_old", FindingSeverity::warning, "outbox_events",
          fmt::format("the oldest unrouted event has been waiting for {}.", seconds_text(*age)),
-         "A relay is running but has not reached it.",
-         "Check the relay's log for paused routes and database errors."});
+         "A relay or a worker reads the events, but has not reached it.",
+         "Check its log for paused routes and database errors."});
   }
 }
 
@@ -108,7 +109,7 @@ void add_leases(const Status& status, bool owned, std::vector<Finding>& findings
                        seconds_text(*partition.remaining)),
            "No lease is that long, so the database's clock has gone back. No other relay can take "
            "over the partition until the lease expires.",
-           "Correct the clock of the database's host; then stop and start the relay."});
+           "Correct the clock of the database's host; then restart the lease's owner."});
     }
   }
   if (lapsed > 0) {
@@ -125,7 +126,7 @@ void add_leases(const Status& status, bool owned, std::vector<Finding>& findings
         {"partitions_without_owner", FindingSeverity::warning, "outbox_partitions",
          fmt::format("{} partitions have no owner, although others do.", free),
          "Events of these partitions wait.",
-         "A relay acquires them when it next renews its leases; if this persists, restart it."});
+         "An owner acquires them when it next renews its leases; if this persists, restart it."});
   }
 }
 
@@ -143,7 +144,8 @@ void add_crashes(const Status& status, std::vector<Finding>& findings) {
            probe ? fmt::format(", the last one while sending event {}", probe->value()) : ""),
        "An event may be crashing the relay that sends it. Events are sent one at a time until it "
        "is found.",
-       "See the end of the relay's log, and `postrider events` around that seq."});
+       "See the end of the log of the last owner, which is a relay or a worker with subscribers, "
+       "and `postrider events` around that seq."});
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
                         fmt::format("{} has paused the queue, and {} of its jobs are due.",
                                     paused->paused_by, work.due),
                         "Workers fetch no jobs from it.",
-                        "To resume it, run `postrider queue resume`."});
+                        fmt::format("To resume it, run `postrider queue resume {}`.", queue)});
     return;
   }
   if (work.oldest_due_age <= unattended_job) return;
@@ -70,10 +70,10 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
        fmt::format("{} jobs are due, the oldest for {}, and no live worker serves the queue.",
                    work.due, seconds_text(work.oldest_due_age)),
        "They wait until one does.",
-       fmt::format(
-           "Start `postrider worker --queue {}`, or compare the name with `postrider worker "
-           "list`.",
-           queue)});
+       fmt::format("Start your application's worker for it, or `postrider worker --queue {}` with "
+                   "a handler. "
+                   "If one runs, compare the name with `postrider worker list`.",
+                   queue)});
 }
 
 void add_overdue(const std::string& queue, const QueueWork& work, std::vector<Finding>& findings) {

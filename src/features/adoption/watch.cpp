@@ -11,6 +11,7 @@
 
 #include "base/try.hpp"
 #include "base/utf8.hpp"
+#include "cli/table.hpp"
 #include "features/adoption/preview.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -19,17 +20,10 @@
 namespace postrider::adoption {
 namespace {
 
+using cli::shell_word;
+
 /// From this many rows on, `doctor` asks for an index on the column `sent`.
 constexpr std::int64_t rows_worth_an_index = 10'000;
-
-/// `text` as one word of a shell's command line.
-std::string shell_word(const std::string& text) {
-  if (text.find_first_of("\"|;&<>()*? $`\\'{}") == std::string::npos) return text;
-  std::string word = "'";
-  for (const char c : text)
-    word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return word + "'";
-}
 
 std::string adopt_command(const std::string& table, const std::string& more = "") {
   return fmt::format("`postrider migrate --adopt {}{}`", shell_word(table), more);

@@ -25,7 +25,7 @@ void add_init(Command app) {
 void add_config(Command app) {
   auto& chosen = app.flags<ConfigOptions>();
   auto config =
-      app.command("config", "Check or show the configuration without connecting to the database",
+      app.command("config", "Check or show the configuration, even while the database is down",
                   "  postrider config check\n"
                   "  postrider config show --format json\n");
   auto check = config.command("check", "Validate the configuration and report every problem",

@@ -11,6 +11,8 @@
 #include "daemon/daemon.hpp"
 #include "features/config/commands.hpp"
 #include "features/config/config_findings.hpp"
+#include "runtime/routes/stored_routes.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -125,6 +127,16 @@ std::vector<Finding> diagnose_store(const Session& session) {
            "No command can connect to the database.", "Correct `store`."}};
 }
 
+/// Only the database knows of subscribers. One that cannot be reached has none.
+bool has_subscribers(const Session& session) {
+  constexpr milliseconds patience{2000};
+  const auto backend = registry::open_backend(session.settings().store, session.settings().names);
+  if (!backend) return false;
+  Tables tables(backend->table_reader(), patience);
+  const auto stored = runtime::read_stored_routes(tables);
+  return stored && stored->contains(subscribers_owner);
+}
+
 ExitCode check_configuration(bool json, const Session& session, Console& console) {
   auto findings = diagnose_store(session);
   if (const auto usable = check_daemon_settings(session.settings()); !usable) {
@@ -134,6 +146,9 @@ ExitCode check_configuration(bool json, const Session& session, Console& console
   }
   const auto rest = diagnose_config(session.loaded(), session.path());
   findings.insert(findings.end(), rest.begin(), rest.end());
+  std::erase_if(findings, [&](const Finding& finding) {
+    return finding.code == "no_route" && has_subscribers(session);
+  });
   if (json) {
     console.print(printed(findings_json(findings)));
   } else if (findings.empty()) {

@@ -87,11 +87,11 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
     return value.key->section == "worker" || value.key->section == "receive";
   });
   if (settings.routes.empty() && !runs_handlers) {
-    findings.push_back({"no_route", FindingSeverity::warning, path.value_or("configuration"),
-                        "no route is configured.",
-                        "A relay with this configuration delivers no events.",
-                        "Set POSTRIDER_TO, or add a [[routes]] table with name and to, or with "
-                        "name, job and queue."});
+    findings.push_back(
+        {"no_route", FindingSeverity::warning, path.value_or("configuration"),
+         "no route is configured.", "A relay with this configuration delivers no events.",
+         "Set POSTRIDER_TO, or add a [[routes]] table with name and to, or with "
+         "name, job and queue. An application with only subscribers needs no route."});
   }
   for (const auto& route : settings.routes)
     diagnose_route(route, findings);

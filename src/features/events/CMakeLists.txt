@@ -9,6 +9,8 @@ postrider_feature(events
     event_tail.hpp event_tail.cpp
     event_view.hpp event_view.cpp
     events.cpp
+    events_discard.cpp
+    held_events.hpp held_events.cpp
     incident_view.hpp incident_view.cpp
     inspection.hpp inspection.cpp
     reasons.hpp reasons.cpp

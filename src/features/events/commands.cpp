@@ -95,6 +95,25 @@ void add_emit(Command app) {
   emit.add_database();
 }
 
+void add_events_discard(Command events) {
+  auto discard = events.command(
+      "discard", "Discard held events, which no subscriber and no route matches",
+      "  postrider events discard --type order.viewed --dry-run\n"
+      "  postrider events discard --type 'cart.*' --yes --reason 'nobody needs them'\n");
+  discard.runs(run_events_discard)
+      .post("/api/v1/events/discard", Role::operate, {"type", "dry_run", "yes", "reason"});
+  auto& chosen = events.flags<HeldEventsOptions>();
+  discard
+      .option("--type", "TYPE", chosen.types,
+              "Event type, or a pattern such as order.*; may be repeated")
+      .repeatable();
+  discard.flag("--dry-run", chosen.dry_run, "Only count the events");
+  discard.flag("--yes", chosen.yes, "Do not ask for confirmation");
+  discard.add_operator(chosen.reason, chosen.operator_name);
+  discard.add_format(chosen.json);
+  discard.add_database();
+}
+
 void add_events_command(Command app) {
   auto events =
       app.command("events", "Search and follow events, newest first, without their payloads",
@@ -140,6 +159,7 @@ void add_events_command(Command app) {
   index.runs(run_events_index).get("/api/v1/events/index", Role::view);
   index.add_format(chosen.json);
   index.add_database();
+  add_events_discard(events);
 }
 
 void add_deliveries_command(Command app) {
@@ -182,7 +202,7 @@ void add_deliveries_command(Command app) {
   show.add_format(chosen.json);
   show.add_database();
 
-  add_delivery_change(deliveries, "discard", "Discard a pending delivery")
+  add_delivery_change(deliveries, "discard", "Discard a pending delivery, or a held event")
       .runs(run_deliveries_discard)
       .post("/api/v1/deliveries/{id}/discard", Role::operate, {"reason"});
   add_delivery_change(deliveries, "retry",

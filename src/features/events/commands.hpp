@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
@@ -39,6 +40,16 @@ struct EventsOptions {
   bool json = false;
 };
 
+/// `events discard`.
+struct HeldEventsOptions {
+  std::vector<std::string> types;
+  std::string reason;
+  std::string operator_name;
+  bool dry_run = false;
+  bool yes = false;
+  bool json = false;
+};
+
 /// All that begin with `deliveries`.
 struct DeliveriesOptions {
   std::string id;
@@ -65,6 +76,7 @@ ExitCode run_deliveries_discard(const Call<DeliveriesOptions>& options, Console&
 ExitCode run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console);
 ExitCode run_events(const Call<EventsOptions>& options, Console& console);
 ExitCode run_events_show(const Call<EventsOptions>& options, Console& console);
+ExitCode run_events_discard(const Call<HeldEventsOptions>& options, Console& console);
 ExitCode run_events_index(const Call<EventsOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.

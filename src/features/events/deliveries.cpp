@@ -9,6 +9,7 @@
 #include "features/common/time_window.hpp"
 #include "features/events/commands.hpp"
 #include "features/events/delivery_view.hpp"
+#include "features/events/held_events.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "runtime/routes/health_report.hpp"
@@ -80,18 +81,8 @@ Result<std::optional<OwedDelivery>> find_owed_delivery(Tables& tables, const Del
   return found;
 }
 
-Result<void> store_owed_delivery(Tables& tables, const std::string& id, const OwedDelivery& owed) {
-  const auto offset = owed.seq % seqs_per_owed_row;
-  const SqlParameter route{":route", owed.route};
-  const SqlParameter row{":first_seq", owed.seq - offset};
-  const std::int64_t kept = INT64_MAX - (std::int64_t{1} << offset);
-  POSTRIDER_TRY(
-      tables.execute_queued("deliveries_store_owed", {{":id", id}, route, {":seq", owed.seq}}));
-  POSTRIDER_TRY(tables.execute_queued("owed_keep_bits", {route, row, {":kept", kept}}));
-  return tables.execute_queued("owed_delete_if_empty", {route, row});
-}
-
-Result<void> check_pending(Tables& tables, const std::string& id, PendingChange change,
+/// Returns whether the delivery is that of a held event.
+Result<bool> check_pending(Tables& tables, const std::string& id, PendingChange change,
                            Timestamp now) {
   const auto found = POSTRIDER_TRY(
       tables.select<std::string, std::string, Timestamp>("deliveries_state", {{":id", id}}));
@@ -106,8 +97,9 @@ Result<void> check_pending(Tables& tables, const std::string& id, PendingChange 
                                       discards ? "discard" : "retry", id));
   }
   if (status == "held") {
+    if (discards) return true;
     return change_refused(
-        "no route matches this event. Add a route, or set relay.unrouted = \"discard\".");
+        "no subscriber and no route matches this event. Add one, or discard the delivery.");
   }
   if (kind == "job") {
     return change_refused(
@@ -117,16 +109,18 @@ Result<void> check_pending(Tables& tables, const std::string& id, PendingChange 
     return change_refused(
         fmt::format("the delivery is {}, and only a pending one can be changed.", status));
   }
-  return discards ? Result<void>() : check_not_delayed(available_at, now);
+  if (!discards) POSTRIDER_TRY(check_not_delayed(available_at, now));
+  return false;
 }
 
-Result<void> check_no_saga_timer(Tables& tables, const std::string& id) {
+Result<void> discard_delivery(Tables& tables, const std::string& id, bool is_held, Timestamp now) {
   const auto events =
       POSTRIDER_TRY(tables.select<Seq, std::string>("deliveries_event", {{":id", id}}));
   for (const auto& [seq, type] : events) {
-    if (type.ends_with(".timer")) return check_no_saga_needs(tables, type, seq);
+    if (is_held || type.ends_with(".timer")) POSTRIDER_TRY(check_no_saga_needs(tables, type, seq));
+    if (is_held) return discard_held_event(tables, {seq.value(), type, id});
   }
-  return {};
+  return tables.execute_queued("deliveries_discard_pending", {{":now", now}, {":id", id}});
 }
 
 /// Applies `change` and audits it, in one transaction. A relay notices at its next lease renewal.
@@ -140,11 +134,11 @@ Result<void> change_pending(Database& database, const DeliveryId& id, PendingCha
     const auto now = POSTRIDER_TRY(tables.now());
     const auto owed = POSTRIDER_TRY(find_owed_delivery(tables, id));
     if (owed && !discards) return check_not_delayed(owed->available_at, now);
-    if (owed) POSTRIDER_TRY(store_owed_delivery(tables, id_text, *owed));
-    POSTRIDER_TRY(check_pending(tables, id_text, change, now));
-    if (discards) POSTRIDER_TRY(check_no_saga_timer(tables, id_text));
-    POSTRIDER_TRY(tables.execute(discards ? "deliveries_discard_pending" : "deliveries_make_due",
-                                 {{":now", now}, {":id", id_text}}));
+    if (owed) POSTRIDER_TRY(store_owed_delivery(tables, id_text, owed->route, owed->seq));
+    const bool is_held = POSTRIDER_TRY(check_pending(tables, id_text, change, now));
+    POSTRIDER_TRY(
+        discards ? discard_delivery(tables, id_text, is_held, now)
+                 : tables.execute_queued("deliveries_make_due", {{":now", now}, {":id", id_text}}));
     POSTRIDER_TRY(tables.execute("partitions_bump"));
     return tables.audit(who, discards ? "delivery_discard" : "delivery_retry", id_text, "");
   });

@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "features/common/halted_keys.hpp"
+#include "features/common/readers.hpp"
 #include "runtime/routes/route_places.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -74,8 +76,8 @@ Reason dead_letter_reason(const Delivery& delivery, const std::optional<JobDetai
 
 Reason no_route_reason() {
   return {"no_route",
-          "No route matches the event. Add a route for it, and reload the relay.",
-          {"postrider route list"}};
+          "No subscriber and no route matches the event. Deploy one for it, or discard it.",
+          {"postrider route list", "postrider events discard --type TYPE"}};
 }
 
 Reason pause_reason(const std::string& route, const std::string& state, const std::string& who,
@@ -164,12 +166,11 @@ Reasons Explainer::of_route(const std::string& route) const {
     reasons.push_back(pause->second);
   }
   if (std::ranges::count(unserved_, route) > 0) {
-    reasons.push_back(
-        {"route_unserved",
-         fmt::format(
-             "No running process has the destination of route {}. Start one, or retire the route.",
-             route),
-         {fmt::format("postrider route forget {} --discard", route)}});
+    reasons.push_back({"route_unserved",
+                       fmt::format("Route {} is absent, because no running process has it. Start "
+                                   "one, or retire the route.",
+                                   route),
+                       {fmt::format("postrider route forget {} --discard", route)}});
   }
   const auto* health = health_of(route);
   if (const auto throttle = throttles_.find(route); throttle != throttles_.end()) {
@@ -201,6 +202,12 @@ Reasons Explainer::of_unrouted(const std::string& route) const {
 
 void Explainer::add_missing_relay(Reasons& reasons) const {
   if (relay_running_) return;
+  const auto readers = cli::readers_of(!configured_routes_.empty(), stored_routes_);
+  if (readers == cli::Readers::workers) {
+    reasons.push_back({"no_relay", fmt::format("{} {}", cli::missing_reader_text(readers),
+                                               cli::missing_reader_advice(readers))});
+    return;
+  }
   reasons.push_back({"no_relay", "No relay is running.", {"postrider relay --loop"}});
 }
 
@@ -367,6 +374,15 @@ Result<void> Explainer::add_missing_worker(const JobDetail& job, Reasons& reason
            std::ranges::count(worker.info.queues, job.queue) > 0;
   };
   if (std::ranges::any_of(workers, serves_queue)) return {};
+  if (job.delivery.route.starts_with(subscriber_prefix)) {
+    reasons.push_back(
+        {"no_worker",
+         fmt::format(
+             "No running worker serves queue {}. Start the worker that has this subscriber.",
+             job.queue),
+         {"postrider worker list"}});
+    return {};
+  }
   reasons.push_back({"no_worker",
                      fmt::format("No running worker serves queue {}.", job.queue),
                      {fmt::format("postrider worker --queue {} --exec COMMAND", job.queue)}});

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/worker_version.hpp"
+#include "cli/table.hpp"
 #include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/jobs/commands.hpp"
@@ -29,7 +30,8 @@ std::string advice_for_unknown_job(const std::string& job, const JobStatus* stat
   }
   const auto near = config::nearest(job, known);
   return fmt::format(
-      "{}Deploy its handler, or cancel what `postrider job list --job {} --code no_handler` shows.",
+      "{}Deploy its handler. If nobody needs these jobs, run `postrider job cancel --job {} --code "
+      "no_handler`.",
       near ? "Did you mean " + *near + "? " : "", job);
 }
 
@@ -62,6 +64,25 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
                                 job)};
 }
 
+/// A subscriber's workers also refuse the types that only another version of it has registered.
+void name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
+  // The role `monitor` may not read types, and keeps the general advice.
+  const auto rows = source.tables.select<std::string, std::string>(
+      "jobs_refused_type", {{":job", backlog.name},
+                            {":since", source.now - refusal_window},
+                            {":until", source.now + refusal_window}});
+  if (!rows || rows->empty()) return;
+  const auto& [route, type] = rows->front();
+  backlog.last_failure = fmt::format(
+      "No running version of this subscriber takes the type {}, so later events of those "
+      "aggregates wait too.",
+      type);
+  backlog.advice = fmt::format(
+      "Start the version that takes it, or if that is withdrawn, run `postrider route forget {} "
+      "--type {}`.",
+      route, shell_word(type));
+}
+
 /// Reports jobs that use no attempt and do not get done, whatever the reason.
 Result<Backlogs> read_refused_jobs(BacklogSource& source) {
   const auto rows = POSTRIDER_TRY(
@@ -77,6 +98,9 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
     auto& backlog = same != backlogs.end() ? *same : backlogs.emplace_back(std::move(made));
     backlog.waiting += waiting;
     backlog.blocked |= refusals >= refusals_until_stuck;
+  }
+  for (auto& backlog : backlogs) {
+    if (backlog.feature == "unknown_jobs") name_refused_type(source, backlog);
   }
   return backlogs;
 }

@@ -38,14 +38,14 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   backlog.unattended = !backlog.paused;
   if (name == held_place) {
     add_route_trouble(backlog, "Only retired routes have matched these events, so they are held.");
-    backlog.advice = "Add a route that matches them, or " + discard;
+    backlog.advice = "Add a subscriber or a route that matches them, or " + discard;
   } else if (const auto mark = name.find(side_place_mark); mark != std::string::npos) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",
                                            name.substr(0, mark)));
     backlog.advice = "Give that destination a route with a name of its own, or " + discard;
   } else if (is_stored_route(registry.stored, name) || registry.stored.empty()) {
-    add_route_trouble(backlog, "No running process has this route.");
+    add_route_trouble(backlog, "No running process has this route. It is absent.");
     backlog.advice = runtime::absence_advice(name);
   } else {
     add_route_trouble(backlog, "No running process has this route, which is retired.");

@@ -10,6 +10,7 @@ postrider_feature(status
     doctor.cpp
     gathered_reads.hpp gathered_reads.cpp
     halting_findings.hpp halting_findings.cpp
+    limit_advice.hpp limit_advice.cpp
     overview.hpp overview.cpp
     queue_history.cpp
     serve.cpp

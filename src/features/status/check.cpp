@@ -15,6 +15,7 @@
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/halting_findings.hpp"
+#include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
@@ -163,11 +164,13 @@ Result<std::string> add_halting(const Session& session, std::vector<Threshold>& 
   return advice;
 }
 
-std::string missing_relay_text(const Status& status, const config::Settings& settings,
-                               const Console& console) {
-  if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
-  return console.styled(Style::yellow, "No relay is running.") +
-         " Start `postrider relay --loop`.\n";
+std::string advice_of(const std::vector<Threshold>& findings, const LimitAdvice& advice,
+                      const Console& console) {
+  auto text = advice.of_missing_reader(console) + advice.of_held_events();
+  for (const auto& finding : findings) {
+    if (finding.exceeded) text += advice.of_exceeded(finding.name);
+  }
+  return text;
 }
 
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
@@ -263,12 +266,12 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json ? json_of(findings, exceeded)
-                                   : text_of(findings, console) + *lock_advice + *write_advice +
-                                         *other_advice + *halting_advice +
-                                         missing_relay_text(*status, session.settings(), console) +
-                                         health_report_text(*health, console) +
-                                         backlog_problems_text(backlogs, ages.due, console));
+  console.print(options.flags.json
+                    ? json_of(findings, exceeded)
+                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
+                          *halting_advice + advice_of(findings, {session, *status}, console) +
+                          health_report_text(*health, console) +
+                          backlog_problems_text(backlogs, ages.due, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

@@ -16,6 +16,7 @@
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/halting_findings.hpp"
+#include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/adoption/reading_session.hpp"
@@ -74,6 +75,7 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto letters = sampled_letters(*operations, session);
   if (status && letters) {
     append(findings, diagnose_work(*status, *letters));
+    LimitAdvice(session, *status).refine(findings);
     append(findings, runtime::diagnose_removed_routes(session, *status));
   } else {
     findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));

@@ -43,7 +43,8 @@ void add_event_problems(const observe::Sample& sample, WorstProblem& worst) {
   worst.add_if(lag > max_store_lag && status.events.unrouted > total.held, critical,
                fmt::format("Delivery is {} behind.", age_text(lag)));
   worst.add_if(total.failed > 0, warning, "It has " + counted(total.failed, "dead letter") + ".");
-  worst.add_if(total.held > 0, warning, "No route matches " + counted(total.held, "event") + ".");
+  worst.add_if(total.held > 0, warning,
+               "No subscriber and no route matches " + counted(total.held, "event") + ".");
   worst.add_if(total.overdue > 0, warning, "Results are overdue.");
   for (const auto& route : status.paused_routes)
     worst.add_if(true, paused, fmt::format("The route {} is paused.", route));
@@ -70,7 +71,7 @@ void add_work_problems(const observe::Backlog& work, WorstProblem& worst) {
   const auto subject = work.workers ? "The queue " + work.name
                                     : fmt::format("The work of {} ({})", work.name, work.feature);
   worst.add_if(work.unattended, critical,
-               subject + (work.workers ? " has no worker." : " has no process."));
+               subject + (work.workers ? " has no worker." : " waits for a route that is absent."));
   worst.add_if(work.is_stuck(), critical, subject + " is stuck.");
   worst.add_if(work.failed > 0 || !work.last_failure.empty(), warning, subject + " is failing.");
   worst.add_if(work.paused && work.workers, paused, subject + " is paused.");

@@ -71,8 +71,12 @@ class Api(Deployment):
                                 SELECT id, seq, id, 'other', 'pending', '[]', created_at FROM outbox_events
                                 WHERE seq = 1 RETURNING id""")[0]
         self.cli("schedule", "set", "sync:17", "--cron", "@daily")
+        self.cli("emit", "--type", "nobody.asks")
+        self.sql("""INSERT INTO outbox_deliveries (id, event_seq, event_id, route, status, available_at)
+                    SELECT id, seq, id, '', 'held', created_at FROM outbox_events WHERE type = 'nobody.asks'""")
         api = self.start("serve")
         calls = [
+            ("events/discard", "", {"type": ["nobody.*"], "yes": True}, "events_discard"),
             ("deliveries/{id}/retry", pending, {}, "delivery_retry"),
             ("deliveries/{id}/discard", pending, {}, "delivery_discard"),
             ("events/{id}/payload", ids["events"], {}, "payload_view"),

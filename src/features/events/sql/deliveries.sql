@@ -134,3 +134,45 @@ FROM {schema}{prefix}outbox_route_gaps
 WHERE first_seq <= :seq
   AND last_seq >= :seq
   AND discarded_at >= :routed_at;
+
+-- name: held_events_read
+-- The index of held deliveries, then the primary key.
+SELECT d.event_seq, e.type, CAST(d.id AS CHAR(36))
+FROM {schema}{prefix}outbox_deliveries AS d
+  INNER JOIN {events_of_deliveries} AS e ON e.seq = d.event_seq
+WHERE d.status = 'held'
+  AND d.event_seq > :after
+ORDER BY d.event_seq
+LIMIT :limit;
+
+-- name: held_events_owed
+-- Each row of outbox_owed has at least one event. Primary keys.
+SELECT e.seq, e.type, ''
+FROM (
+    SELECT first_seq, bits
+    FROM {schema}{prefix}outbox_owed
+    WHERE route = :route
+      AND first_seq >= :first_seq
+      AND bits <> 0
+    ORDER BY first_seq
+    LIMIT :rows) AS o
+  INNER JOIN {schema}{prefix}outbox_events AS e
+    ON e.seq >= o.first_seq AND e.seq < o.first_seq + 60 AND ((o.bits >> {bit_of_event}) & 1) = 1
+WHERE e.seq > :after
+ORDER BY o.first_seq, e.seq
+LIMIT :limit;
+
+-- name: events_route_held
+-- Primary key.
+UPDATE {schema}{prefix}outbox_events
+SET routed_at = {now}
+WHERE seq = :seq
+  AND routed_at IS NULL;
+
+-- name: deliveries_discard_held
+-- Only a held delivery has no route. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries
+SET route = :route, status = 'discarded', finished_at = {now}, failure_code = 'no_route',
+  failure_detail = 'no subscriber and no route has matched the event'
+WHERE id = {id}
+  AND status IN ('held', 'pending');

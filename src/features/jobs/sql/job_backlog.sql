@@ -46,6 +46,21 @@ GROUP BY r.job, r.failure_code
 ORDER BY r.job, r.failure_code
 LIMIT 20;
 
+-- name: jobs_refused_type
+-- One of those jobs whose subscriber runs, but lacks the event's type. The same index, and the
+-- primary key of events.
+SELECT d.route, e.type
+FROM {schema}{prefix}outbox_deliveries AS d
+  INNER JOIN {events_of_deliveries} AS e ON e.seq = d.event_seq
+WHERE d.status = 'pending'
+  AND d.transport = 'database'
+  AND d.available_at > :since
+  AND d.available_at < :until
+  AND d.job = :job
+  AND d.failure_code = 'no_handler'
+  AND d.failure_detail LIKE 'only another version of this subscriber%'
+LIMIT 1;
+
 -- name: workers_live_queues
 -- The workers that still fetch jobs, with their queues. Reads the table of workers.
 SELECT w.queues, w.name, w.version

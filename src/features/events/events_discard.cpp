@@ -1,0 +1,152 @@
+// `events discard`.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/bulk_change.hpp"
+#include "cli/given.hpp"
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/common/saga_work.hpp"
+#include "features/events/commands.hpp"
+#include "features/events/held_events.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::int64_t held_events_per_read = 5000;
+/// The relays cannot commit during such a transaction.
+constexpr std::int64_t held_events_per_transaction = 500;
+
+class HeldDiscard final : public BulkChange {
+ public:
+  HeldDiscard(const HeldEventsOptions& flags, const Session& session, Console& console)
+      : flags_(flags), session_(session), console_(console) {
+    filter_.events = flags.types;
+  }
+
+  Result<std::size_t> find() override {
+    auto tables = tables_of(session_);
+    for (std::int64_t after = 0;;) {
+      const auto page = POSTRIDER_TRY(read_held_events(tables, after, held_events_per_read));
+      for (const auto& event : page) {
+        after = event.seq;
+        if (!matches(filter_, event.type)) continue;
+        if (found_.total() == 0) done_seq_ = event.seq - 1;
+        found_.add(event.type);
+        last_seq_ = event.seq;
+      }
+      if (std::ssize(page) < held_events_per_read) return static_cast<std::size_t>(found_.total());
+      console_.progress(fmt::format("Counting: {} so far", counted(found_.total(), "event")));
+    }
+  }
+
+  [[nodiscard]] std::string question() const override {
+    return fmt::format("Discard {}: {}?", counted(found_.total(), "held event"), found_.text());
+  }
+
+  Result<std::size_t> change_from(std::size_t first) override {
+    const auto page = POSTRIDER_TRY(transact(*database_, session_.deadline(),
+                                             [this](Tables& tables) { return discard(tables); }));
+    done_seq_ = page.end;
+    discarded_ += page.discarded;
+    of_sagas_ += page.of_sagas;
+    // A new subscriber may have taken some of the events meanwhile.
+    return done_seq_ >= last_seq_ ? static_cast<std::size_t>(found_.total()) - first
+                                  : static_cast<std::size_t>(page.discarded + page.of_sagas);
+  }
+
+  ExitCode report(BulkEnd end) override {
+    if (flags_.json) {
+      nlohmann::ordered_json types;
+      for (const auto& [type, count] : found_.by_count())
+        types.push_back({{"type", type}, {"events", count}});
+      console_.print(
+          printed({{"matched", found_.total()},
+                   {"discarded", discarded_},
+                   {"kept_for_sagas", of_sagas_},
+                   {"types", types.is_null() ? nlohmann::ordered_json::array() : types}}));
+    } else if (end == BulkEnd::no_match) {
+      console_.print("No held event has this type. See `postrider events --state held`.\n");
+    } else if (end == BulkEnd::dry_run) {
+      console_.print(fmt::format("This would discard {}: {}.\n",
+                                 counted(found_.total(), "held event"), found_.text()));
+    } else {
+      console_.print(
+          fmt::format("Discarded {}. Until they are purged, `postrider replay` can give them to a "
+                      "subscriber.\n",
+                      counted(discarded_, "held event")));
+    }
+    if (of_sagas_ > 0) {
+      console_.note(fmt::format("Kept {} of unfinished sagas. Cancel those sagas first.\n",
+                                counted(of_sagas_, "event")));
+    }
+    return ExitCode::ok;
+  }
+
+ private:
+  struct Page {
+    std::int64_t end = 0;
+    std::int64_t discarded = 0;
+    std::int64_t of_sagas = 0;
+  };
+
+  Result<Page> discard(Tables& tables) const {
+    POSTRIDER_TRY(tables.execute("partitions_lock"));
+    const auto events =
+        POSTRIDER_TRY(read_held_events(tables, done_seq_, held_events_per_transaction));
+    Page page{events.empty() ? last_seq_ : std::min(events.back().seq, last_seq_)};
+    HeldTypes types;
+    for (const auto& event : events) {
+      if (event.seq > last_seq_ || !matches(filter_, event.type)) continue;
+      if (POSTRIDER_TRY(unfinished_saga_of(tables, event.type, Seq(event.seq)))) {
+        ++page.of_sagas;
+        continue;
+      }
+      POSTRIDER_TRY(discard_held_event(tables, event));
+      types.add(event.type);
+    }
+    page.discarded = types.total();
+    if (page.discarded == 0) return page;
+    POSTRIDER_TRY(tables.audit(
+        {operator_name(flags_.operator_name), flags_.reason}, "events_discard", "held events",
+        fmt::format("{}, from seq {} to {}", types.text(), done_seq_ + 1, page.end)));
+    return page;
+  }
+
+  const HeldEventsOptions& flags_;
+  const Session& session_;
+  Console& console_;
+  const std::unique_ptr<Database> database_ = session_.backend().saga_store();
+  Route filter_;
+  HeldTypes found_;
+  std::int64_t done_seq_ = 0;
+  std::int64_t last_seq_ = 0;
+  std::int64_t discarded_ = 0;
+  std::int64_t of_sagas_ = 0;
+};
+
+}  // namespace
+
+ExitCode run_events_discard(const Call<HeldEventsOptions>& options, Console& console) {
+  const auto& flags = options.flags;
+  if (flags.types.empty()) {
+    console.complain(options.command,
+                     "no type is specified. Use --type TYPE, or --type '*' for all held events.");
+    return ExitCode::usage;
+  }
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  HeldDiscard change(flags, session, console);
+  return run_bulk_change(change,
+                         {options.command, !flags.yes, flags.dry_run, flags.json,
+                          options.database.inherited != nullptr},
+                         console);
+}
+
+}  // namespace postrider::cli

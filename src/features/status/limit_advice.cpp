@@ -1,0 +1,160 @@
+#include "features/status/limit_advice.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+#include <fmt/format.h>
+
+#include "cli/table.hpp"
+#include "features/events/held_events.hpp"
+#include "features/events/incident_view.hpp"
+#include "features/events/inspection.hpp"
+#include "features/status/status_view.hpp"
+#include "runtime/routes/stored_routes.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::int64_t max_held_events_read = 10'000;
+constexpr std::size_t max_advised_items = 10;
+
+std::string work_in_words(const std::string& route) {
+  return route == enqueue_route ? "Enqueued jobs" : "The work of " + harmless(route);
+}
+
+std::string dead_letter_advice(const DeliveryCounts& counts) {
+  const auto route = shell_word(counts.route);
+  if (counts.route == enqueue_route) {
+    return fmt::format(
+        "{0} failed. `postrider job list --by-cause` shows why.\nFix the cause and run `postrider "
+        "dead retry --route {1}`, or give up with `postrider dead discard --route {1}`.\n",
+        counted(counts.failed, "enqueued job"), route);
+  }
+  return fmt::format(
+      "{0} has {1}. `postrider dead list --route {2}` shows why.\nFix the cause and run `postrider "
+      "dead retry --route {2}`, or give up with `postrider dead discard --route {2}`.\n",
+      harmless(counts.route), counted(counts.failed, "dead letter"), route);
+}
+
+}  // namespace
+
+std::string LimitAdvice::of_exceeded(std::string_view check) const {
+  if (check == "due_age") return of_due_work();
+  if (check == "failed") return of_dead_letters();
+  if (check == "unrouted_age" && has_relay(status_) && total_of(status_).held == 0) {
+    return "A process reads the events, but has not reached the oldest. See its log, and run "
+           "`postrider doctor`.\n";
+  }
+  if (check == "overdue") {
+    return "Attempts have passed their deadline, and no process has ended them. Start a worker "
+           "for jobs, or a relay for other deliveries.\n";
+  }
+  if (check == "late_schedules" || check == "paused_schedules")
+    return "`postrider schedule list` shows which schedules are late or paused.\n";
+  std::string text;
+  if (check != "paused_routes") return text;
+  for (const auto& route : status_.paused_routes) {
+    text += fmt::format("{} is paused. Run `postrider route resume {}`.\n", harmless(route),
+                        shell_word(route));
+  }
+  return text;
+}
+
+std::string LimitAdvice::of_held_events() const {
+  if (total_of(status_).held == 0) return {};
+  const auto [problem, remedy] = held();
+  return fmt::format("{}\n{}\n", problem, remedy);
+}
+
+std::string LimitAdvice::of_missing_reader(const Console& console) const {
+  if (has_relay(status_) || !needs_relay(status_, route_names(session_.settings()))) return {};
+  const auto missing = readers();
+  return fmt::format("{} {}\n",
+                     console.styled(Style::yellow, std::string(missing_reader_text(missing))),
+                     missing_reader_advice(missing));
+}
+
+void LimitAdvice::refine(std::vector<Finding>& findings) const {
+  for (auto& finding : findings) {
+    if (finding.code == "events_held") {
+      auto [problem, remedy] = held();
+      finding.what = std::move(problem);
+      finding.fix = std::move(remedy);
+    } else if (finding.code == "no_relay") {
+      finding.fix = missing_reader_advice(readers());
+    } else if (finding.code == "lease_lapsed" && readers() == Readers::workers) {
+      finding.why = "The worker that read the events has crashed, or cannot reach the database.";
+      finding.fix = "Start your application's worker, and check the end of the previous one's log.";
+    }
+  }
+}
+
+Readers LimitAdvice::readers() const {
+  auto tables = tables_of(session_);
+  const auto stored = runtime::read_stored_routes(tables);
+  return readers_of(!session_.settings().routes.empty(), stored ? *stored : StoredRoutes());
+}
+
+LimitAdvice::Held LimitAdvice::held() const {
+  auto tables = tables_of(session_);
+  HeldTypes types;
+  if (const auto events = read_held_events(tables, 0, max_held_events_read)) {
+    for (const auto& event : *events)
+      types.add(event.type);
+  }
+  const auto total = std::max(total_of(status_).held, types.total());
+  auto problem = "No subscriber and no route matches " + counted(total, "held event");
+  if (types.total() == 0) {
+    problem += ". `postrider events --state held` shows their types.";
+  } else if (types.total() < total) {
+    problem += fmt::format(". The oldest {} have the types {}.", types.total(), types.text());
+  } else {
+    problem += fmt::format(": {}.", types.text());
+  }
+  std::string flags = types.total() == 0 ? " --type TYPE" : "";
+  auto named = types.by_count();
+  named.resize(std::min(named.size(), max_advised_items));
+  for (const auto& [type, count] : named)
+    flags += " --type " + shell_word(type);
+  const bool has_routes = readers() == Readers::relay;
+  return {std::move(problem),
+          fmt::format("Deploy a subscriber{} for them, or drop them with `postrider events "
+                      "discard{}`. Setting {} drops only the events that come later.",
+                      has_routes ? " or a route" : "", flags,
+                      has_routes ? "unrouted = \"discard\" under [relay]"
+                                 : "the worker's option unrouted to \"discard\"")};
+}
+
+// The reasons for which the oldest item waits are usually those of the others.
+std::string LimitAdvice::of_due_work() const {
+  const auto oldest = std::ranges::max_element(status_.routes, {}, &DeliveryCounts::oldest_due_age);
+  if (oldest == status_.routes.end()) return {};
+  auto text =
+      fmt::format("{} {} been due for {}. See `postrider deliveries --route {} --due`.\n",
+                  work_in_words(oldest->route), oldest->route == enqueue_route ? "have" : "has",
+                  age_text(oldest->oldest_due_age), shell_word(oldest->route));
+  DeliveryFilter filter;
+  filter.route = oldest->route;
+  filter.status = DeliveryStatus::pending;
+  filter.due = true;
+  filter.limit = 1;
+  const auto page =
+      session_.backend().operations()->deliveries(filter, std::nullopt, session_.deadline());
+  if (!page || page->deliveries.empty()) return text;
+  const auto reasons = Inspection(session_).reasons_of(page->deliveries.front());
+  if (!reasons || reasons->empty()) return text;
+  return fmt::format("{}This is why the first of them waits:{}", text, reasons_text(*reasons));
+}
+
+std::string LimitAdvice::of_dead_letters() const {
+  std::string text;
+  std::size_t advised = 0;
+  for (const auto& counts : status_.routes) {
+    if (counts.failed == 0) continue;
+    if (++advised > max_advised_items) return text + "`postrider dead list` shows the others.\n";
+    text += dead_letter_advice(counts);
+  }
+  return text;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,207 @@
+"""An application with subscribers and no configuration file is repaired by doing what `check` says."""
+
+import datetime
+import json
+import re
+import shlex
+import subprocess
+from typing import Any
+
+import administered
+import own_servers as servers
+from own_servers import PROGRAM, eventually
+from subscribers_test import ALL, HALT, Subscribed
+
+INVOICE = {"invoice": ALL}
+
+
+class Advised(Subscribed):
+    def use(self, database: Any) -> None:
+        super().use(database)
+        (self.folder / "postrider.toml").unlink()
+
+    def run_program(self, *words: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run([PROGRAM, *words], cwd=self.folder, stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, check=False)
+
+    def long_ago(self) -> str:
+        time = datetime.datetime.now(datetime.UTC) - datetime.timedelta(hours=1)
+        form = {servers.Sqlite: "%Y-%m-%dT%H:%M:%S.%fZ", servers.Postgres: "%Y-%m-%d %H:%M:%S+00"}
+        return f"'{time.strftime(form.get(type(self.database), '%Y-%m-%d %H:%M:%S'))}'"
+
+    def write_old(self, *types: str) -> None:
+        rows = ", ".join(f"('{each}', '0', {self.long_ago()})" for each in types)
+        self.sql.run(f"INSERT INTO outbox_events (type, payload, created_at) VALUES {rows}")
+
+    def age_jobs(self, count: int) -> None:
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'pending'") == count, 0.1)
+        self.sql.run(f"UPDATE outbox_deliveries SET available_at = {self.long_ago()} WHERE status = 'pending'")
+
+    def await_refusals(self) -> None:
+        """Saves the minute for which `check` takes refusals for a deployment."""
+        refused = "status = 'pending' AND failure_code = 'no_handler'"
+        eventually(lambda: self.sql.count(f"outbox_deliveries WHERE {refused}"), 0.1)
+        self.sql.run(f"UPDATE outbox_deliveries SET snoozes = 5 WHERE {refused}")
+
+    def finding(self, row: str) -> str:
+        """Waits until that row is exceeded, and returns the output of `check`."""
+        def look() -> Any:
+            text = self.run_program("check").stdout
+            return re.search(rf"^{row} .* exceeded$", text, re.MULTILINE) and text
+        text: str = eventually(look, 0.2)
+        self.assertNotIn("relay --loop", text)
+        return text
+
+    def follow(self, text: str, command: str) -> None:
+        """Runs the advised command that begins with these words, and confirms it if it asks."""
+        advised = re.search(rf"(?:`|^ +)postrider ({command}[^`\n]*)", text, re.MULTILINE)
+        assert advised, text
+        words = shlex.split(advised[1])
+        if self.run_program(*words).returncode != 0:
+            self.cli(*words, "--yes")
+
+    def await_pass(self) -> None:
+        eventually(lambda: self.run_program("check").returncode == 0, 0.2)
+
+
+class HeldEvents(Advised):
+    def test_held_events_are_named_and_dropped_and_can_still_be_replayed(self) -> None:
+        self.worker(INVOICE)
+        self.write_old("b.viewed", "b.viewed", "a.b", "it''s; odd", "c.gone")
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'held'") == 4, 0.1)
+        self.assertIn("4 held events: b.viewed (2), c.gone (1), it's; odd (1).", self.finding("unrouted_age"))
+        self.assertIn("b.viewed (2)", self.cli("doctor"))
+        self.assertIn("would discard 2 held events", self.cli("events", "discard", "--type=b.*", "--dry-run"))
+        self.cli("events", "discard", "--yes", code=64)
+        self.assertEqual(self.sql.count("outbox_deliveries WHERE status = 'held'"), 4)
+
+        (last,), = self.sql.run("SELECT id FROM outbox_deliveries WHERE status = 'held' AND event_seq = "
+                                "(SELECT seq FROM outbox_events WHERE type = 'c.gone')")
+        self.cli("deliveries", "discard", str(last))
+        self.follow(self.finding("unrouted_age"), "events discard")
+        self.await_pass()
+        self.cli("verify")
+        self.assertRegex(self.cli("audit"), r"events_discard .*b\.viewed \(2\)")
+
+        self.worker({"views": {"on": "b.*"}})
+        self.cli("replay", "--route=views", "--yes", "--wait")
+        eventually(lambda: self.skip_waits() or self.booked("views") == [0, 0], 0.1)
+
+    def test_the_events_of_a_subscriber_that_is_gone_are_given_up(self) -> None:
+        self.worker(INVOICE)
+        self.register({"views": {"on": "b.*"}})
+        self.write_old("b.viewed", "b.left")
+        text = self.finding("unserved_route")
+        self.assertIn("absent", text)
+        self.follow(text, "route forget")
+        self.assertIn("@unrouted", self.finding("unserved_route"))
+        done = json.loads(self.cli("events", "discard", "--type=b.left", "--yes", "--format=json"))
+        self.assertEqual([done["matched"], done["discarded"]], [1, 1])
+        self.follow(self.finding("unserved_route"), "route forget")
+        self.await_pass()
+        self.cli("verify")
+
+
+class Findings(Advised):
+    def test_the_only_worker_is_down(self) -> None:
+        self.stop(self.worker(INVOICE))
+        self.write_old("a.b")
+        self.assertIn("Start your application's worker", self.finding("no_relay"))
+        for words in (["doctor"], ["events", "show", "1"]):
+            self.assertIn("Start your application's worker", self.cli(*words))
+        self.assertNotIn("no_route", self.cli("config", "check"))
+        self.worker(INVOICE)
+        self.await_booked("invoice", 0)
+        self.await_pass()
+
+    def test_a_subscriber_is_absent(self) -> None:
+        self.worker(INVOICE)
+        self.register({"stock": ALL})
+        self.write_old("a.b")
+        self.assertIn("Start a worker that has this subscriber", self.finding("unserved_route"))
+        self.worker({"stock": ALL})
+        self.await_booked("stock", 0)
+        self.await_pass()
+
+    def test_a_dead_letter_is_retried(self) -> None:
+        (self.folder / "invoice.refuses.0").touch()
+        self.worker(INVOICE)
+        self.write(0)
+        text = self.finding("failed")
+        (self.folder / "invoice.refuses.0").unlink()
+        self.follow(text, "dead list")
+        self.follow(text, "dead retry")
+        self.await_booked("invoice", 0)
+        self.await_pass()
+
+    def test_a_dead_letter_that_halts_its_aggregate_is_discarded(self) -> None:
+        (self.folder / "invoice.refuses.0").touch()
+        self.worker({"invoice": ALL | HALT})
+        self.write(0, 3)
+        self.finding("failed")
+        self.age_jobs(1)
+        self.follow(self.finding("failed"), "dead discard")
+        self.await_booked("invoice", 3)
+        self.await_pass()
+
+    def test_a_queue_is_paused(self) -> None:
+        self.worker(INVOICE)
+        self.cli("queue", "pause", "default")
+        self.write(0)
+        self.age_jobs(1)
+        self.follow(self.finding("due_age"), "queue resume")
+        self.await_booked("invoice", 0)
+        self.await_pass()
+
+    def test_a_queue_has_no_worker(self) -> None:
+        self.worker(INVOICE | {"mail": ALL | {"queue": "mail"}}, 'queues = ["default"]')
+        self.cli("job", "enqueue", "mail", "--queue=mail", "--payload=7")
+        self.age_jobs(1)
+        self.assertIn("Queue mail has 1 job due, and no worker serves it. Start a worker", self.finding("no_worker"))
+        self.worker({"mail": ALL | {"queue": "mail"}})
+        self.await_booked("mail", 7)
+        self.await_pass()
+
+    def test_a_withdrawn_version_has_registered_a_type(self) -> None:
+        self.worker(INVOICE)
+        self.register({"invoice": ALL | {"on": ["a.*", "b.new"]}})
+        self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('k', '0', 'b.new')")
+        self.write(0)
+        self.await_refusals()
+        text = self.finding("unknown_jobs_blocked")
+        self.assertNotIn("cancel", text)
+        self.follow(text, "route forget subscriber.invoice --type b.new")
+        self.await_booked("invoice", 0)
+        self.follow(self.finding("failed"), "dead discard")
+        self.await_pass()
+
+    def test_an_enqueued_job_has_no_handler_and_another_fails(self) -> None:
+        (self.folder / "invoice.refuses.1").touch()
+        self.worker(INVOICE)
+        self.cli("job", "enqueue", "invoise")
+        self.await_refusals()
+        self.follow(self.finding("unknown_jobs_blocked"), "job cancel")
+        self.await_pass()
+        self.cli("job", "enqueue", "invoice", "--payload=1")
+        self.follow(self.finding("failed"), "dead discard")
+        self.await_pass()
+
+
+class OnSqlite(HeldEvents, Findings, administered.OnSqlite):
+    pass
+
+
+class OnPostgres(HeldEvents, administered.OnPostgres):
+    pass
+
+
+class OnPostgresFindings(Findings, administered.OnPostgres):
+    pass
+
+
+class OnMysql(HeldEvents, administered.OnMysql):
+    pass
+
+
+class OnMariadb(HeldEvents, administered.OnMariadb):
+    pass
