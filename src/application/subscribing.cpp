@@ -5,7 +5,8 @@
 #include <cerrno>
 #include "application/state.hpp"
 #include "base/system.hpp"
-#include "runtime/routes/stored_routes.hpp"
+#include "core/routes/registration.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/subscribers/registering.hpp"
 
 namespace postrider::app_parts {
@@ -24,13 +25,13 @@ std::set<std::string> event_types_of(const std::vector<Route>& routes) {
 }
 
 /// Without a name, only the executable can tell a replica from another service.
-Result<void> check_is_replica(const RouteGroup& group) {
-  if (group.routes.empty() || group.program == executable_name()) return {};
+Result<void> check_is_replica(const HandlerApp& app) {
+  if (app.program.empty() || app.program == executable_name()) return {};
   return runtime::config_error(fmt::format(
       "another app without a name, in the program '{}', handles events of this database, and the "
       "two would take each other's. Pass a name to App. Set receive.consumer to 'app' instead "
       "if this is a new version of that one.",
-      group.program));
+      app.program));
 }
 
 std::vector<Route> handler_routes(const State& state) {
@@ -58,9 +59,10 @@ std::optional<bool> wishes_to_replace(const State& state) {
 }
 
 /// Whether a named app is the next version of the unnamed one, and not a second service.
-Result<bool> is_unnamed_successor(const State& state, const StoredRoutes& all) {
-  const auto found = all.find(unnamed_app);
-  if (found == all.end() || all.contains(state.subscriptions.name())) return false;
+Result<bool> is_unnamed_successor(const State& state, const RouteRegistry& registry) {
+  const auto found = registry.apps.find(unnamed_app);
+  if (found == registry.apps.end() || registry.apps.contains(state.subscriptions.name()))
+    return false;
   const auto& unnamed = found->second;
   const auto wish = wishes_to_replace(state);
   if (wish == true && !unnamed.app_name.empty() && unnamed.app_name != state.name()) {
@@ -71,7 +73,8 @@ Result<bool> is_unnamed_successor(const State& state, const StoredRoutes& all) {
   }
   if (wish) return *wish;
   if (!unnamed.app_name.empty()) return unnamed.app_name == state.name();
-  if (!have_common_type(handler_routes(state), unnamed.routes) || state.has_unnamed_neighbour())
+  if (!have_common_type(handler_routes(state), core::routes_of(registry, unnamed_app)) ||
+      state.has_unnamed_neighbour())
     return false;
   // Its configuration can make one executable several services, as 0.4.0 has advised.
   const bool is_same_program = unnamed.program == executable_name();
@@ -84,40 +87,37 @@ Result<bool> is_unnamed_successor(const State& state, const StoredRoutes& all) {
       unnamed.program, state.name()));
 }
 
-/// No type is dropped, because a replica of another version may handle it.
-void merge_route(std::vector<Route>& stored, Route route) {
-  auto old = std::ranges::find(stored, route.name, &Route::name);
-  if (old == stored.end()) old = stored.insert(old, route);
-  const auto types = event_types_of({*old, route});
-  route.events.assign(types.begin(), types.end());
-  *old = std::move(route);
+/// Returns all the routes that the app then has.
+Result<std::vector<Route>> store_handler_routes(State& state, RouteRegistry& registry) {
+  auto& subscriptions = state.subscriptions;
+  if (POSTRIDER_TRY(is_unnamed_successor(state, registry))) subscriptions.replace_unnamed();
+  auto& app = registry.apps[subscriptions.name()];
+  if (state.name().empty()) {
+    POSTRIDER_TRY(check_is_replica(app));
+  } else if (state.name() != unnamed_app && subscriptions.name() == unnamed_app) {
+    app.app_name = state.name();
+  }
+  return core::store_handlers(registry, subscriptions.name(), executable_name(),
+                              handler_routes(state));
 }
 
 }  // namespace
 
 Result<std::vector<std::string>> State::subscribe() {
+  std::vector<Route> stored;
   const auto store = [&](Tables& tables) {
-    return runtime::change_stored_routes(tables, [&](StoredRoutes& all) -> Result<void> {
-      POSTRIDER_TRY(runtime::add_last_relay(tables, all));
-      if (POSTRIDER_TRY(is_unnamed_successor(*this, all))) subscriptions.replace_unnamed();
-      auto& group = all[subscriptions.name()];
-      if (name().empty()) {
-        POSTRIDER_TRY(check_is_replica(group));
-      } else if (name() != unnamed_app && subscriptions.name() == unnamed_app) {
-        group.app_name = name();
-      }
-      if (group.program.empty()) group.program = executable_name();
-      for (const auto& route : handler_routes(*this))
-        merge_route(group.routes, route);
+    const auto work = [&](RouteRegistry& registry, auto& /*open*/) -> Result<void> {
+      POSTRIDER_TRY(runtime::add_last_relay(tables, registry));
+      stored = POSTRIDER_TRY(store_handler_routes(*this, registry));
       return {};
-    });
+    };
+    return runtime::change_registry(tables, {}, work);
   };
   POSTRIDER_TRY(runtime::register_subscribers(session, declared));
   std::vector<std::string> unhandled;
   if (!handler_routes(*this).empty()) {
-    auto stored = POSTRIDER_TRY(transact(session, store));
-    std::ranges::set_difference(event_types_of(stored[subscriptions.name()].routes),
-                                event_types_of(handler_routes(*this)),
+    POSTRIDER_TRY(transact(session, store));
+    std::ranges::set_difference(event_types_of(stored), event_types_of(handler_routes(*this)),
                                 std::back_inserter(unhandled));
     has_subscribed = true;
   }

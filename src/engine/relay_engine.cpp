@@ -64,12 +64,9 @@ Result<void> share_stored_routes(Store& store, LeaseGrant& grant, std::vector<Le
     return text.error();
   if (text && !text->empty()) {
     const auto stored = POSTRIDER_TRY(decode_stored_routes(*text));
-    auto& routes = grant.shared_routes.emplace();
-    for (const auto& [owner, group] : stored) {
-      for (const auto& some : {group.routes, versions_in_force(group)})
-        routes.insert(routes.end(), some.begin(), some.end());
+    grant.shared_routes = definitions_in_force(stored);
+    for (const auto& [owner, group] : stored)
       std::ranges::copy(group.owed_jobs, std::back_inserter(grant.owed_job_routes));
-    }
   }
   if (text) known = std::move(leases);
   return {};

@@ -129,7 +129,7 @@ Result<bool> RouteMember::look(Deadline deadline) {
   core::RouteChanges changes;
   const auto pause_at = clock_.steady() + std::min(options_.work_time, deadline.remaining() / 3);
   const auto may_move = [&] {
-    return core::has_registry_work(registry) && clock_.steady() >= move_at_;
+    return core::next_transfer(registry) && clock_.steady() >= move_at_;
   };
   bool must_store = has_new_rows_ || may_move() || !core::are_stored_equally(before, registry) ||
                     before.holders.size() > registry.holders.size() + max_ended_holders;
@@ -195,7 +195,7 @@ Result<bool> RouteMember::store_changes(RouteRegistry& result, core::RouteChange
     result = registry;
     return {};
   };
-  const bool has_work = core::has_registry_work(result);
+  const bool has_work = core::next_transfer(result).has_value();
   auto stored = store_.change(work, deadline);
   if (!stored && moves && has_work) {
     if (options_.on_transfer_failed) options_.on_transfer_failed(stored.error());
@@ -214,17 +214,17 @@ Result<bool> RouteMember::decide_and_move(RouteRegistry& registry, RegistryTrans
   const auto routing = core::routing_of(registry);
   bool is_outdated = false;
   for (int pages = 0;; ++pages) {
-    const auto before = registry;
+    const auto before = core::routes_in_transfer(registry);
     for (auto& change : decide(registry)) {
       POSTRIDER_TRY(transaction.record(change));
       changes.push_back(std::move(change));
     }
-    for (const auto& name : core::route_names(registry.stored)) {
-      if (!core::is_in_transfer(registry, name) || core::is_in_transfer(before, name)) continue;
+    for (const auto& name : core::routes_in_transfer(registry)) {
+      if (before.contains(name)) continue;
       POSTRIDER_TRY(transaction.revoke_lease(name));
       is_outdated = true;
     }
-    if (!moves || pages == max_pages_per_transaction || !core::has_registry_work(registry)) break;
+    if (!moves || pages == max_pages_per_transaction || !core::next_transfer(registry)) break;
     moves = !POSTRIDER_TRY(move_page(registry, transaction));
   }
   return is_outdated || core::routing_of(registry) != routing;
@@ -233,11 +233,6 @@ Result<bool> RouteMember::decide_and_move(RouteRegistry& registry, RegistryTrans
 /// Returns whether the page was full.
 Result<bool> RouteMember::move_page(RouteRegistry& registry,
                                     RegistryTransaction& transaction) const {
-  for (auto& [owner, group] : registry.stored) {
-    if (group.backfill.routes.empty()) continue;
-    POSTRIDER_TRY(transaction.advance_backfill(group, registry));
-    return !group.backfill.routes.empty();
-  }
   auto transfer = core::next_transfer(registry).value();
   auto page = POSTRIDER_TRY(transaction.read_page(transfer));
   const bool is_full = page.has_more;

@@ -18,10 +18,10 @@ class RegistryTransaction {
  public:
   virtual ~RegistryTransaction() = default;
 
+  /// For a backfill, it lists the routed events up to its last one, except directly enqueued jobs.
   virtual Result<core::TransferPage> read_page(const Transfer& transfer) = 0;
-  /// These two also bring `registry.owed` up to date.
+  /// It also brings `registry.owed` up to date.
   virtual Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) = 0;
-  virtual Result<void> advance_backfill(RouteGroup& group, RouteRegistry& registry) = 0;
   /// Audits the change. A rename also moves the pause and the replays, and ends the former name's
   /// lease for good.
   virtual Result<void> record(const core::RouteChange& change) = 0;

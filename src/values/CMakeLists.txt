@@ -49,7 +49,9 @@ postrider_library(values
     schedule.cpp
     server_full.hpp
     stderr_observer.cpp
-    route_registry.hpp route_registry.cpp
+    place.hpp place.cpp
+    registry_codec.hpp registry_codec.cpp
+    route_registry.hpp transfer.hpp
     stored_routes.hpp stored_routes.cpp
     subscriber.hpp subscriber.cpp
     target_state.cpp

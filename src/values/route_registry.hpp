@@ -2,11 +2,8 @@
 /// \file
 /// All that a database knows of its routes and of their processes. `core/routes` has the rules, and
 /// docs/internals/deployments.md the reasons.
-///
-/// A *place* is a name under which work waits. It is a route's name, a side place, or `held_place`.
 
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,19 +11,18 @@
 #include <vector>
 
 #include <postrider/clock.hpp>
-#include <postrider/relay_values.hpp>
+#include <postrider/route.hpp>
 
+#include "values/place.hpp"
 #include "values/stored_routes.hpp"
+#include "values/transfer.hpp"
 
 namespace postrider {
-
-/// It holds the events that only retired routes have matched, until another route does.
-inline constexpr const char* held_place = "@unrouted";
 
 /// One process has one definition of a route. This is a row of `outbox_route_holders`.
 struct RouteHolder {
   std::string process;  ///< the owner of its leases
-  std::string owner;    ///< its service, which is a key of `StoredRoutes`
+  std::string owner;    ///< its service
   Route route;
   std::string destination;  ///< A digest. See `core::may_be_one_destination`.
   bool loops = true;
@@ -43,60 +39,6 @@ struct DestinationTurn {
   Timestamp at;
 };
 
-/// A filter that a route has or has had.
-struct KnownFilter {
-  static constexpr std::int64_t in_force = std::numeric_limits<std::int64_t>::max();
-  Route route;
-  std::int64_t last_seq = in_force;  ///< It has taken no later event of any backlog.
-};
-
-/// What has to be remembered of a stored route after the rows of its processes have gone.
-struct RouteState {
-  std::string owner;  ///< If several owners have stored the name, this one's route is in force.
-  bool is_from_flag = false;
-  bool never_lapses = false;
-  bool is_absent = false;
-  std::int64_t absent_after_seq = 0;  ///< Later events came after the route's last process.
-  bool is_counted = false;            ///< The route has been given a row in `absences`.
-  Timestamp older_process_until;      ///< So long, a process of 0.5.0 may have the route.
-  Timestamp unheld_since;             ///< It is zero while the route has a holder.
-  std::map<std::string, std::string> former_names;  ///< each with its last target
-  /// For each place that had a backlog when the route was added, the last event of that backlog
-  /// which the route has not got. A late rename hands over only up to there.
-  std::map<std::string, std::int64_t> missed_up_to;
-  std::vector<KnownFilter> filters;  ///< The latest filters that have been in force.
-  std::vector<Route> side_routes;    ///< What other destinations of this name ask for.
-  std::vector<DestinationTurn> turns;
-  /// A subscriber takes these types for a version that has been registered, and has not run yet.
-  std::set<std::string> registered_types;
-};
-
-/// Work that moves between places, page by page. Its routes send nothing until it has finished.
-struct Transfer {
-  static constexpr std::int64_t all_events = std::numeric_limits<std::int64_t>::max();
-  /// The numbers are a stored format.
-  enum class Kind : std::uint8_t {
-    hand_over,  ///< A rename moves the deliveries, and the owed events up to `boundary_seq`.
-    set_aside,  ///< What the route's new destination does not ask for moves to a side place.
-    collect,    ///< What the route asks for moves back from a side place.
-    offer,      ///< New routes get a copy of the owed events that no route has taken.
-    retire,     ///< The owed events after `boundary_seq` are dropped, or follow `unrouted`.
-    make_jobs,  ///< Owed events become jobs. It is stored only for a retired subscriber.
-    move_jobs,  ///< The open jobs of a subscriber move to its new queue.
-  };
-
-  Kind kind = Kind::hand_over;
-  std::string from;
-  std::vector<std::string> to = {};
-  std::int64_t boundary_seq = all_events;
-  Unrouted unrouted = Unrouted::hold;
-  std::vector<KnownFilter> former_filters = {};  ///< The routes of `to` have had these filters.
-  bool reads_deliveries = false;                 ///< The owed events come first.
-  std::int64_t after_seq = 0;
-  std::int64_t wanted_up_to = 0;  ///< In a late rename, the former name had a process until here.
-  std::optional<Route> retired_route = {};  ///< It makes the jobs, as it is no longer stored.
-};
-
 /// For how long relays have run without a route. This is a row of `outbox_route_absences`.
 struct Absence {
   milliseconds length{0};
@@ -104,36 +46,76 @@ struct Absence {
   friend bool operator==(const Absence&, const Absence&) = default;
 };
 
+/// What one service has stored under a route's name.
+struct RouteDefinition {
+  Route route;
+  std::string destination = {};  ///< A digest. Version 0.4.0 has stored none.
+  std::vector<RouteVersion> versions = {};
+};
+
+enum class Presence : std::uint8_t {
+  unknown,      ///< The database has no state for the route, until `reconcile` gives it one.
+  present,      ///< A process has it.
+  absent,       ///< No process has it, so it is owed its events.
+  of_handlers,  ///< It feeds an app's handlers. It always takes its events, and no rule applies.
+};
+
+/// All that is known of one route.
+struct RouteRecord {
+  /// By owner. There are several if services share the route, or disagree about its name.
+  std::map<std::string, RouteDefinition> definitions;
+  std::string owner;               ///< Its definition exists, and is in force.
+  std::vector<Route> side_routes;  ///< What other targets of this name ask for.
+  /// A subscriber also takes these types, because `subscribe` has announced them.
+  std::set<std::string> registered_types;
+  bool is_from_flag = false;
+  bool never_lapses = false;
+
+  Presence presence = Presence::unknown;
+  bool owes_jobs = false;             ///< Readers owe it its events, and make none of its jobs.
+  Timestamp unheld_since;             ///< It is zero while the route has a process.
+  std::int64_t absent_after_seq = 0;  ///< Later events came after the route's last process.
+  std::optional<Absence> absence;
+
+  std::map<std::string, std::string> former_names;  ///< each with its last target
+  std::vector<KnownFilter> filters;                 ///< The latest filters that have been in force.
+  /// For each place that had a backlog when the route was added, the last event of that backlog
+  /// which the route may not have got.
+  std::map<std::string, std::int64_t> missed_up_to;
+  std::vector<DestinationTurn> turns;
+
+  [[nodiscard]] const Route& route() const { return definitions.at(owner).route; }
+  [[nodiscard]] const std::string& name() const { return route().name; }
+  [[nodiscard]] bool is_absent() const { return presence == Presence::absent; }
+};
+
+/// A C++ app whose handlers have routes.
+struct HandlerApp {
+  std::string program;        ///< its executable
+  std::string app_name = {};  ///< the named app that has taken over from the unnamed one
+};
+
 struct RouteRegistry {
-  StoredRoutes stored;
-  std::map<std::string, RouteState> states;
-  std::vector<Transfer> transfers;  ///< They run in this order.
+  std::map<std::string, RouteRecord> routes;  ///< by name
+  std::map<std::string, HandlerApp> apps;     ///< by owner
+  std::vector<Transfer> transfers;            ///< They run in this order.
   std::set<std::string> sides_with_deliveries;
   /// The filters that chose the backlogs of forgotten routes. Each is named as its side place.
   std::vector<Route> forgotten_filters;
+  bool precedes_relay = false;  ///< So far, only apps have routed the events of this database.
   std::vector<RouteHolder> holders;
-  std::map<std::string, Absence> absences;
 
   // The rules only read the rest.
-  /// Before migration 035, or without its grants, a process knows only itself and stores no state.
+  /// Without the grants of migration 035, a process knows only itself and stores no state.
   bool knows_processes = true;
   Timestamp now;
   std::int64_t last_seq = 0;
   /// The first event that is neither routed nor held. It is read only for a retirement.
-  std::int64_t first_unread_seq = Transfer::all_events;
-  bool has_older_relay = false;   ///< One of 0.5.0 runs, with routes that nobody else knows.
+  std::int64_t first_unread_seq = highest_seq;
   std::set<std::string> readers;  ///< the processes that own partitions
   /// The routes that a reader lacks, each with the process that holds its lease, if any.
   std::map<std::string, std::string> route_leases;
   std::map<std::string, std::int64_t> owed;  ///< the last event that each place is owed
 };
-
-/// These two convert the fields from `states` to `forgotten_filters`. An empty text has none.
-[[nodiscard]] std::string encode_route_states(const RouteRegistry& registry);
-[[nodiscard]] Result<void> decode_route_states(const std::string& text, RouteRegistry& registry);
-
-/// These two convert the fields of a holder that have no column.
-[[nodiscard]] std::string encode_definition(const RouteHolder& holder);
-[[nodiscard]] Result<void> decode_definition(const std::string& text, RouteHolder& holder);
 
 }  // namespace postrider

@@ -77,6 +77,9 @@ std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
             {route_of_entry(entry, item.key()), entry.at("until_ms").get<std::int64_t>()});
         if (!validate(group.versions.back().route).empty()) return std::nullopt;
       }
+      // The registry writes them in this order, and another order must not look like a change.
+      std::ranges::sort(group.routes, {}, &Route::name);
+      std::ranges::stable_sort(group.versions, {}, [](const auto& one) { return one.route.name; });
     }
     return stored;
   } catch (const nlohmann::json::exception&) {
@@ -122,12 +125,15 @@ bool have_same_filter(const Route& one, const Route& other) {
          std::ranges::is_permutation(one.match_headers, other.match_headers);
 }
 
-std::vector<Route> versions_in_force(const RouteGroup& group) {
+std::vector<Route> definitions_in_force(const StoredRoutes& stored) {
   std::vector<Route> routes;
-  for (const auto& version : group.versions) {
-    const auto route = std::ranges::find(group.routes, version.route.name, &Route::name);
-    if (route != group.routes.end() && route->job.has_value() == version.route.job.has_value())
-      routes.push_back(version.route);
+  for (const auto& [owner, group] : stored) {
+    routes.insert(routes.end(), group.routes.begin(), group.routes.end());
+    for (const auto& version : group.versions) {
+      const auto route = std::ranges::find(group.routes, version.route.name, &Route::name);
+      if (route != group.routes.end() && route->job.has_value() == version.route.job.has_value())
+        routes.push_back(version.route);
+    }
   }
   return routes;
 }
@@ -147,7 +153,7 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
     if (group.routes.empty()) continue;
     if (!only_routes) {
       auto& fields = document[owner];
-      // Version 0.5.0 cannot read a group without `asks_until_ms`.
+      // A bare `Relay` of 0.5.0 cannot read a group without `asks_until_ms`.
       fields = {{"program", group.program}, {"asks_until_ms", 0}};
       visit_optional_fields(group,
                             [&](const char* key, const auto& value) { fields[key] = value; });

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// The routes that relays and C++ apps keep in the database for each other. See
-/// docs/internals/routes.md.
+/// The cell `routes` of `outbox_stored_routes`, which lists the routes by owner. It is enough for
+/// reading events and for displays. Whatever changes routes works on a `RouteRegistry`.
 
 #include <map>
 #include <set>
@@ -32,11 +32,11 @@ struct RouteGroup {
   /// A digest of each route's destination, by the route's name. Version 0.4.0 stores none.
   std::map<std::string, std::string> destinations;
   std::vector<RouteVersion> versions;
-  std::set<std::string> never_lapse;  ///< Version 0.5.0 lets all other routes lapse.
-  std::set<std::string> owed_jobs;    ///< These job routes are owed their events, and make no jobs.
-  std::string program;                ///< the executable that has the handlers; empty for a relay
-  std::string app_name;         ///< The named app that has taken over the unnamed app's group.
-  bool precedes_relay = false;  ///< So far, only apps have routed the events of this database.
+  std::set<std::string> never_lapse;
+  std::set<std::string> owed_jobs;  ///< These job routes are owed their events, and make no jobs.
+  std::string program;              ///< the executable that has the handlers; empty for a relay
+  std::string app_name;             ///< The named app that has taken over the unnamed app's group.
+  bool precedes_relay = false;      ///< So far, only apps have routed the events of this database.
   Backfill backfill;
 
   [[nodiscard]] bool has_handlers() const { return !program.empty(); }
@@ -48,16 +48,12 @@ using StoredRoutes = std::map<std::string, RouteGroup>;
 /// All relays of the program count as one owner.
 inline constexpr const char* program_relays = "postrider relay";
 
-/// Events that only one of a name's destinations asks for wait in a *side place* while another is
-/// in force. Its name is the route's, this character, and that destination's digest or job.
-inline constexpr char side_place_mark = '@';
-
 [[nodiscard]] bool has_route(const std::vector<Route>& routes, const std::string& name);
 /// Compares what is stored of two routes.
 [[nodiscard]] bool are_stored_alike(const Route& one, const Route& other);
 [[nodiscard]] bool have_same_filter(const Route& one, const Route& other);
-/// Returns the versions that take events beside the group's routes, and are of their kind.
-[[nodiscard]] std::vector<Route> versions_in_force(const RouteGroup& group);
+/// Returns every definition that takes events, also those of handlers.
+[[nodiscard]] std::vector<Route> definitions_in_force(const StoredRoutes& stored);
 
 [[nodiscard]] bool precedes_relay(const StoredRoutes& stored);
 /// Whether any owner has a route of this name.

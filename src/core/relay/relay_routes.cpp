@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "values/stored_routes.hpp"
+#include "values/place.hpp"
 
 namespace postrider::core {
 
@@ -45,9 +45,8 @@ bool RelayRoutes::set_stored(const std::vector<Route>& routes) {
     stored_.emplace_back(route, index);
   }
   for (auto& known : stored_) {
-    const auto& name = known.route.name;
-    if (const auto mark = name.find(side_place_mark); mark != std::string::npos)
-      known.beside = index_of(name.substr(0, mark));
+    if (const auto place = Place::parse(known.route.name); place.is_beside_route())
+      known.beside = index_of(place.route);
   }
   return lacked() != lacked_before;
 }

@@ -2,6 +2,7 @@
 postrider_subject(routes
   SOURCES
     deployment.hpp deployment.cpp
+    has_got.hpp has_got.cpp
     places.hpp places.cpp
     reconcile.hpp reconcile.cpp
     registration.hpp registration.cpp

@@ -22,20 +22,19 @@ std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry,
                                              const RouteHolder& own) {
   using enum RouteRefusal::Kind;
   const auto& name = own.route.name;
-  if (!registry.knows_processes && find_in_force(registry, own.route.renamed_from))
+  if (!registry.knows_processes && find_in_force(registry, own.route.renamed_from) != nullptr)
     return RouteRefusal{needs_migration, own.route.renamed_from};
   const auto place = place_of(registry, own);
-  const auto current = find_in_force(registry, place);
-  if (!current) return std::nullopt;
+  const auto* const record = find_in_force(registry, place);
+  if (record == nullptr) return std::nullopt;
   // Events that waited for a process are no reason, if one with the job route runs already.
-  if (own.route.job && !current->route.job && registry.owed.contains(place) &&
+  if (own.route.job && !record->route().job && registry.owed.contains(place) &&
       std::ranges::none_of(holders_of(registry, place),
                            [](const RouteHolder* each) { return each->route.job.has_value(); }))
     return RouteRefusal{still_owed, place};
-  const auto group = registry.stored.find(own.owner);
-  const bool is_new = group == registry.stored.end() || !has_route(group->second.routes, name);
-  if (is_new && place == name && !have_same_filter(own.route, current->route))
-    return RouteRefusal{other_filter, name, current->owner};
+  if (place == name && !record->definitions.contains(own.owner) &&
+      !have_same_filter(own.route, record->route()))
+    return RouteRefusal{other_filter, name, record->owner};
   return std::nullopt;
 }
 
@@ -55,37 +54,32 @@ std::set<std::string> predecessors_of(const RouteRegistry& registry,
   return related.empty() ? all : related;
 }
 
-std::optional<NameConflict> conflict_of_owners(const StoredRoutes& stored,
-                                               const std::string& name) {
+std::optional<NameConflict> conflict_of_owners(const RouteRecord& record) {
   using enum NameConflict::Kind;
-  std::optional<RouteInForce> first;
-  for (const auto& [owner, group] : stored) {
-    const auto route = std::ranges::find(group.routes, name, &Route::name);
-    if (route == group.routes.end()) continue;
-    const auto target = target_of(group, *route);
-    if (!first) first = {*route, owner, target};
-    if (!have_same_filter(first->route, *route))
-      return NameConflict{owners_filters, name, owner, first->owner};
-    if (route->job ? target != first->target : !may_be_one_destination(target, first->target))
-      return NameConflict{owners_destinations, name, owner, first->owner};
+  const auto& [first_owner, first] = *record.definitions.begin();
+  for (const auto& [owner, each] : record.definitions) {
+    if (!have_same_filter(first.route, each.route))
+      return NameConflict{owners_filters, record.name(), owner, first_owner};
+    if (each.route.job ? target_of(each) != target_of(first)
+                       : !may_be_one_destination(target_of(each), target_of(first)))
+      return NameConflict{owners_destinations, record.name(), owner, first_owner};
   }
   return std::nullopt;
 }
 
-std::optional<Timestamp> together_since(const RouteRegistry& registry,
-                                        const RouteInForce& current) {
+std::optional<Timestamp> together_since(const RouteRecord& record, const RouteHolders& holders) {
   std::optional<Timestamp> in_force;
   std::optional<Timestamp> other;
-  for (const auto* const each : holders_of(registry, current.route.name))
-    (has_target_of(*each, current) ? in_force : other) = each->started_at;
+  for (const auto* const each : holders)
+    (has_target_of(*each, record) ? in_force : other) = each->started_at;
   return other ? std::max(in_force, other) : std::nullopt;
 }
 
 /// A deployment ends, but two services that use one name for their subscribers stay.
-bool keeps_two_queues(const RouteRegistry& registry, const RouteInForce& current) {
+bool keeps_two_queues(const RouteRegistry& registry, const RouteHolders& holders) {
   constexpr std::chrono::minutes longest_deployment{15};
   std::set<std::string> queues;
-  for (const auto* const each : holders_of(registry, current.route.name)) {
+  for (const auto* const each : holders) {
     if (is_subscriber(each->route) && each->started_at + longest_deployment <= registry.now)
       queues.insert(each->route.job->queue);
   }
@@ -93,12 +87,12 @@ bool keeps_two_queues(const RouteRegistry& registry, const RouteInForce& current
 }
 
 std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
-                                            const RouteInForce& current) {
-  auto turns = registry.states.at(current.route.name).turns;
+                                            const RouteRecord& record) {
+  auto turns = record.turns;
   std::erase_if(turns,
                 [&](const auto& each) { return each.at < registry.now - turns_remembered_for; });
   if (turns.empty() || turns.back().at < registry.now - turns_reported_for) return std::nullopt;
-  std::set<std::string> targets{current.target};
+  std::set<std::string> targets{target_of(record)};
   for (const auto& each : turns)
     targets.insert(each.target);
   const auto returns = turns.size() + 1 - targets.size();
@@ -114,7 +108,7 @@ std::optional<RouteRefusal> refusal_of(const RouteRegistry& registry,
     if (auto refusal = refusal_of_route(registry, each)) return refusal;
   }
   for (const auto& name : policy.retired) {
-    if (!registry.knows_processes && find_in_force(registry, name))
+    if (!registry.knows_processes && find_in_force(registry, name) != nullptr)
       return RouteRefusal{RouteRefusal::Kind::needs_migration, name};
   }
   return std::nullopt;
@@ -132,27 +126,26 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   }
   for (auto& each : registry.holders)
     each.expires_at = registry.now + policy.term;
-  for (auto& [owner, group] : registry.stored)
-    group.versions.clear();
+  for (auto& [name, record] : registry.routes) {
+    for (auto& [owner, definition] : record.definitions)
+      definition.versions.clear();
+  }
   registry.readers.clear();
   registry.route_leases.clear();
-  registry.transfers.clear();
   registry.knows_processes = true;
-  registry.has_older_relay = false;
   policy.counts_absences = false;
 
-  auto changes = reconcile(registry, policy);
-  registry.transfers.clear();  // Some changes wait for them.
-  std::ranges::copy(reconcile(registry, policy), std::back_inserter(changes));
-  // Some changes wait for the transfers of others.
-  registry.transfers.clear();
-  std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  RouteChanges changes;
+  for (int rounds = 0; rounds < 3; ++rounds) {
+    registry.transfers.clear();  // Some changes wait for the transfers of others.
+    std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  }
   std::erase_if(changes, [&](const RouteChange& each) {
     return each.kind == RouteChange::Kind::absent ||
            (each.kind == RouteChange::Kind::returned && !registry.owed.contains(each.route));
   });
-  for (const auto& [name, state] : registry.states) {
-    if (state.is_absent && has_route(registry.stored[policy.owner].routes, name))
+  for (const auto& [name, record] : registry.routes) {
+    if (record.is_absent() && record.definitions.contains(policy.owner))
       changes.push_back({RouteChange::Kind::absent, name});
   }
   return changes;
@@ -161,16 +154,17 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
 std::vector<NameConflict> name_conflicts(const RouteRegistry& registry, milliseconds grace) {
   using enum NameConflict::Kind;
   std::vector<NameConflict> conflicts;
-  for (const auto& name : route_names(registry.stored)) {
-    const auto current = find_in_force(registry, name).value();
-    const auto together = together_since(registry, current);
-    if (auto of_owners = conflict_of_owners(registry.stored, name)) {
+  auto holders = holders_by_route(registry);
+  for (const auto& name : route_names(registry)) {
+    const auto& record = registry.routes.at(name);
+    const auto together = together_since(record, holders[name]);
+    if (auto of_owners = conflict_of_owners(record)) {
       conflicts.push_back(*std::move(of_owners));
     } else if (together && *together + grace <= registry.now) {
       conflicts.push_back({.kind = running_together, .route = name, .since = *together});
-    } else if (keeps_two_queues(registry, current)) {
+    } else if (keeps_two_queues(registry, holders[name])) {
       conflicts.push_back({.kind = two_queues, .route = name});
-    } else if (const auto since = taking_turns_since(registry, current)) {
+    } else if (const auto since = taking_turns_since(registry, record)) {
       conflicts.push_back({.kind = taking_turns, .route = name, .since = *since});
     }
   }

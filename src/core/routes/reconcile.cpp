@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "core/routes/places.hpp"
@@ -15,112 +17,114 @@ namespace {
 /// A pause in which no relay ran counts only this much, so that no route lapses after a long outage
 /// or a restore merely because another relay starts first.
 constexpr milliseconds max_counted_pause = std::chrono::hours(1);
-/// A process of 0.5.0 deletes the absences of its routes at least this often.
 constexpr milliseconds longest_route_interval = std::chrono::minutes(5);
-constexpr milliseconds older_process_term = 3 * longest_route_interval;
 /// A version that ends later than this was written before the clock was set back.
 constexpr milliseconds longest_version_term = std::chrono::hours(2);
 constexpr std::size_t max_forgotten_filters = 64;
 
+Transfer retirement_after(const std::string& name, std::int64_t kept_up_to, Unrouted unrouted) {
+  return {transfer::Retire{kept_up_to, unrouted}, name, {}, kept_up_to};
+}
+
+bool may_drop_events(const Transfer& each) {
+  return each.is<transfer::Retire, transfer::LateHandOver>();
+}
+
+/// One pass over the registry. Each step builds on the ones before it.
 class Reconciler {
  public:
   Reconciler(RouteRegistry& registry, const RoutePolicy& policy)
-      : registry_(registry), policy_(policy), before_(definitions_in_force(registry.stored)) {}
+      : registry_(registry), policy_(policy) {}
 
   RouteChanges run() {
+    note_filters_in_force();
     follow_stored_routes();
     end_holders();
     for (const auto& holder : registry_.holders)
       drop_superseded_name(holder);
     add_routes();
-    for (const auto& name : names()) {
-      leave_former_owners(name);
-      is_held(name) ? Succession(registry_, name, changes_).follow_holders(policy_.term)
-                    : follow_registration(name);
-    }
-    for (const auto& name : names())
-      follow_presence(name);
+    for_each_route(&Reconciler::follow_holders);
+    for_each_route(&Reconciler::follow_presence);
     if (registry_.knows_processes) {
       offer_untaken_events();  // It comes first, because the next two steps drop events.
-      for (const auto& name : names()) {
-        if (is_stored_route(registry_.stored, name) && is_held(name))
-          Succession(registry_, name, changes_).take_former_places(policy_.unrouted);
-      }
-      for (const auto& name : names())
-        retire_if_asked(name);
+      for_each_route(&Reconciler::take_former_places);
+      for_each_route(&Reconciler::retire_if_asked);
       end_former_filters();
     } else {
-      registry_.transfers.clear();  // No other process would know of them.
+      // No other process would know of them.
+      std::erase_if(registry_.transfers,
+                    [](const Transfer& each) { return !each.is<transfer::Backfill>(); });
     }
-    for (const auto& name : names())
-      publish(name);
+    in_transfer_ = routes_in_transfer(registry_);
+    for_each_route(&Reconciler::instruct_readers);
     return std::move(changes_);
   }
 
  private:
-  [[nodiscard]] std::set<std::string> names() const { return route_names(registry_.stored); }
-  [[nodiscard]] bool is_held(const std::string& name) const {
-    return !holders_of(registry_, name).empty();
+  /// A step may rename or erase routes, and so change which route a later holder means.
+  void for_each_route(void (Reconciler::*step)(RouteRecord&, const RouteHolders&)) {
+    auto all_holders = holders_by_route(registry_);
+    for (const auto& name : route_names(registry_)) {
+      auto& holders = all_holders[name];
+      std::erase_if(holders, [&](const auto* each) { return place_of(registry_, *each) != name; });
+      if (const auto found = registry_.routes.find(name); found != registry_.routes.end())
+        (this->*step)(found->second, holders);
+    }
   }
 
-  // A process of 0.5.0 stores and forgets routes without their states.
+  void note_filters_in_force() {
+    for (const auto& [name, record] : registry_.routes) {
+      for (const auto* const each : definitions_of(record))
+        before_[name].push_back(*each);
+    }
+  }
+
+  // Version 0.5.0 has stored its routes without states, and so does a process without grants.
   void follow_stored_routes() {
-    const auto stored = names();
-    const auto is_forgotten = [&](const auto& each) { return !stored.contains(each.first); };
-    std::erase_if(registry_.states, is_forgotten);
-    std::erase_if(registry_.absences, is_forgotten);
-    for (const auto& name : stored) {
-      if (registry_.states.contains(name)) continue;
-      const auto current = find_in_force(registry_, name).value();
-      auto& state = add_state(name, current.owner);
-      state.never_lapses = registry_.stored.at(current.owner).never_lapse.contains(name);
-      remember_filter(state, current.route);
-      state.is_from_flag = std::ranges::any_of(holders_of(registry_, name), [&](const auto* each) {
-        return each->is_from_flag && has_target_of(*each, current);
+    auto holders = holders_by_route(registry_);
+    for (const auto& name : route_names(registry_)) {
+      auto& record = registry_.routes.at(name);
+      if (record.presence != Presence::unknown) continue;
+      begin_record(record);
+      remember_filter(record, record.route());
+      record.is_from_flag = std::ranges::any_of(holders[name], [&](const RouteHolder* each) {
+        return each->is_from_flag && has_target_of(*each, record);
       });
     }
   }
 
-  RouteState& add_state(const std::string& name, const std::string& owner) {
-    auto& state = registry_.states[name];
-    state.owner = owner;
-    state.missed_up_to = registry_.owed;
-    inherit_backlog(registry_, name, name);
-    return state;
+  void begin_record(RouteRecord& record) {
+    record.presence = Presence::present;
+    record.missed_up_to = registry_.owed;
+    inherit_backlog(registry_, record, record.name());
   }
 
   void end_holders() {
-    const auto now_ms = std::chrono::floor<milliseconds>(registry_.now.time_since_epoch()).count();
-    for (auto& [owner, group] : registry_.stored) {
-      std::erase_if(group.versions, [&](const RouteVersion& version) {
-        if (version.until_ms > now_ms + longest_version_term.count()) return true;
-        if (has_holder_of(version.route, true)) return false;
-        return version.until_ms <= now_ms || has_holder_of(version.route, false);
-      });
+    for (auto& each : registry_.routes) {
+      for (auto& [owner, definition] : each.second.definitions) {
+        std::erase_if(definition.versions,
+                      [&](const RouteVersion& version) { return has_ended(each.second, version); });
+      }
     }
-    // While its leases last, a process without rows would be taken for one of 0.5.0.
+    // While its leases last, a process without rows would be taken for a bare `Relay`.
     std::erase_if(registry_.holders, [&](const RouteHolder& each) {
       return !is_running(registry_, each) && !holds_lease(registry_, each.process);
     });
   }
 
-  void follow_registration(const std::string& name) {
-    const auto& state = registry_.states.at(name);
-    if (state.registered_types.empty()) return;
-    auto current = find_in_force(registry_, name).value();
-    add_registered_types(state, current.route);
-    store_route(registry_.stored[current.owner], current.route, "");
-  }
-
-  [[nodiscard]] bool has_holder_of(const Route& version, bool that_runs) const {
-    const auto current = find_in_force(registry_, version.name);
-    return current && std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
-             auto route = placed_like(each.route, version);
-             add_registered_types(registry_.states.at(version.name), route);
-             return is_running(registry_, each) == that_runs && has_target_of(each, *current) &&
-                    place_of(registry_, each) == current->route.name &&
-                    are_stored_alike(route, version);
-           });
+  [[nodiscard]] bool has_ended(const RouteRecord& record, const RouteVersion& version) const {
+    const auto now = std::chrono::floor<milliseconds>(registry_.now.time_since_epoch());
+    const milliseconds until(version.until_ms);
+    if (until > now + longest_version_term) return true;
+    bool had_holder = false;
+    for (const auto& each : registry_.holders) {
+      if (place_of(registry_, each) != record.name() || !has_target_of(each, record) ||
+          !are_stored_alike(version_of(record, each.route), version.route))
+        continue;
+      if (is_running(registry_, each)) return false;
+      had_holder = true;
+    }
+    return had_holder || until <= now;
   }
 
   // A name that comes back as a rename has been owed the same events as its predecessor, which has
@@ -128,274 +132,254 @@ class Reconciler {
   void drop_superseded_name(const RouteHolder& holder) {
     const auto& name = holder.route.name;
     const auto& former = holder.route.renamed_from;
-    if (!registry_.states.contains(name) || !registry_.states.contains(former)) return;
-    const auto& own = registry_.states.at(name);
-    const auto& other = registry_.states.at(former);
+    const auto* const own = find_in_force(registry_, name);
+    const auto* const other = find_in_force(registry_, former);
+    if (own == nullptr || other == nullptr) return;
     const bool has_left_first =
-        own.is_absent && (!other.is_absent || other.absent_after_seq > own.absent_after_seq);
-    if (!has_left_first || own.former_names.contains(former) || !is_running(registry_, holder) ||
+        own->is_absent() &&
+        (!other->is_absent() || other->absent_after_seq > own->absent_after_seq);
+    if (!has_left_first || own->former_names.contains(former) || !is_running(registry_, holder) ||
         is_in_transfer(registry_, name) || is_in_transfer(registry_, former))
       return;
-    const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
     const auto says_so = [&](const RouteHolder* each) {
       return each->route.renamed_from == former;
     };
-    if (!std::ranges::all_of(own.filters, agrees, &KnownFilter::route) ||
-        !std::ranges::all_of(other.filters, agrees, &KnownFilter::route) ||
+    if (!has_always_had_filter(*own, holder.route) ||
+        !has_always_had_filter(*other, holder.route) ||
         !std::ranges::all_of(holders_of(registry_, name), says_so))
       return;
-    const auto missed = other.missed_up_to.contains(name) ? other.missed_up_to.at(name) : 0;
-    registry_.transfers.push_back({.kind = Transfer::Kind::retire,
-                                   .from = name,
-                                   .boundary_seq = missed,
-                                   .after_seq = missed});
+    const auto missed = other->missed_up_to.contains(name) ? other->missed_up_to.at(name) : 0;
+    registry_.transfers.push_back(retirement_after(name, missed, Unrouted::hold));
     erase_route(registry_, name);
   }
 
   void add_routes() {
-    const bool follows_apps =
-        precedes_relay(registry_.stored) && !registry_.stored.contains(program_relays);
+    const bool follows_apps = registry_.precedes_relay && !has_routes_of(registry_, program_relays);
+    Transfer backfill{transfer::Backfill{registry_.last_seq}};
     // Of two versions that start together, the one with the former name comes first.
     for (const bool is_renamed : {false, true}) {
       for (const auto& holder : registry_.holders) {
-        if (holder.route.renamed_from.empty() != is_renamed && is_running(registry_, holder) &&
-            !is_stored_route(registry_.stored, place_of(registry_, holder)))
-          add_route(holder, follows_apps && holder.owner == program_relays);
+        if (holder.route.renamed_from.empty() == is_renamed || !is_running(registry_, holder) ||
+            registry_.routes.contains(place_of(registry_, holder)))
+          continue;
+        add_route(holder);
+        if (follows_apps && holder.owner == program_relays)
+          backfill.to.push_back(holder.route.name);
       }
     }
+    if (!backfill.to.empty()) registry_.transfers.insert(registry_.transfers.begin(), backfill);
   }
 
-  void add_route(const RouteHolder& holder, bool needs_backfill) {
+  void add_route(const RouteHolder& holder) {
     const auto& name = holder.route.name;
     const auto target = target_of(holder);
     // A service that has taken turns under another's name now has its own.
-    for (auto& [other, state] : registry_.states) {
-      if (std::ranges::count(state.turns, target, &DestinationTurn::target) > 0)
-        state.turns.clear();
+    for (auto& [other_name, other] : registry_.routes) {
+      if (std::ranges::count(other.turns, target, &DestinationTurn::target) > 0)
+        other.turns.clear();
     }
-    auto& group = registry_.stored[holder.owner];
-    store_route(group, holder.route, holder.destination);
-    add_state(name, holder.owner).is_from_flag = holder.is_from_flag;
-    collect_side_places(registry_, name, true);
+    auto& record = store_route(registry_, holder.owner, holder.route, holder.destination);
+    record.is_from_flag = holder.is_from_flag;
+    begin_record(record);
+    collect_side_places(registry_, record, true);
     // Only a route that has been forgotten has filters already. Its queue may have been another.
-    if (is_subscriber(holder.route) && !registry_.states.at(name).filters.empty())
+    if (is_subscriber(holder.route) && !record.filters.empty())
       registry_.transfers.push_back(job_move_of(name));
-    if (needs_backfill) {
-      group.backfill.routes.push_back(name);
-      group.backfill.last_seq = registry_.last_seq;
-    }
+    added_.insert(name);
     changes_.push_back({RouteChange::Kind::added, name});
   }
 
-  // A route that has moved to another service keeps its place there.
-  void leave_former_owners(const std::string& name) {
-    const auto holders = holders_of(registry_, name);
-    const auto has_it = [&](const auto& each) { return has_route(each.second.routes, name); };
-    for (auto& each : registry_.stored) {
-      const auto is_service = [&](const RouteHolder& holder) {
-        return holder.owner == each.first && holder.loops && is_running(registry_, holder);
-      };
-      if (std::ranges::count_if(registry_.stored, has_it) > 1 &&
-          std::ranges::any_of(registry_.holders, is_service) &&
-          std::ranges::count(holders, each.first, &RouteHolder::owner) == 0)
-        erase_route(each.second, name);
+  void follow_holders(RouteRecord& record, const RouteHolders& holders) {
+    leave_former_owners(record, holders);
+    if (holders.empty()) {
+      record.definitions.at(record.owner).route = version_of(record, record.route());
+    } else {
+      Succession(registry_, record.name(), holders, changes_).follow_holders(policy_.term);
     }
   }
 
-  void follow_presence(const std::string& name) {
-    auto& state = registry_.states.at(name);
-    const auto current = find_in_force(registry_, name).value();
-    auto holders = holders_of(registry_, name);
-    if (holders.empty()) state.side_routes.clear();
+  // A route that has moved to another service keeps its place there.
+  void leave_former_owners(RouteRecord& record, const RouteHolders& holders) const {
+    auto& definitions = record.definitions;
+    for (auto each = definitions.begin(); each != definitions.end() && definitions.size() > 1;) {
+      const auto is_service = [&](const RouteHolder& holder) {
+        return holder.owner == each->first && holder.loops && is_running(registry_, holder);
+      };
+      const bool has_left = std::ranges::any_of(registry_.holders, is_service) &&
+                            std::ranges::count(holders, each->first, &RouteHolder::owner) == 0;
+      each = has_left ? definitions.erase(each) : std::next(each);
+    }
+    if (!definitions.contains(record.owner)) record.owner = definitions.begin()->first;
+  }
+
+  void follow_presence(RouteRecord& record, const RouteHolders& all_holders) {
+    auto holders = all_holders;
     std::erase_if(holders, [&](const RouteHolder* each) {
-      return !has_target_of(*each, current) && !may_replace(registry_, *each, name);
+      return !has_target_of(*each, record) && !may_replace(registry_, *each, record);
     });
     if (!holders.empty()) {
-      state.never_lapses = holders.front()->never_lapses;
-      state.is_from_flag =
-          state.is_from_flag && std::ranges::all_of(holders, &RouteHolder::is_from_flag);
-      state.older_process_until = {};
-    } else if (state.is_counted && !registry_.absences.contains(name)) {
-      state.older_process_until = registry_.now + older_process_term;
-      state.is_counted = false;
+      record.never_lapses = holders.front()->never_lapses;
+      record.is_from_flag &= std::ranges::all_of(holders, &RouteHolder::is_from_flag);
     }
     // Only a lease says that an older sender has the route, which is too little to make jobs again.
-    const bool has_older =
-        has_older_sender(registry_, name) && !(state.is_absent && current.route.job);
-    const bool has_process = !holders.empty() || has_older;
-    if (has_process || state.unheld_since == Timestamp())
-      state.unheld_since = has_process ? Timestamp() : registry_.now;
-    const bool absent = registry_.knows_processes && !has_process &&
-                        !(current.route.job && may_have_older_standby(state));
-    if (std::exchange(state.is_absent, absent) != absent) {
-      if (absent) state.absent_after_seq = registry_.last_seq;
-      changes_.push_back({absent ? RouteChange::Kind::absent : RouteChange::Kind::returned, name});
+    const bool has_process = !holders.empty() || (has_older_sender(registry_, record.name()) &&
+                                                  !(record.is_absent() && record.route().job));
+    if (has_process || record.unheld_since == Timestamp())
+      record.unheld_since = has_process ? Timestamp() : registry_.now;
+    const bool absent = registry_.knows_processes && !has_process;
+    if (record.is_absent() != absent) {
+      record.presence = absent ? Presence::absent : Presence::present;
+      if (absent) record.absent_after_seq = registry_.last_seq;
+      changes_.push_back(
+          {absent ? RouteChange::Kind::absent : RouteChange::Kind::returned, record.name()});
     }
-    if (has_process) {
-      if (!holders.empty() || registry_.knows_processes) registry_.absences.erase(name);
-      state.is_counted = false;
-    } else if (policy_.counts_absences && registry_.knows_processes &&
-               (current.owner == policy_.owner || current.route.job)) {
-      count_absence(name);
-      state.is_counted = true;
-    }
+    if (!holders.empty() || (has_process && registry_.knows_processes)) record.absence.reset();
+    if (absent && policy_.counts_absences && (record.owner == policy_.owner || record.route().job))
+      count_absence(record);
   }
 
-  // A relay of 0.5.0 shows that it has a job route only every few minutes, and makes no owed jobs.
-  [[nodiscard]] bool may_have_older_standby(const RouteState& state) const {
-    return state.older_process_until > registry_.now ||
-           (registry_.has_older_relay && state.unheld_since + older_process_term > registry_.now);
-  }
-
-  void count_absence(const std::string& name) {
-    auto& absence = registry_.absences.try_emplace(name, Absence{{}, registry_.now}).first->second;
+  void count_absence(RouteRecord& record) const {
+    const auto absence = record.absence.value_or(Absence{{}, registry_.now});
     const auto pause = std::chrono::floor<milliseconds>(registry_.now - absence.counted_at);
-    if (std::chrono::abs(pause) < policy_.interval() / 2) return;
-    absence = {absence.length + std::clamp(pause, milliseconds(0), max_counted_pause),
-               registry_.now};
+    const auto length = absence.length + std::clamp(pause, milliseconds(0), max_counted_pause);
+    const bool is_due = std::chrono::abs(pause) >= policy_.interval() / 2;
+    record.absence = is_due ? Absence{length, registry_.now} : absence;
   }
 
-  /// Tells whether the route has had this filter when the call began, under any name.
-  [[nodiscard]] bool was_in_force(const Route& route) const {
-    const auto& state = registry_.states.at(route.name);
-    return !state.filters.empty() && std::ranges::any_of(before_, [&](const Route& each) {
-      return (each.name == route.name || state.former_names.contains(each.name)) &&
-             have_same_filter(each, route);
-    });
-  }
-
-  [[nodiscard]] bool is_new(const std::string& name) const {
-    return std::ranges::count(changes_, RouteChange{RouteChange::Kind::added, name}) > 0;
+  /// Tells whether the route has had this filter when the pass began, under any name.
+  [[nodiscard]] bool was_in_force(const RouteRecord& record, const Route& route) const {
+    const auto had_it = [&](const std::string& name) {
+      const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
+      return before_.contains(name) && std::ranges::any_of(before_.at(name), is_it);
+    };
+    const auto had_it_formerly = [&](const auto& former) { return had_it(former.first); };
+    return !record.filters.empty() &&
+           (had_it(record.name()) || std::ranges::any_of(record.former_names, had_it_formerly));
   }
 
   void offer_untaken_events() {
-    Transfer offer{Transfer::Kind::offer, ""};
-    for (const auto& route : definitions_in_force(registry_.stored)) {
-      if (!registry_.states.contains(route.name)) continue;
-      auto& state = registry_.states.at(route.name);
-      if (!was_in_force(route) && !state.is_from_flag &&
-          std::ranges::count(offer.to, route.name) == 0) {
-        offer.to.push_back(route.name);
-        for (const auto& filter : state.filters) {
-          if (!is_new(route.name))
-            offer.former_filters.emplace_back(filter).route.name = route.name;
+    transfer::Offer offer;
+    std::vector<std::string> takers;
+    for (const auto& name : route_names(registry_)) {
+      auto& record = registry_.routes.at(name);
+      const auto routes = definitions_of(record);
+      const auto is_known = [&](const Route* each) { return was_in_force(record, *each); };
+      if (!record.is_from_flag && !std::ranges::all_of(routes, is_known)) {
+        takers.push_back(name);
+        if (!added_.contains(name)) {
+          for (const auto& filter : record.filters)
+            offer.former_filters.emplace_back(filter).route.name = name;
+          collect_side_places(registry_, record, false);
         }
-        if (!is_new(route.name)) collect_side_places(registry_, route.name, false);
       }
-      remember_filter(state, route);
+      for (const auto* const each : routes)
+        remember_filter(record, *each);
     }
-    if (!offer.to.empty()) queue_offers(std::move(offer));
+    if (!takers.empty()) queue_offers(std::move(offer), takers);
+  }
+
+  void queue_offers(transfer::Offer offer, const std::vector<std::string>& takers) {
+    auto& transfers = registry_.transfers;
+    for (const auto& owed : registry_.owed) {
+      const auto& place = owed.first;
+      if (!is_absent(registry_, place) || place == held_place) continue;
+      offer.last_seq = owed.second;
+      const auto empties_it = [&](const Transfer& each) {
+        return each.from == place && may_drop_events(each);
+      };
+      transfers.insert(std::ranges::find_if(transfers, empties_it), {offer, place, takers});
+    }
+    // A retirement or a late rename may still add to the held events, so they come last.
+    if (registry_.owed.contains(held_place) || std::ranges::any_of(transfers, may_drop_events))
+      transfers.push_back({transfer::Offer{}, held_place, takers});
+  }
+
+  void take_former_places(RouteRecord& record, const RouteHolders& holders) {
+    if (!holders.empty())
+      Succession(registry_, record.name(), holders, changes_).take_former_places(policy_.unrouted);
+  }
+
+  // A rollback registers a retired subscriber again while the workers that retire it still run.
+  [[nodiscard]] bool is_being_restored(const RouteRecord& record) const {
+    return std::ranges::is_permutation(record.registered_types, record.route().events) &&
+           std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
+             return each.owner == subscribers_owner && each.started_at < record.unheld_since &&
+                    is_running(registry_, each);
+           });
+  }
+
+  void retire_if_asked(RouteRecord& record, const RouteHolders& /*holders*/) {
+    const auto name = record.name();
+    const bool is_listed = std::ranges::count(policy_.retired, name) > 0;
+    const bool lapses = policy_.lapse_after.count() > 0 && !record.never_lapses &&
+                        record.owner == policy_.owner && record.absence &&
+                        record.absence->length >= policy_.lapse_after;
+    if (!record.is_absent() || (!is_listed && !lapses) || is_in_transfer(registry_, name)) return;
+    // Its older backlog includes the events that no relay has read yet.
+    if (registry_.first_unread_seq <= record.absent_after_seq) return;
+    const auto is_wanted = [&](const RouteHolder& each) {
+      return (each.route.name == name || each.route.renamed_from == name) &&
+             is_running(registry_, each);
+    };
+    if (std::ranges::any_of(registry_.holders, is_wanted) || is_being_restored(record)) return;
+    if (registry_.owed.contains(name)) {
+      registry_.transfers.push_back(retirement_of(registry_, name, policy_.unrouted));
+      // A subscriber's earlier events become jobs, which its handler can still finish.
+      if (is_subscriber(record.route()))
+        registry_.transfers.push_back({transfer::MakeJobs{record.route()}, name});
+    }
+    forget_route(registry_, name);
+    changes_.push_back({is_listed ? RouteChange::Kind::retired : RouteChange::Kind::lapsed, name});
   }
 
   // If such a filter returns, it is offered the events that have been routed in between.
   void end_former_filters() {
-    const auto routes = definitions_in_force(registry_.stored);
-    for (auto& state : registry_.states) {
-      for (auto& filter : state.second.filters) {
-        const auto has_it = [&](const Route& each) {
-          return each.name == state.first && have_same_filter(each, filter.route);
+    const auto last_seq = last_routed_in_backlogs();
+    for (auto& [name, record] : registry_.routes) {
+      const auto routes = definitions_of(record);
+      for (auto& filter : record.filters) {
+        const auto has_it = [&](const Route* each) {
+          return have_same_filter(*each, filter.route);
         };
-        if (filter.last_seq == KnownFilter::in_force && std::ranges::none_of(routes, has_it))
-          filter.last_seq = last_routed_in_backlogs();
+        if (filter.last_seq == highest_seq && std::ranges::none_of(routes, has_it))
+          filter.last_seq = last_seq;
       }
     }
   }
 
   /// Returns a bound on the routed events that a backlog has, or that a backfill can add to one.
   [[nodiscard]] std::int64_t last_routed_in_backlogs() const {
-    const auto relays = registry_.stored.find(program_relays);
-    if (relays == registry_.stored.end()) return registry_.last_seq;
-    auto last = relays->second.backfill.last_seq;
+    if (!has_routes_of(registry_, program_relays)) return registry_.last_seq;
+    std::int64_t last = 0;
+    for (const auto& each : registry_.transfers) {
+      if (const auto* const backfill = each.as<transfer::Backfill>()) last = backfill->last_seq;
+    }
     for (const auto& [place, last_seq] : registry_.owed)
       last = std::max(last, last_seq);
     return last;
   }
 
-  void queue_offers(Transfer offer) {
-    auto& transfers = registry_.transfers;
-    const auto drops_events = [](const Transfer& each) {
-      return each.kind != Transfer::Kind::offer && each.boundary_seq != Transfer::all_events;
-    };
-    for (const auto& [place, last_seq] : registry_.owed) {
-      if (!is_absent(registry_, place) || place == held_place) continue;
-      offer.from = place;
-      offer.boundary_seq = last_seq;
-      const auto empties_it = [&](const Transfer& each) {
-        return each.from == offer.from && drops_events(each);
-      };
-      transfers.insert(std::ranges::find_if(transfers, empties_it), offer);
+  /// Sets what the readers do with the route's events, besides sending them.
+  void instruct_readers(RouteRecord& record, const RouteHolders& holders) {
+    const auto& name = record.name();
+    if (registry_.knows_processes && !holders.empty()) {
+      Succession(registry_, name, holders, changes_).set_side_routes();
+    } else {
+      record.side_routes.clear();
     }
-    // A retirement or a late rename may still add to the held events, so they come last.
-    if (registry_.owed.contains(held_place) || std::ranges::any_of(transfers, drops_events))
-      transfers.push_back({Transfer::Kind::offer, held_place, offer.to});
-  }
-
-  // A rollback registers a retired subscriber again while the workers that retire it still run.
-  [[nodiscard]] bool is_being_restored(const RouteState& state, const Route& route) const {
-    return std::ranges::is_permutation(state.registered_types, route.events) &&
-           std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
-             return each.owner == subscribers_owner && each.started_at < state.unheld_since &&
-                    is_running(registry_, each);
-           });
-  }
-
-  void retire_if_asked(const std::string& name) {
-    const auto& state = registry_.states.at(name);
-    if (!state.is_absent || is_in_transfer(registry_, name)) return;
-    // Its older backlog includes the events that no relay has read yet.
-    if (registry_.first_unread_seq <= state.absent_after_seq) return;
-    const auto is_wanted = [&](const RouteHolder& each) {
-      return is_running(registry_, each) &&
-             (each.route.name == name || each.route.renamed_from == name);
-    };
-    if (std::ranges::any_of(registry_.holders, is_wanted)) return;
-    const auto absence = registry_.absences.find(name);
-    const bool is_listed = std::ranges::count(policy_.retired, name) > 0;
-    const bool lapses = policy_.lapse_after.count() > 0 && !state.never_lapses &&
-                        state.owner == policy_.owner && absence != registry_.absences.end() &&
-                        absence->second.length >= policy_.lapse_after;
-    if (!is_listed && !lapses) return;
-    if (is_being_restored(state, find_in_force(registry_, name)->route)) return;
-    if (registry_.owed.contains(name)) end_backlog(name);
-    forget_route(registry_, name);
-    changes_.push_back({is_listed ? RouteChange::Kind::retired : RouteChange::Kind::lapsed, name});
-  }
-
-  // A subscriber's earlier events become jobs, which its handler can finish without subscribing.
-  void end_backlog(const std::string& name) {
-    const auto retirement = retirement_of(registry_, name, policy_.unrouted);
-    registry_.transfers.push_back(retirement);
-    if (const auto route = find_in_force(registry_, name)->route; is_subscriber(route)) {
-      registry_.transfers.push_back(
-          {.kind = Transfer::Kind::make_jobs, .from = name, .retired_route = route});
-    }
-  }
-
-  /// Writes what readers and older processes need to know into the stored routes.
-  void publish(const std::string& name) {
-    auto& state = registry_.states.at(name);
-    const auto holders = holders_of(registry_, name);
-    if (!holders.empty()) Succession(registry_, name, changes_).set_side_routes();
-    if (!registry_.knows_processes) state.side_routes.clear();
     if (!registry_.knows_processes && holders.empty()) return;
     // A single pass makes the jobs that are owed, and so need not interrupt the readers twice.
     const bool has_only_passes = registry_.knows_processes && !holders.empty() &&
                                  std::ranges::none_of(holders, &RouteHolder::loops);
-    const bool is_owed = state.is_absent || has_only_passes || registry_.owed.contains(name) ||
-                         is_in_transfer(registry_, name);
-    for (auto& [owner, group] : registry_.stored) {
-      const auto copy = std::ranges::find(group.routes, name, &Route::name);
-      if (copy == group.routes.end()) continue;
-      group.owed_jobs.erase(name);
-      group.never_lapse.erase(name);
-      if (copy->job && is_owed) group.owed_jobs.insert(name);
-      if (registry_.knows_processes || state.never_lapses) group.never_lapse.insert(name);
-    }
+    record.owes_jobs = record.is_absent() || has_only_passes || registry_.owed.contains(name) ||
+                       in_transfer_.contains(name);
   }
 
   RouteRegistry& registry_;
   const RoutePolicy& policy_;
-  const std::vector<Route> before_;
+  std::map<std::string, std::vector<Route>> before_;
+  std::set<std::string> added_;
+  std::set<std::string> in_transfer_;
   RouteChanges changes_;
 };
 
@@ -411,26 +395,23 @@ RouteChanges reconcile(RouteRegistry& registry, const RoutePolicy& policy) {
 }
 
 void forget_route(RouteRegistry& registry, const std::string& name) {
-  const auto current = find_in_force(registry, name);
-  if (current && registry.states.contains(name)) {
+  if (const auto* const record = find_in_force(registry, name)) {
     auto& forgotten = registry.forgotten_filters;
-    for (const auto& filter : registry.states.at(name).filters) {
+    for (const auto& filter : record->filters) {
       if (forgotten.size() >= max_forgotten_filters) forgotten.erase(forgotten.begin());
-      forgotten.emplace_back(filter.route).name = side_place(name, current->target);
+      forgotten.emplace_back(filter.route).name = side_place(name, target_of(*record));
     }
   }
   erase_route(registry, name);
 }
 
 Transfer retirement_of(const RouteRegistry& registry, const std::string& name, Unrouted unrouted) {
-  const auto state = registry.states.find(name);
-  const bool is_known = state != registry.states.end() && state->second.is_absent;
-  const auto boundary = is_known ? state->second.absent_after_seq : registry.last_seq;
-  return {.kind = Transfer::Kind::retire,
-          .from = name,
-          .boundary_seq = boundary,
-          .unrouted = unrouted,
-          .after_seq = boundary};
+  return retirement_after(name, last_event_wanted(registry, name), unrouted);
+}
+
+std::int64_t last_event_wanted(const RouteRegistry& registry, const std::string& name) {
+  const auto* const record = find_in_force(registry, name);
+  return record != nullptr && record->is_absent() ? record->absent_after_seq : registry.last_seq;
 }
 
 }  // namespace postrider::core

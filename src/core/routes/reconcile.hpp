@@ -54,5 +54,8 @@ void forget_route(RouteRegistry& registry, const std::string& name);
 /// Returns the transfer that ends the events which came after the route's last process.
 [[nodiscard]] Transfer retirement_of(const RouteRegistry& registry, const std::string& name,
                                      Unrouted unrouted);
+/// Returns the last event from before that.
+[[nodiscard]] std::int64_t last_event_wanted(const RouteRegistry& registry,
+                                             const std::string& name);
 
 }  // namespace postrider::core

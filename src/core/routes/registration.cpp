@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "core/routes/places.hpp"
+#include "core/routes/succession.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::core {
@@ -27,13 +28,13 @@ void register_types(RouteRegistry& registry, const Route& route, const Route& in
   const auto holders = holders_of(registry, in_force.name);
   const auto& newest = holders.empty() ? in_force : holders.front()->route;
   for (const auto& type : route.events) {
-    if (!matches(newest, type)) registry.states.at(in_force.name).registered_types.insert(type);
+    if (!matches(newest, type)) registry.routes.at(in_force.name).registered_types.insert(type);
   }
 }
 
 bool was_retired(const RouteRegistry& registry, const Route& route) {
   return std::ranges::any_of(registry.forgotten_filters, [&](const Route& each) {
-    return each.name.starts_with(side_place(route.name, ""));
+    return Place::parse(each.name).route == route.name;
   });
 }
 
@@ -48,20 +49,63 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
     // The same version has the name that succeeded this one, so this is no rollback.
     const bool is_reused = place != route.name && has_route(subscribers, place);
     if (is_reused) continue;
-    if (const auto current = find_in_force(registry, place)) {
-      register_types(registry, route, current->route);
+    if (const auto* const record = find_in_force(registry, place)) {
+      register_types(registry, route, record->route());
     } else {
       registry.holders.push_back(registering_holder(registry, route));
       if (was_retired(registry, route)) restored.push_back(route);
     }
   }
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
-  for (const auto& route : restored)
-    registry.states[route.name].registered_types.insert(route.events.begin(), route.events.end());
+  for (const auto& route : restored) {
+    if (const auto found = registry.routes.find(route.name); found != registry.routes.end())
+      found->second.registered_types.insert(route.events.begin(), route.events.end());
+  }
   std::erase_if(registry.holders,
                 [](const RouteHolder& each) { return each.process == registering_process; });
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
   return changes;
+}
+
+// No type is dropped, because a replica of another version may handle it.
+std::vector<Route> store_handlers(RouteRegistry& registry, const std::string& app,
+                                  const std::string& program, const std::vector<Route>& routes) {
+  if (auto& known = registry.apps[app]; known.program.empty()) known.program = program;
+  for (auto route : routes) {
+    std::set types(route.events.begin(), route.events.end());
+    const auto old = registry.routes.find(route.name);
+    if (old != registry.routes.end() && old->second.definitions.contains(app)) {
+      const auto& events = old->second.definitions.at(app).route.events;
+      types.insert(events.begin(), events.end());
+    }
+    route.events.assign(types.begin(), types.end());
+    store_route(registry, app, route, "").presence = Presence::of_handlers;
+  }
+  return routes_of(registry, app);
+}
+
+std::vector<Route> routes_of(const RouteRegistry& registry, const std::string& owner) {
+  std::vector<Route> routes;
+  for (const auto& [name, record] : registry.routes) {
+    if (record.definitions.contains(owner)) routes.push_back(record.definitions.at(owner).route);
+  }
+  return routes;
+}
+
+bool forget_type(RouteRegistry& registry, const std::string& name, const std::string& type) {
+  const auto found = registry.routes.find(name);
+  if (found == registry.routes.end()) return false;
+  auto& definitions = found->second.definitions;
+  auto removed = found->second.registered_types.erase(type);
+  for (auto& [owner, definition] : definitions)
+    removed += std::erase(definition.route.events, type);
+  std::erase_if(definitions, [](const auto& each) { return each.second.route.events.empty(); });
+  if (definitions.empty()) {
+    erase_route(registry, name);
+  } else if (!definitions.contains(found->second.owner)) {
+    found->second.owner = definitions.begin()->first;
+  }
+  return removed > 0;
 }
 
 std::string place_of_subscriber(const RouteRegistry& registry, const Route& route) {
@@ -71,9 +115,9 @@ std::string place_of_subscriber(const RouteRegistry& registry, const Route& rout
 std::set<std::string> other_names_of(const RouteRegistry& registry, const Route& route) {
   const auto place = place_of_subscriber(registry, route);
   std::set<std::string> names{place};
-  if (const auto state = registry.states.find(place); state != registry.states.end()) {
-    for (const auto& [former, target] : state->second.former_names) {
-      if (!is_stored_route(registry.stored, former)) names.insert(former);
+  if (const auto* const record = find_in_force(registry, place)) {
+    for (const auto& [former, target] : record->former_names) {
+      if (!registry.routes.contains(former)) names.insert(former);
     }
   }
   for (const auto* const holder : holders_of(registry, place))

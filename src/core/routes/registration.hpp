@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Stores subscribers before any process has them, so that their events wait.
+/// Stores subscribers and handlers before any process has them, so that their events wait.
 ///
 /// Invariant: a registration only adds, because the processes of the former version still run.
 
@@ -15,6 +15,14 @@ namespace postrider::core {
 /// Adds the subscribers and event types that are missing, and reconciles.
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
                                   const RoutePolicy& policy);
+
+/// Adds the routes of an app's handlers, and their event types. Returns all that the app now has.
+std::vector<Route> store_handlers(RouteRegistry& registry, const std::string& app,
+                                  const std::string& program, const std::vector<Route>& routes);
+/// Returns the routes that this owner has stored.
+[[nodiscard]] std::vector<Route> routes_of(const RouteRegistry& registry, const std::string& owner);
+/// An operator removes a type, and with its last one a route. Returns whether the route had it.
+bool forget_type(RouteRegistry& registry, const std::string& name, const std::string& type);
 
 /// Returns the name under which the subscriber is stored, or its own name if it is not.
 [[nodiscard]] std::string place_of_subscriber(const RouteRegistry& registry, const Route& route);

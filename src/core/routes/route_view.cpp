@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 #include "core/routes/places.hpp"
 #include "core/routes/transfers.hpp"
+#include "values/registry_codec.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::core {
@@ -12,26 +14,26 @@ namespace {
 
 bool must_suspend(const RouteRegistry& registry, const RouteHolder& own) {
   const auto& name = own.route.name;
-  if (feeds_handlers(registry.stored, name)) return false;
+  if (registry.routes.contains(name) && find_in_force(registry, name) == nullptr) return false;
   return !may_serve(registry, own) || is_in_transfer(registry, name) ||
          (own.route.job && registry.owed.contains(name));
 }
 
-milliseconds validity_of(const RouteRegistry& registry, const std::vector<Route>& served,
-                         const RoutePolicy& policy) {
-  const auto soon = policy.term / 6;
+/// Requires: none of the routes of `own` is suspended.
+milliseconds validity_of(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
+                         const std::set<std::string>& served, const RoutePolicy& policy) {
+  std::set<std::string> ending(policy.retired.begin(), policy.retired.end());
+  for (const auto& each : own)
+    ending.insert(each.route.renamed_from);
+  const auto has_versions = [](const auto& each) { return !each.second.versions.empty(); };
   auto valid = registry.knows_processes ? policy.interval() : policy.term;
-  for (const auto& [owner, group] : registry.stored) {
-    if (!group.versions.empty()) valid = std::min(valid, soon);
-    for (const auto& route : group.routes) {
-      const auto state = registry.states.find(route.name);
-      if (state == registry.states.end()) continue;
-      const bool awaits_its_end = std::ranges::count(policy.retired, route.name) > 0 ||
-                                  std::ranges::count(served, route.name, &Route::renamed_from) > 0;
-      if (awaits_its_end || !state->second.side_routes.empty()) valid = std::min(valid, soon);
-      if (has_older_sender(registry, route.name) || (route.job && !has_route(served, route.name)))
-        valid = std::min(valid, registry.has_older_relay ? soon : policy.term / 2);
-    }
+  for (const auto& [name, record] : registry.routes) {
+    if (record.presence == Presence::of_handlers) continue;
+    if (ending.contains(name) || !record.side_routes.empty() ||
+        std::ranges::any_of(record.definitions, has_versions))
+      valid = std::min(valid, policy.term / 6);
+    if (has_older_sender(registry, name) || (record.route().job && !served.contains(name)))
+      valid = std::min(valid, policy.term / 2);
   }
   return valid;
 }
@@ -57,54 +59,52 @@ void RouteView::add_to(LeaseGrant& grant) const {
 RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
                   const RoutePolicy& policy) {
   RouteView view;
-  std::vector<Route> served;
+  std::set<std::string> served;
   for (const auto& each : own) {
     if (must_suspend(registry, each)) {
       view.suspended.push_back(each.route.name);
     } else {
-      served.push_back(each.route);
+      served.insert(each.route.name);
     }
   }
-  for (const auto& [owner, group] : registry.stored) {
+  for (const auto& [name, record] : registry.routes) {
     // An older replica has its handlers' routes too, but with fewer types.
-    for (const auto& route : group.routes) {
-      if (group.has_handlers() || is_subscriber(route) || !has_route(served, route.name))
-        view.shared.push_back(route);
+    const bool is_own = served.contains(name) && record.presence != Presence::of_handlers &&
+                        !is_subscriber(record.route());
+    for (const auto& [owner, definition] : record.definitions) {
+      if (!is_own) view.shared.push_back(definition.route);
+      for (const auto& version : definition.versions)
+        view.shared.push_back(version.route);
       view.expects_relay |= owner != subscribers_owner;
     }
-    std::ranges::copy(versions_in_force(group), std::back_inserter(view.shared));
-    std::ranges::copy_if(group.owed_jobs, std::back_inserter(view.owed_jobs),
-                         [&](const std::string& name) { return !has_route(served, name); });
+    std::ranges::copy(record.side_routes, std::back_inserter(view.shared));
+    if (record.owes_jobs && record.route().job && !served.contains(name))
+      view.owed_jobs.push_back(name);
   }
-  for (const auto& [name, state] : registry.states)
-    std::ranges::copy(state.side_routes, std::back_inserter(view.shared));
   view.has_relay = has_running_relay(registry);
-  view.has_work = has_registry_work(registry);
+  view.has_work = next_transfer(registry).has_value();
   if (!view.has_work && view.suspended.empty())
-    view.valid_for = validity_of(registry, served, policy);
+    view.valid_for = validity_of(registry, own, served, policy);
   return view;
 }
 
-bool has_registry_work(const RouteRegistry& registry) {
-  const auto backfills = [](const auto& each) { return !each.second.backfill.routes.empty(); };
-  return next_transfer(registry) || std::ranges::any_of(registry.stored, backfills);
-}
-
 std::string routing_of(const RouteRegistry& registry) {
+  auto text = encode_stored_routes(stored_routes_of(registry), true);
   StoredRoutes sides;
-  std::string in_transfer;
-  for (const auto& [name, state] : registry.states)
-    sides[name].routes = state.side_routes;
-  for (const auto& name : route_names(registry.stored)) {
-    if (is_in_transfer(registry, name)) in_transfer += name + ' ';
-  }
-  return encode_stored_routes(registry.stored, true) + encode_stored_routes(sides, true) +
-         in_transfer;
+  for (const auto& [name, record] : registry.routes)
+    sides[name].routes = record.side_routes;
+  for (const auto& name : routes_in_transfer(registry))
+    text += name + ' ';
+  return text + encode_stored_routes(sides, true);
 }
 
 bool are_stored_equally(const RouteRegistry& one, const RouteRegistry& other) {
-  return one.absences == other.absences &&
-         encode_stored_routes(one.stored) == encode_stored_routes(other.stored) &&
+  const auto have_same_absence = [](const auto& first, const auto& second) {
+    return first.second.absence == second.second.absence;
+  };
+  return std::ranges::equal(one.routes, other.routes, have_same_absence) &&
+         encode_stored_routes(stored_routes_of(one)) ==
+             encode_stored_routes(stored_routes_of(other)) &&
          (!one.knows_processes || encode_route_states(one) == encode_route_states(other));
 }
 

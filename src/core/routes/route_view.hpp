@@ -20,7 +20,7 @@ struct RouteView {
   std::vector<std::string> suspended;
   /// When the relay has to look again even though no lease has changed, as a crash changes none.
   milliseconds valid_for{0};
-  bool has_work = false;       ///< A transfer or a backfill is under way.
+  bool has_work = false;       ///< A transfer is under way.
   bool expects_relay = false;  ///< Other routes than subscribers are stored.
   bool has_relay = false;      ///< A process with such routes runs.
 
@@ -33,7 +33,6 @@ struct RouteView {
 [[nodiscard]] RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
                                 const RoutePolicy& policy);
 
-[[nodiscard]] bool has_registry_work(const RouteRegistry& registry);
 /// Returns a text that is only good for comparisons.
 [[nodiscard]] std::string routing_of(const RouteRegistry& registry);
 /// Compares all that is stored, except for the holders.

@@ -12,151 +12,129 @@ namespace {
 constexpr std::size_t max_remembered_filters = 16;
 constexpr std::size_t max_remembered_turns = 8;
 
-Route named(Route route, std::string name) {
-  route.name = std::move(name);
-  return route;
-}
-
 bool has_alike(const std::vector<Route>& routes, const Route& route) {
   return std::ranges::any_of(routes,
                              [&](const Route& each) { return are_stored_alike(each, route); });
 }
 
-void erase_versions(RouteGroup& group, const std::string& name) {
-  std::erase_if(group.versions, [&](const RouteVersion& each) { return each.route.name == name; });
-}
-
 /// Adds the version, or renews it if a third of its term has passed.
-void keep_version(RouteGroup& group, const Route& route, Timestamp now, milliseconds term) {
+void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term) {
   const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
-  auto version = std::ranges::find_if(group.versions, [&](const RouteVersion& each) {
-    return are_stored_alike(each.route, route);
-  });
-  if (version == group.versions.end()) version = group.versions.insert(version, {route, 0});
+  auto& versions = record.definitions.at(record.owner).versions;
+  auto version = std::ranges::find_if(
+      versions, [&](const RouteVersion& each) { return are_stored_alike(each.route, route); });
+  if (version == versions.end()) version = versions.insert(version, {route, 0});
   if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
 }
 
 /// Tells whether the holder's target gets the same events under another name.
 bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
-  return std::ranges::any_of(route_names(registry.stored), [&](const std::string& name) {
-    const auto other = find_in_force(registry, name).value();
-    return other.target == target_of(holder) && have_same_filter(other.route, holder.route) &&
-           !holders_of(registry, name).empty();
+  return std::ranges::any_of(registry.routes, [&](const auto& each) {
+    const auto& other = each.second;
+    return other.presence != Presence::of_handlers && target_of(other) == target_of(holder) &&
+           have_same_filter(other.route(), holder.route) &&
+           !holders_of(registry, each.first).empty();
   });
-}
-
-/// A relay of 0.5.0 has no subscribers, but would go on making their jobs during a transfer.
-bool must_stay(const RouteRegistry& registry, const Route& route) {
-  return is_in_transfer(registry, route.name) ||
-         (has_older_sender(registry, route.name) &&
-          (registry.has_older_relay || !is_subscriber(route)));
 }
 
 }  // namespace
 
-void store_route(RouteGroup& group, const Route& route, const std::string& destination) {
-  std::erase_if(group.routes, [&](const Route& each) { return each.name == route.name; });
-  group.routes.push_back(route);
-  std::ranges::sort(group.routes, {}, &Route::name);
-  if (!destination.empty()) group.destinations[route.name] = destination;
-}
-
-void erase_route(RouteGroup& group, const std::string& name) {
-  std::erase_if(group.routes, [&](const Route& each) { return each.name == name; });
-  erase_versions(group, name);
-  group.destinations.erase(name);
-  group.never_lapse.erase(name);
-  group.owed_jobs.erase(name);
-  std::erase(group.backfill.routes, name);
+RouteRecord& store_route(RouteRegistry& registry, const std::string& owner, const Route& route,
+                         const std::string& destination) {
+  auto& record = registry.routes[route.name];
+  if (record.definitions.empty()) record.owner = owner;
+  auto& definition = record.definitions[owner];
+  definition.route = route;
+  if (!destination.empty()) definition.destination = destination;
+  return record;
 }
 
 void erase_route(RouteRegistry& registry, const std::string& name) {
-  for (auto& [owner, group] : registry.stored)
-    erase_route(group, name);
-  registry.states.erase(name);
-  registry.absences.erase(name);
-  for (auto& transfer : registry.transfers) {
-    if (transfer.kind == Transfer::Kind::offer) std::erase(transfer.to, name);
+  for (auto& each : registry.transfers) {
+    if (each.is<transfer::Offer, transfer::Backfill>()) std::erase(each.to, name);
   }
+  registry.routes.erase(name);
 }
 
-void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place) {
+void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::string& place) {
   // A rollback has brought the route back, so it keeps what has not been dropped yet.
   std::erase_if(registry.transfers, [&](const Transfer& each) {
-    return (each.kind == Transfer::Kind::retire || each.retired_route) && each.from == place;
+    return each.from == place && each.is<transfer::Retire, transfer::MakeJobs>();
   });
-  const auto own = side_place(place, find_in_force(registry, name).value().target);
+  const auto own = side_place(place, target_of(record));
   auto side = own;
   std::erase_if(registry.forgotten_filters, [&](const Route& each) {
-    if (!each.name.starts_with(side_place(place, ""))) return false;
+    if (Place::parse(each.name).route != place) return false;
     side = each.name;
-    remember_filter(registry.states.at(name), each);
+    remember_filter(record, each);
     return true;
   });
-  if (side != own) registry.transfers.push_back({Transfer::Kind::set_aside, name, {side}});
+  if (side != own) registry.transfers.push_back({transfer::SetAside{}, record.name(), {side}});
 }
 
 Transfer job_move_of(const std::string& name) {
-  return {.kind = Transfer::Kind::move_jobs, .from = name, .to = {name}, .reads_deliveries = true};
+  return {.kind = transfer::MoveJobs{}, .from = name, .to = {name}, .reads_deliveries = true};
 }
 
-void add_registered_types(const RouteState& state, Route& route) {
-  if (state.registered_types.empty()) return;
-  auto types = state.registered_types;
+Route version_of(const RouteRecord& record, const Route& route) {
+  auto version = placed_like(route, record.route());
+  if (record.registered_types.empty()) return version;
+  auto types = record.registered_types;
   types.insert(route.events.begin(), route.events.end());
-  route.events.assign(types.begin(), types.end());
+  version.events.assign(types.begin(), types.end());
+  return version;
 }
 
-void remember_filter(RouteState& state, const Route& route) {
+void remember_filter(RouteRecord& record, const Route& route) {
+  auto& filters = record.filters;
   const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
-  const auto known = std::ranges::find_if(state.filters, is_it, &KnownFilter::route);
-  if (known != state.filters.end()) {
-    known->last_seq = KnownFilter::in_force;
+  const auto known = std::ranges::find_if(filters, is_it, &KnownFilter::route);
+  if (known != filters.end()) {
+    known->last_seq = highest_seq;
     return;
   }
-  if (state.filters.size() >= max_remembered_filters) state.filters.erase(state.filters.begin());
-  state.filters.push_back({route});
+  if (filters.size() >= max_remembered_filters) filters.erase(filters.begin());
+  filters.push_back({route});
 }
 
-void collect_side_places(RouteRegistry& registry, const std::string& name, bool has_new_target) {
-  const auto target = find_in_force(registry, name).value().target;
+void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target) {
   auto places = registry.sides_with_deliveries;
   for (const auto& [place, last_seq] : registry.owed)
     places.insert(place);
   for (const auto& each : registry.transfers) {
-    if (each.kind == Transfer::Kind::set_aside) places.insert(each.to.front());
+    if (each.is<transfer::SetAside>()) places.insert(each.to.front());
   }
-  for (const auto& place : places) {
-    const auto beside = place.substr(0, place.find(side_place_mark));
-    const bool is_own = beside == name || registry.states.at(name).former_names.contains(beside);
-    const bool is_for_it =
-        place == side_place(beside, target) || place == suspended_place(beside, target);
-    if (place != held_place && is_for_it && (is_own || has_new_target))
-      registry.transfers.push_back({Transfer::Kind::collect, place, {name}});
+  for (const auto& name : places) {
+    const auto place = Place::parse(name);
+    const bool is_own = place.route == record.name() || record.former_names.contains(place.route);
+    if (place.is_kept_for(target_of(record)) && (is_own || has_new_target))
+      registry.transfers.push_back({transfer::Collect{}, name, {record.name()}});
   }
 }
 
 void Succession::follow_holders(milliseconds term) {
-  if (const auto* const next = successor()) {
-    if (next->route.name != name()) rename_to(next->route);
-    if (!has_target_of(*next, current_)) redirect_to(*next);
-  }
-  if (is_subscriber(current_.route)) move_subscriber();
+  if (const auto* const next = successor()) succeed(*next);
+  if (is_subscriber(route())) move_subscriber();
   unite_filters(term);
   follow_owners();
 }
 
+// A bare `Relay` would not follow the change. It has no subscribers.
+bool Succession::must_stay() const {
+  return is_in_transfer(registry_, name()) ||
+         (!is_subscriber(route()) && has_older_sender(registry_, name()));
+}
+
 const RouteHolder* Succession::successor() const {
-  if (must_stay(registry_, current_.route)) return nullptr;
   const auto senders = senders_of(registry_, name());
   const auto sends = [&](const RouteHolder* each) { return senders.contains(each->process); };
-  const auto keeps_target = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
+  const auto keeps_target = [&](const RouteHolder* each) { return has_target_of(*each, *record_); };
   RouteHolders incumbents;
   RouteHolders others;
   for (const auto* const each : holders_) {
     if (each->route.name == name() && keeps_target(each)) {
       incumbents.push_back(each);
-    } else if (may_replace(registry_, *each, name()) &&
+    } else if (may_replace(registry_, *each, *record_) &&
                !is_in_transfer(registry_, each->route.name)) {
       others.push_back(each);
     }
@@ -171,7 +149,15 @@ const RouteHolder* Succession::successor() const {
   const auto rank = [&](const RouteHolder* each) {
     return std::tuple(keeps_target(each), each->route.name == name(), sends(each));
   };
-  return others.empty() ? nullptr : std::ranges::max(others, {}, rank);
+  return others.empty() || must_stay() ? nullptr : std::ranges::max(others, {}, rank);
+}
+
+void Succession::succeed(const RouteHolder& next) {
+  const auto former_target = target_of(*record_);
+  const bool is_redirected = !has_target_of(next, *record_);
+  if (is_redirected) note_turn();
+  if (next.route.name != name()) rename_to(next.route);
+  if (is_redirected) redirect_to(next, former_target);
 }
 
 // Serial keys count within a queue, so a subscriber has one queue at a time.
@@ -180,165 +166,159 @@ void Succession::move_subscriber() {
     return each->route.name == name() && is_subscriber(each->route);
   };
   const auto stays = [&](const RouteHolder* each) {
-    return are_placed_alike(each->route, current_.route);
+    return are_placed_alike(each->route, route());
   };
   const auto next = std::ranges::find_if(holders_, has_name);
-  if (next == holders_.end() || std::ranges::any_of(holders_, stays) ||
-      must_stay(registry_, current_.route))
-    return;
-  erase_versions(registry_.stored[current_.owner], name());
-  put_in_force(placed_like(current_.route, (*next)->route), current_.owner);
+  if (next == holders_.end() || std::ranges::any_of(holders_, stays) || must_stay()) return;
+  record_->definitions.at(record_->owner).versions.clear();
+  put_in_force(placed_like(route(), (*next)->route), target_of(*record_));
   registry_.transfers.push_back(job_move_of(name()));
   changes_.push_back({RouteChange::Kind::changed, name()});
 }
 
 void Succession::rename_to(const Route& successor_route) {
+  const auto former = name();
   const auto& next = successor_route.name;
-  const auto former =
-      std::exchange(current_.route, placed_like(current_.route, successor_route)).name;
-  auto moved = registry_.states.at(former);
-  const auto destination = current_.route.job ? std::string() : current_.target;
-  erase_route(registry_, former);
-  store_route(registry_.stored[current_.owner], current_.route, destination);
+  auto moved = *record_;
+  moved.definitions = {
+      {moved.owner,
+       {placed_like(route(), successor_route), record_->definitions.at(moved.owner).destination}}};
   moved.former_names.erase(next);
-  moved.former_names[former] = current_.target;
-  moved.is_counted = false;
-  registry_.states[next] = std::move(moved);
-  inherit_backlog(registry_, next, next);
-  registry_.transfers.push_back({Transfer::Kind::hand_over, former, {next}});
+  moved.former_names[former] = target_of(*record_);
+  moved.absence.reset();
+  erase_route(registry_, former);
+  record_ = &(registry_.routes[next] = std::move(moved));
+  inherit_backlog(registry_, *record_, next);
+  registry_.transfers.push_back({transfer::HandOver{}, former, {next}});
   changes_.push_back({RouteChange::Kind::renamed, next, former});
 }
 
-void Succession::redirect_to(const RouteHolder& next) {
-  const auto former = current_.target;
-  const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, current_); };
-  if (auto& turns = state().turns; std::ranges::none_of(holders_, has_former)) {
-    if (turns.size() >= max_remembered_turns) turns.erase(turns.begin() + 1);
-    // A replay starts at the first turn, which has taken the events since the last process.
-    const bool is_dated_back = turns.empty() && state().unheld_since != Timestamp();
-    turns.push_back({former, is_dated_back ? state().unheld_since : registry_.now});
-  }
-  for (auto& [owner, group] : registry_.stored)
-    erase_versions(group, name());
-  registry_.stored[next.owner].destinations.erase(name());
-  store_route(registry_.stored[next.owner], next.route, next.destination);
-  current_.target = target_of(next);
-  put_in_force(next.route, next.owner);
-  sort_backlog(former);
+void Succession::note_turn() {
+  const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, *record_); };
+  if (std::ranges::any_of(holders_, has_former)) return;
+  auto& turns = record_->turns;
+  if (turns.size() >= max_remembered_turns) turns.erase(turns.begin() + 1);
+  // A replay starts at the first turn, which has taken the events since the last process.
+  const bool is_dated_back = turns.empty() && record_->unheld_since != Timestamp();
+  turns.push_back({target_of(*record_), is_dated_back ? record_->unheld_since : registry_.now});
+}
+
+void Succession::redirect_to(const RouteHolder& next, const std::string& former_target) {
+  for (auto& [owner, definition] : record_->definitions)
+    definition.versions.clear();
+  put_in_force(next.route, target_of(next));
+  record_->owner = next.owner;
+  record_->definitions[next.owner] = {next.route, next.destination};
+  sort_backlog(former_target);
   changes_.push_back({RouteChange::Kind::redirected, name()});
 }
 
 // The backlog was chosen by earlier filters, which the present destination may not share.
 void Succession::sort_backlog(const std::string& former_target) {
-  const auto is_current = [&](const Route& each) { return have_same_filter(each, current_.route); };
-  if (!std::ranges::all_of(state().filters, is_current, &KnownFilter::route)) {
+  if (!has_always_had_filter(*record_, route())) {
     registry_.transfers.push_back(
-        {Transfer::Kind::set_aside, name(), {side_place(name(), former_target)}});
+        {transfer::SetAside{}, name(), {side_place(name(), former_target)}});
     // The same deployment may have given the former target another route.
     for (const auto& each : changes_) {
       const bool has_new_target =
           each.kind == RouteChange::Kind::added || each.kind == RouteChange::Kind::redirected;
-      const auto other = has_new_target ? find_in_force(registry_, each.route) : std::nullopt;
-      if (other && other->target == former_target) collect_side_places(registry_, each.route, true);
+      const auto* const other = has_new_target ? find_in_force(registry_, each.route) : nullptr;
+      if (other != nullptr && target_of(*other) == former_target)
+        collect_side_places(registry_, *other, true);
     }
   }
-  collect_side_places(registry_, name(), true);
+  collect_side_places(registry_, *record_, true);
 }
 
-// The versions are stored with a term, because processes of 0.5.0 keep and read them so.
+// A version has a term of its own, because a process without grants writes no holders.
 void Succession::unite_filters(milliseconds term) {
-  std::erase_if(state().registered_types,
+  std::erase_if(record_->registered_types,
                 [&](const std::string& type) { return matches(holders_.front()->route, type); });
   std::vector<Route> held;
   for (const auto* const each : holders_) {
-    auto route = placed_like(each->route, current_.route);
-    add_registered_types(state(), route);
-    if (has_target_of(*each, current_) && !has_alike(held, route)) held.push_back(std::move(route));
+    auto version = version_of(*record_, each->route);
+    if (has_target_of(*each, *record_) && !has_alike(held, version))
+      held.push_back(std::move(version));
   }
   if (held.empty()) return;
-  auto& group = registry_.stored[current_.owner];
-  auto versions = versions_in_force(group);
-  std::erase_if(versions, [&](const Route& each) { return each.name != name(); });
-  if (!has_alike(held, current_.route) && !has_alike(versions, current_.route)) {
+  auto& versions = record_->definitions.at(record_->owner).versions;
+  const auto agrees = [&](const Route& each) { return are_stored_alike(each, route()); };
+  if (std::ranges::none_of(held, agrees) &&
+      std::ranges::none_of(versions, agrees, &RouteVersion::route)) {
     if (versions.empty() && has_older_sender(registry_, name()))
-      keep_version(group, versions.emplace_back(current_.route), registry_.now, term);
-    put_in_force(held.front(), current_.owner);
+      keep_version(*record_, route(), registry_.now, term);
+    put_in_force(held.front(), target_of(*record_));
     changes_.push_back({RouteChange::Kind::changed, name()});
   }
-  const auto agrees = [&](const Route& each) { return are_stored_alike(each, current_.route); };
-  if (std::ranges::all_of(held, agrees) && std::ranges::all_of(versions, agrees))
-    return erase_versions(group, name());
-  for (const auto& route : held)
-    keep_version(group, route, registry_.now, term);
+  if (held.size() == 1 && agrees(held.front()) &&
+      std::ranges::all_of(versions, agrees, &RouteVersion::route))
+    return versions.clear();
+  for (const auto& each : held)
+    keep_version(*record_, each, registry_.now, term);
 }
 
 // Only 0.4.0 let owners store different filters for one destination. Those both stay.
-void Succession::put_in_force(const Route& route, const std::string& owner) {
-  for (auto& [each_owner, group] : registry_.stored) {
-    const auto copy = std::ranges::find(group.routes, name(), &Route::name);
-    if (copy == group.routes.end()) continue;
-    if (have_same_filter(*copy, current_.route) || target_of(group, *copy) != current_.target)
-      *copy = route;
+void Succession::put_in_force(const Route& next, const std::string& target) {
+  const auto former = route();
+  for (auto& [owner, definition] : record_->definitions) {
+    if (have_same_filter(definition.route, former) || target_of(definition) != target)
+      definition.route = next;
   }
-  current_.route = route;
-  state().owner = current_.owner = owner;
 }
 
-// Each service that sends on the route has a copy, by which `check` sees that two disagree.
+// Each service that sends on the route has a definition, by which `check` sees that two disagree.
 void Succession::follow_owners() {
   std::set<std::string> owners;
   for (const auto* const each : holders_) {
     if (!may_serve(registry_, *each)) continue;
-    const bool is_in_force = has_target_of(*each, current_);
-    if ((each->owner == current_.owner && !is_in_force) || !owners.insert(each->owner).second)
+    const bool is_in_force = has_target_of(*each, *record_);
+    if ((each->owner == record_->owner && !is_in_force) || !owners.insert(each->owner).second)
       continue;
-    store_route(registry_.stored[each->owner], current_.route, each->destination);
+    store_route(registry_, each->owner, route(), each->destination);
   }
-  current_ = find_in_force(registry_, name()).value();
 }
 
 void Succession::set_side_routes() {
   std::vector<Route> sides;
   for (const auto* const each : holders_) {
-    if (has_target_of(*each, current_) || have_same_filter(each->route, current_.route)) continue;
+    if (has_target_of(*each, *record_) || have_same_filter(each->route, route())) continue;
     if (has_own_route(registry_, *each)) continue;
-    auto route = named(each->route, suspended_place(name(), target_of(*each)));
-    if (!has_alike(sides, route)) sides.push_back(std::move(route));
+    auto side = each->route;
+    side.name = Place{Place::Kind::suspended, name(), target_of(*each)}.name();
+    if (!has_alike(sides, side)) sides.push_back(std::move(side));
   }
-  if (!std::ranges::is_permutation(sides, state().side_routes, are_stored_alike))
-    state().side_routes = std::move(sides);
+  if (!std::ranges::is_permutation(sides, record_->side_routes, are_stored_alike))
+    record_->side_routes = std::move(sides);
 }
 
 void Succession::take_former_places(Unrouted unrouted) {
   for (const auto* const each : holders_) {
     const auto& former = each->route.renamed_from;
     if (former.empty() || each->route.name != name() || !may_serve(registry_, *each)) continue;
+    const auto* const old = find_in_force(registry_, former);
+    const auto target = target_of(old != nullptr ? *old : *record_);
+    // A name that has been handed over once may since belong to another route.
+    const auto known = record_->former_names.find(former);
+    if (known != record_->former_names.end() && (old == nullptr || known->second != target))
+      continue;
     if (!is_absent(registry_, former) || is_in_transfer(registry_, former)) continue;
     if (is_in_transfer(registry_, name())) return;
-    const auto old = find_in_force(registry_, former);
-    const auto target = old ? old->target : current_.target;
-    // A name that has been handed over once may since belong to another route.
-    const auto [known, is_new] = state().former_names.try_emplace(former, target);
-    if (!is_new && (!old || known->second != target)) continue;
 
-    const auto missed = state().missed_up_to.extract(former);
-    registry_.transfers.push_back(
-        {.kind = Transfer::Kind::hand_over,
-         .from = former,
-         .to = {name()},
-         .boundary_seq = missed ? missed.mapped() : 0,
-         .unrouted = unrouted,
-         .former_filters = state().filters,
-         .wanted_up_to = old ? registry_.states.at(former).absent_after_seq : registry_.last_seq});
-    inherit_backlog(registry_, name(), former);
-    if (old || registry_.owed.contains(former))
+    record_->former_names[former] = target;
+    const auto missed = record_->missed_up_to.extract(former);
+    const transfer::LateHandOver late{missed ? missed.mapped() : 0,
+                                      old != nullptr ? old->absent_after_seq : registry_.last_seq,
+                                      unrouted, record_->filters};
+    registry_.transfers.push_back({late, former, {name()}});
+    inherit_backlog(registry_, *record_, former);
+    if (old != nullptr || registry_.owed.contains(former))
       changes_.push_back({RouteChange::Kind::renamed, name(), former});
-    if (!old) continue;
-    for (const auto& filter : registry_.states.at(former).filters)
-      remember_filter(state(), filter.route);
+    if (old == nullptr) continue;
+    for (const auto& filter : old->filters)
+      remember_filter(*record_, filter.route);
     erase_route(registry_, former);
-    target != current_.target ? sort_backlog(target)
-                              : collect_side_places(registry_, name(), false);
+    target != target_of(*record_) ? sort_backlog(target)
+                                  : collect_side_places(registry_, *record_, false);
   }
 }
 

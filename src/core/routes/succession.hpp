@@ -6,6 +6,7 @@
 /// of that target are united. What another target asks for besides waits in its side place.
 
 #include <string>
+#include <utility>
 
 #include "core/routes/places.hpp"
 #include "core/routes/reconcile.hpp"
@@ -14,12 +15,13 @@ namespace postrider::core {
 
 class Succession {
  public:
-  /// Requires: the route is stored, has a state, and has a running holder.
-  Succession(RouteRegistry& registry, const std::string& name, RouteChanges& changes)
+  /// Requires: the route is stored, and `holders` are its running holders, of which it has some.
+  Succession(RouteRegistry& registry, const std::string& name, RouteHolders holders,
+             RouteChanges& changes)
       : registry_(registry),
         changes_(changes),
-        holders_(holders_of(registry, name)),
-        current_(find_in_force(registry, name).value()) {}
+        holders_(std::move(holders)),
+        record_(&registry.routes.at(name)) {}
 
   void follow_holders(milliseconds term);
   /// Requires: all routes have followed their holders.
@@ -28,38 +30,40 @@ class Succession {
   void take_former_places(Unrouted unrouted);
 
  private:
-  [[nodiscard]] const std::string& name() const { return current_.route.name; }
-  [[nodiscard]] RouteState& state() { return registry_.states.at(name()); }
+  [[nodiscard]] std::string name() const { return record_->name(); }
+  [[nodiscard]] const Route& route() const { return record_->route(); }
+  [[nodiscard]] bool must_stay() const;
   [[nodiscard]] const RouteHolder* successor() const;
+  void succeed(const RouteHolder& next);
   void move_subscriber();
   void rename_to(const Route& successor_route);
-  void redirect_to(const RouteHolder& next);
+  void note_turn();
+  void redirect_to(const RouteHolder& next, const std::string& former_target);
   void sort_backlog(const std::string& former_target);
   void unite_filters(milliseconds term);
-  void put_in_force(const Route& route, const std::string& owner);
+  void put_in_force(const Route& next, const std::string& target);
   void follow_owners();
 
   RouteRegistry& registry_;
   RouteChanges& changes_;
   const RouteHolders holders_;
-  RouteInForce current_;
+  RouteRecord* record_;
 };
 
-/// Stores the holder's route for its owner, in place of one with that name.
-void store_route(RouteGroup& group, const Route& route, const std::string& destination);
-void erase_route(RouteGroup& group, const std::string& name);
-/// Removes the route from all owners, with its state.
+/// Stores a route for one owner, in place of the definition that it has of that name.
+RouteRecord& store_route(RouteRegistry& registry, const std::string& owner, const Route& route,
+                         const std::string& destination);
 void erase_route(RouteRegistry& registry, const std::string& name);
 /// Lets a route in force take what a forgotten one has left in `place`, if it asks for it.
-void inherit_backlog(RouteRegistry& registry, const std::string& name, const std::string& place);
+void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::string& place);
 /// Returns the transfer that brings the open jobs of a subscriber into its present queue.
 [[nodiscard]] Transfer job_move_of(const std::string& name);
-/// Adds the types that have been registered for a subscriber.
-void add_registered_types(const RouteState& state, Route& route);
+/// Returns `route` as a version of the stored route, with the types that are registered for that.
+[[nodiscard]] Route version_of(const RouteRecord& record, const Route& route);
 /// Adds a filter to those that the route has had.
-void remember_filter(RouteState& state, const Route& route);
+void remember_filter(RouteRecord& record, const Route& route);
 /// Lets the route collect what waits for its target. A route that has had that target before takes
 /// nothing from other routes' side places, because it may have sent those events itself.
-void collect_side_places(RouteRegistry& registry, const std::string& name, bool has_new_target);
+void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target);
 
 }  // namespace postrider::core

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "core/routes/places.hpp"
 #include "values/subscriber.hpp"
@@ -9,211 +10,166 @@
 namespace postrider::core {
 namespace {
 
-// As in the relay, an event whose headers cannot be read fails on every route of its type.
-bool asks_for(const Route& route, const WaitingEvent& waiting) {
-  if (!waiting.event) return false;
-  return waiting.malformed.empty() ? matches(route, *waiting.event)
-                                   : matches(route, waiting.event->type);
-}
-
-bool name_asks_for(const std::vector<Route>& routes, const std::string& name,
-                   const WaitingEvent& waiting) {
-  return std::ranges::any_of(
-      routes, [&](const Route& each) { return each.name == name && asks_for(each, waiting); });
-}
-
-bool name_has_had(const std::vector<KnownFilter>& filters, const std::string& name,
-                  const WaitingEvent& waiting) {
-  return std::ranges::any_of(filters, [&](const KnownFilter& each) {
-    return each.route.name == name && waiting.seq <= each.last_seq && asks_for(each.route, waiting);
-  });
-}
-
 std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer& transfer) {
-  if (transfer.retired_route) return transfer.retired_route;
-  if (transfer.kind == Transfer::Kind::make_jobs)
-    return find_in_force(registry, transfer.from)->route;
+  if (const auto* const jobs = transfer.as<transfer::MakeJobs>())
+    return jobs->retired_route ? jobs->retired_route : registry.routes.at(transfer.from).route();
   if (!transfer.reads_deliveries) return std::nullopt;
-  const auto next = find_in_force(registry, transfer.to.front());
-  return next && is_subscriber(next->route) ? std::optional(next->route) : std::nullopt;
+  const auto* const next = find_in_force(registry, transfer.to.front());
+  if (next == nullptr || !is_subscriber(next->route())) return std::nullopt;
+  return next->route();
 }
 
-class PageRules {
+/// An offer finds out how much of a backlog each new route has really missed.
+std::int64_t* missed_by_new_route(RouteRegistry& registry, const Transfer& offer,
+                                  const std::string& name) {
+  const auto is_own = [&](const KnownFilter& each) { return each.route.name == name; };
+  const auto record = registry.routes.find(name);
+  if (record == registry.routes.end() ||
+      std::ranges::any_of(offer.as<transfer::Offer>()->former_filters, is_own))
+    return nullptr;
+  return &record->second.missed_up_to[offer.from];
+}
+
+/// Decides where one event goes. There is one rule for each kind of transfer.
+class EventRule {
  public:
-  PageRules(RouteRegistry& registry, const Transfer& transfer)
-      : registry_(registry), transfer_(transfer), routes_(definitions_in_force(registry.stored)) {}
+  EventRule(RouteRegistry& registry, const Transfer& transfer, EventMove& move)
+      : registry_(registry), transfer_(transfer), move_(move), waiting_(move.waiting) {}
 
-  void decide(EventMove& move) {
-    const auto& waiting = move.waiting;
-    switch (transfer_.kind) {
-      case Transfer::Kind::hand_over:
-        if (transfer_.reads_deliveries || may_be_missed(waiting)) return send(move);
-        move.leaves = true;
-        return keep_if_untaken(move);
-      case Transfer::Kind::set_aside:
-        if (waiting.is_job || name_asks_for(routes_, transfer_.from, waiting)) return;
-        return send(move);
-      case Transfer::Kind::collect:
-        if (name_asks_for(routes_, transfer_.to.front(), waiting)) send(move);
-        return;
-      case Transfer::Kind::offer:
-        return offer(move);
-      case Transfer::Kind::retire:
-        return keep_if_untaken(move);
-      case Transfer::Kind::make_jobs:
-        move.leaves = true;
-        return;
-      case Transfer::Kind::move_jobs:
-        return send(move);
-    }
+  void operator()(const transfer::HandOver& /*kind*/) { send(); }
+  void operator()(const transfer::MoveJobs& /*kind*/) { send(); }
+  void operator()(const transfer::MakeJobs& /*kind*/) { move_.leaves = true; }
+  void operator()(const transfer::Retire& kind) { keep_if_untaken(kind.unrouted); }
+
+  void operator()(const transfer::LateHandOver& kind) {
+    const auto& next = transfer_.to.front();
+    const bool is_wanted =
+        waiting_.seq <= std::max(kind.wanted_up_to, kind.missed_up_to) || is_asked_for_by(next);
+    if (transfer_.reads_deliveries || (is_wanted && got_by(next) != Got::yes)) return send();
+    move_.leaves = true;
+    keep_if_untaken(kind.unrouted);
   }
 
-  /// An offer finds out how much of a backlog each new route has really missed.
-  void begin_offer() {
+  void operator()(const transfer::SetAside& /*kind*/) {
+    if (!waiting_.is_job && !is_asked_for_by(transfer_.from)) send();
+  }
+
+  void operator()(const transfer::Collect& /*kind*/) {
+    if (is_asked_for_by(transfer_.to.front())) send();
+  }
+
+  // The event stays where it is, so a route that may have got it loses nothing by being left out.
+  void operator()(const transfer::Offer& kind) {
+    if (waiting_.seq > kind.last_seq) return;
+    const bool is_held = transfer_.from == held_place;
+    const bool is_untaken = is_held || got_by(any_route) != Got::yes;
     for (const auto& name : transfer_.to) {
-      auto* const missed = missed_by_new_route(name);
-      if (missed != nullptr && *missed <= transfer_.boundary_seq) *missed = 0;
+      if (is_untaken && is_asked_for_by(name) && (is_held || got_by(name) == Got::no)) {
+        move_.to.push_back(name);
+      } else if (!waiting_.owed_to.contains(name)) {
+        if (auto* const missed = missed_by_new_route(registry_, transfer_, name))
+          *missed = std::max(*missed, waiting_.seq);
+      }
     }
+    move_.leaves = is_held && !move_.to.empty();
   }
 
-  /// Remembers what the tables do not tell about the event's new places, or about its old one.
-  void keep_track(const EventMove& move) {
-    if (transfer_.reads_deliveries) {
-      const auto& place = move.leaves ? move.to.front() : transfer_.from;
-      if (place.find(side_place_mark) != std::string::npos)
-        registry_.sides_with_deliveries.insert(place);
-      return;
-    }
-    for (auto& [name, state] : registry_.states) {
-      auto& missed = state.missed_up_to;
-      if (!missed.contains(transfer_.from) || missed.at(transfer_.from) < move.waiting.seq ||
-          std::ranges::count(move.to, name) > 0)
-        continue;
-      for (const auto& place : move.to)
-        missed[place] = std::max(missed[place], move.waiting.seq);
+  void operator()(const transfer::Backfill& /*kind*/) {
+    for (const auto& name : transfer_.to) {
+      if (!waiting_.owed_to.contains(name) && is_asked_for_by(name)) move_.to.push_back(name);
     }
   }
 
  private:
-  std::int64_t* missed_by_new_route(const std::string& name) {
-    const auto state = registry_.states.find(name);
-    const auto is_own = [&](const KnownFilter& each) { return each.route.name == name; };
-    if (state == registry_.states.end() || std::ranges::any_of(transfer_.former_filters, is_own))
-      return nullptr;
-    return &state->second.missed_up_to[transfer_.from];
+  [[nodiscard]] bool is_asked_for_by(const std::string& route) const {
+    return asks_for(registry_, route, waiting_);
   }
 
-  // Beyond the boundary both names were stored, but they may have had different filters.
-  [[nodiscard]] bool may_be_missed(const WaitingEvent& waiting) const {
-    if (waiting.seq <= transfer_.boundary_seq) return true;
-    const auto has_had = [&](const Route& former) { return asks_for(former, waiting); };
-    return !std::ranges::all_of(transfer_.former_filters, has_had, &KnownFilter::route) &&
-           (waiting.seq <= transfer_.wanted_up_to ||
-            name_asks_for(routes_, transfer_.to.front(), waiting));
+  [[nodiscard]] Got got_by(const std::string& route) const {
+    return has_got(registry_, route, transfer_.from, waiting_);
   }
 
-  void send(EventMove& move) const {
-    move.to = transfer_.to;
-    move.leaves = true;
+  void send() {
+    move_.to = transfer_.to;
+    move_.leaves = true;
   }
 
-  /// A route from `--to` gets no offer, so it lacks the backlogs that are older than itself.
-  [[nodiscard]] bool may_have_got(const Route& route, const WaitingEvent& waiting) const {
-    if (!asks_for(route, waiting)) return false;
-    const auto state = registry_.states.find(route.name);
-    if (state == registry_.states.end() || !state->second.is_from_flag) return true;
-    const auto& missed = state->second.missed_up_to;
-    return !missed.contains(transfer_.from) || waiting.seq > missed.at(transfer_.from);
-  }
-
-  void keep_if_untaken(EventMove& move) const {
-    const auto& waiting = move.waiting;
-    const auto takes = [&](const Route& each) { return may_have_got(each, waiting); };
-    if (!waiting.event || waiting.owed_to.size() > 1 || std::ranges::any_of(routes_, takes)) return;
-    if (transfer_.unrouted == Unrouted::discard) return;
-    move.leaves = true;
-    move.fails = transfer_.unrouted == Unrouted::fail;
-    if (!move.fails) move.to = {held_place};
-  }
-
-  [[nodiscard]] bool is_untaken(const WaitingEvent& waiting) const {
-    if (transfer_.from == held_place) return true;
-    const auto has_taken = [&](const Route& each) {
-      if (const auto* const offer = open_offer_to(each.name))
-        return name_has_had(offer->former_filters, each.name, waiting);
-      return may_have_got(each, waiting) &&
-             !(is_absent(registry_, each.name) && waiting.owed_to.contains(each.name));
-    };
-    return std::ranges::none_of(routes_, has_taken);
-  }
-
-  /// Until that offer has ended, the route's present filter says nothing about this backlog.
-  [[nodiscard]] const Transfer* open_offer_to(const std::string& name) const {
-    const auto is_it = [&](const Transfer& each) {
-      return each.kind == Transfer::Kind::offer && each.from == transfer_.from &&
-             std::ranges::count(each.to, name) > 0;
-    };
-    const auto found = std::ranges::find_if(registry_.transfers, is_it);
-    return found == registry_.transfers.end() ? nullptr : &*found;
-  }
-
-  void offer(EventMove& move) {
-    const auto& waiting = move.waiting;
-    if (waiting.seq > transfer_.boundary_seq) return;
-    const bool untaken = is_untaken(waiting);
-    for (const auto& name : transfer_.to) {
-      if (untaken && name_asks_for(routes_, name, waiting)) {
-        move.to.push_back(name);
-      } else if (!waiting.owed_to.contains(name)) {
-        if (auto* const missed = missed_by_new_route(name))
-          *missed = std::max(*missed, waiting.seq);
-      }
-    }
-    move.leaves = transfer_.from == held_place && !move.to.empty();
+  /// An event that is about to lose its last place follows `relay.unrouted`.
+  void keep_if_untaken(Unrouted unrouted) {
+    if (!waiting_.event || waiting_.owed_to.size() > 1 || unrouted == Unrouted::discard ||
+        got_by(any_route) == Got::yes)
+      return;
+    move_.leaves = true;
+    move_.fails = unrouted == Unrouted::fail;
+    if (!move_.fails) move_.to = {held_place};
   }
 
   RouteRegistry& registry_;
   const Transfer& transfer_;
-  const std::vector<Route> routes_;
+  EventMove& move_;
+  const WaitingEvent& waiting_;
 };
+
+void begin_transfer(RouteRegistry& registry, const Transfer& transfer) {
+  if (transfer.reads_deliveries) registry.sides_with_deliveries.erase(transfer.from);
+  const auto* const offer = transfer.as<transfer::Offer>();
+  if (offer == nullptr) return;
+  for (const auto& name : transfer.to) {
+    auto* const missed = missed_by_new_route(registry, transfer, name);
+    if (missed != nullptr && *missed <= offer->last_seq) *missed = 0;
+  }
+}
+
+/// Remembers what the tables do not tell about the event's new places, or about its old one.
+void keep_track(RouteRegistry& registry, const Transfer& transfer, const EventMove& move) {
+  if (transfer.reads_deliveries) {
+    const auto& place = move.leaves ? move.to.front() : transfer.from;
+    if (Place::parse(place).is_beside_route()) registry.sides_with_deliveries.insert(place);
+    return;
+  }
+  for (auto& [name, record] : registry.routes) {
+    auto& missed = record.missed_up_to;
+    if (!missed.contains(transfer.from) || missed.at(transfer.from) < move.waiting.seq ||
+        std::ranges::count(move.to, name) > 0)
+      continue;
+    for (const auto& place : move.to)
+      missed[place] = std::max(missed[place], move.waiting.seq);
+  }
+}
 
 }  // namespace
 
 std::optional<Transfer> next_transfer(const RouteRegistry& registry) {
   if (!registry.transfers.empty()) return registry.transfers.front();
   for (const auto& [place, last_seq] : registry.owed) {
-    const auto current = find_in_force(registry, place);
-    if (!current || !current->route.job || is_in_transfer(registry, place)) continue;
-    if (registry.knows_processes ? !is_absent(registry, place)
-                                 : !holders_of(registry, place).empty())
-      return Transfer{Transfer::Kind::make_jobs, place};
+    const auto* const record = find_in_force(registry, place);
+    if (record == nullptr || !record->route().job) continue;
+    if (registry.knows_processes ? !record->is_absent() : !holders_of(registry, place).empty())
+      return Transfer{transfer::MakeJobs{}, place};
   }
   return std::nullopt;
 }
 
 TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page) {
-  using enum Transfer::Kind;
   TransferStep step{transfer.from, transfer.reads_deliveries};
   step.job_route = job_route_of(registry, transfer);
-  PageRules rules(registry, transfer);
-  if (transfer.after_seq == 0) {
-    if (transfer.kind == offer) rules.begin_offer();
-    if (transfer.reads_deliveries) registry.sides_with_deliveries.erase(transfer.from);
-  }
+  if (transfer.after_seq == 0) begin_transfer(registry, transfer);
   for (auto& waiting : page.events) {
     transfer.after_seq = waiting.seq;
     EventMove move{std::move(waiting)};
-    rules.decide(move);
-    rules.keep_track(move);
+    std::visit(EventRule(registry, transfer, move), transfer.kind);
+    keep_track(registry, transfer, move);
     if (move.leaves || !move.to.empty()) step.moves.push_back(std::move(move));
   }
   transfer.after_seq = std::max(transfer.after_seq, page.searched_up_to);
-  if (page.has_more && (transfer.kind != offer || transfer.after_seq < transfer.boundary_seq))
-    return step;
-  const bool has_deliveries =
-      transfer.kind == hand_over || transfer.kind == set_aside || transfer.kind == collect;
-  step.is_last = !has_deliveries || transfer.reads_deliveries;
-  if (transfer.kind == retire) step.discards_after = transfer.boundary_seq;
+  const auto* const offer = transfer.as<transfer::Offer>();
+  if (page.has_more && (offer == nullptr || transfer.after_seq < offer->last_seq)) return step;
+  step.is_last =
+      transfer.reads_deliveries ||
+      !transfer
+           .is<transfer::HandOver, transfer::LateHandOver, transfer::SetAside, transfer::Collect>();
+  if (const auto* const retirement = transfer.as<transfer::Retire>())
+    step.discards_after = retirement->kept_up_to;
   transfer.reads_deliveries = true;
   transfer.after_seq = 0;
   return step;

@@ -5,26 +5,15 @@
 /// Invariant: an event leaves a place only for another place, as a job, because its route has
 /// already got it under another name, or because the route is retired.
 
-#include <memory>
+#include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include <postrider/event.hpp>
-
+#include "core/routes/has_got.hpp"
 #include "values/route_registry.hpp"
 
 namespace postrider::core {
-
-/// An event that a place is owed, or for which it has an open or failed delivery.
-struct WaitingEvent {
-  std::int64_t seq = 0;
-  std::shared_ptr<const Event> event;  ///< It has no payload, and is null if it has been deleted.
-  std::string malformed = {};
-  std::set<std::string> owed_to = {};
-  bool is_job = false;  ///< It is a delivery, and that is a job.
-};
 
 struct TransferPage {
   std::vector<WaitingEvent> events;  ///< in ascending order

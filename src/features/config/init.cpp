@@ -133,8 +133,8 @@ void warn_of_taken_name(const std::string& path, Console& console) {
   const auto registry = runtime::registry_store_of(session, program_relays)
                             ->read(Deadline::after(std::chrono::seconds(2)));
   const auto own = runtime::own_routes(session, program_relays, true).at(0);
-  const auto stored = registry ? core::find_in_force(*registry, own.route.name) : std::nullopt;
-  if (!stored || core::has_target_of(own, *stored)) return;
+  const auto* const stored = registry ? core::find_in_force(*registry, own.route.name) : nullptr;
+  if (stored == nullptr || core::has_target_of(own, *stored)) return;
   console.note(fmt::format(
       "postrider: warning: the database already has a route \"{}\" with another destination. "
       "Unless this one replaces it, give it another name in {}.\n",

@@ -141,8 +141,8 @@ class SuccessorSearch {
     // Without the privilege to read them, the jobs of a former name are merely not counted.
     const auto registry = runtime::read_registry(inspection_.tables());
     if (!registry) return;
-    for (const auto& [name, state] : registry->states) {
-      for (const auto& [former, target] : state.former_names)
+    for (const auto& [name, record] : registry->routes) {
+      for (const auto& [former, target] : record.former_names)
         current_names_[former] = name;
     }
   }

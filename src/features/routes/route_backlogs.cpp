@@ -27,8 +27,8 @@ bool lacks_process(const RouteRegistry& registry, const std::string& place) {
       core::holders_of(registry, place).empty())
     return true;
   if (!registry.knows_processes || !core::is_absent(registry, place)) return false;
-  return !registry.readers.empty() || registry.absences.contains(place) ||
-         !is_stored_route(registry.stored, place);
+  return !registry.readers.empty() || !registry.routes.contains(place) ||
+         registry.routes.at(place).absence;
 }
 
 /// Says why nothing takes the events of a place, and what to do about it.
@@ -39,12 +39,12 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   if (name == held_place) {
     add_route_trouble(backlog, "Only retired routes have matched these events, so they are held.");
     backlog.advice = "Add a subscriber or a route that matches them, or " + discard;
-  } else if (const auto mark = name.find(side_place_mark); mark != std::string::npos) {
+  } else if (const auto place = Place::parse(name); place.is_beside_route()) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",
-                                           name.substr(0, mark)));
+                                           place.route));
     backlog.advice = "Give that destination a route with a name of its own, or " + discard;
-  } else if (is_stored_route(registry.stored, name) || registry.stored.empty()) {
+  } else if (registry.routes.contains(name) || registry.routes.empty()) {
     add_route_trouble(backlog, "No running process has this route. It is absent.");
     backlog.advice = runtime::absence_advice(name);
   } else {
@@ -69,7 +69,7 @@ observe::Backlog owed_backlog(const std::string& route, std::int64_t events, mil
   if (retention.count() > 0 && age > retention) {
     add_route_trouble(backlog,
                       "It holds back retention, which keeps the events that a route is owed.");
-  } else if (core::is_suspended_place(route)) {
+  } else if (Place::parse(route).kind == Place::Kind::suspended) {
     backlog.oldest_age.reset();  // While its process runs, the shared name is reported.
   }
   return backlog;

@@ -7,6 +7,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "core/routes/places.hpp"
+#include "core/routes/registration.hpp"
 #include "features/common/route_lookup.hpp"
 #include "features/routes/commands.hpp"
 #include "runtime/routes/registry_tables.hpp"
@@ -14,18 +15,6 @@
 
 namespace postrider::cli {
 namespace {
-
-/// Returns whether there was anything to remove.
-bool forget_type(StoredRoutes& stored, const std::string& name, const std::string& type) {
-  std::size_t removed = 0;
-  for (auto& [owner, group] : stored) {
-    for (auto& route : group.routes) {
-      if (route.name == name) removed += std::erase(route.events, type);
-    }
-    std::erase_if(group.routes, [](const Route& route) { return route.events.empty(); });
-  }
-  return removed > 0;
-}
 
 class RouteForgetting {
  public:
@@ -122,14 +111,16 @@ class RouteForgetting {
 
   [[nodiscard]] Result<void> check(const RouteRegistry& registry) const {
     const auto& name = flags_.name;
-    const bool is_stored = is_stored_route(registry.stored, name);
+    const bool is_stored = registry.routes.contains(name);
     const bool discards = flags_.discard && registry.owed.contains(name);
     const auto lease = registry.route_leases.find(name);
     const bool has_process = !core::holders_of(registry, name).empty() ||
                              (is_stored && core::has_older_sender(registry, name));
     if (lease != registry.route_leases.end() && !lease->second.empty()) return in_use();
     if (discards && has_process) return in_use();
-    if (core::is_in_transfer(registry, name) && !registry.transfers.empty()) return being_moved();
+    const bool only_backfills = std::ranges::all_of(
+        registry.transfers, [](const Transfer& each) { return each.is<transfer::Backfill>(); });
+    if (core::is_in_transfer(registry, name) && !only_backfills) return being_moved();
     if (discards && is_being_read(registry)) return being_moved();
     return is_stored || discards ? Result<void>() : not_stored();
   }
@@ -137,17 +128,15 @@ class RouteForgetting {
   Result<void> forget(Tables& tables, RouteRegistry& registry) {
     const auto& name = flags_.name;
     if (const auto& type = flags_.event.type; !type.empty()) {
-      if (!forget_type(registry.stored, name, type)) return not_stored();
-      if (registry.states.contains(name)) registry.states.at(name).registered_types.erase(type);
+      if (!core::forget_type(registry, name, type)) return not_stored();
       return tables.audit(who_, "route_forget", name, type);
     }
     POSTRIDER_TRY(check(registry));
     progress_.comes_back =
-        core::find_in_force(registry, name) && !core::holders_of(registry, name).empty();
+        core::find_in_force(registry, name) != nullptr && !core::holders_of(registry, name).empty();
     if (flags_.discard) progress_.retirement = core::retirement_of(registry, name, unrouted_);
     const auto unread = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
-    if (!progress_.comes_back &&
-        unread <= core::retirement_of(registry, name, unrouted_).boundary_seq)
+    if (!progress_.comes_back && unread <= core::last_event_wanted(registry, name))
       progress_.first_unread = unread;
     core::forget_route(registry, name);
     if (flags_.discard) POSTRIDER_TRY(discard_page(tables, registry));
@@ -156,11 +145,13 @@ class RouteForgetting {
 
   // The pages only set aside what no route has taken. The last one discards all the rest.
   Result<void> discard_page(Tables& tables, RouteRegistry& registry) {
-    if (is_stored_route(registry.stored, flags_.name)) return in_use();
+    if (registry.routes.contains(flags_.name)) return in_use();
     if (registry.owed.contains(flags_.name) && is_being_read(registry)) return being_moved();
     auto& retirement = progress_.retirement.value();
     auto page = POSTRIDER_TRY(runtime::read_waiting_events(tables, retirement));
+    registry.transfers.push_back(retirement);  // It tells `has_got` when the route has ended.
     const auto step = core::advance(registry, retirement, std::move(page));
+    registry.transfers.pop_back();
     POSTRIDER_TRY(runtime::move_waiting_events(tables, step));
     progress_.untaken += std::ssize(step.moves);
     if (!step.is_last) return {};

@@ -31,12 +31,12 @@ using RoutePlan = std::vector<PlannedChange>;
 Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
                                 PlannedChange& planned) {
   const auto& name = planned.change.route;
-  const auto boundary = core::retirement_of(registry, name, Unrouted::hold).boundary_seq;
+  const auto boundary = core::last_event_wanted(registry, name);
   const auto all = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
   const auto dropped = POSTRIDER_TRY(runtime::owed_extent(tables, name, boundary));
   // Workers go on with a retired route's jobs, but nothing sends its retries.
-  const auto stored = core::find_in_force(registry, name);
-  const auto retries = stored && stored->route.job ? 0 : planned.waiting - all.events;
+  const auto* const stored = core::find_in_force(registry, name);
+  const auto retries = stored != nullptr && stored->route().job ? 0 : planned.waiting - all.events;
   const auto older = all.events - dropped.events + std::max<std::int64_t>(retries, 0);
   if (older == 0) return {};
   planned.needs_attention = true;
@@ -51,9 +51,9 @@ Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
 void note_other_filter(const RouteRegistry& registry, const std::vector<RouteHolder>& own,
                        PlannedChange& planned) {
   const auto differs = [&](const RouteHolder& each) {
-    const auto stored = core::find_in_force(registry, core::place_of(registry, each));
-    return stored && each.route.name == planned.change.route &&
-           !core::has_target_of(each, *stored) && !have_same_filter(each.route, stored->route);
+    const auto* const stored = core::find_in_force(registry, core::place_of(registry, each));
+    return stored != nullptr && each.route.name == planned.change.route &&
+           !core::has_target_of(each, *stored) && !have_same_filter(each.route, stored->route());
   };
   if (planned.waiting == 0 || std::ranges::none_of(own, differs)) return;
   planned.needs_attention = true;

@@ -9,7 +9,6 @@
 #include "cli/given.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
-#include "core/routes/places.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
@@ -21,6 +20,7 @@
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "tables/table_check.hpp"
 #include "tables/tables.hpp"
+#include "values/place.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -212,8 +212,9 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
     return console.fail("check", usable.error());
   auto status = session.backend().operations()->bounded_status(0, session.deadline());
   if (!status) return console.fail("check", status.error());
-  std::erase_if(status->routes,
-                [](const auto& each) { return core::is_suspended_place(each.route); });
+  std::erase_if(status->routes, [](const auto& each) {
+    return Place::parse(each.route).kind == Place::Kind::suspended;
+  });
 
   const auto total = total_of(*status);
   std::vector<Threshold> findings{

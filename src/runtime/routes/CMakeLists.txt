@@ -2,7 +2,6 @@
 postrider_subject(routes
   USES session upgrade
   SOURCES
-    backfill.hpp backfill.cpp
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp
     job_moves.cpp

@@ -7,16 +7,14 @@ SELECT CASE WHEN {may_read outbox_route_holders} AND {may_read outbox_stored_rou
 WHERE {has_step 'create_route_holders'};
 
 -- name: registry_head
--- The last column counts the running relays of 0.5.0. Primary keys, and a small table.
+-- Primary keys.
 SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events),
   (SELECT routes FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
-  (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
-  (SELECT count(*) FROM {schema}{prefix}outbox_housekeeping
-   WHERE process = 'relay' AND version < 600 AND live_until > {now});
+  (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1);
 
 -- name: registry_head_before_holders
 -- Primary key.
-SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events), '', '', 0;
+SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events), '', '';
 
 -- name: registry_set_states
 -- Primary key.

@@ -1,14 +1,17 @@
 #include "runtime/routes/registry_tables.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/urgent_scope.hpp"
-#include "runtime/routes/backfill.hpp"
+#include "core/routes/succession.hpp"
+#include "runtime/routes/route_history.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "values/registry_codec.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -19,16 +22,14 @@ Result<bool> may_know_processes(Tables& tables) {
 }
 
 Result<void> read_registry_head(Tables& tables, RouteRegistry& registry) {
-  const auto rows =
-      POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string, bool>(
-          registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
-  const auto& [now, last_seq, routes, states, has_older_relay] = rows.at(0);
-  registry.has_older_relay = has_older_relay;
+  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string>(
+      registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
+  const auto& [now, last_seq, routes, states] = rows.at(0);
   registry.now = now;
   registry.last_seq = last_seq;
-  registry.stored = POSTRIDER_TRY(registry.knows_processes ? decode_stored_routes(routes)
-                                                           : read_stored_routes(tables));
-  return decode_route_states(states, registry);
+  const auto stored = POSTRIDER_TRY(registry.knows_processes ? decode_stored_routes(routes)
+                                                             : read_stored_routes(tables));
+  return decode_registry(stored, states, registry);
 }
 
 Result<void> read_registry_leases(Tables& tables, RouteRegistry& registry) {
@@ -61,8 +62,9 @@ Result<void> read_holders(Tables& tables, RouteRegistry& registry) {
 Result<void> read_absences(Tables& tables, RouteRegistry& registry) {
   const auto rows =
       POSTRIDER_TRY(tables.select<std::string, milliseconds, Timestamp>("absences_list"));
-  for (const auto& [route, length, counted_at] : rows)
-    registry.absences[route] = {length, counted_at};
+  for (const auto& [route, length, counted_at] : rows) {
+    if (registry.routes.contains(route)) registry.routes.at(route).absence = {length, counted_at};
+  }
   return {};
 }
 
@@ -83,6 +85,10 @@ Result<RouteRegistry> read_registry_parts(Tables& tables, bool knows_processes) 
   return registry;
 }
 
+std::optional<Absence> absence_of(const RouteRegistry& registry, const std::string& route) {
+  return registry.routes.contains(route) ? registry.routes.at(route).absence : std::nullopt;
+}
+
 Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
                                  const RouteRegistry& after) {
   for (const auto& each : before.holders) {
@@ -91,15 +97,15 @@ Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
         {":process", each.process}, {":route", each.route.name}, {":expires_at", each.expires_at}};
     POSTRIDER_TRY(tables.execute_queued("holders_delete", row));
   }
-  for (const auto& [route, absence] : before.absences) {
-    if (!after.absences.contains(route))
+  for (const auto& [route, record] : before.routes) {
+    if (record.absence && !absence_of(after, route))
       POSTRIDER_TRY(tables.execute_queued("absences_delete", {{":route", route}}));
   }
-  for (const auto& [route, absence] : after.absences) {
-    if (before.absences.contains(route) && before.absences.at(route) == absence) continue;
+  for (const auto& [route, record] : after.routes) {
+    if (!record.absence || record.absence == absence_of(before, route)) continue;
     const SqlParameters row{{":route", route},
-                            {":absent_ms", std::int64_t{absence.length.count()}},
-                            {":now", absence.counted_at}};
+                            {":absent_ms", std::int64_t{record.absence->length.count()}},
+                            {":now", record.absence->counted_at}};
     POSTRIDER_TRY(tables.execute_queued("absences_set", row));
   }
   if (!after.knows_processes) return {};
@@ -120,11 +126,6 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
     POSTRIDER_TRY(move_waiting_events(tables_, step));
     if (step.discards_after)
       POSTRIDER_TRY(discard_owed(tables_, step.from, *step.discards_after, who_));
-    return read_owed_places(tables_, registry);
-  }
-
-  Result<void> advance_backfill(RouteGroup& group, RouteRegistry& registry) override {
-    POSTRIDER_TRY(runtime::advance_backfill(tables_, group));
     return read_owed_places(tables_, registry);
   }
 
@@ -195,7 +196,7 @@ Result<void> change_in_pages(Tables& tables, const Operator& who,
     after = before = POSTRIDER_TRY(read_registry_parts(tables, knows_processes));
     SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
     POSTRIDER_TRY(work(after, transaction));
-    stored = after.stored;
+    stored = stored_routes_of(after);
     return {};
   }));
   return write_registry_rows(tables, before, after);
@@ -223,11 +224,11 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
     const auto allowed = deadline.remaining();
     auto changed = write(deadline, [&](Tables& tables) {
       const auto with_more_facts = [&](RouteRegistry& registry, auto& open) -> Result<void> {
-        if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry.stored));
+        if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry));
         const auto& settings = session_.settings();
         if (!settings.retired_routes.empty() || settings.removed_routes.count() > 0) {
           const auto first = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
-          registry.first_unread_seq = first.value_or(Transfer::all_events);
+          registry.first_unread_seq = first.value_or(highest_seq);
         }
         return work(registry, open);
       };
@@ -310,6 +311,15 @@ Result<RouteRegistry> read_registry(Tables& tables) {
 Result<void> change_registry(Tables& tables, const Operator& who,
                              const engine::RouteRegistryStore::Work& work) {
   return change_in_pages(tables, who, work, max_page_events);
+}
+
+Result<void> add_last_relay(Tables& tables, RouteRegistry& registry) {
+  if (POSTRIDER_TRY(tables.first<std::string>("stored_routes_get"))) return {};
+  const auto last = POSTRIDER_TRY(inspect::routes_at(tables, registry.now));
+  for (const auto& each : last.value_or(inspect::RecordedRoutes())) {
+    if (!each.route.job) core::store_route(registry, program_relays, each.route, "");
+  }
+  return {};
 }
 
 std::unique_ptr<engine::RouteRegistryStore> registry_store_of(const Session& session,

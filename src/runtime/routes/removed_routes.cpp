@@ -46,7 +46,7 @@ std::vector<Finding> diagnose_removed_routes(const Session& session, const Statu
     if (configured || waiting == 0 || counts.route == enqueue_route) continue;
     if (is_served_elsewhere(session, counts.route)) continue;
     // No route can have the name of a side place, whose backlog has advice of its own.
-    const bool is_side_place = counts.route.find(side_place_mark) != std::string::npos;
+    const bool is_side_place = Place::parse(counts.route).kind != Place::Kind::route;
     if (is_side_place || is_being_renamed(session, counts.route)) continue;
     findings.push_back(
         {"route_removed", FindingSeverity::warning, "route " + counts.route,

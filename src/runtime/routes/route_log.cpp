@@ -11,7 +11,7 @@
 namespace postrider::runtime {
 
 void RouteLog::plan(const RouteRegistry& registry, const core::RoutePolicy& policy) {
-  if (core::route_names(registry.stored).empty()) return;
+  if (core::route_names(registry).empty()) return;
   for (const auto& change : core::plan_deployment(registry, own_, policy)) {
     const bool is_absent = change.kind == core::RouteChange::Kind::absent;
     const auto& place = change.former_name.empty() ? change.route : change.former_name;
@@ -53,30 +53,30 @@ void RouteLog::transfer_failed(const Error& error) {
 
 void RouteLog::warn_of_other_definitions(const RouteRegistry& registry, const RouteHolder& own) {
   const auto& name = own.route.name;
-  const auto current = core::find_in_force(registry, name);
-  if (!current || (own.is_from_flag && !loops_)) return;
+  const auto* const current = core::find_in_force(registry, name);
+  if (current == nullptr || (own.is_from_flag && !loops_)) return;
   const auto has_other_target = [&](const RouteHolder* each) {
     return !core::has_target_of(*each, *current);
   };
-  const auto has_other_filter = [&](const Route& each) {
-    return each.name == name && !have_same_filter(each, own.route);
+  const auto has_other_filter = [&](const Route* each) {
+    return !have_same_filter(*each, own.route);
   };
   if (std::ranges::any_of(core::holders_of(registry, name), has_other_target)) {
     warn("route_redefined", name,
          "another process has a different destination for this route, and each event goes to only "
          "one of them. If they are different routes, rename one.");
-  } else if (is_subscriber(own.route) && !are_placed_alike(own.route, current->route)) {
+  } else if (is_subscriber(own.route) && !are_placed_alike(own.route, current->route())) {
     warn("route_redefined", name,
          "another process has this subscriber in a different queue, and its jobs stay there until "
          "that process has ended. If they are different subscribers, rename one.");
-  } else if (const auto& types = registry.states.at(name).registered_types; !types.empty()) {
+  } else if (const auto& types = current->registered_types; !types.empty()) {
     warn("handler_missing", name,
          fmt::format(
              "a version that has not started yet has registered the type {0}. Its jobs wait, "
              "and hold up their aggregates. If that version is withdrawn, run `postrider route "
              "forget {1} --type {0}`.",
              *types.begin(), name));
-  } else if (std::ranges::any_of(core::definitions_in_force(registry.stored), has_other_filter)) {
+  } else if (std::ranges::any_of(core::definitions_of(*current), has_other_filter)) {
     warn("route_redefined", name,
          "another process has a different filter for this route. While both run, the route takes "
          "the events of either filter. If they are different routes, rename one.");

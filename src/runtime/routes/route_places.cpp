@@ -105,6 +105,32 @@ auto waiting_columns(WaitingRow& row) {
                   event.headers, event.created_at, event.available_at, row.owed_to);
 }
 
+Result<core::TransferPage> read_routed_events(Tables& tables, std::int64_t after_seq,
+                                              std::int64_t last_seq) {
+  const SqlParameter after{":after", after_seq};
+  const auto sizes = POSTRIDER_TRY(
+      tables.select<std::int64_t, std::size_t>("backfill_sizes", {after, {":last", last_seq}}));
+  core::TransferPage page{.events = {}, .searched_up_to = last_seq};
+  std::size_t bytes = 0;
+  for (const auto& [seq, size] : sizes) {
+    page.searched_up_to = seq;
+    if ((bytes += size) >= max_page_bytes) break;
+  }
+  page.has_more = page.searched_up_to < last_seq;
+  auto rows = POSTRIDER_TRY(
+      tables.select("backfill_events", {after, {":last", page.searched_up_to}}, waiting_columns));
+  for (auto& row : rows) {
+    auto read = store::read_event(std::move(row.event));
+    const auto seq = read.event->seq.value();
+    if (page.events.empty() || page.events.back().seq != seq)
+      page.events.push_back({seq, std::move(read.event), std::move(read.malformed)});
+    if (!row.owed_to.empty()) page.events.back().owed_to.insert(row.owed_to);
+  }
+  std::erase_if(page.events,
+                [](const auto& each) { return each.owed_to.contains(std::string(enqueue_route)); });
+  return page;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> unserved_routes(Tables& tables) {
@@ -158,6 +184,8 @@ Result<std::int64_t> discard_owed(Tables& tables, const std::string& place, std:
 
 Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer,
                                                std::size_t max_events) {
+  if (const auto* const backfill = transfer.as<transfer::Backfill>())
+    return read_routed_events(tables, transfer.after_seq, backfill->last_seq);
   auto page = POSTRIDER_TRY(list_waiting(tables, transfer));
   if (page.events.empty()) return page;
   cut_page(page, max_events);

@@ -190,23 +190,21 @@ INSERT INTO {schema}{prefix}outbox_route_gaps (route, first_seq, last_seq, disca
 VALUES (:route, :first_seq, :last_seq, {now});
 
 -- name: backfill_events
--- The next events, each with whether an app has routed it without the route. Primary key; per event
--- the index on (event_seq, route, generation).
+-- The routed events of a range, each with every route that has a delivery for it. Primary key; per
+-- event the index on (event_seq, route, generation).
 SELECT e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type,
-  e.headers, e.created_at, {event_available_at},
-  CASE WHEN {routed_at} IS NOT NULL AND (
-    SELECT count(*)
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.event_seq = e.seq
-      AND (d.route = :route OR d.route = '@enqueue')) = 0 THEN 1 ELSE 0 END
+  e.headers, e.created_at, {event_available_at}, d.route
 FROM {schema}{prefix}outbox_events AS e {by_seq}
+  LEFT JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
 WHERE e.seq > :after
   AND e.seq <= :last
+  AND {routed_at} IS NOT NULL
 ORDER BY e.seq;
 
 -- name: backfill_sizes
--- Bounds a page in rows and bytes. Primary key.
-SELECT e.seq, {headers_size}
+-- Bounds a page in rows and bytes. Each delivery repeats its event in backfill_events. The same.
+SELECT e.seq, CAST({headers_size} * (1 + (
+  SELECT count(*) FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = e.seq)) AS {integer})
 FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq > :after
   AND e.seq <= :last

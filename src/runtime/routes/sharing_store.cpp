@@ -11,6 +11,7 @@
 #include "runtime/routes/route_log.hpp"
 #include "runtime/routes/trial_pass.hpp"
 #include "runtime/upgrade/upgrade.hpp"
+#include "values/registry_codec.hpp"
 #include "values/server_full.hpp"
 #include "values/subscriber.hpp"
 
@@ -122,13 +123,14 @@ class RegisteredStore final : public SharingStore {
   Result<bool> add_stored_routes(LeaseGrant& grant, Deadline deadline) {
     const auto text = POSTRIDER_TRY(store_->stored_routes(deadline));
     auto registry = last_seen_;
-    registry.stored = POSTRIDER_TRY(decode_stored_routes(text));
+    const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+    POSTRIDER_TRY(decode_registry(stored, encode_route_states(last_seen_), registry));
     const auto view = core::view_of(registry, own_, {});
     const auto has_changed = [&](const RouteHolder& own) {
       const auto& name = own.route.name;
-      const auto owes_it = [&](const auto& each) { return each.second.owed_jobs.contains(name); };
-      return is_stored_route(last_seen_.stored, name) != is_stored_route(registry.stored, name) ||
-             (own.loops && std::ranges::any_of(registry.stored, owes_it));
+      const bool is_stored = registry.routes.contains(name);
+      return last_seen_.routes.contains(name) != is_stored ||
+             (own.loops && is_stored && registry.routes.at(name).owes_jobs);
     };
     view.add_to(grant);
     return view.suspended.empty() && std::ranges::none_of(own_, has_changed);

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "runtime/routes/route_ages.hpp"
-#include "runtime/routes/route_history.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -57,16 +56,6 @@ Result<StoredRoutes> change_stored_routes(
   if (!stored && stored.error().code == ErrorCode::permission_denied)
     return stored_routes_unavailable(ErrorCode::permission_denied);
   return stored;
-}
-
-Result<void> add_last_relay(Tables& tables, StoredRoutes& stored) {
-  if (POSTRIDER_TRY(tables.first<std::string>("stored_routes_get"))) return {};
-  const auto now = POSTRIDER_TRY(tables.now());
-  const auto last = POSTRIDER_TRY(inspect::routes_at(tables, now));
-  for (const auto& each : last.value_or(inspect::RecordedRoutes())) {
-    if (!each.route.job) stored[program_relays].routes.push_back(each.route);
-  }
-  return {};
 }
 
 }  // namespace postrider::runtime

@@ -13,13 +13,9 @@ namespace postrider::runtime {
 [[nodiscard]] Result<StoredRoutes> read_stored_routes(Tables& tables);
 
 /// Stores what `change` makes of the routes. If a route differs, all leases get new fencing tokens,
-/// so that no event is settled by the old routes after the commit.
+/// so that no event is settled by the old routes after the commit. Use `change_registry` instead.
 /// Requires: `tables` is a transaction that has read nothing yet.
 [[nodiscard]] Result<StoredRoutes> change_stored_routes(
     Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change);
-
-/// A database that comes from version 0.4.0 or earlier may have had a relay that stored no routes.
-/// This adds its publishing routes, as far as the history knows them, unless routes are stored.
-[[nodiscard]] Result<void> add_last_relay(Tables& tables, StoredRoutes& stored);
 
 }  // namespace postrider::runtime

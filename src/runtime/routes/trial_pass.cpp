@@ -18,12 +18,13 @@ bool is_name_taken(RouteRegistry registry, const Session& session, bool loops) {
   core::reconcile(registry, {});
   const auto own = own_routes(session, program_relays, true).at(0);
   const auto& name = own.route.name;
-  const auto current = core::find_in_force(registry, name);
-  if (!current) {
+  const auto* const current = core::find_in_force(registry, name);
+  if (current == nullptr) {
     return std::ranges::any_of(
-        registry.states, [&](const auto& each) { return each.second.former_names.contains(name); });
+        registry.routes, [&](const auto& each) { return each.second.former_names.contains(name); });
   }
-  return !core::has_target_of(own, *current) && !(loops && core::may_replace(registry, own, name));
+  return !core::has_target_of(own, *current) &&
+         !(loops && core::may_replace(registry, own, *current));
 }
 
 }  // namespace
@@ -47,10 +48,12 @@ Result<std::string> set_trial_aside(Session& session, bool loops) {
 }
 
 bool should_store_trial(const RouteRegistry& registry, const std::string& route) {
-  const bool has_app = registry.stored.size() > registry.stored.count(program_relays);
-  const auto state = registry.states.find(route);
+  const bool has_app = std::ranges::any_of(registry.routes, [](const auto& each) {
+    return each.second.definitions.size() > each.second.definitions.count(program_relays);
+  });
+  const auto* const record = core::find_in_force(registry, route);
   return has_app && route != trial_route_name &&
-         (state == registry.states.end() || state->second.is_from_flag);
+         (record == nullptr || record->presence == Presence::unknown || record->is_from_flag);
 }
 
 }  // namespace postrider::runtime

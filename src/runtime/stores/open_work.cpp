@@ -48,13 +48,11 @@ Result<void> forget_original_routes(Tables& tables) {
   const auto stored = POSTRIDER_TRY(read_stored_routes(tables));
   if (stored.empty()) return {};
   return change_registry(tables, {}, [](RouteRegistry& registry, auto& /*open*/) -> Result<void> {
-    registry.stored.clear();
-    registry.states.clear();
+    registry.routes.clear();
     registry.transfers.clear();
     registry.sides_with_deliveries.clear();
     registry.forgotten_filters.clear();
     registry.holders.clear();
-    registry.absences.clear();
     return {};
   });
 }

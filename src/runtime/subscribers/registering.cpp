@@ -58,7 +58,7 @@ std::shared_ptr<service::Service> retiring_service(const Session& session,
                                                    const Declarations& declared) {
   const auto step = [&session, declared](const service::Context& context) -> Result<service::Next> {
     const auto registry = POSTRIDER_TRY(visit_registry(session, declared));
-    const auto is_left = [&](const auto& name) { return is_stored_route(registry.stored, name); };
+    const auto is_left = [&](const auto& name) { return registry.routes.contains(name); };
     if (registry.transfers.empty() && std::ranges::none_of(declared.retired, is_left))
       return service::Next::done();
     return service::Next::at(context.now() + session.settings().relay.lease_time);
@@ -70,7 +70,7 @@ Result<void> discount_reading_workers(Tables& tables, core::HousekeepingState& s
   const auto registry = POSTRIDER_TRY(read_registry(tables));
   if (!core::is_read_by_workers(registry)) return {};
   state.relay_has_lease = false;
-  if (precedes_relay(registry.stored)) state.relay_has_run = false;
+  if (registry.precedes_relay) state.relay_has_run = false;
   return {};
 }
 

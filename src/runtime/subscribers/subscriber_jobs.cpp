@@ -5,7 +5,6 @@
 
 #include <postrider/handlers.hpp>
 
-#include "core/routes/places.hpp"
 #include "core/routes/registration.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "values/subscriber.hpp"
@@ -20,8 +19,7 @@ JobOutcome without_handler(const Session& session, const std::string& route,
   const auto asks = [&](const Route& each) { return each.name == route && matches(each, type); };
   const bool is_being_renamed =
       stored && route.starts_with(subscriber_prefix) && !is_stored_route(*stored, route);
-  if (stored && !is_being_renamed &&
-      std::ranges::none_of(core::definitions_in_force(*stored), asks)) {
+  if (stored && !is_being_renamed && std::ranges::none_of(definitions_in_force(*stored), asks)) {
     return JobOutcome::fail("handler_retired",
                             "no version of this app handles the event's type any more. Discard the "
                             "job, or restore the handler and retry it.");

@@ -13,10 +13,9 @@ void distort_holders(const Run& run, RouteRegistry& registry) {
 }
 
 void distort_decision(const Run& run, RouteRegistry& registry) {
-  for (auto& [name, state] : registry.states) {
-    if (run.planted("absent_route_makes_jobs") && state.is_absent)
-      registry.stored[state.owner].owed_jobs.erase(name);
-    if (run.planted("no_side_place")) state.side_routes.clear();
+  for (auto& [name, record] : registry.routes) {
+    if (run.planted("absent_route_makes_jobs") && record.is_absent()) record.owes_jobs = false;
+    if (run.planted("no_side_place")) record.side_routes.clear();
   }
 }
 
@@ -37,10 +36,10 @@ void set_rule_hooks(Run& run, engine::RouteMemberOptions& options) {
     return changes;
   };
   options.advance = [&run](RouteRegistry& registry, Transfer& transfer, core::TransferPage page) {
-    using enum Transfer::Kind;
     auto step = core::advance(registry, transfer, std::move(page));
-    if (run.planted("new_route_not_offered") && transfer.kind == offer) step.moves.clear();
-    if (run.planted("backlog_follows_redirect") && transfer.kind == set_aside) step.moves.clear();
+    if (run.planted("new_route_not_offered") && transfer.is<transfer::Offer>()) step.moves.clear();
+    if (run.planted("backlog_follows_redirect") && transfer.is<transfer::SetAside>())
+      step.moves.clear();
     if (run.planted("retirement_drops_backlog") && step.discards_after) step.discards_after = 0;
     return step;
   };

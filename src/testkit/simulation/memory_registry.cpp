@@ -6,6 +6,7 @@
 
 #include "base/try.hpp"
 #include "core/routes/places.hpp"
+#include "values/registry_codec.hpp"
 
 namespace postrider::simulation {
 
@@ -51,12 +52,11 @@ Result<void> MemoryRegistry::change(const Work& work, Deadline deadline) {
   auto registry = POSTRIDER_TRY(read(deadline));
   POSTRIDER_TRY(work(registry, *this));
   ++transactions_;
-  rows_.stored = decode_stored_routes(encode_stored_routes(registry.stored)).value();
-  rows_.states.clear();
-  rows_.transfers.clear();
-  rows_.forgotten_filters.clear();
-  POSTRIDER_TRY(decode_route_states(encode_route_states(registry), rows_));
-  rows_.absences = registry.absences;
+  const auto stored =
+      decode_stored_routes(encode_stored_routes(stored_routes_of(registry))).value();
+  POSTRIDER_TRY(decode_registry(stored, encode_route_states(registry), rows_));
+  for (auto& [name, record] : rows_.routes)
+    record.absence = registry.routes.at(name).absence;
   std::erase_if(rows_.holders, [&](const RouteHolder& row) {
     return std::ranges::count(registry.holders, row.process, &RouteHolder::process) == 0;
   });

@@ -33,9 +33,6 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
  private:
   Result<core::TransferPage> read_page(const Transfer& transfer) override;
   Result<void> apply(const core::TransferStep& step, RouteRegistry& registry) override;
-  Result<void> advance_backfill(RouteGroup& /*group*/, RouteRegistry& /*registry*/) override {
-    return no_answer();  // This world has no apps.
-  }
   Result<void> record(const core::RouteChange& change) override;
   Result<void> revoke_lease(const std::string& route) override;
   Result<void> fence_readers() override;

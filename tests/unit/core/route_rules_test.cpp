@@ -75,7 +75,7 @@ class RouteRules : public ::testing::Test {
   }
 
   [[nodiscard]] bool owes_jobs(const std::string& name) const {
-    return registry.stored.at(program_relays).owed_jobs.contains(name);
+    return registry.routes.at(name).owes_jobs;
   }
 
   RouteRegistry registry;
@@ -95,7 +95,7 @@ TEST_F(RouteRules, A_registration_adds_new_types_and_changes_nothing_else) {
   run_only({subscriber("old")});
   for (int repetitions = 0; repetitions < 2; ++repetitions) {
     register_subscribers(registry, {subscriber("new", {"added", "dropped"}).route}, policy);
-    const auto route = find_in_force(registry, "subscriber.mail").value().route;
+    const auto route = registry.routes.at("subscriber.mail").route();
     EXPECT_EQ(route.events, (Names{"a", "added", "dropped"}));
     EXPECT_EQ(route.job->queue, "old");
   }
@@ -110,7 +110,7 @@ TEST_F(RouteRules, A_type_that_a_rollback_registers_outlasts_the_last_old_proces
   register_subscribers(registry, {old.route}, policy);
   registry.now += 5min;
   run_only({withdrawn});
-  EXPECT_EQ(find_in_force(registry, "subscriber.mail").value().route.events, (Names{"a", "b"}));
+  EXPECT_EQ(registry.routes.at("subscriber.mail").route().events, (Names{"a", "b"}));
 }
 
 TEST_F(RouteRules, A_plan_tells_a_declared_rename_from_a_forgotten_one_and_from_a_retirement) {
@@ -177,24 +177,11 @@ TEST_F(RouteRules, Without_the_table_of_holders_no_route_is_absent_renamed_or_re
 
 TEST_F(RouteRules, A_reader_without_holders_keeps_the_name_of_its_route) {
   run_only({holder("old", "x")});
-  registry.readers = {"0.5.0"};
+  registry.readers = {"a bare Relay"};
   EXPECT_EQ(run_only({}), RouteChanges());
   EXPECT_EQ(run_only({holder("new", "x", {"a"}, "old")}), RouteChanges());
   registry.readers.clear();
   EXPECT_EQ(reconcile(registry, policy), (RouteChanges{{Change::renamed, "new", "old"}}));
-}
-
-TEST_F(RouteRules, An_older_process_that_deletes_an_absence_brings_a_job_route_back_for_a_while) {
-  policy.counts_absences = true;
-  run_only({job_holder("fees")});
-  run_only({});
-  EXPECT_TRUE(owes_jobs("fees"));
-  registry.absences.clear();
-  run_only({});
-  EXPECT_FALSE(owes_jobs("fees"));
-  registry.now += 15min;
-  run_only({});
-  EXPECT_TRUE(owes_jobs("fees"));
 }
 
 TEST_F(RouteRules, A_late_rename_hands_over_only_what_the_new_name_has_not_got) {
@@ -280,9 +267,9 @@ TEST_F(RouteRules, A_second_destination_does_not_send_what_an_earlier_filter_has
 
 TEST_F(RouteRules, Nothing_is_set_aside_for_a_target_that_has_got_its_own_name) {
   run_only({holder("all", "x"), holder("all", "y", {"b"})});
-  EXPECT_EQ(registry.states.at("all").side_routes.size(), 1U);
+  EXPECT_EQ(registry.routes.at("all").side_routes.size(), 1U);
   run_only({holder("all", "x"), holder("all", "y", {"b"}), holder("own", "y", {"b"})});
-  EXPECT_TRUE(registry.states.at("all").side_routes.empty());
+  EXPECT_TRUE(registry.routes.at("all").side_routes.empty());
 }
 
 }  // namespace
