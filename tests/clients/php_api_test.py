@@ -108,6 +108,15 @@ class Api(Fixture, unittest.TestCase):
         db.sql("UPDATE @postrider_schema SET number = 999, name = 'future >=99.0.0' WHERE number = 30")
         self.assertIn("Upgrade", self.php(MIGRATE, 255, ACTOR_STORE=db.url))
 
+    if DIALECT == "sqlite":
+        def test_the_migration_runs_a_step_that_rebuilds_a_table_and_those_before_it(self) -> None:
+            db, objects = Database("rebuilt"), "SELECT type, name FROM sqlite_master ORDER BY name"
+            expected = db.sql(objects)
+            db.cli("migrate", "--down-to=36")
+            self.assertNotEqual(db.sql(objects), expected)
+            self.php(MIGRATE, ACTOR_STORE=db.url)
+            self.assertEqual(db.sql(objects), expected)
+
     def test_the_migration_restores_the_records_after_a_truncation(self) -> None:
         db = Database("truncated", migrated=False)
         rows = ("SELECT number, name FROM @postrider_schema WHERE number <> 0 ORDER BY number",

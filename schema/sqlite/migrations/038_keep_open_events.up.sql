@@ -5,7 +5,7 @@
 -- Locks: other writers of the file wait for its one short transaction.
 
 -- The foreign key does this only on connections that have switched foreign keys on.
-CREATE TRIGGER {prefix}outbox_events_keep_open
+CREATE TRIGGER IF NOT EXISTS {prefix}outbox_events_keep_open
 BEFORE DELETE ON {prefix}outbox_events
 WHEN EXISTS (
     SELECT 1

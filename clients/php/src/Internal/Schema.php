@@ -61,13 +61,14 @@ final class Schema
      */
     private function lastStepWithTables(array $steps, \Closure $has): int
     {
-        $last = -1;
+        [$last, $known] = [-1, []];
         foreach ($steps as $index => $step) {
             preg_match_all(self::TABLE, implode(';', $step), $tables);
-            if (array_filter($tables[1], $has) !== $tables[1]) {
+            $new = array_diff($tables[1], $known); // A step that rebuilds a table proves nothing.
+            if (array_filter($new, $has) !== $new) {
                 break;
             }
-            $last = $tables[1] ? $index : $last;
+            [$last, $known] = [$new ? $index : $last, [...$known, ...$new]];
         }
         return $last;
     }
