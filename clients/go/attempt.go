@@ -46,6 +46,8 @@ type Attempt struct {
 	// layout and keepsTables are those of the storeScope.
 	layout      string
 	keepsTables bool
+	// sharesPool is true for the job of one of several subscribers.
+	sharesPool bool
 	// isRecallable is true if none of the job's own code runs before its first transaction.
 	isRecallable, hasTransacted atomic.Bool
 }

@@ -309,6 +309,7 @@ func (s *session) ask(attempt *Attempt, update *outgoing) *frame {
 func (s *session) start(run *frame) {
 	attempt := attemptOf(run, s)
 	attempt.layout, attempt.keepsTables = s.layout, s.layout == "" && s.worker.Schema+s.worker.Prefix != ""
+	attempt.sharesPool = run.JobReceipt != nil && len(s.worker.subscribed()) > 1
 	attempt.context = newAttemptContext(attempt.inStore(s.values), attempt)
 	s.mutex.Lock()
 	s.running[run.ID] = attempt

@@ -18,7 +18,7 @@ type slots struct {
 type slotOwner struct {
 	// store is empty unless several stores share the pool.
 	store string
-	// subscriber is empty for other jobs.
+	// subscriber is empty for other jobs, and for a worker's only subscriber.
 	subscriber string
 }
 
@@ -106,7 +106,7 @@ func (a *Attempt) slotOwner() slotOwner {
 	if a.layout == "one_database" {
 		owner.store = a.Store.Name
 	}
-	if a.run != nil && a.run.JobReceipt != nil {
+	if a.sharesPool {
 		owner.subscriber = a.Name
 	}
 	return owner

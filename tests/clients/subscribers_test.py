@@ -10,7 +10,7 @@ which moves time on by a minute. It has the plain job order.export and these sub
 - `Cart:sum` takes cart.changed, with the header `by` and the aggregate id as its unique key.
 - `ledger` exists with APP_LEDGER. It takes account.*, halts, and fails for account.opened if that variable is `down`.
 - `crm` exists with APP_HANG, except in C++. It takes lead.*, and hangs in its transaction until that file exists. The
-  pool then has five connections.
+  pool then has five connections. It notes its start in a file beside that one. APP_RETIRED lists subscribers to retire.
 
 With APP_DISCARD, the worker is made with the option to discard events without a subscriber.
 """
@@ -174,6 +174,14 @@ class Subscribers(Tenants):
                 self.await_jobs(JOBS_OF_AN_ORDER | {"crm dispatched": 6})
                 (self.folder / "release").touch()
                 self.await_jobs(JOBS_OF_AN_ORDER | {"crm completed": 6})
+
+        def test_the_only_one_gets_every_transaction_of_the_pool(self) -> None:
+            self.one_store()
+            self.emit(*["lead.found"] * 6)
+            with self.working(f"APP_HANG={self.folder / 'release'}", "APP_RETIRED=invoice audit mail Cart:sum"):
+                eventually(lambda: len(list(self.folder.glob("release.*"))) == 4)
+                (self.folder / "release").touch()
+                self.await_jobs({"crm completed": 6})
 
     if LANGUAGE != "cpp":
         def test_an_older_program_is_an_error(self) -> None:

@@ -67,6 +67,8 @@ class Attempt(Event, Generic[AttemptPayload]):
     """True if an exception's type is stored together with its module."""
     _is_recallable = False
     """True if none of the job's own code runs before its first transaction."""
+    _shares_pool = False
+    """True for the job of one of several subscribers."""
     _has_transacted = False
     _is_waiting = False
     """True while it waits for its first transaction."""

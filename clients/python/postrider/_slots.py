@@ -17,7 +17,7 @@ class _Owner(NamedTuple):
     store: str
     """It is empty unless several stores share the pool."""
     subscriber: str
-    """It is empty for other jobs."""
+    """It is empty for other jobs, and for a worker's only subscriber."""
 
 
 class Slots:
@@ -108,7 +108,7 @@ class Slots:
 def _owner_of(attempt: Attempt) -> _Owner:
     scope, run = attempt._scope, attempt._run
     return _Owner(scope.store.name if scope and scope.layout == "one_database" else "",
-                  run.get("job", "") if run.get("job_receipt") else "")
+                  run.get("job", "") if attempt._shares_pool else "")
 
 
 @contextmanager

@@ -307,6 +307,7 @@ class Worker:
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
         attempt, handler = Attempt(run, session), self._find(run)
         self._warn_of_extra_attempts(attempt)
+        attempt._shares_pool = bool(run.get("job_receipt")) and len(self._subscribed()) > 1
         if store := run.get("store"):
             attempt.store = Store(store["name"], store["schema"], store["prefix"])
             if session.stores or not any(self._names):  # Otherwise the application has named its one store's tables.

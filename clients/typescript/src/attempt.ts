@@ -85,6 +85,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   mayShare: boolean;
   /** @internal True if none of the job's own code runs before its first transaction. */
   isRecallable: boolean | undefined;
+  /** @internal True in a worker with several subscribers. */
+  hasSeveralSubscribers: boolean | undefined;
   /** @internal True once its first transaction has begun. */
   hasTransacted: boolean | undefined;
   /** @internal True if the job's own code begins in a later microtask than the attempt. */
@@ -174,9 +176,9 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     return this.#run.timeout_ms;
   }
 
-  /** @internal It is empty unless this is a subscriber's job. */
+  /** @internal It is empty unless this is the job of one of several subscribers. */
   get subscriber(): string {
-    return this.#run.job_receipt ? this.#run.job ?? "" : "";
+    return this.hasSeveralSubscribers && this.#run.job_receipt ? this.#run.job ?? "" : "";
   }
 
   /** @internal */

@@ -325,9 +325,11 @@ export class Worker {
     const program = process.env.POSTRIDER_STDIO
       ? undefined
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
+    const hasSeveralSubscribers = this.subscribers.length > 1;
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
+        attempt.hasSeveralSubscribers = hasSeveralSubscribers;
         this.#warnOfExtraAttempts(attempt);
         if (attempt.store) {
           const layout = session.stores;

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"os"
+	"strings"
 	"time"
 
 	"postrider"
@@ -53,12 +54,18 @@ func serveSubscribers(ctx context.Context, mode string) error {
 	worker.Job("order.export", nothing)
 	if release := os.Getenv("APP_HANG"); release != "" {
 		worker.Subscriber("crm", postrider.Subscription{On: []string{"lead.*"}, Unordered: true},
-			client.Inbox(func(context.Context, *sql.Tx, *postrider.Attempt) error {
+			client.Inbox(func(_ context.Context, _ *sql.Tx, job *postrider.Attempt) error {
+				if err := os.WriteFile(release+"."+job.ID, nil, 0o600); err != nil {
+					return err
+				}
 				for _, err := os.Stat(release); err != nil; _, err = os.Stat(release) {
 					time.Sleep(50 * time.Millisecond)
 				}
 				return nil
 			}))
+	}
+	for _, name := range strings.Fields(os.Getenv("APP_RETIRED")) {
+		worker.Retire(name)
 	}
 	if ledger := os.Getenv("APP_LEDGER"); ledger != "" {
 		worker.Subscriber("ledger", postrider.Subscription{On: []string{"account.*"},

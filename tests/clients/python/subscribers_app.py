@@ -2,6 +2,7 @@
 
 import dataclasses
 import os
+import pathlib
 import sys
 import time
 from typing import Any
@@ -56,7 +57,8 @@ def ledger(job: postrider.Attempt) -> None:
         raise postrider.Retry("down")
 
 
-def crm(_job: postrider.Attempt, _tx: Any) -> None:
+def crm(job: postrider.Attempt, _tx: Any) -> None:
+    pathlib.Path(f"{os.environ['APP_HANG']}.{job.id}").touch()
     while not os.path.exists(os.environ["APP_HANG"]):
         time.sleep(0.05)
 
@@ -65,6 +67,8 @@ if "APP_HANG" in os.environ:
     worker.job("crm", on="lead.*", ordered=False)(postrider.inbox(connect)(crm))
 if "APP_LEDGER" in os.environ:
     worker.job("ledger", on="account.*", max_attempts=1, on_failed="halt")(ledger)
+for name in os.environ.get("APP_RETIRED", "").split():
+    worker.retire(name)
 
 if MODE == "run_jobs":
     with connect() as db, db.begin():

@@ -1,6 +1,6 @@
 /** The application of subscribers_test.py, which describes it. */
 
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import Sqlite from "better-sqlite3";
@@ -39,10 +39,12 @@ if (isNext) {
 worker.job("Cart:sum", () => undefined, { on: "cart.changed", uniqueKey: "{header:by}/{aggregate_id}" });
 worker.job("order.export", () => undefined);
 if (hangsUntil) {
-  worker.job("crm", inbox(pool, async () => {
+  worker.job("crm", inbox(pool, async (job) => {
+    writeFileSync(`${hangsUntil}.${job.id}`, "");
     while (!existsSync(hangsUntil)) await sleep(50);
   }), { on: "lead.*", ordered: false });
 }
+for (const name of process.env.APP_RETIRED?.split(" ") ?? []) worker.retire(name);
 if (process.env.APP_LEDGER) {
   worker.job("ledger", (job) => {
     if (job.type === "account.opened" && process.env.APP_LEDGER === "down") throw new Retry("down");
