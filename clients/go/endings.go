@@ -3,9 +3,7 @@ package postrider
 import (
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
-	"strings"
 )
 
 // This file judges a handler whose transaction has ended while it ran. docs/internals/clients.md
@@ -13,7 +11,7 @@ import (
 
 var (
 	lostGuardPattern     = regexp.MustCompile(`\b(SQLSTATE (34000|3B001|25P01)|Error 1305|no such savepoint)\b`)
-	inTransactionPattern = regexp.MustCompile(`\b(SQLSTATE 25P02|Error 1568)\b`)
+	inTransactionPattern = regexp.MustCompile(`\bError 1568\b`)
 )
 
 // errorOf runs a statement whether or not an earlier one has failed.
@@ -27,32 +25,16 @@ func (s *statements) errorOf(statement string) error {
 // mayHaveWrittenLater tells whether a handler has ended the transaction, and its later statements may
 // have been committed. The attempt has failed with s.err, which is the client's own if hasReturned.
 func (s *statements) mayHaveWrittenLater(guard string, hasReturned bool) bool {
-	wentOn := hasReturned || errors.Is(s.err, ErrNoTransaction)
+	if !hasReturned && !errors.Is(s.err, ErrNoTransaction) { // To roll back and fail is common.
+		return false
+	}
 	// On PostgreSQL the guard stays, in case the code around the handler commits after all.
 	probe := s.pick("MOVE 0 IN ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + guard
-	switch {
-	case s.dialect == MySQL && !wentOn:
+	if !(hasReturned && errorMatches(lostGuardPattern, s.err)) && !errorMatches(lostGuardPattern, s.errorOf(probe)) {
 		return false
-	case !(hasReturned && errorMatches(lostGuardPattern, s.err)) && !errorMatches(lostGuardPattern, s.errorOf(probe)):
-		return false
-	case s.dialect == MySQL: // A deadlock is common there, and what follows it is in a new transaction.
-		return !errorMatches(inTransactionPattern, s.errorOf("SET TRANSACTION READ WRITE"))
-	case wentOn:
-		return true
-	case s.dialect == SQLite: // Some of its errors roll back by themselves.
-		return !isFromSQLite(s.err)
 	}
-	return !strings.Contains(s.err.Error(), "A handler must not commit the transaction") &&
-		!errorMatches(inTransactionPattern, s.errorOf("SELECT 1"))
-}
-
-func isFromSQLite(err error) bool {
-	for ; err != nil; err = errors.Unwrap(err) {
-		if strings.Contains(fmt.Sprintf("%T", err), "sqlite") {
-			return true
-		}
-	}
-	return false
+	// A deadlock is common on MySQL, and what follows it is in a new transaction.
+	return s.dialect != MySQL || !errorMatches(inTransactionPattern, s.errorOf("SET TRANSACTION READ WRITE"))
 }
 
 // storeUnfinished commits a receipt that makes every later attempt fail as partly_committed. It

@@ -113,7 +113,8 @@ class Transactions(WithActor):
                 cases["refused"] = [commit.replace("sql", "ignore", 1), write]
             elif DIALECT == "sqlite":
                 cases["implicit"] = ["ignore INSERT OR ROLLBACK INTO effects SELECT * FROM effects", write]
-        if LANGUAGE == "cpp" or DIALECT != "mysql" and LANGUAGE not in ("java", "php"):
+        is_watched = self.driver == "pgx" or (LANGUAGE == "python" and self.driver not in ("psycopg2", "asyncpg"))
+        if LANGUAGE == "cpp" or (is_watched and DIALECT != "mysql"):
             cases["thrown"] = [end, write, "once retry"]
         if LANGUAGE == "python" and self.driver in ("sqlite3", "psycopg", "psycopg_async"):
             cases["committed"] = [*cases["own"], "sql SELECT nothing FROM nowhere"]
@@ -132,13 +133,16 @@ class Transactions(WithActor):
                 final = THROWN if LANGUAGE in ("java", "php") else PARTLY_COMMITTED
                 self.assertIn(self.state_of(job), [final] if late else [final, THROWN])
 
+    @except_in_java
+    @except_in_cpp  # app_test has this for the App.
     def test_a_handler_that_throws_right_after_its_rollback_is_retried(self):
-        is_watched = LANGUAGE == "python" and self.driver in ("sqlite3", "psycopg", "psycopg_async")
-        if is_watched or LANGUAGE == "typescript" or (LANGUAGE == "python" and DIALECT == "mysql"):
-            with self.actor.transaction():
-                job = self.enqueue("effect", "careful", ["sql ROLLBACK", "retry"])
-            self.run_jobs()
-            self.assertEqual(self.state_of(job), "again")
+        unknown = "ROLLBACK TRANSACTION own" if DIALECT == "sqlite" else "ROLLBACK AND NO CHAIN"
+        ends = {"plain": "ROLLBACK", "unknown": unknown}
+        with self.actor.transaction():
+            jobs = {name: self.enqueue("effect", name, [f"once sql {end}", "once retry"]) for name, end in ends.items()}
+        self.run_jobs()
+        self.assertEqual({name: self.state_of(job) for name, job in jobs.items()}, dict.fromkeys(ends, "completed"))
+        self.assertCountEqual(self.effects(), ends)
 
     @except_in_java
     @except_in_cpp  # The App opens the transaction, so the user has no code around it.

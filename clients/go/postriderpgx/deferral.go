@@ -3,6 +3,8 @@ package postriderpgx
 import (
 	"context"
 	"fmt"
+	"reflect"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -15,11 +17,34 @@ type deferredTx struct {
 	pgx.Tx
 	// isCommitted is true from a Commit until the next statement.
 	isCommitted, hasLostWork bool
+	// conn is nil for a transaction that is not pgx's own, such as a test double.
+	conn *pgconn.PgConn
+	// wentOn is true once a statement has been sent after the end of the transaction.
+	wentOn bool
+}
+
+// lateError is the error of a handler that has sent statements after the end of its transaction.
+type lateError struct{ error }
+
+func (e lateError) Unwrap() error { return e.error }
+
+func (e lateError) Is(target error) bool { return target == postrider.ErrNoTransaction }
+
+func connectionOf(tx pgx.Tx) *pgconn.PgConn {
+	_, isMerged := tx.(*mergedTx)
+	kind := reflect.TypeOf(tx)
+	if isMerged || kind != nil && kind.Kind() == reflect.Pointer &&
+		strings.HasPrefix(kind.Elem().PkgPath(), "github.com/jackc/pgx/") {
+		return tx.Conn().PgConn()
+	}
+	return nil
 }
 
 func deferCommits(tx pgx.Tx, handler func(pgx.Tx) error) error {
-	deferred := &deferredTx{Tx: tx}
-	if err := handler(deferred); err != nil || !deferred.hasLostWork {
+	deferred := &deferredTx{Tx: tx, conn: connectionOf(tx)}
+	if err := handler(deferred); err != nil && deferred.wentOn {
+		return lateError{err}
+	} else if err != nil || !deferred.hasLostWork {
 		return err
 	}
 	return fmt.Errorf("%w; the handler has called Rollback and returned nil", postrider.ErrTransactionEnded)
@@ -41,6 +66,7 @@ func (d *deferredTx) Rollback(context.Context) error {
 
 func (d *deferredTx) used() pgx.Tx {
 	d.isCommitted = false
+	d.wentOn = d.wentOn || d.conn != nil && d.conn.TxStatus() == 'I'
 	return d.Tx
 }
 

@@ -67,32 +67,47 @@ def savepoint_methods(execute: Callable[[str], object], calls: Calls) -> Iterato
     calls.check()
 
 
+def is_idle(connection: Any) -> bool:
+    """Tells whether a connection of psycopg, asyncpg or sqlite3 is outside of any transaction. Others never are."""
+    try:
+        if hasattr(connection, "pgconn"):
+            return bool(connection.pgconn.transaction_status == PSYCOPG_IDLE and not connection.pgconn.pipeline_status)
+        if hasattr(connection, "get_transaction_status"):
+            return bool(connection.get_transaction_status() == PSYCOPG_IDLE)
+        if hasattr(connection, "is_in_transaction"):
+            return not connection.is_closed() and not connection.is_in_transaction()
+        return not getattr(connection, "in_transaction", True)
+    except Exception:  # It has been closed.
+        return False
+
+
 class IdleCommands:
-    """Counts psycopg's commands that leave no transaction open. Only those after the first can commit a late write."""
+    """Watches the commands that leave no transaction open. Only those after the first can commit a late write."""
 
     def __init__(self, connection: Any) -> None:
-        self._connection, self._count = connection, 0
+        self._connection, self._has_ended, self._wrote_late = connection, False, False
 
     @contextmanager
     def counting(self) -> Iterator[None]:
         try:
             yield
+            self._wrote_late = self._wrote_late or (self._has_ended and is_idle(self._connection))
         finally:
-            self._count += self._connection.pgconn.transaction_status == PSYCOPG_IDLE
+            self._has_ended = self._has_ended or is_idle(self._connection)
+
+    def call(self, send: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
+        with self.counting():
+            return send(*arguments, **options)
 
     def wrote_late(self) -> bool | None:
-        return self._count > 1 if self._count and self._connection.pgconn.pipeline_status == 0 else None
+        return self._wrote_late if self._has_ended else None
 
 
 @contextmanager
-def watched_in_psycopg(connection: Any) -> Iterator[None]:
-    idle, real_wait = IdleCommands(connection), connection.wait
-
-    def wait(*arguments: Any, **options: Any) -> Any:
-        with idle.counting():
-            return real_wait(*arguments, **options)
-
-    with replaced(connection, wait=wait), judged(idle.wrote_late):
+def watched(connection: Any, sender: Any, method: str) -> Iterator[None]:
+    """Watches a driver's connection, whose commands all pass this method of `sender`."""
+    idle = IdleCommands(connection)
+    with replaced(sender, **{method: functools.partial(idle.call, getattr(sender, method))}), judged(idle.wrote_late):
         yield
 
 

@@ -13,6 +13,7 @@ from . import _django
 from ._database_errors import explained
 from ._deferral import (
     Calls,
+    IdleCommands,
     Proxy,
     SqliteProxy,
     adopting_savepoint,
@@ -20,7 +21,7 @@ from ._deferral import (
     deferred_in_sqlalchemy,
     replaced,
     savepoint_methods,
-    watched_in_psycopg,
+    watched,
 )
 from ._endings import judged
 from ._errors import Error, NoTransaction, hook_failed
@@ -311,7 +312,7 @@ class Psycopg(Driver):
 
     @contextmanager
     def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
-        with super().deferring_commits(calls) as given, watched_in_psycopg(self.connection):
+        with super().deferring_commits(calls) as given, watched(self.connection, self.connection, "wait"):
             yield given
 
     def begin(self) -> AbstractContextManager[object]:
@@ -436,6 +437,17 @@ class Django(Driver):
     savepoint = begin
 
     @contextmanager
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
+        idle = IdleCommands(self.connection.connection)
+        with super().deferring_commits(calls) as given, judged(idle.wrote_late):
+            wrappers = self.connection.execute_wrappers  # Its own context manager would remove one that is added later.
+            wrappers.append(idle.call)
+            try:
+                yield given
+            finally:
+                wrappers.remove(idle.call)
+
+    @contextmanager
     def with_commit_hooks(self, joins: bool) -> Iterator[None]:
         commits: list[bool] = []
         try:
@@ -537,9 +549,11 @@ class SqlAlchemy(Driver):
 
     @contextmanager
     def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
-        calls = calls or Calls()
-        with (adopting_savepoint(self.bind()) if calls.has_savepoint else nullcontext(),
-              deferred_in_sqlalchemy(self.connection, calls) as target):
+        calls, bind = calls or Calls(), self.bind()
+        can_watch = self.dialect != "mysql" and hasattr(bind, "_execute_context")
+        with (adopting_savepoint(bind) if calls.has_savepoint else nullcontext(),
+              deferred_in_sqlalchemy(self.connection, calls) as target,
+              watched(bind.connection.driver_connection, bind, "_execute_context") if can_watch else nullcontext()):
             yield target
 
 

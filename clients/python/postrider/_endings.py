@@ -7,8 +7,7 @@ from ._database_errors import codes_of
 from ._errors import NoTransaction, Refused
 from ._statements import Statements, Steps
 
-REFUSED_COMMIT = "A handler must not commit the transaction"
-NO_SUCH_CURSOR, IN_FAILED_TRANSACTION, MYSQL_IN_TRANSACTION = "34000", "25P02", "1568"
+NO_SUCH_CURSOR, MYSQL_IN_TRANSACTION = "34000", "1568"
 WROTE_LATE = "_postrider_wrote_late"
 LOST_SAVEPOINT = {"3B001", "25P01", "1305"}
 
@@ -61,18 +60,10 @@ class Failure:
         return lacks_guard((yield from error_of(f"{probe} {self.guard}")))
 
     def may_have_written(self, sql: Statements) -> Steps[bool]:
-        """Tells whether statements after the end may have been committed."""
+        """Tells whether statements after the end may have been committed. To roll back and raise is common."""
         if (seen := vars(self.error).get(WROTE_LATE)) is not None:
             return bool(seen)
         if sql.dialect == "mysql":  # A deadlock is common there, and what follows it is in a new transaction.
             return self.went_on and MYSQL_IN_TRANSACTION not in codes_of(
                 (yield from error_of("SET TRANSACTION READ WRITE")))
-        if self.went_on:
-            return True
-        if sql.dialect == "sqlite":  # Some of its errors roll back by themselves.
-            return not any(type(each).__module__ == "sqlite3" and "savepoint" not in str(each)
-                           for each in chain_of(self.error))
-        if any(REFUSED_COMMIT in str(each) for each in chain_of(self.error)):
-            return False
-        # If the failed probe has left a transaction, the driver begins one for every statement.
-        return IN_FAILED_TRANSACTION not in codes_of((yield from error_of("SELECT 1")))
+        return self.went_on

@@ -34,10 +34,6 @@ export const isInsideTransaction = (error: unknown) =>
 export const lacksGuard = (error: unknown) =>
   /(^|Code: `)(34000|3B001|25P01|1305)($|`)|postrider_\w+"? does not exist|no such savepoint/m.test(describe(error));
 
-/** PostgreSQL has refused a handler's commit, or SQLite has had one of the errors that can roll back. */
-export const endsTransaction = (error: unknown) =>
-  /A handler must not commit the transaction|^SQLITE_(?!ERROR)/m.test(describe(error));
-
 /** MySQL has no savepoints for a driver that prepares every statement. */
 export const isUnpreparable = (error: unknown) =>
   /^1295$|not supported in the prepared statement protocol/m.test(describe(error));

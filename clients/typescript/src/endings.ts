@@ -1,7 +1,7 @@
 /** Judges a handler whose transaction has ended while it ran. docs/internals/clients.md explains the rules. */
 
 import type { Attempt } from "./attempt.js";
-import { endsTransaction, isInFailedTransaction, isInsideTransaction, lacksGuard } from "./database_errors.js";
+import { isInsideTransaction, lacksGuard } from "./database_errors.js";
 import { NoTransaction } from "./errors.js";
 import { partlyCommitted, type Statements, UNFINISHED_HASH } from "./statements.js";
 import type { Steps } from "./steps.js";
@@ -31,18 +31,15 @@ export class Failure {
     return lacksGuard(yield* errorOf(`${dialect === "postgres" ? "MOVE 0 IN" : "RELEASE SAVEPOINT"} ${this.guard}`));
   }
 
-  /** Tells whether statements after the end may have been committed. */
+  /** Tells whether statements after the end may have been committed. To roll back and throw is common. */
   *mayHaveWritten({ dialect }: Statements): Steps<boolean> {
     // A deadlock is common on MySQL, and without autocommit what follows it is in a new transaction.
-    if (dialect === "mysql") return this.wentOn && !isInsideTransaction(yield* errorOf("SET TRANSACTION READ WRITE"));
-    if (this.wentOn) return true;
-    if (endsTransaction(this.error)) return false;
-    return dialect === "sqlite" || !isInFailedTransaction(yield* errorOf("SELECT 1"));
+    return this.wentOn && (dialect !== "mysql" || !isInsideTransaction(yield* errorOf("SET TRANSACTION READ WRITE")));
   }
 
   /** For PostgreSQL. Returns true if it has prevented a retry. */
   *preventRetry(sql: Statements, attempt: Attempt): Steps<boolean> {
-    if (!(yield* this.hasEnded(sql)) || !(yield* this.mayHaveWritten(sql))) return false;
+    if (!this.wentOn || !(yield* this.hasEnded(sql))) return false;
     yield* storeUnfinished(sql, attempt);
     return true;
   }
