@@ -16,7 +16,10 @@ groups:
           runbook: docs/operate/runbooks.md#a-large-backlog
 
       - alert: PostriderDeliveryLag
-        expr: max by (job, store, route) (postrider_oldest_due_age_seconds) > 900
+        # Daemons before 0.7.0 have only the second metric, which includes blocked jobs.
+        expr: >-
+          (max by (job, store, route) (postrider_oldest_ready_age_seconds)
+            or max by (job, store, route) (postrider_oldest_due_age_seconds)) > 900
         for: 2m
         labels:
           severity: warning
@@ -27,10 +30,28 @@ groups:
             has been due for {{ $value | humanizeDuration }}.
           runbook: docs/operate/runbooks.md#a-large-backlog
 
+      - alert: PostriderBlockedKeys
+        # A retry may still succeed, so it gets as much time as a due job. A dead letter gets none.
+        expr: >-
+          max by (job, store, route, queue, job_name, cause) (postrider_blocked_keys{cause="dead_letter"})
+          or (max by (job, store, route, queue, job_name, cause) (postrider_blocked_keys)
+            and max by (job, store, route, queue, job_name, cause) (postrider_oldest_blocked_age_seconds) > 900)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.store }}{{ . }}: {{ end -}}
+            {{ $value }} keys of {{ $labels.job_name }} wait for a
+            {{ if eq $labels.cause "retry" }}retry{{ else }}dead letter{{ end }}.
+            `postrider status` names the jobs.
+          runbook: docs/operate/runbooks.md#keys-are-blocked
+
       - alert: PostriderNoRelay
         expr: >-
           min by (job, store) (postrider_unowned_partitions) > 0
           unless max by (job, store) (postrider_relay_needed) == 0
+          unless max by (job, store) (postrider_only_subscribers) == 1
         for: 2m
         labels:
           severity: critical
@@ -51,13 +72,24 @@ groups:
             Jobs are due in the queue {{ $labels.queue }}, and no worker serves it.
           runbook: docs/operate/runbooks.md#a-queue-has-no-worker
 
+      - alert: PostriderNoSubscriberWorker
+        expr: max by (job, store, subscriber) (postrider_subscriber_unattended) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ with $labels.store }}{{ . }}: {{ end -}}
+            Events wait for the subscriber {{ $labels.subscriber }}, and no running worker has it.
+          runbook: docs/operate/runbooks.md#a-subscriber-has-no-worker
+
       - alert: PostriderAbsent
         expr: absent(postrider_sample_success) and absent(postrider_store_discovery_success)
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "No relay and no `postrider serve` can be scraped."
+          summary: "No relay and no `postrider serve` can be scraped. Workers do not report backlogs."
           runbook: docs/operate/runbooks.md#no-relay-is-working
 
       - alert: PostriderDatabaseErrors

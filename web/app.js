@@ -6,7 +6,7 @@
 import { get, openStore, session, subscribe } from './api.js';
 import { deadView, deliveriesView } from './deliveries.js';
 import { signIn } from './dialogs.js';
-import { h, patch, visible } from './dom.js';
+import { h, patch, subscriberNames, visible } from './dom.js';
 import { eventView, eventsView } from './events.js';
 import { jobView } from './job.js';
 import { jobsView } from './jobs.js';
@@ -139,6 +139,7 @@ async function refresh() {
     redraw = (latest) => {
       showTrouble(latest.error);
       aimSearch(latest.status);
+      for (const { route, name } of latest.status?.subscribers ?? []) subscriberNames.set(route, name);
       view.update(latest, loaded.value);
     };
     redraw(stream?.overview ?? overview.value);

@@ -71,9 +71,9 @@ export function successorsWarning(answers) {
   return h('p', { class: 'banner warn', role: 'alert' }, text);
 }
 
-/** Confirms and posts `<noun>s/<name>/<verb>`. */
-export function changeButton(verb, noun, name, text) {
-  const path = `${noun}s/${encodeURIComponent(name)}/${verb.toLowerCase()}`;
+/** Confirms and posts `<resource>/<verb>`. */
+export function changeButton(verb, noun, name, text, resource = `${noun}s/${encodeURIComponent(name)}`) {
+  const path = `${resource}/${verb.toLowerCase()}`;
   const act = async (reason) => (await post(path, { reason })).message ?? 'Done.';
   return operatorButton(verb, `${noun} ${name}`,
     () => confirmChange({ title: `${verb} ${noun} ${name}?`, text, verb: `${verb} ${noun}`, act }));

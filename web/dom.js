@@ -63,7 +63,7 @@ export function ago(at, now) {
 const TONES = {
   good: ['active', 'done', 'delivered', 'completed', 'ok'],
   busy: ['running', 'dispatched', 'sent', 'asking'],
-  warn: ['waiting', 'unrouted', 'paused', 'throttled', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
+  warn: ['waiting', 'unrouted', 'paused', 'blocked', 'throttled', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
   bad: ['failed', 'dead', 'down', 'failing', 'stuck', 'unattended', 'undo_failed', 'undecided', 'needs_decision',
     'needs_version'],
 };
@@ -105,7 +105,9 @@ export const jobsLink = (filter, text) =>
 
 /** Jobs that were enqueued directly are stored under this name, which is not a route. */
 export const isRoute = (name) => Boolean(name) && name !== '@enqueue';
-export const routeLink = (name) => link(`#routes/${encodeURIComponent(name)}`, name);
+/** By route, the names that the code gives its subscribers. Each overview renews them. */
+export const subscriberNames = new Map();
+export const routeLink = (name) => link(`#routes/${encodeURIComponent(name)}`, subscriberNames.get(name) ?? name);
 export const eventLink = (id, text) => link(`#events/${encodeURIComponent(id)}`, text);
 export const jobLink = (id, text) => link(`#jobs/${encodeURIComponent(id)}`, text);
 

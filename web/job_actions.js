@@ -86,6 +86,9 @@ export const changeJobsButton = (change, scope, targetOf, details, disabled) =>
 export const retryCauseButton = (filter, details) =>
   operatorButton('Retry these', `jobs of the cause ${filter.cause}`, () => changeJobs(RETRY, filter, details));
 
+export const retryNowButton = (id) =>
+  operatorButton('Retry now', `job ${id}`, () => changeJobs(RETRY, { ids: [id] }, h('p', {}, h('code', {}, id))));
+
 export function jobButtons({ id, job, status }) {
   if (CANCEL.statuses.includes(status)) return changeButton('Cancel', 'job', id, CANCEL_TEXT);
   return changesFor([status]).map((change) => operatorButton(change.verb, `job ${id}`,

@@ -6,6 +6,7 @@ import { localPage } from './paging.js';
 import { LAG_LIMIT_MS, problemsCard } from './problems.js';
 import { isBehind, jobsChart, queueTiles, queuesCard, queuesOf } from './queues.js';
 import { healthOf, isLeased, routesCard } from './routes.js';
+import { readyAge, subscribersCard } from './subscribers.js';
 
 const SHOWN_ROWS = 10;
 
@@ -14,11 +15,12 @@ export const usesEvents = (status) => status.needs_relay || status.partitions.so
   || status.routes.some(({ route, held }) => held > 0 || isRoute(route));
 
 const lagOf = ({ events, routes }) => Math.max(events.oldest_unrouted_age_ms ?? 0,
-  ...routes.filter(({ route }) => isRoute(route)).map((each) => each.oldest_due_age_ms ?? 0));
+  ...routes.filter(({ route }) => isRoute(route)).map((each) => readyAge(each, 'oldest_due_age_ms') ?? 0));
 
 function tiles({ status, history }) {
   const { events, total } = status;
   const lag = lagOf(status);
+  const blocked = status.routes.reduce((sum, each) => sum + (each.blocked ?? 0), 0);
   const failedJobs = status.jobs.reduce((sum, each) => sum + each.failed, 0);
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
   const stored = `of ${status.estimated ? 'about ' : ''}${counted(events.total, 'event')}`;
@@ -26,7 +28,7 @@ function tiles({ status, history }) {
     tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
     tile('Throughput', rate, 'events per second'),
     tile('Backlog', number(events.unrouted + total.due),
-      `${number(events.unrouted)} unrouted, ${number(total.due)} due`),
+      `${number(events.unrouted)} unrouted, ${number(total.due - blocked)} due${blocked ? `, ${number(blocked)} blocked` : ''}`),
     tile('Dead letters', number(total.failed),
       failedJobs ? `including ${counted(failedJobs, 'failed job')}` : stored, total.failed > 0));
 }
@@ -88,7 +90,9 @@ export function overviewView(query) {
   const stack = (...children) => h('div', { class: 'stack' }, children);
   const summary = stack();
   const [eventTiles, routes, jobTiles, queueList, rest] = [stack(), stack(), stack(), stack(), stack()];
-  const eventPart = stack(eventTiles, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), routes);
+  const subscribers = stack();
+  const eventPart = stack(eventTiles, subscribers,
+    h('div', { class: 'charts' }, charts.map((chart) => chart.element)), routes);
   const jobPart = stack(jobTiles, jobs.element, queueList);
   eventPart.hidden = true;
   jobPart.hidden = true;
@@ -107,14 +111,17 @@ export function overviewView(query) {
       if (!eventPart.hidden) {
         charts.forEach((chart) => chart.update(overview.history));
         patch(eventTiles, tiles(overview));
+        patch(subscribers, subscribersCard(status));
+        subscribers.hidden = !subscribers.firstChild;
         patch(routes, routesCard(overview));
+        routes.hidden = !routes.firstChild;
       }
       if (!jobPart.hidden) {
         jobs.update(status);
         patch(jobTiles, queueTiles(queues));
         patch(queueList, mainQueues(queues));
       }
-      patch(rest, backgroundWork(overview, query), !eventPart.hidden && relays(overview));
+      patch(rest, backgroundWork(overview, query), !eventPart.hidden && !status.only_subscribers && relays(overview));
     },
     destroy: () => [...charts, jobs].forEach((chart) => chart.destroy()),
   };

@@ -2,9 +2,14 @@
 // A problem is {severity, text, action?}.
 
 import { pauseButton } from './dialogs.js';
-import { badge, counted, duration, h, isRoute, jobsLink, link, number, prose, queueLink, routeLink } from './dom.js';
+import {
+  badge, counted, duration, h, isRoute, jobLink, jobsLink, link, number, prose, queueLink, routeLink,
+} from './dom.js';
 import { isBehind } from './queues.js';
 import { healthInWords, healthOf, isLeased, owedBacklog } from './routes.js';
+import {
+  blockagesOf, failureInWords, findSubscriber, jobErrorButton, keyInWords, readyAge, subscriberPauseButton, subscribersOf,
+} from './subscribers.js';
 
 export const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 export const RELOAD_REFUSED = 'The last reload was refused; the log says why. The old configuration is in use.';
@@ -20,7 +25,9 @@ const sum = (rows, key) => rows.reduce((total, row) => total + row[key], 0);
 const routeAddress = (route) => `#routes/${encodeURIComponent(route)}`;
 
 /** A delay is a problem of its own only if nothing else on the list explains it. */
-function* routeProblems(overview, { route, oldest_due_age_ms: wait }, reportsDelay) {
+function* routeProblems(overview, row, reportsDelay) {
+  const { route } = row;
+  const wait = readyAge(row, 'oldest_due_age_ms');
   const health = healthOf(overview, route);
   const isPaused = overview.status.paused_routes.includes(route);
   const action = link(routeAddress(route), 'Inspect the route');
@@ -36,17 +43,44 @@ function* routeProblems(overview, { route, oldest_due_age_ms: wait }, reportsDel
   }
 }
 
+function* subscriberProblems(subscriber) {
+  const { route, state, unattended, lag_ms: lag } = subscriber;
+  const named = ['The subscriber ', routeLink(route)];
+  const action = link(routeAddress(route), 'Inspect the subscriber');
+  if (state === 'paused') {
+    yield problem(PAUSED, [named, ' is paused.'], subscriberPauseButton(subscriber));
+  } else if (unattended) {
+    yield problem(CRITICAL, [named, ` has no worker, and events have waited for ${duration(lag)}. Start a worker that has it.`], action);
+  } else if (lag > LAG_LIMIT_MS) {
+    yield problem(CRITICAL, [named, ` is ${duration(lag)} behind.`], action);
+  }
+}
+
+/** A retry may still succeed. A dead letter stops its key until somebody acts. */
+function blockageProblem(blockage) {
+  const { route, subscriber, queue, job, cause, keys, complete, waiting, oldest_age_ms: age, blocking_jobs: [first] } = blockage;
+  const isDead = cause === 'dead_letter';
+  const address = subscriber ? routeAddress(route) : `#queues/${encodeURIComponent(queue)}`;
+  return problem(isDead ? CRITICAL : WARNING, [
+    subscriber ? ['The subscriber ', routeLink(route)] : [`The job ${job} in the queue `, queueLink(queue)],
+    ` has ${complete ? '' : 'at least '}${counted(keys, 'blocked key')}, with ${counted(waiting, 'job')} behind `,
+    `${isDead ? 'a dead letter' : 'a retry'} for up to ${duration(age)}. `,
+    jobLink(first.id, `A job of ${keyInWords(blockage, first)}`), ` failed with ${failureInWords(first).replace(/\.$/, '')}.`,
+  ], h('div', { class: 'toolbar middle' }, jobErrorButton(first), link(address, 'Repair')));
+}
+
 function* eventProblems(overview, queues) {
   const { status } = overview;
   const hasRelay = status.partitions.some(isLeased);
   const { held, failed } = status.total;
   const unrouted = status.events.oldest_unrouted_age_ms;
   // The delay of a job route is that of its queue.
-  const routes = status.routes.filter(({ route }) => isRoute(route)).flatMap((row) =>
+  const routes = status.routes.filter(({ route }) => isRoute(route) && !findSubscriber(status, route)).flatMap((row) =>
     [...routeProblems(overview, row, hasRelay && !overview.job_routes.includes(row.route))]);
-  if (status.needs_relay && !hasRelay) {
+  if (status.needs_relay && !hasRelay && !status.only_subscribers) {
     yield problem(CRITICAL, prose('No relay is running. Events wait until you start `postrider relay --loop`.'));
-  } else if (unrouted > LAG_LIMIT_MS && status.events.unrouted > held && routes.length === 0) {
+  } else if (unrouted > LAG_LIMIT_MS && status.events.unrouted > held && routes.length === 0
+    && !subscribersOf(status).some(({ unattended }) => unattended)) {
     yield problem(CRITICAL, `Delivery is ${duration(unrouted)} behind.`,
       link('#events?state=unrouted&jobs=shown', 'Show what waits'));
   }
@@ -60,7 +94,7 @@ function* eventProblems(overview, queues) {
     yield problem(WARNING, ['No subscriber and no route matches ', link('#events?state=held&jobs=shown', counted(held, 'event')),
       prose('. Deploy one, or drop them with `postrider events discard --type TYPE`.')]);
   }
-  for (const route of status.paused_routes) {
+  for (const route of status.paused_routes.filter((each) => !findSubscriber(status, each))) {
     yield problem(PAUSED, ['The route ', routeLink(route), ' is paused.'], pauseButton('route', route, true));
   }
 }
@@ -113,6 +147,8 @@ function problemsOf(overview, queues) {
     .filter(({ feature, state }) => !['jobs', 'route'].includes(feature) && ['stuck', 'failing'].includes(state));
   return [
     overview.failure && problem(CRITICAL, ['This store is not being served: ', prose(overview.failure)]),
+    ...subscribersOf(overview.status).flatMap((subscriber) => [...subscriberProblems(subscriber)]),
+    ...blockagesOf(overview.status).map(blockageProblem),
     ...eventProblems(overview, queues),
     ...queues.flatMap((queue) => [...queueProblems(queue)]),
     ...troubled.map(backlogProblem),

@@ -1,12 +1,13 @@
 // The list of queues, and the page of one queue with its chart, its job names and its workers.
 
-import { get } from './api.js';
+import { get, refreshNow } from './api.js';
 import { timeChart } from './charts.js';
 import { pauseButton } from './dialogs.js';
 import {
   badge, card, countColumn, counted, duration, h, heading, jobsLink, number, patch, queueLink, table, tile, utc,
 } from './dom.js';
 import { localPage } from './paging.js';
+import { blockagesOf, blockedCard, errorQuotes, readyAge } from './subscribers.js';
 
 const COUNTS = ['due', 'delayed', 'dispatched', 'overdue', 'completed', 'failed'];
 const WINDOWS = [['5m', '5 minutes'], ['1h', '1 hour'], ['24h', '24 hours'], ['7d', '7 days']];
@@ -23,7 +24,8 @@ export function queuesOf(status) {
   for (const counts of status?.jobs ?? []) entry(counts.queue).names.push(counts);
   for (const state of status?.queues ?? []) Object.assign(entry(state.queue), state);
   for (const work of status?.backlogs.filter(({ feature }) => feature === 'jobs') ?? []) {
-    Object.assign(entry(work.name), { workers: work.workers, unattended: work.unattended, wait_ms: work.oldest_age_ms });
+    const { workers, unattended, blocked } = work;
+    Object.assign(entry(work.name), { workers, unattended, blocked, wait_ms: readyAge(work, 'oldest_age_ms') });
   }
   return [...queues.values()].map((queue) => ({ ...queue, ...sumsOf(queue.names), estimated: status.estimated }))
     .sort((a, b) => a.queue.localeCompare(b.queue));
@@ -35,6 +37,7 @@ function stateBadge(queue) {
   if (queue.paused) return badge('paused');
   if (queue.unattended) return badge('no worker', 'bad');
   if (isBehind(queue)) return badge('behind', 'bad');
+  if (queue.blocked) return badge('blocked');
   if (queue.failed) return badge('has failures', 'warn');
   return queue.workers || queue.dispatched ? badge('active') : badge('idle');
 }
@@ -67,12 +70,13 @@ export const queuesCard = (queues, ...notes) => card('Queues', table('Queues', [
 export function queueTiles(queues) {
   const { due, delayed, dispatched, completed, failed } = sumsOf(queues);
   const wait = Math.max(0, ...queues.map((each) => each.wait_ms ?? 0));
+  const blocked = queues.reduce((sum, each) => sum + (each.blocked ?? 0), 0);
   const served = queues.filter((each) => each.workers).length;
   const workers = queues.length === 1 ? counted(queues[0].workers, 'worker') : `${served} of ${queues.length} queues served`;
   const about = queues.some((each) => each.estimated) ? 'about ' : '';
   return h('div', { class: 'tiles' },
-    tile('Due jobs', number(due), `${number(delayed)} more delayed`),
-    tile('Longest wait', duration(wait), 'of a job that is due', queues.some(isBehind)),
+    tile('Due jobs', number(due), `${blocked ? `${number(blocked)} of them blocked, ` : ''}${number(delayed)} more delayed`),
+    tile('Longest wait', duration(wait), `of a job that is due${blocked ? ' and not blocked' : ''}`, queues.some(isBehind)),
     tile('Running', number(dispatched), workers, queues.some((each) => each.unattended)),
     tile('Failed jobs', number(failed), `${about}${number(completed)} completed`, failed > 0));
 }
@@ -158,6 +162,7 @@ function queueNotices({ paused, paused_at: at, paused_by: by, reason, unattended
 
 export function queueView(name, query) {
   const chart = jobsChart(name);
+  const quoteOf = errorQuotes(refreshNow);
   const top = h('div', { class: 'stack' });
   const lists = h('div', { class: 'stack' });
   return {
@@ -174,7 +179,8 @@ export function queueView(name, query) {
       }
       chart.update(status);
       const { rows, pager } = localPage(queue.names.sort((a, b) => b.failed - a.failed), query, 'names');
-      patch(top, heading(name, stateBadge(queue), queuePauseButton(queue)), queueNotices(queue), queueTiles([queue]));
+      patch(top, heading(name, stateBadge(queue), queuePauseButton(queue)), queueNotices(queue), queueTiles([queue]),
+        blockedCard(status, blockagesOf(status).filter((each) => each.queue === name), quoteOf));
       patch(lists,
         card('Jobs by name', table('Jobs by name', NAME_COLUMNS, rows, 'This queue has no jobs.'), pager),
         workersCard(workers.filter((each) => each.queues.includes(name)), query, 'No worker serves this queue.'));

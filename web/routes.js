@@ -1,6 +1,6 @@
 // The list of routes, and the page of one route with its health, charts, backlog and replays.
 
-import { get, getSeldom, post } from './api.js';
+import { get, getSeldom, post, refreshNow } from './api.js';
 import { timeChart } from './charts.js';
 import { DEAD_COLUMNS, WAITING_COLUMNS, reasonList } from './deliveries.js';
 import { openDialog, operatorButton, pauseButton } from './dialogs.js';
@@ -8,6 +8,10 @@ import {
   badge, card, countColumn, duration, h, heading, isRoute, link, number, patch, prose, routeLink, table, utc,
 } from './dom.js';
 import { loadReplays, replayButton, replaysCard } from './replays.js';
+import {
+  blockagesOf, blockedCard, errorQuotes, findSubscriber, readyAge, subscriberBadge, subscriberFacts, subscriberPauseButton,
+  subscriberTiles, subscribersCard,
+} from './subscribers.js';
 
 const SHOWN_ROWS = 5;
 const HEALTH_REASONS = ['route_down', 'route_failing', 'route_throttled'];
@@ -36,6 +40,7 @@ export const owedBacklog = ({ status }, route) =>
 function stateBadge(overview, route) {
   if (isPaused(overview, route)) return badge('paused');
   if (owedBacklog(overview, route)?.unattended) return badge('unserved', 'bad');
+  if (blockagesOf(overview.status).some((each) => each.route === route)) return badge('blocked');
   const lacksRelay = overview.status && !overview.status.partitions.some(isLeased);
   return badge(healthOf(overview, route)?.state ?? (lacksRelay ? 'no relay' : 'active'));
 }
@@ -51,13 +56,18 @@ function dueCell(overview, row) {
   return unrouted ? `up to ${number(row.due + unrouted)}` : countColumn('Due', 'due')[1](row);
 }
 
-const longestWait = (overview, { route, oldest_due_age_ms: wait }) =>
-  (unroutedFor(overview, route) ? Math.max(wait ?? 0, overview.status.events.oldest_unrouted_age_ms ?? 0) : wait);
+function longestWait(overview, row) {
+  const wait = readyAge(row, 'oldest_due_age_ms');
+  return unroutedFor(overview, row.route) ? Math.max(wait ?? 0, overview.status.events.oldest_unrouted_age_ms ?? 0) : wait;
+}
 
 const routePauseButton = (overview, route) => (isPaused(overview, route) || overview.publish_routes.includes(route))
   && pauseButton('route', route, isPaused(overview, route), 'Its events wait in the database until you resume it.');
 
-export const routesCard = (overview, extraColumns = []) => card('Routes', table('Routes', [
+const otherRoutes = (status) => status?.routes.filter(({ route }) => isRoute(route) && !findSubscriber(status, route)) ?? [];
+const hasOnlySubscribers = (status) => status?.only_subscribers && otherRoutes(status).length === 0;
+
+export const routesCard = (overview, extraColumns = []) => !hasOnlySubscribers(overview.status) && card('Routes', table('Routes', [
   ['Route', (row) => routeLink(row.route)],
   ...extraColumns,
   ['State', (row) => stateBadge(overview, row.route)],
@@ -67,7 +77,7 @@ export const routesCard = (overview, extraColumns = []) => card('Routes', table(
   countColumn('Dead', 'failed', 'bad'),
   ['Longest wait', (row) => duration(longestWait(overview, row)), 'end'],
   ['Action', (row) => routePauseButton(overview, row.route), 'end'],
-], overview.status?.routes.filter((row) => isRoute(row.route)) ?? [], 'No routes are configured.'));
+], otherRoutes(overview.status), 'No routes are configured.'));
 
 export function routesView() {
   const stack = h('div', { class: 'stack' });
@@ -76,7 +86,7 @@ export function routesView() {
     load: () => Promise.all([getSeldom('routes'), loadReplays()]),
     update(overview, [routes, replays]) {
       const destination = ['Destination', (row) => routes.find((each) => each.route === row.route)?.to];
-      patch(stack, routesCard(overview, [destination]), replaysCard(replays));
+      patch(stack, subscribersCard(overview.status), routesCard(overview, [destination]), replaysCard(replays));
     },
   };
 }
@@ -96,13 +106,26 @@ function summary(overview, name, route) {
   const reasons = route?.reasons.filter(({ code }) => !HEALTH_REASONS.includes(code)) ?? [];
   return [
     heading(name, stateBadge(overview, name),
-      sends && [operatorButton('Test connection', `of route ${name}`, () => testRoute(name)), replayButton(name)],
+      sends && operatorButton('Test connection', `of route ${name}`, () => testRoute(name)),
+      (sends || route?.kind === 'job') && replayButton(name),
       routePauseButton(overview, name)),
     h('p', { class: 'muted' }, route ? `Destination: ${route.to}` : 'This route is not in the configuration.'),
     health && h('p', { class: 'banner bad' }, healthInWords(health),
       health.next_probe_at && !health.stale && ` The next probe is at ${utc(health.next_probe_at)}.`,
       health.stale && ' The relay that reported this has stopped.'),
     reasons.length > 0 && h('div', { class: 'banner warn' }, reasonList(reasons, { route: name })),
+  ];
+}
+
+function subscriberSummary({ status }, subscriber, route, blocked) {
+  const reasons = route?.reasons.filter(({ code }) => code === 'route_paused') ?? [];
+  return [
+    heading(subscriber.name, subscriberBadge(status, subscriber), replayButton(subscriber.route), subscriberPauseButton(subscriber)),
+    subscriber.workers?.length === 0
+      && h('p', { class: `banner ${subscriber.unattended ? 'bad' : 'warn'}` },
+        'No running worker has this subscriber. Its events wait until you start one.'),
+    reasons.map(({ text }) => h('p', { class: 'banner warn' }, text)),
+    blocked, subscriberTiles(subscriber), subscriberFacts(subscriber),
   ];
 }
 
@@ -130,18 +153,24 @@ export function routeView(name) {
   ];
   const top = h('div', { class: 'stack' });
   const lists = h('div', { class: 'stack' });
+  const quoteOf = errorQuotes(refreshNow);
   const own = { route: name, limit: SHOWN_ROWS };
   return {
     elements: [top, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), lists],
     load: () => Promise.all([getSeldom('routes'), get('history'), loadReplays(name),
       get('deliveries', { ...own, status: 'pending' }), get('dead', { ...own, page: true })]),
     update(overview, [routes, history, replays, waiting, dead]) {
-      const points = pointsOf(history, name);
+      const { status } = overview;
+      const subscriber = findSubscriber(status, name);
+      const stored = subscriber?.route ?? name;
+      const points = pointsOf(history, stored);
       // Only the process that delivers knows a route's throughput.
       charts[0].element.hidden = points.every((point) => point.delivered_per_second == null);
       charts.forEach((chart) => chart.update(points));
       const query = new URLSearchParams({ route: name });
-      patch(top, summary(overview, name, routes.find((each) => each.route === name)));
+      const route = routes.find((each) => each.route === stored);
+      const blocked = blockedCard(status, blockagesOf(status).filter((each) => each.route === stored), quoteOf);
+      patch(top, subscriber ? subscriberSummary(overview, subscriber, route, blocked) : [summary(overview, name, route), blocked]);
       patch(lists,
         replays.replays.length > 0 && replaysCard(replays),
         backlogCard('Dead letters', DEAD_COLUMNS, dead.dead_letters, dead.next, `#dead?${query}`),

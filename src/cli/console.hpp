@@ -35,6 +35,14 @@ class Console {
           std::function<void(std::string_view)> notes);
   /// Returns this console, except that it appends plain results to `output`, which is borrowed.
   [[nodiscard]] Console printing_to(std::string& output) const;
+  /// Returns this console, except that a table which is too wide for the terminal loses its empty
+  /// columns and is then split, where it would otherwise get a line for each cell.
+  [[nodiscard]] Console fitting_tables() const {
+    auto fitting = *this;
+    fitting.fits_tables_ = true;
+    return fitting;
+  }
+  [[nodiscard]] bool fits_tables() const { return fits_tables_; }
 
   /// Results. A reader that went away (`postrider status | head -1`) is no error.
   void print(std::string_view text);
@@ -66,6 +74,7 @@ class Console {
   bool output_is_terminal_ = false;
   bool errors_are_terminal_ = false;
   bool colour_ = false;
+  bool fits_tables_ = false;
   bool progress_shown_ = false;
 };
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <numeric>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -59,6 +61,35 @@ std::size_t columns_of(std::string_view text) {
   }));
 }
 
+std::string wrapped(std::string_view text, const Console& console) {
+  const auto width = console.width();
+  if (!width) return std::string(text);
+  std::string shown;
+  std::size_t column = 0;
+  std::optional<std::pair<std::size_t, std::size_t>> last_space;  // its index, and its next column
+  bool is_command = false;
+  bool is_colour = false;
+  for (const char c : text) {
+    shown += c;
+    if (c == '\n') {
+      column = 0;
+      last_space.reset();
+      is_command = false;
+    } else if (is_colour || c == '\x1b') {
+      is_colour = c != 'm';
+    } else {
+      column += columns_of({&c, 1});
+      is_command = is_command != (c == '`');
+      if (c == ' ' && !is_command) last_space = {shown.size() - 1, column};
+      if (column <= *width || !last_space) continue;
+      shown[last_space->first] = '\n';
+      column -= last_space->second;
+      last_space.reset();
+    }
+  }
+  return shown;
+}
+
 std::string harmless_json(std::string_view json) {
   // These can stand only between values, where an escape would not be JSON.
   constexpr std::string_view spacing = "\n\r\t";
@@ -90,33 +121,65 @@ void Table::add(std::vector<Cell> row) {
 }
 
 std::string Table::text(const Console& console) const {
-  std::vector<std::size_t> widths;
-  std::size_t total = 0;
-  for (std::size_t i = 0; i < columns_.size(); ++i) {
-    auto width = columns_of(columns_[i].name);
-    for (const auto& row : rows_)
-      width = std::max(width, columns_of(row[i].text));
-    widths.push_back(width);
-    total += width + (i > 0 ? gap.size() : 0);
-  }
-  if (const auto terminal = console.width(); terminal && total > *terminal) return upright(console);
+  Selection all(columns_.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  const auto terminal = console.width();
+  if (!terminal || width_of(all) <= *terminal) return lines(all, console);
+  return console.fits_tables() ? fitted(*terminal, console) : upright(console);
+}
 
+std::size_t Table::width_of(std::size_t column) const {
+  auto width = columns_of(columns_[column].name);
+  for (const auto& row : rows_)
+    width = std::max(width, columns_of(row[column].text));
+  return width;
+}
+
+std::size_t Table::width_of(const Selection& selection) const {
+  std::size_t total = 0;
+  for (const auto column : selection)
+    total += width_of(column) + (total > 0 ? gap.size() : 0);
+  return total;
+}
+
+std::string Table::lines(const Selection& selection, const Console& console) const {
+  std::vector<std::size_t> widths(columns_.size());
+  for (const auto i : selection)
+    widths[i] = width_of(i);
   const auto line = [&](auto&& cell) {
     std::string text;
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-      if (i > 0) text += gap;
-      text += cell(i);
+    for (const auto i : selection) {
+      if (i != selection.front()) text += gap;
+      const Cell shown = cell(i);
+      // Spaces inside a colour could not be removed from the end of the line.
+      const bool is_open = i == selection.back() && !columns_[i].number;
+      text += console.styled(shown.style,
+                             padded(shown.text, is_open ? 0 : widths[i], columns_[i].number));
     }
     return without_trailing_spaces(std::move(text)) + "\n";
   };
-  auto text = line([&](std::size_t i) {
-    return console.styled(Style::bold, padded(columns_[i].name, widths[i], columns_[i].number));
-  });
-  for (const auto& row : rows_) {
-    text += line([&](std::size_t i) {
-      return console.styled(row[i].style, padded(row[i].text, widths[i], columns_[i].number));
-    });
+  auto text = line([&](std::size_t i) { return Cell{columns_[i].name, Style::bold}; });
+  for (const auto& row : rows_)
+    text += line([&](std::size_t i) { return row[i]; });
+  return text;
+}
+
+// The columns before the first number say what a row is about, so each part repeats them.
+std::string Table::fitted(std::size_t width, const Console& console) const {
+  Selection names{0};
+  while (names.size() < std::min<std::size_t>(2, columns_.size()) && !columns_[names.size()].number)
+    names.push_back(names.size());
+  std::vector<Selection> parts{names};
+  for (auto i = names.size(); i < columns_.size(); ++i) {
+    const auto is_empty = [&](const auto& row) { return row[i].text == "0" || row[i].text == "-"; };
+    if (std::ranges::all_of(rows_, is_empty)) continue;
+    if (width_of(parts.back()) + gap.size() + width_of(i) > width) parts.push_back(names);
+    parts.back().push_back(i);
+    if (width_of(parts.back()) > width) return upright(console);
   }
+  std::string text;
+  for (const auto& part : parts)
+    text += (text.empty() ? "" : "\n") + lines(part, console);
   return text;
 }
 

@@ -34,6 +34,12 @@ class Table {
   [[nodiscard]] std::string text(const Console& console) const;
 
  private:
+  using Selection = std::vector<std::size_t>;  ///< indexes of columns
+
+  [[nodiscard]] std::size_t width_of(std::size_t column) const;
+  [[nodiscard]] std::size_t width_of(const Selection& selection) const;
+  [[nodiscard]] std::string lines(const Selection& selection, const Console& console) const;
+  [[nodiscard]] std::string fitted(std::size_t width, const Console& console) const;
   [[nodiscard]] std::string upright(const Console& console) const;
 
   std::vector<Column> columns_;
@@ -42,6 +48,9 @@ class Table {
 
 /// Number of columns that a terminal needs for `text`, taking one for each character.
 [[nodiscard]] std::size_t columns_of(std::string_view text);
+
+/// Breaks the lines that are too long for the terminal at spaces, but not between backticks.
+[[nodiscard]] std::string wrapped(std::string_view text, const Console& console);
 
 /// Returns equal JSON in which DEL, C1 controls and bidirectional marks are escaped too.
 [[nodiscard]] std::string harmless_json(std::string_view json);

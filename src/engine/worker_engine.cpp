@@ -266,6 +266,7 @@ void WorkerEngine::execute(core::worker_action::Beat& beat) {
   }
   lanes_->beats.ask([&store = *beat_store_, &desk = desk_, request = std::move(beat.request),
                      holds = std::move(beat.holds), deadline = store_deadline(),
+                     read_pauses = beat.reads_pauses && read_pauses_ ? &read_pauses_ : nullptr,
                      asked_at = clock_.steady()]() -> core::WorkerInput {
     auto answer = store.heartbeat(request, deadline);
     if (!answer) return core::worker_input::BeatFailed{std::move(answer).error()};
@@ -275,7 +276,8 @@ void WorkerEngine::execute(core::worker_action::Beat& beat) {
       if (!state) break;
       updates_wait |= state->locked;
     }
-    return core::worker_input::Beaten{std::move(answer).value(), asked_at, updates_wait};
+    return core::worker_input::Beaten{std::move(answer).value(), asked_at, updates_wait,
+                                      read_pauses != nullptr ? (*read_pauses)() : std::nullopt};
   });
 }
 

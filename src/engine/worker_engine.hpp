@@ -42,6 +42,10 @@ class WorkerEngine {
   void declare_subscribers(std::vector<core::DeclaredSubscriber> subscribers) {
     subscribers_ = std::move(subscribers);
   }
+  /// Returns the paused routes, or nothing if it cannot tell. It is called after a heartbeat.
+  using PauseReader = std::function<std::optional<std::vector<std::string>>()>;
+  /// Call it before `run`.
+  void read_pauses_with(PauseReader reader) { read_pauses_ = std::move(reader); }
   Result<WorkerReport> run();
   void request_stop() noexcept;
   void close();
@@ -109,6 +113,7 @@ class WorkerEngine {
   const Result<std::unique_ptr<JobRunner>> runner_;
 
   std::vector<core::DeclaredSubscriber> subscribers_;
+  PauseReader read_pauses_;
   OwnStart own_start_;
   std::optional<core::WorkerCore> core_;  // from here on: while it works
   std::optional<Lanes> lanes_;

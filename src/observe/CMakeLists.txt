@@ -2,11 +2,13 @@
 postrider_library(observe
   SOURCES
     backlog.hpp
+    blocked_work.hpp
     census.hpp census.cpp
     exporter.hpp exporter.cpp
     forwarding_runner.hpp
     health.hpp health.cpp
     histogram_batch.hpp
+    job_flow.hpp
     log.hpp log.cpp log_limiter.hpp log_line.cpp
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp

@@ -32,9 +32,12 @@ struct Backlog {
   bool has_own_findings = false;             ///< The same, for `doctor` alone.
   std::optional<std::int64_t> workers = {};  ///< The live workers of a queue.
   bool unattended = false;                   ///< Items are due, and no process serves them.
+  std::int64_t blocked_jobs = 0;             ///< These of a queue's due jobs wait for a failed job.
+  /// If it is set, it counts in place of `oldest_age`, which includes blocked and paused jobs.
+  std::optional<milliseconds> ready_age = {};
 
   [[nodiscard]] bool is_stuck(milliseconds max_age = max_backlog_age) const {
-    return blocked || (!paused && oldest_age > max_age);
+    return blocked || (!paused && (ready_age ? ready_age : oldest_age) > max_age);
   }
   /// Tells whether the checks and the alert that all features share should report it.
   [[nodiscard]] bool needs_attention(milliseconds max_age = max_backlog_age) const {

@@ -27,6 +27,23 @@ constexpr Metric stored_deliveries{"postrider_deliveries",
                                    "Unfinished and failed deliveries, by state."};
 constexpr Metric due_age{"postrider_oldest_due_age_seconds",
                          "How long the oldest due delivery has waited."};
+constexpr Metric ready_age{
+    "postrider_oldest_ready_age_seconds",
+    "How long the oldest due delivery has waited, apart from the jobs of blocked keys."};
+constexpr Metric blocked_keys{
+    "postrider_blocked_keys",
+    "Serial keys whose due jobs wait for a retry or a halted dead letter of this job."};
+constexpr Metric blocked_jobs{"postrider_blocked_jobs", "Due jobs that wait in blocked keys."};
+constexpr Metric blocked_age{"postrider_oldest_blocked_age_seconds",
+                             "How long the oldest job of a blocked key has been due."};
+constexpr Metric subscriber_workers{"postrider_subscriber_workers",
+                                    "Running workers that have the subscriber."};
+constexpr Metric subscriber_unattended{
+    "postrider_subscriber_unattended",
+    "1 if work waits for a subscriber that is not paused and has no worker, and otherwise 0."};
+constexpr Metric only_subscribers{
+    "postrider_only_subscribers",
+    "1 if all routes are subscribers, whose workers read the events, and otherwise 0."};
 constexpr Metric route_paused{"postrider_route_paused", "1 if the route is paused."};
 constexpr Metric unowned_partitions{"postrider_unowned_partitions",
                                     "Partitions on which no relay holds a lease."};
@@ -131,6 +148,30 @@ void add_jobs(Gauges& gauges, const JobStatus& status) {
   }
 }
 
+void add_flow(Gauges& gauges, const Status& status, const JobFlow& flow) {
+  for (const auto& counts : status.routes) {
+    if (counts.route.empty() || !counts.oldest_due_age) continue;
+    gauges.set(ready_age, flow.blocked.ready_of(counts).oldest_due_age.value_or(milliseconds(0)),
+               {{"route", counts.route}});
+  }
+  for (const auto& blockage : flow.blocked.blockages) {
+    const Labels labels{{"route", blockage.route},
+                        {"queue", blockage.queue},
+                        {"job_name", blockage.job},
+                        {"cause", blockage.cause()}};
+    gauges.set(blocked_keys, blockage.keys, labels);
+    gauges.set(blocked_jobs, blockage.waiting, labels);
+    gauges.set(blocked_age, blockage.oldest_age, labels);
+  }
+  for (const auto& subscriber : flow.subscribers) {
+    if (!subscriber.workers) continue;
+    const Labels labels{{"subscriber", subscriber.name}, {"route", subscriber.route}};
+    gauges.set(subscriber_workers, std::ssize(*subscriber.workers), labels);
+    gauges.set(subscriber_unattended, subscriber.is_unattended ? 1 : 0, labels);
+  }
+  gauges.set(only_subscribers, flow.has_only_subscribers ? 1 : 0);
+}
+
 void add_inbox(Gauges& gauges, const Sample& sample) {
   for (const auto& backlog : sample.inbox) {
     Labels labels{{"consumer", backlog.consumer}, {"source", backlog.source}};
@@ -181,6 +222,7 @@ void add_gauges(const std::optional<Sample>& sample, Metrics& metrics) {
     for (const auto& [partition, events] : sample->partition_backlog)
       gauges.set(partition_backlog, events, {{"partition", std::to_string(partition)}});
     add_jobs(gauges, sample->jobs);
+    add_flow(gauges, sample->status, sample->flow);
     add_inbox(gauges, *sample);
     add_sagas(gauges, sample->sagas);
     add_work(gauges, sample->backlogs);

@@ -25,6 +25,7 @@
 #include "base/mutex.hpp"
 #include "observe/backlog.hpp"
 #include "observe/health.hpp"
+#include "observe/job_flow.hpp"
 #include "observe/route_health.hpp"
 #include "service/service.hpp"
 
@@ -51,6 +52,7 @@ struct Sample {
   std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
   std::vector<Backlog> backlogs = {};
   bool needs_relay = true;  ///< It is false where there are only jobs or only an inbox.
+  JobFlow flow = {};
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,

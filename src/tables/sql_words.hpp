@@ -127,6 +127,9 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{headers_size}", "coalesce(length(CAST(e.headers AS BLOB)), 0)",
      "coalesce(octet_length(e.headers), 0)", "coalesce(octet_length(e.headers), 0)"},
     {"{current}", "d.current = 1", "d.current", "d.current = 1"},
+    // No queue has a space. MariaDB builds no index on a long column of a subquery.
+    {"{queue_and_key}", "(@.queue || ' ' || @.serial_key)", "(@.queue || ' ' || @.serial_key)",
+     "CAST(sha2(concat(@.queue, ' ', @.serial_key), 224) AS BINARY(56))"},
     {"{find}", "instr", "strpos", "instr"},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
     {"{unix_seconds}", "CAST(strftime('%s', @) AS INTEGER)",

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from public_http import NotDelivered, post
-from sqlalchemy import select, text, update
+from sqlalchemy import select, update
 from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column
 from standardwebhooks import Webhook
@@ -95,18 +95,6 @@ async def disable(endpoint: Endpoint, reason: str) -> None:
     """Spares an endpoint whose URL has just been changed. To tell the customer, enqueue a mail in this transaction."""
     async with sessions.begin() as db:
         await db.execute(update(Endpoint).filter_by(id=endpoint.id, url=endpoint.url).values(disabled_reason=reason))
-
-
-@worker.job("webhooks:postpone", cron="*/5 * * * *")
-@postrider.inbox(sessions)
-async def postpone(job: postrider.Attempt, db: AsyncSession) -> None:
-    """Makes the jobs behind a retry due with it. Otherwise your monitoring reports a customer's outage as a backlog."""
-    await db.execute(text("""
-        UPDATE outbox_deliveries AS behind SET available_at = retry.available_at
-        FROM (SELECT serial_key, available_at FROM outbox_deliveries
-              WHERE queue = 'webhooks' AND transport = 'database' AND status = 'pending' AND attempts > 0) AS retry
-        WHERE queue = 'webhooks' AND transport = 'database' AND status = 'pending'
-          AND behind.serial_key = retry.serial_key AND behind.available_at < retry.available_at"""))
 
 
 async def create_endpoints_table() -> None:

@@ -190,17 +190,6 @@ class Delivering(WithServer):
         await self.deliveries(hours=3)
         self.assertEqual(len(self.requests["429?wait=7200"]), 2)
 
-    async def test_no_job_stays_due_behind_a_retry(self) -> None:
-        await self.register("500")
-        await self.emit("order.placed", "order.paid")
-        await self.deliveries(hours=2)
-        async with sessions.begin() as db:
-            await postrider.aenqueue(db, "webhooks:postpone")
-        await self.deliveries()
-        async with sessions() as db:
-            waiting = await postrider.alist_jobs(db, status="pending")
-        self.assertEqual([job.run_at > datetime.now(UTC) for job in waiting.jobs], [True, True])
-
     async def test_five_hung_endpoints_hold_up_none_of_45_others_in_a_worker(self) -> None:
         hung, healthy = [f"hang/{n}" for n in range(5)], [f"200/{n}" for n in range(45)]
         await self.register(*hung, *healthy)

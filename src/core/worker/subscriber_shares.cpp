@@ -29,8 +29,22 @@ void SubscriberShares::declare(const std::vector<DeclaredSubscriber>& subscriber
       ++declared_;
     }
     shares_[each.route] = {each.queue, each.priority};
-    if (!each.former_route.empty()) shares_[each.former_route] = {each.queue, each.priority, true};
+    if (each.former_route.empty()) continue;
+    shares_[each.former_route] = {each.queue, each.priority, true};
+    other_names_.insert({{each.route, each.former_route}, {each.former_route, each.route}});
   }
+}
+
+// A rename moves the pause at once, and the jobs page by page.
+bool SubscriberShares::follow_pauses(const std::vector<std::string>& routes) {
+  const auto before = std::exchange(paused_, {});
+  for (const auto& route : routes) {
+    if (!route.starts_with(subscriber_prefix)) continue;
+    paused_.insert(route);
+    if (const auto other = other_names_.find(route); other != other_names_.end())
+      paused_.insert(other->second);
+  }
+  return !std::ranges::includes(paused_, before);
 }
 
 SubscriberShares::Share* SubscriberShares::share_of(const Job& job) {
@@ -68,7 +82,9 @@ void SubscriberShares::plan(std::size_t free, Instant now) {
   free_ = free + borrowers_.size();
   equal_part_ = equal_part();
   for (auto& [route, share] : shares_) {
-    if (now < share.lacked_until) {
+    if (paused_.contains(route)) {
+      share.planned = Reason::paused;
+    } else if (now < share.lacked_until) {
       share.planned = Reason::lacked;
     } else {
       const bool is_full = share.running > 0 && room_of(share.queue, share.running) == 0;
@@ -134,13 +150,15 @@ void SubscriberShares::on_fetch(TakeRequest& request) {
   has_left_jobs_ = false;
   rests_until_ = Instant::min();
   for (auto& [route, share] : shares_) {
-    const bool is_passed = share.planned != Reason::none &&
+    const bool is_passed = share.planned != Reason::none && share.planned != Reason::paused &&
                            std::ranges::count(request.queues, share.queue, &QueueTake::queue) > 0;
     if (is_passed) request.passed_routes[share.queue].push_back(route);
     share.was_passed = is_passed && share.planned != Reason::lacked;
     has_left_jobs_ = has_left_jobs_ || share.was_passed;
   }
   for (const auto& asked : request.queues) {
+    for (const auto& route : paused_)
+      request.passed_routes[asked.queue].push_back(route);
     const auto& queue = queues_.at(asked.queue);
     if (!queue.has_turn) continue;
     is_turn_ = true;

@@ -1,8 +1,9 @@
 #pragma once
 /// \file
 /// Which subscribers a fetch passes over, and how many jobs it may bring, so that no subscriber
-/// waits for another. A fetch passes over a subscriber for one of three reasons:
+/// waits for another. A fetch passes over a subscriber for one of four reasons:
 ///
+///   paused  An operator has paused it. This holds in every queue, as its jobs may be moving.
 ///   lacked  The handler has refused a job of it. Its jobs are left for other workers for a while.
 ///   full    It holds its share of the slots; see `fair_room`. Other jobs have no share. The
 ///           slots that they get while it is passed over still count as free, or their backlog
@@ -43,6 +44,9 @@ class SubscriberShares {
 
   /// Subscribers in queues that the worker does not serve are ignored.
   void declare(const std::vector<DeclaredSubscriber>& subscribers);
+  [[nodiscard]] bool knows_subscribers() const { return !shares_.empty(); }
+  /// `routes` are all that are paused. Returns true if a subscriber has been resumed.
+  [[nodiscard]] bool follow_pauses(const std::vector<std::string>& routes);
 
   /// Decides about a fetch into `free` slots. The next four functions answer for that fetch.
   void plan(std::size_t free, Instant now);
@@ -64,7 +68,7 @@ class SubscriberShares {
   [[nodiscard]] bool on_refused(const Job& job, Instant until);
 
  private:
-  enum class Reason : std::uint8_t { none, lacked, full, turn };
+  enum class Reason : std::uint8_t { none, paused, lacked, full, turn };
 
   struct Queue {
     std::size_t concurrency = 0;  ///< 0: no limit of its own
@@ -86,7 +90,7 @@ class SubscriberShares {
     Instant lacked_until = Instant::min();
     bool is_served = false;  ///< since the last turn of the others
     Reason planned = Reason::none;
-    bool was_passed = false;  ///< The last fetch passed over it, and it is not lacked.
+    bool was_passed = false;  ///< The last fetch passed over it for its share or a turn.
   };
 
   [[nodiscard]] bool are_several() const { return declared_ > 1; }
@@ -103,7 +107,9 @@ class SubscriberShares {
   const std::size_t slots_;
   std::map<std::string, Queue, std::less<>> queues_;
   std::size_t declared_ = 0;
-  std::map<std::string, Share> shares_;  ///< by route
+  std::map<std::string, Share> shares_;             ///< by route
+  std::map<std::string, std::string> other_names_;  ///< of those that are being renamed
+  std::set<std::string> paused_;                    ///< routes
   std::multiset<DeliveryId> borrowers_;  ///< other jobs in the slots that subscribers have left
   std::size_t stuck_ = 0;
   std::size_t free_ = 0;              ///< as planned

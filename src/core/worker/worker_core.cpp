@@ -201,6 +201,8 @@ void WorkerCore::on(worker_input::Beaten& beaten) {
   if (heartbeats_.failing()) calls_.retry_by(Call::record, step_.now());
   heartbeats_.on_answer(beaten, phase_.shuts_down());
   capacity_.on_heartbeat();
+  if (beaten.paused_routes && shares_.follow_pauses(*beaten.paused_routes))
+    take_plan_.wake(step_.now());
   if (!beaten.answer.known) return attempts_.on_declared_dead();
   attempts_.on_heartbeat(beaten.answer);
   release_strays(beaten.answer);

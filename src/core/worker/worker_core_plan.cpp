@@ -254,7 +254,8 @@ void WorkerCore::ask_heartbeat() {
   request.worker = heartbeats_.send(attempts_.handler().stuck());
   request.running = attempts_.current();
   request.describe = strays_.strays();
-  step_.ask(worker_action::Beat{std::move(request), attempts_.holds()});
+  step_.ask(
+      worker_action::Beat{std::move(request), attempts_.holds(), shares_.knows_subscribers()});
 }
 
 void WorkerCore::inform_group() {

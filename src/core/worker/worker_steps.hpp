@@ -79,6 +79,8 @@ struct Beaten {
   HeartbeatAnswer answer;
   Instant asked_at{};
   bool updates_wait = false;  ///< A locked row keeps an update of an attempt from being written.
+  /// It is empty unless `Beat::reads_pauses` was set and the read has succeeded.
+  std::optional<std::vector<std::string>> paused_routes = {};
 };
 struct BeatFailed {
   Error error;
@@ -150,6 +152,7 @@ struct Beat {
   /// Extensions that keep others from timing out attempts which this worker will end itself. Their
   /// answers are not needed, because the next heartbeat repeats them.
   std::vector<AttemptUpdate> holds = {};
+  bool reads_pauses = false;  ///< The worker has or has met a subscriber.
 };
 /// Run an attempt. Its end comes as `Ended`.
 struct Start {

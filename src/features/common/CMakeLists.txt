@@ -6,8 +6,8 @@ postrider_feature(common
     fields.hpp fields.cpp
     halted_keys.hpp halted_keys.cpp
     paging.hpp paging.cpp
-    route_lookup.hpp route_lookup.cpp
     readers.hpp readers.cpp
+    route_lookup.hpp route_lookup.cpp
     saga_work.hpp saga_work.cpp
     time_window.hpp time_window.cpp
   SQL sql/halted_keys.sql sql/route_lookup.sql)

@@ -310,6 +310,9 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
                                    time_in_words(*paused_at), paused_by, in_brackets(why)),
                        {"postrider queue resume " + job.queue}});
   }
+  if (const auto pause = pauses_.find(job.delivery.route);
+      pause != pauses_.end() && pause->first.starts_with(subscriber_prefix))
+    reasons.push_back(pause->second);
   if (job.delivery.failure_code == job_code::database_failed &&
       job.snoozes + job.interruptions > 2) {
     reasons.push_back({"released_repeatedly",

@@ -2,9 +2,9 @@
 postrider_feature(routes
   USES events
   SOURCES
+    blocked_keys.hpp blocked_keys.cpp
     broker_hosts.hpp broker_hosts.cpp
     commands.hpp commands.cpp
-    find_route.hpp find_route.cpp
     route.cpp
     route_backlogs.cpp
     route_forgetting.cpp
@@ -12,4 +12,6 @@ postrider_feature(routes
     route_probe.hpp route_probe.cpp
     route_subscribing.cpp
     route_testing.cpp
-    target.cpp)
+    subscribers.hpp subscribers.cpp
+    target.cpp
+  SQL sql/blocked_keys.sql)

@@ -83,27 +83,34 @@ void add_route_subscribe_command(Command route) {
 }
 
 void add_route(Command app) {
-  auto route = app.command("route", "List, test, pause and resume routes",
+  auto route = app.command("route", "List, test, pause and resume routes and subscribers",
                            "  postrider route list\n"
                            "  postrider route pause orders --reason 'broker upgrade'\n"
                            "  postrider route resume orders\n");
   auto& chosen = app.flags<RouteOptions>();
-  auto list = route.command("list", "List routes with their state and health",
+  auto list = route.command("list", "List routes and subscribers with their state and health",
                             "  postrider route list --format json\n");
   list.runs(run_route_list).get("/api/v1/routes", Role::view);
   list.add_format(chosen.json);
   list.add_database();
+  auto show =
+      route.command("show", "Show a subscriber or a route, and the jobs that hold up others",
+                    "  postrider route show invoice\n");
+  show.runs(run_route_list);
+  show.option("name", "NAME", chosen.name, "The name of a route or a subscriber").required();
+  show.add_format(chosen.json);
+  show.add_database();
   const auto change = [&](const std::string& name, const std::string& purpose) {
     auto made = route.command(name, purpose, "  postrider route " + name + " orders\n");
-    made.option("name", "NAME", chosen.name, "The route's name").required();
+    made.option("name", "NAME", chosen.name, "The name of a route or a subscriber").required();
     made.add_operator(chosen.reason, chosen.operator_name);
     made.add_database();
     return made;
   };
-  change("pause", "Pause a route; its events wait until it is resumed")
+  change("pause", "Pause a route or a subscriber; its events wait until it is resumed")
       .runs(run_route_pause)
       .post("/api/v1/routes/{name}/pause", Role::operate, {"reason"});
-  change("resume", "Resume a paused or stopped route")
+  change("resume", "Resume a paused or stopped route, or a subscriber")
       .runs(run_route_resume)
       .post("/api/v1/routes/{name}/resume", Role::operate, {"reason"});
   auto forget = change("forget", "Remove the stored route of a retired C++ app, handler or relay");

@@ -44,6 +44,7 @@ struct TargetOptions {
 ExitCode run_target_list(const Call<TargetOptions>& options, Console& console);
 ExitCode run_target_revive(const Call<TargetOptions>& options, Console& console);
 ExitCode run_route_test(const Call<RouteOptions>& options, Console& console);
+/// With a name, it shows that route alone.
 ExitCode run_route_list(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console);
 ExitCode run_route_plan(const Call<RouteOptions>& options, Console& console);

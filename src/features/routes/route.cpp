@@ -5,15 +5,19 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "base/worker_version.hpp"
 #include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/common/route_lookup.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
+#include "features/routes/blocked_keys.hpp"
 #include "features/routes/commands.hpp"
-#include "features/routes/find_route.hpp"
+#include "features/routes/subscribers.hpp"
 #include "runtime/routes/destinations.hpp"
+#include "store/common/step_record.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::cli {
@@ -32,7 +36,24 @@ std::string route_state_of(const std::string& name, const inspect::Explainer& ex
   return reasons.front().code.substr(std::string_view("route_").size());
 }
 
-std::string stored_routes_text(const StoredRoutes& stored, const Console& console) {
+const observe::SubscriberState* subscriber_on(const observe::JobFlow& flow,
+                                              const std::string& route) {
+  const auto found = std::ranges::find(flow.subscribers, route, &observe::SubscriberState::route);
+  return found == flow.subscribers.end() ? nullptr : &*found;
+}
+
+/// Only routes that make jobs need the counts.
+Result<observe::JobFlow> read_flow_of(const inspect::Explainer& explainer, const Session& session) {
+  const auto makes_jobs = [](const auto& each) { return each.route.job.has_value(); };
+  if (std::ranges::none_of(explainer.listed_routes(), makes_jobs)) return observe::JobFlow();
+  const auto status =
+      POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
+  auto tables = tables_of(session);
+  return read_job_flow(tables, session.settings(), status);
+}
+
+std::string stored_routes_text(StoredRoutes stored, const Console& console) {
+  stored.erase(subscribers_owner);
   if (stored.size() == stored.count(program_relays)) return "";  // The first table has these.
   Table table({{"stored route"}, {"owner"}, {"events"}});
   for (const auto& [owner, group] : stored) {
@@ -42,11 +63,14 @@ std::string stored_routes_text(const StoredRoutes& stored, const Console& consol
   return "\n" + table.text(console);
 }
 
-std::string list_text(const inspect::Explainer& explainer, const Console& console) {
+std::string list_text(const inspect::Explainer& explainer, const observe::JobFlow& flow,
+                      const Console& console) {
   Table table({{"route"}, {"to"}, {"state"}});
   inspect::Reasons reasons;
   const auto add = [&](const std::string& name, const std::string& address) {
-    const auto state = route_state_of(name, explainer);
+    const auto* const subscriber = subscriber_on(flow, name);
+    const auto state =
+        subscriber != nullptr ? subscriber_state_of(*subscriber) : route_state_of(name, explainer);
     const auto alarm = state == "paused" || state == "throttled" ? Style::yellow : Style::red;
     table.add({{name}, {address}, {state, state == "active" ? Style::green : alarm}});
     std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
@@ -60,92 +84,152 @@ std::string list_text(const inspect::Explainer& explainer, const Console& consol
     if (!contains(shown, name)) add(name, "(not configured)");
   }
   return table.text(console) + stored_routes_text(explainer.stored_routes(), console) +
-         reasons_text(reasons);
+         subscribers_text(flow.subscribers, console) + reasons_text(reasons);
 }
 
-std::string list_json(const inspect::Explainer& explainer) {
-  auto list = Json::array();
-  for (const auto& [route, address] : explainer.listed_routes()) {
-    const auto* health = explainer.health_of(route.name);
-    Json json;
-    json["route"] = route.name;
-    json["to"] = address;
-    json["paused"] = explainer.is_paused(route.name);
-    json["kind"] = route.job ? "job" : "publish";
-    json["state"] = route_state_of(route.name, explainer);
-    json["health"] = health == nullptr ? Json(nullptr) : route_health_json(*health);
-    json["reasons"] = reasons_json(explainer.of_route(route.name));
-    for (const auto& [owner, group] : explainer.stored_routes()) {
-      const auto stored = std::ranges::find(group.routes, route.name, &Route::name);
-      if (stored != group.routes.end()) json["stored"][owner] = stored->events;
-    }
-    list.push_back(std::move(json));
+Json listed_route_json(const inspect::RecordedRoute& listed, const inspect::Explainer& explainer,
+                       const observe::JobFlow& flow) {
+  const auto& [route, address] = listed;
+  const auto* health = explainer.health_of(route.name);
+  Json json;
+  json["route"] = route.name;
+  json["to"] = address;
+  json["paused"] = explainer.is_paused(route.name);
+  json["kind"] = route.job ? "job" : "publish";
+  json["state"] = route_state_of(route.name, explainer);
+  json["health"] = health == nullptr ? Json(nullptr) : route_health_json(*health);
+  json["reasons"] = reasons_json(explainer.of_route(route.name));
+  for (const auto& [owner, group] : explainer.stored_routes()) {
+    const auto stored = std::ranges::find(group.routes, route.name, &Route::name);
+    if (stored != group.routes.end()) json["stored"][owner] = stored->events;
   }
-  return printed(list);
+  if (const auto* const subscriber = subscriber_on(flow, route.name))
+    json["subscriber"] = subscriber_json(*subscriber);
+  if (auto blocked = blocked_json(flow.blocked, route.name); !blocked.empty())
+    json["blocked_keys"] = std::move(blocked);
+  return json;
 }
 
-// A misspelt name would pause a route that nobody has. Without a configuration nothing is known.
-bool is_known(const Session& session, const std::string& name, Console& console) {
-  const auto& settings = session.settings();
-  const auto found = find_route(settings, name);
-  if (found || settings.routes.empty()) return true;
-  auto tables = tables_of(session);
-  const auto stored = runtime::read_stored_routes(tables);
-  const auto has_it = [&](const auto& each) {
-    return std::ranges::any_of(
-        each.second.routes, [&](const Route& route) { return route.name == name && !route.job; });
-  };
-  if (stored && std::ranges::any_of(*stored, has_it)) return true;
-  console.complain("route", found.error().message);
-  return false;
-}
-
-// Nothing leaves the relay on a job route: its jobs wait in their queue, and that can be paused.
-bool makes_jobs(const Session& session, const std::string& name, Console& console) {
-  auto tables = tables_of(session);
-  auto stored = runtime::read_stored_routes(tables);
-  auto routes = stored ? (*stored)[subscribers_owner].routes : std::vector<Route>();
-  for (const auto& each : session.settings().routes)
-    routes.push_back(each.route);
-  for (const auto& route : routes) {
-    if (route.name != name || !route.job) continue;
-    console.complain("route", fmt::format("{} creates jobs, so it cannot be paused or resumed. "
-                                          "Pause its queue instead: `postrider queue pause {}`.",
-                                          name, route.job->queue));
-    return true;
+std::string route_details(const inspect::RecordedRoute& listed, const inspect::Explainer& explainer,
+                          const observe::JobFlow& flow, const Console& console) {
+  const auto& [route, address] = listed;
+  const auto reasons = reasons_text(explainer.of_route(route.name));
+  if (const auto* const subscriber = subscriber_on(flow, route.name)) {
+    auto text = subscriber_details(*subscriber, console) + reasons;
+    if (subscriber->is_absent() && reasons.empty())
+      text += "\nNo running worker has this subscriber. Start one.\n";
+    if (subscriber->failed > 0)
+      text += fmt::format("\n`postrider dead list --route {}` shows its dead letters.\n",
+                          subscriber->name);
+    return text;
   }
-  return false;
+  Fields fields;
+  fields.add("route", route.name).add("state", route_state_of(route.name, explainer));
+  fields.add("to", address).add("types", fmt::format("{}", fmt::join(route.events, ", ")));
+  return fields.details(console) + reasons;
 }
 
-struct RouteChange {
-  std::string command;
-  std::string done;  // like `already`, a format string that takes the name
-  std::string already;
-  bool must_be_known;  // a route that left the configuration can still be resumed
-  Result<bool> (Operations::*apply)(const std::string&, const Operator&, std::optional<Timestamp>,
-                                    Deadline);
-};
-
-ExitCode change_route(const RouteChange& change, const RouteOptions& route, const Session& session,
-                      Console& console) {
-  if (change.must_be_known &&
-      (makes_jobs(session, route.name, console) || !is_known(session, route.name, console))) {
-    return ExitCode::data;
+Result<std::string> describe_routes(const RouteOptions& flags, const Session& session,
+                                    const Console& console) {
+  Inspection inspection(session);
+  const auto explainer = POSTRIDER_TRY(inspection.explainer());
+  const auto flow = POSTRIDER_TRY(read_flow_of(explainer, session));
+  const auto& routes = explainer.listed_routes();
+  if (flags.name.empty() && flags.json) {
+    auto list = Json::array();
+    for (const auto& listed : routes)
+      list.push_back(listed_route_json(listed, explainer, flow));
+    return printed(list);
   }
-  const auto operations = session.backend().operations();
-  const Operator who{operator_name(route.operator_name), route.reason};
-  const auto changed =
-      (*operations.*change.apply)(route.name, who, std::nullopt, session.deadline());
-  if (!changed) return console.fail(change.command, changed.error());
-  const auto& sentence = *changed ? change.done : change.already;
-  console.print(fmt::format(fmt::runtime(sentence), harmless(route.name)) + "\n");
+  if (flags.name.empty()) {
+    return list_text(explainer, flow, console) +
+           blocked_text(flow.blocked, {.errors = &inspection.tables()}, console);
+  }
+  const auto found = POSTRIDER_TRY(find_route(session, flags.name));
+  const auto& name = found.route.name;
+  const auto listed =
+      std::ranges::find_if(routes, [&](const auto& each) { return each.route.name == name; });
+  const auto shown = listed != routes.end() ? *listed : inspect::RecordedRoute{found.route, ""};
+  if (flags.json) return printed(listed_route_json(shown, explainer, flow));
+  constexpr std::size_t named_jobs = 10;
+  return route_details(shown, explainer, flow, console) +
+         blocked_text(flow.blocked, {named_jobs, &inspection.tables(), name}, console);
+}
+
+/// A misspelt name would pause a route that nobody has. Without a configuration, the route may
+/// belong to a relay that has not run yet.
+Result<Route> route_to_pause(const Session& session, const std::string& name) {
+  const auto found = find_route(session, name);
+  if (!found && session.settings().routes.empty()) {
+    Route unknown;
+    unknown.name = name;
+    return unknown;
+  }
+  if (!found) return found.error();
+  const auto& route = found->route;
+  if (!route.job || is_subscriber(route)) return route;
+  // Nothing leaves the relay on a job route: its jobs wait in their queue, and that can be paused.
+  return Error{ErrorCode::invalid_argument, Disposition::reject,
+               fmt::format("{} creates jobs, so it cannot be paused or resumed. "
+                           "Pause its queue instead: `postrider queue pause {}`.",
+                           route.name, route.job->queue),
+               "cli", ""};
+}
+
+void warn_of_workers_without_pause(const Session& session, const std::string& queue,
+                                   Console& console) {
+  const auto workers =
+      session.backend().job_operations()->workers(false, std::nullopt, session.deadline());
+  for (const auto& worker : workers ? *workers : std::vector<ListedWorker>()) {
+    const auto version = WorkerVersion::parse(worker.info.version).version;
+    if (!contains(worker.info.queues, queue) ||
+        store::version_number(version) >= store::version_number("0.7.0"))
+      continue;
+    console.print(harmless(fmt::format("The worker {} has version {}, which ignores this pause. "
+                                       "Upgrade it, or run `postrider queue pause {}`.",
+                                       worker.info.name, version, queue)) +
+                  "\n");
+  }
+}
+
+ExitCode pause_route(const RouteOptions& flags, const Session& session, Console& console) {
+  const auto route = route_to_pause(session, flags.name);
+  if (!route) return console.fail("route", route.error());
+  const auto changed = session.backend().operations()->route_pause(
+      route->name, {operator_name(flags.operator_name), flags.reason}, std::nullopt,
+      session.deadline());
+  if (!changed) return console.fail("route pause", changed.error());
+  const auto name = harmless(shown_name(*route));
+  if (!route->job) {
+    console.print(
+        *changed ? fmt::format("Paused route \"{}\". Its events wait until it is resumed.\n", name)
+                 : fmt::format("Route \"{}\" is already paused.\n", name));
+    if (!find_route(session, flags.name))
+      console.note("No route or subscriber has this name yet. See `postrider route list`.\n");
+    return ExitCode::ok;
+  }
+  console.print(*changed ? fmt::format("Paused subscriber \"{}\". Workers stop fetching its jobs "
+                                       "within seconds, and those wait until it is resumed.\n",
+                                       name)
+                         : fmt::format("Subscriber \"{}\" is already paused.\n", name));
+  warn_of_workers_without_pause(session, route->job->queue, console);
   return ExitCode::ok;
 }
 
-ExitCode run_change(const RouteChange& change, const Call<RouteOptions>& options,
-                    Console& console) {
-  return for_every_store(options.database, {}, console,
-                         if_usable(std::bind_front(change_route, change, options.flags)));
+// A route that has left the configuration can still be resumed.
+ExitCode resume_route(const RouteOptions& flags, const Session& session, Console& console) {
+  const auto route = route_name_of(session, flags.name);
+  if (!route) return console.fail("route resume", route.error());
+  const auto changed = session.backend().operations()->route_resume(
+      *route, {operator_name(flags.operator_name), flags.reason}, std::nullopt, session.deadline());
+  if (!changed) return console.fail("route resume", changed.error());
+  const bool subscribes = route->starts_with(subscriber_prefix);
+  const auto name = harmless(flags.name);
+  console.print(
+      *changed
+          ? fmt::format("Resumed {} \"{}\".\n", subscribes ? "subscriber" : "route", name)
+          : fmt::format("{} \"{}\" is not paused.\n", subscribes ? "Subscriber" : "Route", name));
+  return ExitCode::ok;
 }
 
 }  // namespace
@@ -153,23 +237,21 @@ ExitCode run_change(const RouteChange& change, const Call<RouteOptions>& options
 ExitCode run_route_list(const Call<RouteOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  Inspection inspection(session);
-  const auto explainer = inspection.explainer();
-  if (!explainer) return console.fail("route list", explainer.error());
-  console.print(options.flags.json ? list_json(*explainer) : list_text(*explainer, console));
+  const auto text = describe_routes(options.flags, session, console);
+  if (!text)
+    return console.fail(options.flags.name.empty() ? "route list" : "route show", text.error());
+  console.print(*text);
   return ExitCode::ok;
 }
 
 ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console) {
-  return run_change({"route pause", "Paused route \"{}\". Its events wait until it is resumed.",
-                     "Route \"{}\" is already paused.", true, &Operations::route_pause},
-                    options, console);
+  return for_every_store(options.database, {}, console,
+                         if_usable(std::bind_front(pause_route, options.flags)));
 }
 
 ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console) {
-  return run_change({"route resume", "Resumed route \"{}\".", "Route \"{}\" is not paused.", false,
-                     &Operations::route_resume},
-                    options, console);
+  return for_every_store(options.database, {}, console,
+                         if_usable(std::bind_front(resume_route, options.flags)));
 }
 
 }  // namespace postrider::cli

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "features/common/fields.hpp"
+#include "features/routes/subscribers.hpp"
 #include "features/status/gathered_reads.hpp"
 #include "features/status/status_view.hpp"
 #include "features/status/stored_failures.hpp"
@@ -30,6 +31,7 @@ std::string backlog_state(const Backlog& backlog, UnhealthyRoutes unhealthy) {
   if (backlog.paused) return "paused";
   if (backlog.unattended) return "unattended";
   if (backlog.failed > 0 || !backlog.last_failure.empty()) return "failing";
+  if (backlog.blocked_jobs > 0) return "blocked";
   const auto health = std::ranges::find(unhealthy, backlog.name, &observe::RouteHealth::route);
   return backlog.feature == "route" && health != unhealthy.end() ? health->state : "ok";
 }
@@ -49,6 +51,8 @@ Fields backlog_fields(const Backlog& backlog, UnhealthyRoutes unhealthy) {
   fields.add_or_null("advice", backlog.advice);
   fields.add("workers", backlog.workers);
   fields.add("unattended", backlog.unattended);
+  if (backlog.ready_age)
+    fields.add("blocked", backlog.blocked_jobs).add("oldest_ready_age_ms", backlog.ready_age);
   return fields;
 }
 
@@ -110,10 +114,34 @@ BacklogReport collect_backlogs(const config::Settings& settings, const registry:
   return report;
 }
 
+void note_waiting_jobs(const observe::JobFlow& flow, Backlogs& backlogs) {
+  for (auto& backlog : backlogs) {
+    for (const auto& jobs : flow.blocked.due) {
+      if (!backlog.workers || jobs.queue != backlog.name) continue;
+      const bool is_paused = std::ranges::any_of(flow.subscribers, [&](const auto& each) {
+        return each.is_paused && each.route == jobs.route;
+      });
+      const auto age = is_paused ? std::nullopt : jobs.oldest_ready_age;
+      backlog.blocked_jobs += jobs.blocked;
+      backlog.ready_age = std::max({backlog.ready_age, age, std::optional(milliseconds(0))});
+    }
+  }
+}
+
 void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
   Tables tables(source.tables, source.settings.relay.store_timeout);
-  sample.backlogs =
-      collect_backlogs(source.settings, source.backend, tables, &sample.jobs).backlogs;
+  Result<observe::JobFlow> flow = observe::JobFlow();
+  gather_reads(tables, [&](Tables& gathered) {
+    sample.backlogs =
+        collect_backlogs(source.settings, source.backend, gathered, &sample.jobs).backlogs;
+    flow = read_job_flow(gathered, source.settings, sample.status);
+  });
+  if (flow) {
+    sample.flow = *std::move(flow);
+  } else if (std::ranges::count(sample.backlogs, "state", &Backlog::name) == 0) {
+    sample.backlogs.push_back(unreadable_backlog("blocked_keys", flow.error()));
+  }
+  note_waiting_jobs(sample.flow, sample.backlogs);
   sample.needs_relay = needs_relay(sample.status, route_names(source.settings));
 }
 

@@ -13,6 +13,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "features/common/backlog_source.hpp"
+#include "observe/job_flow.hpp"
 #include "observe/route_health.hpp"
 
 namespace postrider::cli {
@@ -27,6 +28,8 @@ struct BacklogReport {
 [[nodiscard]] BacklogReport collect_backlogs(const config::Settings& settings,
                                              const registry::Backend& backend, Tables& tables,
                                              const JobStatus* jobs);
+/// Keeps blocked jobs, and those of paused subscribers, from making their queues look stuck.
+void note_waiting_jobs(const observe::JobFlow& flow, Backlogs& backlogs);
 void sample_backlogs(const SampleSource& source, observe::Sample& sample);
 
 /// The backlog of such a route has the state of its destination, such as "down".

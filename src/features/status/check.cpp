@@ -7,9 +7,11 @@
 
 #include "cli/every_store.hpp"
 #include "cli/given.hpp"
+#include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
 #include "features/events/incident_view.hpp"
+#include "features/routes/blocked_keys.hpp"
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
@@ -185,7 +187,8 @@ std::string text_of(const std::vector<Threshold>& findings, const Console& conso
   return table.text(console);
 }
 
-std::string json_of(const std::vector<Threshold>& findings, bool exceeded) {
+std::string json_of(const std::vector<Threshold>& findings, bool exceeded,
+                    const observe::BlockedWork& blocked) {
   Json json;
   json["ok"] = !exceeded;
   json["checks"] = Json::array();
@@ -195,7 +198,8 @@ std::string json_of(const std::vector<Threshold>& findings, bool exceeded) {
                               {"allowed", finding.allowed},
                               {"exceeded", finding.exceeded}});
   }
-  return json.dump(2) + "\n";
+  if (!blocked.blockages.empty()) json["blocked_keys"] = blocked_json(blocked);
+  return printed(json);
 }
 
 struct MaxAges {
@@ -203,6 +207,7 @@ struct MaxAges {
   milliseconds due;
   milliseconds down;
   milliseconds lock_wait;
+  milliseconds blocked;
 };
 
 ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
@@ -216,12 +221,19 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
     return Place::parse(each.route).kind == Place::Kind::suspended;
   });
 
-  const auto total = total_of(*status);
+  const auto blocked = read_blocked_work(tables);
+  if (!blocked) return console.fail("check", blocked.error());
+  const auto ready = blocked->ready_of(*status);
+  const auto total = total_of(ready);
   std::vector<Threshold> findings{
       age_finding("unrouted_age", status->events.oldest_unrouted_age, ages.unrouted),
       age_finding("due_age", total.oldest_due_age, ages.due),
       count_finding("failed", total.failed, options.flags.max_failed),
       count_finding("overdue", total.overdue, options.flags.max_overdue)};
+  if (const auto& all = blocked->blockages; !all.empty()) {
+    const auto oldest = std::ranges::max_element(all, {}, &observe::Blockage::oldest_age);
+    findings.push_back(age_finding("blocked_age", oldest->oldest_age, ages.blocked));
+  }
   add_backlog_limits(session.settings().alerts, *status, findings);
   if (!options.flags.allow_paused) {
     findings.push_back(
@@ -268,11 +280,12 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
   console.print(options.flags.json
-                    ? json_of(findings, exceeded)
+                    ? json_of(findings, exceeded, *blocked)
                     : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
-                          *halting_advice + advice_of(findings, {session, *status}, console) +
+                          *halting_advice + advice_of(findings, {session, ready}, console) +
                           health_report_text(*health, console) +
-                          backlog_problems_text(backlogs, ages.due, console));
+                          backlog_problems_text(backlogs, ages.due, console) +
+                          blocked_text(*blocked, {}, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 
@@ -294,7 +307,13 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
     console.complain("check", (down_age ? lock_wait : down_age).error().message);
     return ExitCode::usage;
   }
-  const MaxAges ages{*unrouted_age, *due_age, *down_age, *lock_wait};
+  const auto& given = options.flags.max_blocked_age;
+  const auto blocked_age = given ? duration_of(*given, "--max-blocked-age") : *due_age;
+  if (!blocked_age) {
+    console.complain("check", blocked_age.error().message);
+    return ExitCode::usage;
+  }
+  const MaxAges ages{*unrouted_age, *due_age, *down_age, *lock_wait, *blocked_age};
   const EveryStore how{.json = options.flags.json, .checks_list = true};
   Session session(options.database);
   if (const auto failed = session.load(how.needs, console)) return *failed;

@@ -36,13 +36,15 @@ void add_check(Command app) {
       .get("/api/v1/check", Role::view,
            {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
             "max_down_age", "max_stuck_sagas", "max_lock_wait", "allow_read_only",
-            "allow_other_tables"})
+            "allow_other_tables", "max_blocked_age"})
       .without_store();
   auto& chosen = app.flags<CheckOptions>();
   check.option("--max-unrouted-age", "DURATION", chosen.max_unrouted_age,
                "Maximum age of the oldest unrouted event [default: 5m]");
   check.option("--max-due-age", "DURATION", chosen.max_due_age,
                "Maximum age of the oldest delivery that is due [default: 15m]");
+  check.option("--max-blocked-age", "DURATION", chosen.max_blocked_age,
+               "Maximum wait behind a failed job of the same key [default: as --max-due-age]");
   check.number("--max-failed", chosen.max_failed, {0, most_count},
                "Maximum number of dead letters [default: 0]");
   check.number("--max-overdue", chosen.max_overdue, {0, most_count},

@@ -21,6 +21,7 @@ struct StatusOptions {
 struct CheckOptions {
   std::optional<std::string> max_unrouted_age;
   std::optional<std::string> max_due_age;
+  std::optional<std::string> max_blocked_age;
   std::int64_t max_failed = 0;
   std::int64_t max_overdue = 0;
   std::string max_down_age = "0s";

@@ -35,6 +35,8 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
   json["route_health"] = route_health_json(sample.route_health);
   json["backlogs"] = backlogs_json(sample.backlogs, sample.route_health);
   json["needs_relay"] = sample.needs_relay;
+  json["only_subscribers"] = sample.flow.has_only_subscribers;
+  add_flow_json(sample.flow, sample.status, json);
   return json;
 }
 

@@ -8,6 +8,8 @@
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "features/events/incident_view.hpp"
+#include "features/routes/blocked_keys.hpp"
+#include "features/routes/subscribers.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/gathered_reads.hpp"
@@ -36,6 +38,16 @@ nlohmann::ordered_json upgrade_json(const Result<upgrade::Progress>& progress) {
           {"older_processes", older}};
 }
 
+std::string missing_worker_text(const observe::JobFlow& flow) {
+  std::string text;
+  for (const auto& subscriber : flow.subscribers) {
+    if (!subscriber.is_unattended) continue;
+    text += fmt::format("Subscriber {} is absent, and events wait. Start a worker that has it.\n",
+                        harmless(subscriber.name));
+  }
+  return text;
+}
+
 ExitCode show_store_status(const Call<StatusOptions>& options, const Session& session,
                            Console& console) {
   const bool is_exact = options.flags.exact || (options.flags.json && !options.flags.estimate);
@@ -61,21 +73,29 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   Backlogs backlogs;
   Result<void> usable;
   Result<upgrade::Progress> progress = upgrade::Progress();
+  Result<observe::JobFlow> flow = observe::JobFlow();
   gather_reads(tables, [&](Tables& gathered) {
     usable = check_tables(gathered);
     health = inspect::read_health(gathered);
     progress = upgrade::read_progress(gathered);
     backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &*jobs).backlogs;
+    flow = read_job_flow(gathered, session.settings(), *status);
   });
   if (!usable) return console.fail("status", usable.error());
   if (!health) return console.fail("status", health.error());
+  if (!flow) return console.fail("status", flow.error());
+  note_waiting_jobs(*flow, backlogs);
   if (!progress && !is_table_unavailable(progress.error()))
     return console.fail("status", progress.error());
   if (!options.flags.json) {
-    console.print(status_text(*status, *jobs, routes, schedules, console,
-                              recording_routes(session.settings())) +
-                  health_report_text(*health, console) +
-                  backlogs_text(backlogs, health->routes, console) + upgrade_text(progress));
+    const auto screen = console.fitting_tables();
+    console.print(wrapped(status_text(*status, *jobs, routes, schedules, screen,
+                                      recording_routes(session.settings())) +
+                              subscribers_text(flow->subscribers, screen) +
+                              missing_worker_text(*flow) + health_report_text(*health, screen) +
+                              backlogs_text(backlogs, health->routes, screen) +
+                              blocked_text(flow->blocked, {}, screen) + upgrade_text(progress),
+                          screen));
     return ExitCode::ok;
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
@@ -89,6 +109,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   json["backlogs"] = backlogs_json(backlogs, health->routes);
   json["needs_relay"] = needs_relay(*status, routes);
   json["upgrade"] = upgrade_json(progress);
+  add_flow_json(*flow, *status, json);
   console.print(printed(json));
   return ExitCode::ok;
 }

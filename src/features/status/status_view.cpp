@@ -9,6 +9,8 @@
 
 #include "features/common/fields.hpp"
 #include "features/jobs/job_view.hpp"
+#include "features/routes/blocked_keys.hpp"
+#include "features/routes/subscribers.hpp"
 #include "observe/sampler.hpp"
 
 namespace postrider::cli {
@@ -241,6 +243,21 @@ std::string status_json(const Status& status, const JobStatus& jobs,
   if (status.estimated || jobs.estimated) json["estimated"] = true;
   json["schedules"] = schedules_json(schedules);
   return printed(json);
+}
+
+void add_flow_json(const observe::JobFlow& flow, const Status& status, Json& json) {
+  for (const auto& subscriber : flow.subscribers)
+    json["subscribers"].push_back(subscriber_json(subscriber));
+  if (flow.blocked.blockages.empty()) return;
+  json["blocked_keys"] = blocked_json(flow.blocked);
+  for (auto& row : json["routes"]) {
+    const auto counts =
+        std::ranges::find(status.routes, row["route"].get<std::string>(), &DeliveryCounts::route);
+    const auto all = counts == status.routes.end() ? DeliveryCounts() : *counts;
+    const auto ready = flow.blocked.ready_of(all);
+    row["blocked"] = all.due - ready.due;
+    row["oldest_ready_age_ms"] = age_json(ready.oldest_due_age);
+  }
 }
 
 }  // namespace postrider::cli

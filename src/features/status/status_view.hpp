@@ -2,12 +2,15 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <postrider/job_operations.hpp>
 #include <postrider/operations.hpp>
 
 #include "cli/console.hpp"
 #include "config/settings.hpp"
 #include "features/schedules/schedule_view.hpp"
+#include "observe/job_flow.hpp"
 
 namespace postrider::cli {
 
@@ -22,6 +25,10 @@ namespace postrider::cli {
 [[nodiscard]] std::string status_json(const Status& status, const JobStatus& jobs,
                                       const std::vector<std::string>& routes,
                                       const std::vector<ShownSchedule>& schedules);
+
+/// Adds the subscribers and the blocked keys to that document, if there are any.
+void add_flow_json(const observe::JobFlow& flow, const Status& status,
+                   nlohmann::ordered_json& json);
 
 [[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings);
 /// Returns the routes that store a row for every delivery.

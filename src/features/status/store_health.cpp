@@ -8,6 +8,7 @@
 
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/common/readers.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "runtime/routes/health_report.hpp"
@@ -34,7 +35,9 @@ void add_event_problems(const observe::Sample& sample, WorstProblem& worst) {
   using enum StoreHealth;
   const auto& status = sample.status;
   const auto total = total_of(status);
-  worst.add_if(sample.needs_relay && !has_relay(status), critical, "No relay is running.");
+  worst.add_if(sample.needs_relay && !has_relay(status), critical,
+               std::string(missing_reader_text(sample.flow.has_only_subscribers ? Readers::workers
+                                                                                : Readers::relay)));
   for (const auto& route : sample.route_health) {
     worst.add_if(true, route.state == inspect::route_state::throttled ? warning : critical,
                  fmt::format("The route {} is {}.", route.route, route.state));
@@ -66,6 +69,18 @@ void add_route_delays(const Status& status, const config::Settings& settings, Wo
   }
 }
 
+void add_flow_problems(const observe::JobFlow& flow, WorstProblem& worst) {
+  using enum StoreHealth;
+  for (const auto& subscriber : flow.subscribers) {
+    worst.add_if(subscriber.is_unattended, critical,
+                 fmt::format("The subscriber {} has no worker.", subscriber.name));
+  }
+  for (const auto& blockage : flow.blocked.blockages) {
+    worst.add_if(true, blockage.is_halted ? critical : warning,
+                 fmt::format("The job {} blocks {}.", blockage.job, counted(blockage.keys, "key")));
+  }
+}
+
 void add_work_problems(const observe::Backlog& work, WorstProblem& worst) {
   using enum StoreHealth;
   const auto subject = work.workers ? "The queue " + work.name
@@ -86,8 +101,11 @@ WorstProblem worst_problem_of(const StoreMonitor& store, const observe::Sampler:
     return {down, fmt::format("It is not ready: {}.", trouble)};
   if (!latest.sample || !trouble.empty()) return {starting, "The database has not answered yet."};
   WorstProblem worst;
+  const auto& flow = latest.sample->flow;
+  add_flow_problems(flow, worst);
   add_event_problems(*latest.sample, worst);
-  add_route_delays(latest.sample->status, store.session()->settings(), worst);
+  add_route_delays(flow.blocked.ready_of(latest.sample->status), store.session()->settings(),
+                   worst);
   for (const auto& work : latest.sample->backlogs)
     add_work_problems(work, worst);
   return worst;

@@ -4,6 +4,8 @@
 #include "cli/table.hpp"
 #include "daemon/stop_signals.hpp"
 #include "features/events/incident_view.hpp"
+#include "features/routes/blocked_keys.hpp"
+#include "features/routes/subscribers.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
 #include "observe/log.hpp"
@@ -38,7 +40,9 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
   return console.styled(Style::bold, headline) + "\n\n" +
          status_text(sample.status, sample.jobs, route_names(settings), {}, console,
                      recording_routes(settings)) +
-         health_report_text(sampled_health(sample), console);
+         subscribers_text(sample.flow.subscribers, console) +
+         health_report_text(sampled_health(sample), console) +
+         blocked_text(sample.flow.blocked, {.jobs = 1}, console);
 }
 
 }  // namespace
@@ -49,10 +53,15 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
+  const auto add_flow = [&](const std::shared_ptr<TableReader>& reader, Deadline deadline,
+                            observe::Sample& sample) {
+    Tables tables(reader, deadline.remaining());
+    if (auto flow = read_job_flow(tables, settings, sample.status)) sample.flow = *flow;
+  };
   const auto sampler = std::make_shared<observe::Sampler>(
       session.backend().operations(), session.backend().job_operations(),
       observe::SamplerOptions{interval, settings.relay.store_timeout, nullptr,
-                              session.backend().table_reader()},
+                              session.backend().table_reader(), nullptr, add_flow},
       system_clock());
   service::Runner runner(system_clock());
   if (const auto started = runner.start(sampler); !started)
@@ -60,7 +69,7 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
   for (std::int64_t shown = 1;; ++shown) {
     const auto snapshot = sampler->snapshot();
     console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",
-                              screen_of(snapshot, settings, console)));
+                              screen_of(snapshot, settings, console.fitting_tables())));
     if (shown == options.flags.iterations || signals.wait_for(interval)) {
       return snapshot.error.empty() ? ExitCode::ok : ExitCode::unavailable;
     }

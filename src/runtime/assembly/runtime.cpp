@@ -19,6 +19,7 @@
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/subscribers/handler_warnings.hpp"
+#include "runtime/subscribers/pauses.hpp"
 #include "runtime/subscribers/registering.hpp"
 #include "store/common/pool/server_budget.hpp"
 #include "values/message_decoding.hpp"
@@ -106,6 +107,7 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
       observer_, source, task_store_of(session_), std::move(share),
       session_.backend().shared_job_waker);
   if (!slots) return slots;
+  worker_->read_pauses_with(pause_reader(session_, options.heartbeat));
   POSTRIDER_TRY(scheduler_->start());
   add_service(scheduler_);
   monitoring_.health.expect_calls(options.heartbeat + options.store_timeout);

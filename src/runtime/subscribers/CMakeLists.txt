@@ -5,5 +5,6 @@ postrider_subject(subscribers
     declarations.hpp declarations.cpp
     diverted_jobs.hpp diverted_jobs.cpp
     handler_warnings.hpp handler_warnings.cpp
+    pauses.hpp pauses.cpp
     registering.hpp registering.cpp
     subscriber_jobs.hpp subscriber_jobs.cpp)

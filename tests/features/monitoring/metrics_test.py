@@ -4,6 +4,7 @@ import json
 import re
 import urllib.parse
 
+import stuck_shop
 from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SOURCE, UPDATE_GOLDEN, Client, Deployment, Receiver, eventually, need
 
 RULES = SOURCE / "monitoring/alerts.yml"
@@ -127,6 +128,10 @@ class Metrics(Deployment):
             self.run_program(need("promtool"), "check", "metrics", stdin=text)
             rows |= manual_rows(text)
             of_processes |= manual_rows(text.partition("# HELP postrider_sample_success")[0])
+        self.setUp()
+        stuck_shop.block_order_7(self)
+        rows |= {row for row in manual_rows(self.start("serve").get("/metrics").text)
+                 if "blocked" in row or "subscriber" in row}
         if UPDATE_GOLDEN:
             rewrite_tables(of_processes, rows - of_processes)
 
@@ -172,6 +177,32 @@ class Metrics(Deployment):
         self.emit()
         serve.await_metric("relay_needed", 1)
         self.assert_firing(replayed(serve=serve.metrics()), ["NoRelay"])
+
+    def test_subscribers_fire_alerts_for_blocked_keys_and_missing_workers_but_none_for_lag_or_a_relay(self):
+        worker = stuck_shop.block_order_7(self)
+        serve = self.start("serve")
+        halted = '{cause="dead_letter",job_name="invoice",queue="default",route="subscriber.invoice"}'
+        serve.await_metric(f"blocked_keys{halted}", 1)
+        serve.await_metric(f"blocked_jobs{halted}", 2)
+        serve.await_metric('deliveries{route="subscriber.invoice",state="due"}', 2)
+        self.assert_firing(replayed(serve=serve.metrics()), ["BlockedKeys", "DeadLetters"])
+        self.promtool_test(replayed(serve=serve.metrics()), {
+            'group by (cause) (ALERTS{alertname="PostriderBlockedKeys"})': ['{cause="retry"}', '{cause="dead_letter"}']})
+
+        (self.folder / "fixed").touch()
+        self.cli("job", "retry", "--queue", "default", "--yes")
+        eventually(lambda: self.sql("SELECT count(*) FROM outbox_deliveries WHERE status = 'completed'") == [(12,)])
+        stuck_shop.stop(worker)
+        serve.await_metric('subscriber_workers{route="subscriber.invoice",subscriber="invoice"}', 0)
+        self.assert_firing(replayed(serve=serve.metrics()), [])
+
+        self.emit()
+        serve.await_metric('subscriber_unattended{route="subscriber.search",subscriber="search"}', 1)
+        self.assert_firing(replayed(serve=serve.metrics()), ["NoSubscriberWorker"])
+
+        stuck_shop.start_worker(self, "search")
+        serve.await_metric('subscriber_unattended{route="subscriber.search",subscriber="search"}', 0)
+        serve.await_metric('subscriber_unattended{route="subscriber.invoice",subscriber="invoice"}', 1)
 
     def start_prometheus(self, *daemons):
         """Returns a function that evaluates an expression on what it scrapes from them."""

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "core/jobs/job_verdict.hpp"
+#include "core/worker/subscriber_shares.hpp"
 #include "unit/core/worker_script.hpp"
 
 namespace postrider::core {
@@ -74,6 +75,27 @@ JobOutcome lacks_handler() {
   auto outcome = JobOutcome::snooze(std::chrono::seconds(15));
   outcome.code = job_code::no_handler;
   return outcome;
+}
+
+TEST(SubscriberShares, A_paused_subscriber_is_passed_over_under_both_names_and_in_every_queue) {
+  SubscriberShares shares({{"shipping", 1, 0}, {"other", 1, 0}}, 10);
+  EXPECT_FALSE(shares.knows_subscribers());
+  shares.declare({{"subscriber.bill", "shipping", "subscriber.invoice"}});
+  const auto passed_in = [&](const std::string& queue) {
+    TakeRequest request;
+    request.queues = {{queue, 10}};
+    shares.plan(10, Instant());
+    shares.on_fetch(request);
+    return request.passed_in(queue);
+  };
+
+  EXPECT_FALSE(shares.follow_pauses({"orders", "subscriber.invoice"}));
+  EXPECT_THAT(passed_in("shipping"), ElementsAre("subscriber.bill", "subscriber.invoice"));
+  EXPECT_THAT(passed_in("other"), ElementsAre("subscriber.bill", "subscriber.invoice"));
+  EXPECT_FALSE(shares.has_left_jobs()) << "the worker would keep looking for them";
+
+  EXPECT_TRUE(shares.follow_pauses({"orders"}));
+  EXPECT_THAT(passed_in("shipping"), IsEmpty());
 }
 
 TEST(SubscriberShares, The_only_subscriber_gets_every_slot) {
