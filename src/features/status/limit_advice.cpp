@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "cli/table.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/events/held_events.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
@@ -17,24 +18,6 @@ namespace {
 
 constexpr std::int64_t max_held_events_read = 10'000;
 constexpr std::size_t max_advised_items = 10;
-
-std::string work_in_words(const std::string& route) {
-  return route == enqueue_route ? "Enqueued jobs" : "The work of " + harmless(route);
-}
-
-std::string dead_letter_advice(const DeliveryCounts& counts) {
-  const auto route = shell_word(counts.route);
-  if (counts.route == enqueue_route) {
-    return fmt::format(
-        "{0} failed. `postrider job list --by-cause` shows why.\nFix the cause and run `postrider "
-        "dead retry --route {1}`, or give up with `postrider dead discard --route {1}`.\n",
-        counted(counts.failed, "enqueued job"), route);
-  }
-  return fmt::format(
-      "{0} has {1}. `postrider dead list --route {2}` shows why.\nFix the cause and run `postrider "
-      "dead retry --route {2}`, or give up with `postrider dead discard --route {2}`.\n",
-      harmless(counts.route), counted(counts.failed, "dead letter"), route);
-}
 
 }  // namespace
 
@@ -53,9 +36,10 @@ std::string LimitAdvice::of_exceeded(std::string_view check) const {
     return "`postrider schedule list` shows which schedules are late or paused.\n";
   std::string text;
   if (check != "paused_routes") return text;
-  for (const auto& route : status_.paused_routes) {
-    text += fmt::format("{} is paused. Run `postrider route resume {}`.\n", harmless(route),
-                        shell_word(route));
+  for (const auto& paused : status_.paused_routes) {
+    const auto route = named(paused);
+    text +=
+        fmt::format("{} is paused. Run `postrider route resume {}`.\n", route.subject, route.word);
   }
   return text;
 }
@@ -89,10 +73,30 @@ void LimitAdvice::refine(std::vector<Finding>& findings) const {
   }
 }
 
-Readers LimitAdvice::readers() const {
+const StoredRoutes& LimitAdvice::stored() const {
+  if (stored_) return *stored_;
   auto tables = tables_of(session_);
-  const auto stored = runtime::read_stored_routes(tables);
-  return readers_of(!session_.settings().routes.empty(), stored ? *stored : StoredRoutes());
+  const auto read = runtime::read_stored_routes(tables);
+  return stored_.emplace(read ? *read : StoredRoutes());
+}
+
+Readers LimitAdvice::readers() const {
+  return readers_of(!session_.settings().routes.empty(), stored());
+}
+
+LimitAdvice::Named LimitAdvice::named(const std::string& route) const {
+  const auto word = shell_word(route);
+  if (route == enqueue_route) return {"The application", word, "job list --by-cause"};
+  const auto routes = known_routes(session_.settings(), stored());
+  const auto name_of = [](const FoundRoute& each) { return each.route.name; };
+  const auto found = std::ranges::find(routes, route, name_of);
+  if (found == routes.end() || !found->route.job)
+    return {"The route " + harmless(route), word, "dead list --route " + word};
+  const auto& shown = shown_name(found->route);
+  // Commands take a route's own name before that of a subscriber.
+  const bool is_taken = std::ranges::find(routes, shown, name_of) != routes.end();
+  return {"The " + route_in_words(found->route), is_taken ? word : shell_word(shown),
+          fmt::format("job list --job {} --by-cause", shell_word(found->route.job->job))};
 }
 
 LimitAdvice::Held LimitAdvice::held() const {
@@ -112,9 +116,9 @@ LimitAdvice::Held LimitAdvice::held() const {
     problem += fmt::format(": {}.", types.text());
   }
   std::string flags = types.total() == 0 ? " --type TYPE" : "";
-  auto named = types.by_count();
-  named.resize(std::min(named.size(), max_advised_items));
-  for (const auto& [type, count] : named)
+  auto frequent = types.by_count();
+  frequent.resize(std::min(frequent.size(), max_advised_items));
+  for (const auto& [type, count] : frequent)
     flags += " --type " + shell_word(type);
   const bool has_routes = readers() == Readers::relay;
   return {std::move(problem),
@@ -129,10 +133,10 @@ LimitAdvice::Held LimitAdvice::held() const {
 std::string LimitAdvice::of_due_work() const {
   const auto oldest = std::ranges::max_element(status_.routes, {}, &DeliveryCounts::oldest_due_age);
   if (oldest == status_.routes.end()) return {};
-  auto text =
-      fmt::format("{} {} been due for {}. See `postrider deliveries --route {} --due`.\n",
-                  work_in_words(oldest->route), oldest->route == enqueue_route ? "have" : "has",
-                  age_text(oldest->oldest_due_age), shell_word(oldest->route));
+  const auto route = named(oldest->route);
+  auto text = fmt::format(
+      "{} has work that has been due for {}. See `postrider deliveries --route {} --due`.\n",
+      route.subject, age_text(oldest->oldest_due_age), route.word);
   DeliveryFilter filter;
   filter.route = oldest->route;
   filter.status = DeliveryStatus::pending;
@@ -152,7 +156,11 @@ std::string LimitAdvice::of_dead_letters() const {
   for (const auto& counts : status_.routes) {
     if (counts.failed == 0) continue;
     if (++advised > max_advised_items) return text + "`postrider dead list` shows the others.\n";
-    text += dead_letter_advice(counts);
+    const auto route = named(counts.route);
+    text += fmt::format(
+        "{0} has {1}. `postrider {2}` shows why.\nFix the cause and run `postrider dead retry "
+        "--route {3}`, or give up with `postrider dead discard --route {3}`.\n",
+        route.subject, counted(counts.failed, "dead letter"), route.listing, route.word);
   }
   return text;
 }

@@ -3,6 +3,7 @@
 /// Says what to do about the counts and ages that `check` and `doctor` judge. The features'
 /// backlogs bring their own advice.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +17,7 @@ namespace postrider::cli {
 
 /// What the role may not read only makes the advice less exact.
 ///
-/// Ownership: borrows both arguments.
+/// Ownership: borrows both arguments. Thread safety: one thread at a time.
 class LimitAdvice {
  public:
   LimitAdvice(const Session& session, const Status& status) : session_(session), status_(status) {}
@@ -36,13 +37,22 @@ class LimitAdvice {
     std::string remedy;
   };
 
+  struct Named {
+    std::string subject;  ///< It begins a sentence.
+    std::string word;     ///< the route in a command line
+    std::string listing;  ///< the command that shows why its work has failed
+  };
+
+  [[nodiscard]] const StoredRoutes& stored() const;
   [[nodiscard]] Readers readers() const;
+  [[nodiscard]] Named named(const std::string& route) const;
   [[nodiscard]] Held held() const;
   [[nodiscard]] std::string of_due_work() const;
   [[nodiscard]] std::string of_dead_letters() const;
 
   const Session& session_;
   const Status& status_;
+  mutable std::optional<StoredRoutes> stored_;  // It is read only if there is a problem.
 };
 
 }  // namespace postrider::cli

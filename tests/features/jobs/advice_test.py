@@ -52,13 +52,13 @@ class Advised(Subscribed):
         self.assertNotIn("relay --loop", text)
         return text
 
-    def follow(self, text: str, command: str) -> None:
+    def follow(self, text: str, command: str) -> str:
         """Runs the advised command that begins with these words, and confirms it if it asks."""
         advised = re.search(rf"(?:`|^ +)postrider ({command}[^`\n]*)", text, re.MULTILINE)
         assert advised, text
         words = shlex.split(advised[1])
-        if self.run_program(*words).returncode != 0:
-            self.cli(*words, "--yes")
+        done = self.run_program(*words)
+        return done.stdout if done.returncode == 0 else str(self.cli(*words, "--yes"))
 
     def await_pass(self) -> None:
         eventually(lambda: self.run_program("check").returncode == 0, 0.2)
@@ -129,7 +129,8 @@ class Findings(Advised):
         self.write(0)
         text = self.finding("failed")
         (self.folder / "invoice.refuses.0").unlink()
-        self.follow(text, "dead list")
+        self.assertIn("The subscriber invoice has 1 dead letter.", text)
+        self.assertIn("refused", self.follow(text, "job list"))
         self.follow(text, "dead retry")
         self.await_booked("invoice", 0)
         self.await_pass()

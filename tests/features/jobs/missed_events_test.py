@@ -192,3 +192,14 @@ class OnPostgresKills(Kills, administered.OnPostgres):
 
 class OnPostgresMillion(Kills, administered.OnPostgres):
     EVENTS, RATE = 1_000_000, 1_000_000
+
+    def test_the_events_out_of_order_are_estimated_among_many_aggregates(self) -> None:
+        """The last 50,000 events are not routed, and so come before the replayed ones of their aggregates."""
+        self.register({"search": ALL})
+        self.sql.run("""SET postrider.ordering = off;
+            INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload, routed_at)
+            SELECT 'k', n % 250000, 'a.b', n, CASE WHEN n < 250000 THEN now() - interval '1 hour' END
+            FROM generate_series(0, 299999) AS n ORDER BY n; ANALYZE""")
+        plan = self.replay("search", "--dry-run")
+        self.assertEqual([plan["total"], plan["follow_newer_estimated"]], [250_000, True])
+        self.assertAlmostEqual(plan["follow_newer"], 50_000, delta=2500)

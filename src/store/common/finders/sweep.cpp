@@ -115,7 +115,8 @@ Finding passed_over_finding(std::int64_t events) {
           fmt::format("{} unrouted events are behind the stored read position.", events),
           "A restore, a sequence reset or an import put them there. They are delivered late, and "
           "possibly after newer events of their aggregates.",
-          "Keep `postrider relay --loop` running: its sweep finds and sends them."};
+          "Keep `postrider relay --loop`, or the worker that has your subscribers, running. Its "
+          "sweep finds and sends them."};
 }
 
 }  // namespace postrider::store
