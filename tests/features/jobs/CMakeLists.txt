@@ -134,6 +134,7 @@ if(POSTRIDER_HAS_POSTGRES)
   postrider_database_test(advice_test.OnPostgresFindings PART stores)
   postrider_database_test(missed_events_test.OnPostgresKills)
   postrider_database_test(missed_events_test.OnPostgresMillion PART millions)
+  set_property(TEST missed_events_test.OnPostgresMillion PROPERTY TIMEOUT 3600)
 endif()
 
 postrider_python_test(one_process_test.OnSqlite)
