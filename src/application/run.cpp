@@ -65,7 +65,8 @@ std::optional<std::size_t> prepare_run(app_parts::State& state) {
   std::size_t max_transactions = 0;
   const auto prepare = [&]() -> Result<void> {
     max_transactions = POSTRIDER_TRY(max_transactions_of(state));
-    warn_of_subscriptions(state, POSTRIDER_TRY(state.subscribe()), *state.log);
+    warn_of_subscriptions(state, POSTRIDER_TRY(state.subscribe(core::RegisteredUntil::started)),
+                          *state.log);
     return {};
   };
   // An exception on the thread of `run` ends the service, so even an unknown host is waited for.
@@ -246,7 +247,8 @@ Result<void> migrate_store(const State& state) {
   const auto reached = tables_of(state.session).now();
   if (!reached && runtime::may_come_back(reached.error())) return reached.error();
   POSTRIDER_TRY(store::retry_schema_change(apply, {}));
-  POSTRIDER_TRY(runtime::register_subscribers(state.session, state.declared));
+  POSTRIDER_TRY(runtime::register_subscribers(state.session, state.declared,
+                                              core::RegisteredUntil::deployed));
   return {};
 }
 

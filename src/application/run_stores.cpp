@@ -65,7 +65,7 @@ class AppOfStores final : public runtime::StoreHost {
     if (all_.migrates_stores && !store.is_migrated) migrate_store(store).value();
     store.session.backend().job_store()->check_schema(store.session.deadline()).value();
     run.identities.pass(store.session, run.log, run.stop).value();
-    warn_of_subscriptions(store, store.subscribe().value(), run.log);
+    warn_of_subscriptions(store, store.subscribe(core::RegisteredUntil::started).value(), run.log);
 
     const auto session = session_with_routes(store);
     runtime::Runtime parts(session, {run.log, store.metrics, store.health});

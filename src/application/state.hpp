@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 #include "application/subscriptions.hpp"
+#include "core/routes/registration.hpp"
 #include "observe/health.hpp"
 #include "observe/log.hpp"
 #include "observe/metrics.hpp"
@@ -62,7 +63,8 @@ class State {
 
   /// Stores the handlers' routes. Returns the stored types that have no
   /// handler here. Thread safety: any thread.
-  Result<std::vector<std::string>> subscribe();
+  Result<std::vector<std::string>> subscribe(
+      core::RegisteredUntil until = core::RegisteredUntil::deployed);
   /// Returns the owner under which the app's relay stores its other routes.
   [[nodiscard]] std::string relay_owner() const;
 

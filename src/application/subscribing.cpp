@@ -103,7 +103,7 @@ Result<std::vector<Route>> store_handler_routes(State& state, RouteRegistry& reg
 
 }  // namespace
 
-Result<std::vector<std::string>> State::subscribe() {
+Result<std::vector<std::string>> State::subscribe(core::RegisteredUntil until) {
   std::vector<Route> stored;
   const auto store = [&](Tables& tables) {
     const auto work = [&](RouteRegistry& registry, auto& /*open*/) -> Result<void> {
@@ -113,7 +113,7 @@ Result<std::vector<std::string>> State::subscribe() {
     };
     return runtime::change_registry(tables, {}, work);
   };
-  POSTRIDER_TRY(runtime::register_subscribers(session, declared));
+  POSTRIDER_TRY(runtime::register_subscribers(session, declared, until));
   std::vector<std::string> unhandled;
   if (!handler_routes(*this).empty()) {
     POSTRIDER_TRY(transact(session, store));

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "core/routes/deployment.hpp"
 #include "core/routes/places.hpp"
 
 namespace postrider::engine {
@@ -19,6 +20,7 @@ constexpr std::size_t max_ended_holders = 200;
 
 RouteMember::KnownLeases::KnownLeases(const LeaseGrant& grant) {
   std::ranges::transform(grant.leases, std::back_inserter(own), &GrantedLease::lease);
+  std::ranges::transform(grant.leases, std::back_inserter(generations), &GrantedLease::generation);
   if (grant.routes)
     std::ranges::transform(grant.routes->leases, std::back_inserter(own), &GrantedLease::lease);
   for (const auto& each : grant.foreign)
@@ -55,7 +57,7 @@ Result<LeaseGrant> RouteMember::lease(const LeaseRequest& request, const Leasing
     if (is_outdated && !is_repeated && !leases.own.empty()) continue;
     known_ = leases;
     view_->add_to(grant);
-    grant.has_more = view_->has_work && clock_.steady() >= move_at_;
+    grant.has_more = can_move_;
     return grant;
   }
 }
@@ -83,11 +85,15 @@ Result<void> RouteMember::visit(Deadline deadline) {
   return {};
 }
 
-Result<void> RouteMember::leave(Deadline deadline) {
-  if (std::exchange(has_left_, true) || !started_at_ || !options_.stores_routes) return {};
+Result<void> RouteMember::leave(Deadline deadline, std::int64_t read_up_to) {
+  if (has_left_ || !started_at_ || !options_.stores_routes) return {};
+  options_.work_time = std::min(options_.work_time, deadline.remaining() / 3);
+  // The relay may have read the last event that a retirement was waiting for.
+  if (view_ && view_->is_retiring) static_cast<void>(look(deadline));
+  has_left_ = true;
   // A process that stops has no say about the routes that it lacks.
   options_.policy = {options_.policy.owner, options_.policy.term};
-  options_.work_time = std::min(options_.work_time, deadline.remaining() / 2);
+  options_.policy.read_up_to = read_up_to;
   if (has_rows_) POSTRIDER_TRY(store_.end(process_, deadline));
   POSTRIDER_TRY(look(deadline));
   return {};
@@ -128,14 +134,13 @@ Result<bool> RouteMember::look(Deadline deadline) {
   bool is_outdated = false;
   core::RouteChanges changes;
   const auto pause_at = clock_.steady() + std::min(options_.work_time, deadline.remaining() / 3);
-  const auto may_move = [&] {
-    return core::next_transfer(registry) && clock_.steady() >= move_at_;
-  };
+  const auto may_move = [&] { return movable_transfer(registry).has_value(); };
   bool must_store = has_new_rows_ || may_move() || !core::are_stored_equally(before, registry) ||
                     before.holders.size() > registry.holders.size() + max_ended_holders;
   for (; must_store; must_store = may_move() && clock_.steady() < pause_at)
     is_outdated = POSTRIDER_TRY(store_changes(registry, changes, deadline)) || is_outdated;
   has_new_rows_ = false;
+  can_move_ = may_move();
   view_ = core::view_of(registry, options_.own, options_.policy);
   look_at_ = clock_.steady() + view_->valid_for;
   if (options_.on_look) options_.on_look(registry, changes);
@@ -185,21 +190,27 @@ core::RouteChanges RouteMember::decide(RouteRegistry& registry) const {
 
 Result<bool> RouteMember::store_changes(RouteRegistry& result, core::RouteChanges& changes,
                                         Deadline deadline) {
-  bool moves = clock_.steady() >= move_at_;
+  bool moves = true;
   bool is_outdated = false;
   core::RouteChanges made;
   const auto work = [&](RouteRegistry& registry, RegistryTransaction& transaction) -> Result<void> {
     made.clear();
+    moving_.reset();
     is_outdated = POSTRIDER_TRY(decide_and_move(registry, transaction, made, moves));
     if (is_outdated) POSTRIDER_TRY(transaction.fence_readers());
+    // The other side of a disagreement would notice nothing if this process takes no lease.
+    if (has_new_rows_ && !is_outdated && !core::disagreements(registry).empty())
+      POSTRIDER_TRY(transaction.alert_readers());
     result = registry;
     return {};
   };
-  const bool has_work = core::next_transfer(result).has_value();
+  moving_.reset();
   auto stored = store_.change(work, deadline);
-  if (!stored && moves && has_work) {
-    if (options_.on_transfer_failed) options_.on_transfer_failed(stored.error());
-    move_at_ = clock_.steady() + options_.policy.term / 6;
+  if (!stored && moving_) {
+    if (options_.on_transfer_failed) options_.on_transfer_failed(*moving_, stored.error());
+    const auto now = clock_.steady();
+    std::erase_if(move_at_, [&](const auto& each) { return each.second <= now; });
+    move_at_[*moving_] = now + options_.policy.term / 6;
     moves = false;
     stored = store_.change(work, deadline);
   }
@@ -210,7 +221,7 @@ Result<bool> RouteMember::store_changes(RouteRegistry& result, core::RouteChange
 
 /// Returns whether the readers have to start over.
 Result<bool> RouteMember::decide_and_move(RouteRegistry& registry, RegistryTransaction& transaction,
-                                          core::RouteChanges& changes, bool moves) const {
+                                          core::RouteChanges& changes, bool moves) {
   const auto routing = core::routing_of(registry);
   bool is_outdated = false;
   for (int pages = 0;; ++pages) {
@@ -224,23 +235,33 @@ Result<bool> RouteMember::decide_and_move(RouteRegistry& registry, RegistryTrans
       POSTRIDER_TRY(transaction.revoke_lease(name));
       is_outdated = true;
     }
-    if (!moves || pages == max_pages_per_transaction || !core::next_transfer(registry)) break;
-    moves = !POSTRIDER_TRY(move_page(registry, transaction));
+    auto transfer = movable_transfer(registry);
+    if (!moves || pages == max_pages_per_transaction || !transfer) break;
+    moves = !POSTRIDER_TRY(move_page(registry, transaction, *std::move(transfer)));
   }
   return is_outdated || core::routing_of(registry) != routing;
 }
 
+std::optional<Transfer> RouteMember::movable_transfer(const RouteRegistry& registry) const {
+  std::set<std::string> failing;
+  for (const auto& [place, until] : move_at_) {
+    if (until > clock_.steady()) failing.insert(place);
+  }
+  return core::next_transfer(registry, std::move(failing));
+}
+
 /// Returns whether the page was full.
-Result<bool> RouteMember::move_page(RouteRegistry& registry,
-                                    RegistryTransaction& transaction) const {
-  auto transfer = core::next_transfer(registry).value();
+Result<bool> RouteMember::move_page(RouteRegistry& registry, RegistryTransaction& transaction,
+                                    Transfer transfer) {
+  moving_ = transfer.from;
   auto page = POSTRIDER_TRY(transaction.read_page(transfer));
   const bool is_full = page.has_more;
   const auto step = options_.advance(registry, transfer, std::move(page));
   POSTRIDER_TRY(transaction.apply(step, registry));
-  if (auto& stored = registry.transfers; !stored.empty()) {
-    stored.front() = std::move(transfer);
-    if (step.is_last) stored.erase(stored.begin());
+  const auto stored = std::ranges::find(registry.transfers, transfer.from, &Transfer::from);
+  if (stored != registry.transfers.end()) {
+    *stored = std::move(transfer);
+    if (step.is_last) registry.transfers.erase(stored);
   }
   return bool{is_full};
 }

@@ -6,7 +6,9 @@
 /// Cost: five queries when the leases or their owners change, and every five minutes. A relay
 /// without a partition renews its rows twice in each term. Deployments make it look more often.
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -31,8 +33,8 @@ struct RouteMemberOptions {
   milliseconds work_time{100};
   /// Called after each look, with the changes that this process has stored.
   std::function<void(const RouteRegistry&, const core::RouteChanges&)> on_look = {};
-  /// A transfer has failed for good, or for now. The other routes go on.
-  std::function<void(const Error&)> on_transfer_failed = {};
+  /// A transfer from this place has failed, and will be tried again. The other routes go on.
+  std::function<void(const std::string&, const Error&)> on_transfer_failed = {};
   /// The simulator's mutants replace these two.
   std::function<core::RouteChanges(RouteRegistry&, const core::RoutePolicy&)> reconcile =
       core::reconcile;
@@ -52,8 +54,8 @@ class RouteMember {
   /// The first call stores the routes before it takes any lease.
   Result<LeaseGrant> lease(const LeaseRequest& request, const Leasing& take, Deadline deadline);
   /// Ends the process's rows. Call it before the leases are released, so that the next owner finds
-  /// the routes as they will stay, and is not interrupted.
-  Result<void> leave(Deadline deadline);
+  /// the routes as they will stay, and is not interrupted. See `RoutePolicy::read_up_to`.
+  Result<void> leave(Deadline deadline, std::int64_t read_up_to = highest_seq);
   /// Call it before a process that goes on running releases leases. Without its last partition, a
   /// reader would look dead, and the changes that follow would interrupt the next owner.
   Result<void> prepare_release(std::span<const Lease> leases, Deadline deadline);
@@ -66,6 +68,7 @@ class RouteMember {
   /// While these stay the same, so does the routing.
   struct KnownLeases {
     std::vector<Lease> own;
+    std::vector<decltype(GrantedLease::generation)> generations;
     std::set<std::string> others;
     explicit KnownLeases(const LeaseGrant& grant);
     bool operator==(const KnownLeases&) const = default;
@@ -83,8 +86,10 @@ class RouteMember {
   Result<void> announce(Deadline deadline);
   core::RouteChanges decide(RouteRegistry& registry) const;
   Result<bool> decide_and_move(RouteRegistry& registry, RegistryTransaction& transaction,
-                               core::RouteChanges& changes, bool moves) const;
-  Result<bool> move_page(RouteRegistry& registry, RegistryTransaction& transaction) const;
+                               core::RouteChanges& changes, bool moves);
+  [[nodiscard]] std::optional<Transfer> movable_transfer(const RouteRegistry& registry) const;
+  Result<bool> move_page(RouteRegistry& registry, RegistryTransaction& transaction,
+                         Transfer transfer);
 
   RouteRegistryStore& store_;
   const Clock& clock_;
@@ -94,7 +99,9 @@ class RouteMember {
   std::optional<core::RouteView> view_;
   std::optional<KnownLeases> known_;
   Instant look_at_;
-  Instant move_at_;  ///< A transfer that has failed waits until then.
+  std::map<std::string, Instant> move_at_;  ///< A place whose transfer has failed waits until then.
+  std::optional<std::string> moving_;       ///< the place of this transaction's latest page
+  bool can_move_ = false;
   Instant leased_until_;
   std::optional<Instant> free_since_;  ///< Some partition has had no owner since then.
   bool has_rows_ = false;              ///< It is also set if the call that writes them has failed.

@@ -29,6 +29,8 @@ class RegistryTransaction {
   virtual Result<void> revoke_lease(const std::string& route) = 0;
   /// Raises the tokens of all partitions. Their owners keep them, and read their events again.
   virtual Result<void> fence_readers() = 0;
+  /// Raises the generations of all partitions. Their owners look at the registry, and go on.
+  virtual Result<void> alert_readers() = 0;
 };
 
 class RouteRegistryStore {

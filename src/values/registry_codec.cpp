@@ -132,7 +132,8 @@ StoredKind stored_kind_of(const Transfer& each) {
     return {retire, retirement->kept_up_to, retirement->unrouted};
   if (const auto* const jobs = each.as<transfer::MakeJobs>())
     return {.number = make_jobs, .retired_route = jobs->retired_route};
-  if (each.is<transfer::SetAside>()) return {set_aside};
+  if (const auto* const aside = each.as<transfer::SetAside>())
+    return {set_aside, aside->kept_up_to.value_or(highest_seq)};
   if (each.is<transfer::Collect>()) return {collect};
   return {each.is<transfer::MoveJobs>() ? move_jobs : hand_over};
 }
@@ -140,7 +141,8 @@ StoredKind stored_kind_of(const Transfer& each) {
 transfer::Kind transfer_kind_of(const StoredKind& stored) {
   using enum StoredKind::Number;
   const auto& [number, boundary, unrouted, filters, wanted_up_to, retired_route] = stored;
-  if (number == set_aside) return transfer::SetAside{};
+  if (number == set_aside)
+    return transfer::SetAside{boundary == highest_seq ? std::nullopt : std::optional(boundary)};
   if (number == collect) return transfer::Collect{};
   if (number == offer) return transfer::Offer{boundary, filters};
   if (number == retire) return transfer::Retire{boundary, unrouted};
@@ -175,10 +177,11 @@ void visit_definition(auto& holder, const auto& visit) {
   visit("loops", holder.loops);
   visit("is_from_flag", holder.is_from_flag);
   visit("never_lapses", holder.never_lapses);
+  visit("retires", holder.retires);
 }
 
 bool has_route_state(const RouteRecord& record) {
-  return record.presence == Presence::present || record.presence == Presence::absent;
+  return record.presence != Presence::unknown && record.presence != Presence::of_handlers;
 }
 
 void read_route_group(const std::string& owner, const RouteGroup& group, RouteRegistry& registry) {
@@ -206,9 +209,10 @@ void read_route_states(const nlohmann::json& document, RouteRegistry& registry) 
   for (const auto& item : document.at("routes").items()) {
     const auto found = registry.routes.find(item.key());
     if (found == registry.routes.end() || found->second.presence == Presence::of_handlers) continue;
-    visit_route_state(found->second, field_reader(item.value()));
-    found->second.presence =
-        item.value().value("is_absent", false) ? Presence::absent : Presence::present;
+    auto& record = found->second;
+    visit_route_state(record, field_reader(item.value()));
+    record.presence = record.unheld_since == Timestamp() ? Presence::present : Presence::restarting;
+    if (item.value().value("is_absent", false)) record.presence = Presence::absent;
   }
   for (const auto& element : document.at("transfers")) {
     auto& each = registry.transfers.emplace_back();

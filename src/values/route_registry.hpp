@@ -28,6 +28,8 @@ struct RouteHolder {
   bool loops = true;
   bool is_from_flag = false;  ///< The route comes from `--to`.
   bool never_lapses = false;  ///< The user has written `removed_routes = "off"`.
+  /// The routes that the process retires. Only its first holder has them.
+  std::vector<std::string> retires;
   Timestamp started_at;
   Timestamp expires_at;  ///< After this time, only a lease shows that the process runs.
   bool has_ended = false;
@@ -56,6 +58,7 @@ struct RouteDefinition {
 enum class Presence : std::uint8_t {
   unknown,      ///< The database has no state for the route, until `reconcile` gives it one.
   present,      ///< A process has it.
+  restarting,   ///< A subscriber's last worker has just stopped. Its jobs are still made.
   absent,       ///< No process has it, so it is owed its events.
   of_handlers,  ///< It feeds an app's handlers. It always takes its events, and no rule applies.
 };

@@ -39,7 +39,10 @@ struct LateHandOver {
 };
 
 /// What a route no longer asks for moves to a side place.
-struct SetAside {};
+struct SetAside {
+  /// With this, only the later owed events move, and no deliveries.
+  std::optional<std::int64_t> kept_up_to = {};
+};
 
 /// What a route asks for moves back from a side place.
 struct Collect {};
@@ -85,6 +88,11 @@ struct Transfer {
   template <class... Kinds>
   [[nodiscard]] bool is() const {
     return (std::holds_alternative<Kinds>(kind) || ...);
+  }
+
+  /// Such a transfer may add to the held place too.
+  [[nodiscard]] bool may_drop_events() const {
+    return is<transfer::Retire, transfer::LateHandOver>();
   }
 
   /// Returns null if it is of another kind.

@@ -17,6 +17,7 @@ constexpr std::size_t most_returns = 2;
 /// These two cover relays that run once a day.
 constexpr std::chrono::days turns_remembered_for{7};
 constexpr std::chrono::hours turns_reported_for{25};
+constexpr std::chrono::minutes longest_deployment{15};
 
 std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry,
                                              const RouteHolder& own) {
@@ -75,15 +76,62 @@ std::optional<Timestamp> together_since(const RouteRecord& record, const RouteHo
   return other ? std::max(in_force, other) : std::nullopt;
 }
 
-/// A deployment ends, but two services that use one name for their subscribers stay.
-bool keeps_two_queues(const RouteRegistry& registry, const RouteHolders& holders) {
-  constexpr std::chrono::minutes longest_deployment{15};
-  std::set<std::string> queues;
-  for (const auto* const each : holders) {
-    if (is_subscriber(each->route) && each->started_at + longest_deployment <= registry.now)
-      queues.insert(each->route.job->queue);
+/// Returns the oldest holder that differs from the oldest of all, or null.
+const RouteHolder* first_dissenter(const RouteHolders& holders,
+                                   bool (*agree)(const Route&, const Route&)) {
+  const auto found = std::find_if(holders.rbegin(), holders.rend(), [&](const RouteHolder* each) {
+    return !agree(each->route, holders.back()->route);
+  });
+  return found == holders.rend() ? nullptr : *found;
+}
+
+void add_conflicts_of_holders(const std::string& name, const RouteHolders& holders,
+                              std::vector<NameConflict>& conflicts) {
+  using enum NameConflict::Kind;
+  const auto have_one_name = [](const Route& one, const Route& other) {
+    return one.name == other.name;
+  };
+  const auto have_one_queue = [](const Route& one, const Route& other) {
+    return !is_subscriber(one) || !is_subscriber(other) || one.job->queue == other.job->queue;
+  };
+  if (const auto* const first = first_dissenter(holders, have_one_name)) {
+    const auto& other = (first->route.name == name ? holders.back() : first)->route.name;
+    const auto declares_it = [&](const RouteHolder* each) {
+      return each->route.renamed_from == name || each->route.renamed_from == other;
+    };
+    conflicts.push_back({two_names, name, "", "", other, first->started_at,
+                         std::ranges::any_of(holders, declares_it)});
   }
-  return queues.size() > 1;
+  if (const auto* const first = first_dissenter(holders, have_one_queue))
+    conflicts.push_back({two_queues, name, "", "", "", first->started_at, true});
+  if (const auto* const first = first_dissenter(holders, have_same_filter))
+    conflicts.push_back({two_filters, name, "", "", "", first->started_at, true});
+}
+
+/// Returns since when a running process has been retiring each name.
+std::map<std::string, Timestamp> running_retirements(const RouteRegistry& registry) {
+  std::map<std::string, Timestamp> retired;
+  for (const auto& each : registry.holders) {
+    if (!is_running(registry, each)) continue;
+    for (const auto& name : each.retires) {
+      auto& since = retired.try_emplace(name, each.started_at).first->second;
+      since = std::min(since, each.started_at);
+    }
+  }
+  return retired;
+}
+
+bool may_take_one_event(const Route& one, const Route& other) {
+  const auto has_type_of = [](const Route& route, const Route& patterns) {
+    return std::ranges::any_of(patterns.events,
+                               [&](const std::string& type) { return matches(route, type); });
+  };
+  const auto may_agree = [](const auto& first, const auto& second) {
+    return first.empty() || second.empty() || first == second;
+  };
+  return (has_type_of(one, other) || has_type_of(other, one)) &&
+         may_agree(one.aggregate_types, other.aggregate_types) &&
+         may_agree(one.match_headers, other.match_headers);
 }
 
 std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
@@ -104,8 +152,11 @@ std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
 std::optional<RouteRefusal> refusal_of(const RouteRegistry& registry,
                                        const std::vector<RouteHolder>& own,
                                        const RoutePolicy& policy) {
+  auto stored = registry.routes.size();
   for (const auto& each : own) {
     if (auto refusal = refusal_of_route(registry, each)) return refusal;
+    if (!registry.routes.contains(place_of(registry, each)) && ++stored > max_stored_routes)
+      return RouteRefusal{RouteRefusal::Kind::too_many, each.route.name};
   }
   for (const auto& name : policy.retired) {
     if (!registry.knows_processes && find_in_force(registry, name) != nullptr)
@@ -151,24 +202,58 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   return changes;
 }
 
-std::vector<NameConflict> name_conflicts(const RouteRegistry& registry, milliseconds grace) {
+std::vector<NameConflict> disagreements(const RouteRegistry& registry) {
   using enum NameConflict::Kind;
   std::vector<NameConflict> conflicts;
-  auto holders = holders_by_route(registry);
+  auto all_holders = holders_by_route(registry);
+  const auto retired = running_retirements(registry);
   for (const auto& name : route_names(registry)) {
     const auto& record = registry.routes.at(name);
-    const auto together = together_since(record, holders[name]);
-    if (auto of_owners = conflict_of_owners(record)) {
-      conflicts.push_back(*std::move(of_owners));
-    } else if (together && *together + grace <= registry.now) {
-      conflicts.push_back({.kind = running_together, .route = name, .since = *together});
-    } else if (keeps_two_queues(registry, holders[name])) {
-      conflicts.push_back({.kind = two_queues, .route = name});
-    } else if (const auto since = taking_turns_since(registry, record)) {
-      conflicts.push_back({.kind = taking_turns, .route = name, .since = *since});
+    const auto& holders = all_holders[name];
+    if (auto of_owners = conflict_of_owners(record)) conflicts.push_back(*std::move(of_owners));
+    if (const auto since = together_since(record, holders))
+      conflicts.push_back({.kind = running_together, .route = name, .since = *since});
+    add_conflicts_of_holders(name, holders, conflicts);
+    if (retired.contains(name) && !holders.empty()) {
+      const auto since = std::max(retired.at(name), holders.back()->started_at);
+      conflicts.push_back({retired_in_use, name, "", "", "", since, true});
     }
+    if (const auto since = taking_turns_since(registry, record))
+      conflicts.push_back({.kind = taking_turns, .route = name, .since = *since});
   }
   return conflicts;
+}
+
+std::vector<NameConflict> name_conflicts(const RouteRegistry& registry, milliseconds grace) {
+  std::vector<NameConflict> lasting;
+  for (auto& each : disagreements(registry)) {
+    const milliseconds patience = each.may_be_deployment ? longest_deployment : grace;
+    const bool is_stored = !each.owner.empty() || each.kind == NameConflict::Kind::taking_turns;
+    if ((is_stored || each.since + patience <= registry.now) &&
+        (lasting.empty() || lasting.back().route != each.route))
+      lasting.push_back(std::move(each));
+  }
+  return lasting;
+}
+
+std::map<std::string, std::string> twin_job_routes(const RouteRegistry& registry) {
+  std::map<std::string, std::vector<const RouteRecord*>> by_job;
+  for (const auto& [name, record] : registry.routes) {
+    if (record.route().job && record.presence != Presence::of_handlers)
+      by_job[record.route().job->job].push_back(&record);
+  }
+  std::map<std::string, std::string> twins;
+  for (const auto& [job, records] : by_job) {
+    for (const auto* const one : records) {
+      const auto twin = std::ranges::find_if(records, [&](const RouteRecord* other) {
+        return (one->owner != other->owner ||
+                one->route().job->queue != other->route().job->queue) &&
+               may_take_one_event(one->route(), other->route());
+      });
+      if (twin != records.end()) twins[one->name()] = (*twin)->name();
+    }
+  }
+  return twins;
 }
 
 }  // namespace postrider::core

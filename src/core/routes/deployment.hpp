@@ -2,7 +2,9 @@
 /// \file
 /// Judges configurations: what one would change, whether it may start, and where two collide.
 
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,12 +13,16 @@
 
 namespace postrider::core {
 
+/// Each process reads all routes when one changes, and MySQL keeps 16 MB of them.
+inline constexpr std::size_t max_stored_routes = 5000;
+
 /// Why a process must not store its routes.
 struct RouteRefusal {
   enum class Kind : std::uint8_t {
     other_filter,     ///< `other_owner` has stored this name with another filter.
     still_owed,       ///< The route is owed messages, and is to become a job route.
     needs_migration,  ///< A rename or a retirement needs `outbox_route_holders`.
+    too_many,         ///< With this route, more than `max_stored_routes` would be stored.
   };
 
   Kind kind = Kind::other_filter;
@@ -41,18 +47,30 @@ struct NameConflict {
     owners_destinations,  ///< The same with different destinations.
     running_together,     ///< Processes with different destinations have it now.
     taking_turns,         ///< Its destination keeps changing back.
-    two_queues,           ///< Processes have long had different queues for a subscriber.
+    two_queues,           ///< Processes have different queues for a subscriber.
+    two_names,            ///< Processes have `other_name` for it, as in a rename or its rollback.
+    two_filters,          ///< Processes ask for different events.
+    retired_in_use,       ///< One process retires it, and another has it.
   };
 
   Kind kind = Kind::owners_filters;
   std::string route;
-  std::string owner = {};
+  std::string owner = {};  ///< These two belong to the first two kinds.
   std::string other_owner = {};
-  Timestamp since = {};  ///< only of the last two kinds
+  std::string other_name = {};
+  Timestamp since = {};
+  bool may_be_deployment = false;  ///< An ordinary deployment causes this too, while it lasts.
 };
 
-/// Destinations may overlap for `grace`, as in a deployment. Requires: the registry is reconciled.
+/// Returns every conflict that exists now. Requires: the registry is reconciled.
+[[nodiscard]] std::vector<NameConflict> disagreements(const RouteRegistry& registry);
+/// Returns one for each route that has lasted: for a quarter of an hour if a deployment may explain
+/// it, and otherwise for `grace`.
 [[nodiscard]] std::vector<NameConflict> name_conflicts(const RouteRegistry& registry,
                                                        milliseconds grace);
+
+/// Returns, for each job route, another that makes the same job of some of the same events. Routes
+/// of one service and queue are left out, because they stand in one file.
+[[nodiscard]] std::map<std::string, std::string> twin_job_routes(const RouteRegistry& registry);
 
 }  // namespace postrider::core

@@ -86,6 +86,10 @@ bool has_routes_of(const RouteRegistry& registry, const std::string& owner) {
       registry.routes, [&](const auto& each) { return each.second.definitions.contains(owner); });
 }
 
+bool expects_backfill(const RouteRegistry& registry) {
+  return registry.precedes_relay && !has_routes_of(registry, program_relays);
+}
+
 bool is_absent(const RouteRegistry& registry, const std::string& place) {
   const auto found = registry.routes.find(place);
   return found == registry.routes.end() || found->second.is_absent();

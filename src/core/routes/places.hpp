@@ -25,6 +25,8 @@ using RouteHolders = std::vector<const RouteHolder*>;
 /// Returns every definition that takes events under the route's name, with its versions.
 [[nodiscard]] std::vector<const Route*> definitions_of(const RouteRecord& record);
 [[nodiscard]] bool has_routes_of(const RouteRegistry& registry, const std::string& owner);
+/// Tells whether the next routes of a relay are owed the events that apps have routed so far.
+[[nodiscard]] bool expects_backfill(const RouteRegistry& registry);
 /// A place that is no stored route counts as absent too.
 [[nodiscard]] bool is_absent(const RouteRegistry& registry, const std::string& place);
 /// Such a place sends nothing, so that no event overtakes the work that is being moved.

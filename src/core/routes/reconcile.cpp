@@ -21,13 +21,17 @@ constexpr milliseconds longest_route_interval = std::chrono::minutes(5);
 /// A version that ends later than this was written before the clock was set back.
 constexpr milliseconds longest_version_term = std::chrono::hours(2);
 constexpr std::size_t max_forgotten_filters = 64;
+/// A chain of renames takes a pass for each.
+constexpr int max_passes = 16;
 
 Transfer retirement_after(const std::string& name, std::int64_t kept_up_to, Unrouted unrouted) {
   return {transfer::Retire{kept_up_to, unrouted}, name, {}, kept_up_to};
 }
 
-bool may_drop_events(const Transfer& each) {
-  return each.is<transfer::Retire, transfer::LateHandOver>();
+/// Tells whether a filter counts as in force, although no definition has it any more.
+bool is_outdated(const RouteRecord& record, const KnownFilter& filter) {
+  const auto has_it = [&](const Route* each) { return have_same_filter(*each, filter.route); };
+  return filter.last_seq == highest_seq && std::ranges::none_of(definitions_of(record), has_it);
 }
 
 /// One pass over the registry. Each step builds on the ones before it.
@@ -106,6 +110,11 @@ class Reconciler {
                       [&](const RouteVersion& version) { return has_ended(each.second, version); });
       }
     }
+    for (const auto& each : registry_.holders) {
+      if (is_running(registry_, each)) continue;
+      auto& is_clean = stopped_cleanly_.try_emplace(place_of(registry_, each), true).first->second;
+      is_clean &= each.has_ended && each.loops;
+    }
     // While its leases last, a process without rows would be taken for a bare `Relay`.
     std::erase_if(registry_.holders, [&](const RouteHolder& each) {
       return !is_running(registry_, each) && !holds_lease(registry_, each.process);
@@ -154,7 +163,7 @@ class Reconciler {
   }
 
   void add_routes() {
-    const bool follows_apps = registry_.precedes_relay && !has_routes_of(registry_, program_relays);
+    const bool follows_apps = expects_backfill(registry_);
     Transfer backfill{transfer::Backfill{registry_.last_seq}};
     // Of two versions that start together, the one with the former name comes first.
     for (const bool is_renamed : {false, true}) {
@@ -226,16 +235,63 @@ class Reconciler {
                                                   !(record.is_absent() && record.route().job));
     if (has_process || record.unheld_since == Timestamp())
       record.unheld_since = has_process ? Timestamp() : registry_.now;
-    const bool absent = registry_.knows_processes && !has_process;
-    if (record.is_absent() != absent) {
-      record.presence = absent ? Presence::absent : Presence::present;
-      if (absent) record.absent_after_seq = registry_.last_seq;
-      changes_.push_back(
-          {absent ? RouteChange::Kind::absent : RouteChange::Kind::returned, record.name()});
-    }
+    const bool is_attended = has_process || !registry_.knows_processes;
+    const auto without_process = [&] {
+      return may_be_restarting(record) ? Presence::restarting : Presence::absent;
+    };
+    set_presence(record, is_attended ? Presence::present : without_process());
     if (!holders.empty() || (has_process && registry_.knows_processes)) record.absence.reset();
-    if (absent && policy_.counts_absences && (record.owner == policy_.owner || record.route().job))
+    if (record.is_absent() && policy_.counts_absences &&
+        (record.owner == policy_.owner || record.route().job))
       count_absence(record);
+  }
+
+  // An absence and its end each make the relay that reads repeat its messages in flight. So a
+  // subscriber gets a term to come back, as after a crash, unless a process waits for its end.
+  [[nodiscard]] bool may_be_restarting(const RouteRecord& record) const {
+    const auto& name = record.name();
+    const auto stop = stopped_cleanly_.find(name);
+    const bool has_just_stopped = record.presence == Presence::present &&
+                                  stop != stopped_cleanly_.end() && stop->second &&
+                                  !is_read_by_workers(registry_);
+    return is_subscriber(record.route()) &&
+           (has_just_stopped || record.presence == Presence::restarting) &&
+           std::chrono::abs(registry_.now - record.unheld_since) < policy_.term &&
+           std::ranges::count(policy_.retired, name) == 0 && !is_wanted(name);
+  }
+
+  /// Tells whether a running process has the name, or is to take over from it.
+  [[nodiscard]] bool is_wanted(const std::string& name) const {
+    return std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
+      return (each.route.name == name || each.route.renamed_from == name) &&
+             is_running(registry_, each);
+    });
+  }
+
+  void set_presence(RouteRecord& record, Presence presence) {
+    const auto former = std::exchange(record.presence, presence);
+    if (former == Presence::present && presence != former)
+      record.absent_after_seq = std::min(registry_.last_seq, policy_.read_up_to);
+    if (record.is_absent() == (former == Presence::absent)) return;
+    changes_.push_back(
+        {record.is_absent() ? RouteChange::Kind::absent : RouteChange::Kind::returned,
+         record.name()});
+    if (!record.is_absent()) sort_events_of_absence(record);
+  }
+
+  // They were chosen by a filter that no process had. A job route sorts them as it makes its jobs.
+  void sort_events_of_absence(const RouteRecord& record) {
+    const auto& name = record.name();
+    const auto has_gone = [&](const KnownFilter& each) { return is_outdated(record, each); };
+    if (std::ranges::none_of(record.filters, has_gone) ||
+        (!registry_.owed.contains(name) && !is_in_transfer(registry_, name)))
+      return;
+    returned_changed_.insert(name);
+    if (record.route().job) return;
+    registry_.transfers.push_back({transfer::SetAside{record.absent_after_seq},
+                                   name,
+                                   {side_place(name, target_of(record))},
+                                   record.absent_after_seq});
   }
 
   void count_absence(RouteRecord& record) const {
@@ -282,15 +338,19 @@ class Reconciler {
     auto& transfers = registry_.transfers;
     for (const auto& owed : registry_.owed) {
       const auto& place = owed.first;
-      if (!is_absent(registry_, place) || place == held_place) continue;
+      const bool has_left_some = returned_changed_.contains(place) && takers.size() > 1;
+      if ((!is_absent(registry_, place) && !has_left_some) || place == held_place) continue;
       offer.last_seq = owed.second;
       const auto empties_it = [&](const Transfer& each) {
-        return each.from == place && may_drop_events(each);
+        const auto* const aside = each.as<transfer::SetAside>();
+        return each.from == place &&
+               (each.may_drop_events() || (aside != nullptr && aside->kept_up_to));
       };
       transfers.insert(std::ranges::find_if(transfers, empties_it), {offer, place, takers});
     }
     // A retirement or a late rename may still add to the held events, so they come last.
-    if (registry_.owed.contains(held_place) || std::ranges::any_of(transfers, may_drop_events))
+    if (registry_.owed.contains(held_place) ||
+        std::ranges::any_of(transfers, &Transfer::may_drop_events))
       transfers.push_back({transfer::Offer{}, held_place, takers});
   }
 
@@ -317,11 +377,7 @@ class Reconciler {
     if (!record.is_absent() || (!is_listed && !lapses) || is_in_transfer(registry_, name)) return;
     // Its older backlog includes the events that no relay has read yet.
     if (registry_.first_unread_seq <= record.absent_after_seq) return;
-    const auto is_wanted = [&](const RouteHolder& each) {
-      return (each.route.name == name || each.route.renamed_from == name) &&
-             is_running(registry_, each);
-    };
-    if (std::ranges::any_of(registry_.holders, is_wanted) || is_being_restored(record)) return;
+    if (is_wanted(name) || is_being_restored(record)) return;
     if (registry_.owed.contains(name)) {
       registry_.transfers.push_back(retirement_of(registry_, name, policy_.unrouted));
       // A subscriber's earlier events become jobs, which its handler can still finish.
@@ -336,13 +392,8 @@ class Reconciler {
   void end_former_filters() {
     const auto last_seq = last_routed_in_backlogs();
     for (auto& [name, record] : registry_.routes) {
-      const auto routes = definitions_of(record);
       for (auto& filter : record.filters) {
-        const auto has_it = [&](const Route* each) {
-          return have_same_filter(*each, filter.route);
-        };
-        if (filter.last_seq == highest_seq && std::ranges::none_of(routes, has_it))
-          filter.last_seq = last_seq;
+        if (is_outdated(record, filter)) filter.last_seq = last_seq;
       }
     }
   }
@@ -378,7 +429,9 @@ class Reconciler {
   RouteRegistry& registry_;
   const RoutePolicy& policy_;
   std::map<std::string, std::vector<Route>> before_;
+  std::map<std::string, bool> stopped_cleanly_;  ///< for each route of a process that has gone
   std::set<std::string> added_;
+  std::set<std::string> returned_changed_;  ///< These have come back with another filter.
   std::set<std::string> in_transfer_;
   RouteChanges changes_;
 };
@@ -390,8 +443,15 @@ milliseconds RoutePolicy::interval() const {
                                   : std::min(longest_route_interval, lapse_after / 4);
 }
 
+// One change can allow another, as when a rename frees a name.
 RouteChanges reconcile(RouteRegistry& registry, const RoutePolicy& policy) {
-  return Reconciler(registry, policy).run();
+  RouteChanges changes;
+  for (int passes = 0; passes < max_passes; ++passes) {
+    const auto made = Reconciler(registry, policy).run();
+    if (made.empty()) break;
+    changes.insert(changes.end(), made.begin(), made.end());
+  }
+  return changes;
 }
 
 void forget_route(RouteRegistry& registry, const std::string& name) {
@@ -405,13 +465,22 @@ void forget_route(RouteRegistry& registry, const std::string& name) {
   erase_route(registry, name);
 }
 
+bool free_former_name(RouteRegistry& registry, const std::string& name) {
+  std::size_t freed = 0;
+  for (auto& [current, record] : registry.routes)
+    freed += record.former_names.erase(name);
+  return freed > 0;
+}
+
 Transfer retirement_of(const RouteRegistry& registry, const std::string& name, Unrouted unrouted) {
   return retirement_after(name, last_event_wanted(registry, name), unrouted);
 }
 
 std::int64_t last_event_wanted(const RouteRegistry& registry, const std::string& name) {
   const auto* const record = find_in_force(registry, name);
-  return record != nullptr && record->is_absent() ? record->absent_after_seq : registry.last_seq;
+  const bool has_ended =
+      record != nullptr && (record->is_absent() || record->presence == Presence::restarting);
+  return has_ended ? record->absent_after_seq : registry.last_seq;
 }
 
 }  // namespace postrider::core

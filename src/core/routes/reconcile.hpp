@@ -22,6 +22,8 @@ struct RoutePolicy {
   std::vector<std::string> retired = {};
   milliseconds lapse_after{0};  ///< Zero means never.
   Unrouted unrouted = Unrouted::hold;
+  /// A reader that stops had found no event after this one, so later ones came after its routes.
+  std::int64_t read_up_to = highest_seq;
 
   /// How often a process counts absences, and looks at a registry that is at rest.
   [[nodiscard]] milliseconds interval() const;
@@ -51,6 +53,8 @@ RouteChanges reconcile(RouteRegistry& registry, const RoutePolicy& policy);
 
 /// Removes the route from all owners. Its waiting work stays in its place.
 void forget_route(RouteRegistry& registry, const std::string& name);
+/// From now on, the name means a new route, and no rollback. Returns whether a route had it.
+bool free_former_name(RouteRegistry& registry, const std::string& name);
 /// Returns the transfer that ends the events which came after the route's last process.
 [[nodiscard]] Transfer retirement_of(const RouteRegistry& registry, const std::string& name,
                                      Unrouted unrouted);

@@ -16,19 +16,28 @@ RouteHolder registering_holder(const RouteRegistry& registry, const Route& route
   RouteHolder holder;
   holder.process = registering_process;
   holder.owner = subscribers_owner;
-  holder.route = route;
+  holder.route = with_stored_predecessor(registry, route);
   holder.loops = false;
   holder.started_at = registry.now;
   holder.expires_at = registry.now + milliseconds(1);
   return holder;
 }
 
-// A type that the newest process lacks is about to be dropped, unless this is its rollback.
-void register_types(RouteRegistry& registry, const Route& route, const Route& in_force) {
-  const auto holders = holders_of(registry, in_force.name);
-  const auto& newest = holders.empty() ? in_force : holders.front()->route;
-  for (const auto& type : route.events) {
-    if (!matches(newest, type)) registry.routes.at(in_force.name).registered_types.insert(type);
+// A worker must not leave its types behind, as it may be a canary, or the last of an old version.
+void register_types(RouteRegistry& registry, RouteRecord& record, const Route& route,
+                    const RoutePolicy& policy, RegisteredUntil until) {
+  const auto holders = holders_of(registry, record.name());
+  const auto is_lacked = [&](const std::string& type) {
+    const auto lacks_it = [&](const RouteHolder* each) { return !matches(each->route, type); };
+    return holders.empty() ? !matches(record.route(), type)
+                           : std::ranges::any_of(holders, lacks_it);
+  };
+  if (until == RegisteredUntil::deployed) {
+    std::ranges::copy_if(route.events,
+                         std::inserter(record.registered_types, record.registered_types.end()),
+                         is_lacked);
+  } else if (std::ranges::any_of(route.events, is_lacked)) {
+    keep_version(record, version_of(record, route), registry.now, policy.term);
   }
 }
 
@@ -41,7 +50,7 @@ bool was_retired(const RouteRegistry& registry, const Route& route) {
 }  // namespace
 
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
-                                  const RoutePolicy& policy) {
+                                  const RoutePolicy& policy, RegisteredUntil until) {
   auto changes = reconcile(registry, policy);
   std::vector<Route> restored;
   for (const auto& route : subscribers) {
@@ -50,7 +59,8 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
     const bool is_reused = place != route.name && has_route(subscribers, place);
     if (is_reused) continue;
     if (const auto* const record = find_in_force(registry, place)) {
-      register_types(registry, route, record->route());
+      if (is_subscriber(record->route()))
+        register_types(registry, registry.routes.at(place), route, policy, until);
     } else {
       registry.holders.push_back(registering_holder(registry, route));
       if (was_retired(registry, route)) restored.push_back(route);
@@ -65,6 +75,23 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
                 [](const RouteHolder& each) { return each.process == registering_process; });
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
   return changes;
+}
+
+Route with_stored_predecessor(const RouteRegistry& registry, Route subscriber) {
+  const auto former = subscriber.renamed_from;
+  if (!former.starts_with(subscriber_prefix) || registry.routes.contains(former)) return subscriber;
+  if (const auto* const own = find_in_force(registry, subscriber.name)) {
+    for (const auto& [name, target] : own->former_names) {
+      if (subscriber_route_name(name) == former) subscriber.renamed_from = name;
+    }
+    if (own->former_names.contains(subscriber.renamed_from)) return subscriber;
+  }
+  for (const auto& [name, record] : registry.routes) {
+    if (record.route().job && record.presence != Presence::of_handlers &&
+        subscriber_route_name(name) == former)
+      subscriber.renamed_from = name;
+  }
+  return subscriber;
 }
 
 // No type is dropped, because a replica of another version may handle it.
@@ -112,15 +139,19 @@ std::string place_of_subscriber(const RouteRegistry& registry, const Route& rout
   return place_of(registry, registering_holder(registry, route));
 }
 
+// Other former names may be freed at any time, and their next user's jobs must not run here.
 std::set<std::string> other_names_of(const RouteRegistry& registry, const Route& route) {
   const auto place = place_of_subscriber(registry, route);
   std::set<std::string> names{place};
-  if (const auto* const record = find_in_force(registry, place)) {
-    for (const auto& [former, target] : record->former_names) {
-      if (!registry.routes.contains(former)) names.insert(former);
-    }
+  if (!route.renamed_from.empty() && !registry.routes.contains(route.renamed_from))
+    names.insert(route.renamed_from);
+  for (const auto& each : registry.transfers) {
+    if (each.is<transfer::HandOver, transfer::LateHandOver>() && each.to.front() == place)
+      names.insert(each.from);
   }
-  for (const auto* const holder : holders_of(registry, place))
+  // While another name is stored, a third one may succeed it.
+  for (const auto* const holder :
+       place != route.name ? holders_of(registry, place) : RouteHolders())
     names.insert(holder->route.name);
   names.erase(route.name);
   return names;

@@ -4,6 +4,7 @@
 ///
 /// Invariant: a registration only adds, because the processes of the former version still run.
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -12,9 +13,19 @@
 
 namespace postrider::core {
 
+/// For how long a subscriber keeps the types that a registration adds.
+enum class RegisteredUntil : std::uint8_t {
+  deployed,  ///< until every running process of the subscriber has them
+  started,   ///< A worker that is about to start adds them for a term.
+};
+
 /// Adds the subscribers and event types that are missing, and reconciles.
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
-                                  const RoutePolicy& policy);
+                                  const RoutePolicy& policy,
+                                  RegisteredUntil until = RegisteredUntil::deployed);
+/// A subscriber names its predecessor as in the code, where that can be a job route's name too.
+/// Returns the subscriber with the name that is stored in `renamed_from`.
+[[nodiscard]] Route with_stored_predecessor(const RouteRegistry& registry, Route subscriber);
 
 /// Adds the routes of an app's handlers, and their event types. Returns all that the app now has.
 std::vector<Route> store_handlers(RouteRegistry& registry, const std::string& app,

@@ -32,7 +32,9 @@ milliseconds validity_of(const RouteRegistry& registry, const std::vector<RouteH
     if (ending.contains(name) || !record.side_routes.empty() ||
         std::ranges::any_of(record.definitions, has_versions))
       valid = std::min(valid, policy.term / 6);
-    if (has_older_sender(registry, name) || (record.route().job && !served.contains(name)))
+    // A worker that holds no lease learns in no other way of a second program with its names.
+    const bool is_lacked_job = record.route().job && !served.contains(name);
+    if (has_older_sender(registry, name) || is_lacked_job || is_subscriber(record.route()))
       valid = std::min(valid, policy.term / 2);
   }
   return valid;
@@ -81,9 +83,15 @@ RouteView view_of(const RouteRegistry& registry, const std::vector<RouteHolder>&
     if (record.owes_jobs && record.route().job && !served.contains(name))
       view.owed_jobs.push_back(name);
   }
+  // Of two routes with one job and queue, the first takes the event. A subscriber may be new.
+  std::stable_partition(view.shared.begin(), view.shared.end(),
+                        [](const Route& each) { return !is_subscriber(each); });
+  view.is_retiring = std::ranges::any_of(policy.retired, [&](const std::string& name) {
+    return registry.routes.contains(name) && is_absent(registry, name);
+  });
   view.has_relay = has_running_relay(registry);
   view.has_work = next_transfer(registry).has_value();
-  if (!view.has_work && view.suspended.empty())
+  if (!view.has_work && !view.is_retiring && view.suspended.empty())
     view.valid_for = validity_of(registry, own, served, policy);
   return view;
 }

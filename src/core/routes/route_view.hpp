@@ -21,6 +21,7 @@ struct RouteView {
   /// When the relay has to look again even though no lease has changed, as a crash changes none.
   milliseconds valid_for{0};
   bool has_work = false;       ///< A transfer is under way.
+  bool is_retiring = false;    ///< An absent route that the relay retires is still stored.
   bool expects_relay = false;  ///< Other routes than subscribers are stored.
   bool has_relay = false;      ///< A process with such routes runs.
 

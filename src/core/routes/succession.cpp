@@ -17,16 +17,6 @@ bool has_alike(const std::vector<Route>& routes, const Route& route) {
                              [&](const Route& each) { return are_stored_alike(each, route); });
 }
 
-/// Adds the version, or renews it if a third of its term has passed.
-void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term) {
-  const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
-  auto& versions = record.definitions.at(record.owner).versions;
-  auto version = std::ranges::find_if(
-      versions, [&](const RouteVersion& each) { return are_stored_alike(each.route, route); });
-  if (version == versions.end()) version = versions.insert(version, {route, 0});
-  if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
-}
-
 /// Tells whether the holder's target gets the same events under another name.
 bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
   return std::ranges::any_of(registry.routes, [&](const auto& each) {
@@ -61,15 +51,17 @@ void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::st
   std::erase_if(registry.transfers, [&](const Transfer& each) {
     return each.from == place && each.is<transfer::Retire, transfer::MakeJobs>();
   });
-  const auto own = side_place(place, target_of(record));
-  auto side = own;
+  std::string side;
   std::erase_if(registry.forgotten_filters, [&](const Route& each) {
     if (Place::parse(each.name).route != place) return false;
     side = each.name;
     remember_filter(record, each);
     return true;
   });
-  if (side != own) registry.transfers.push_back({transfer::SetAside{}, record.name(), {side}});
+  const bool is_same = side == side_place(place, target_of(record)) &&
+                       (record.route().job || has_always_had_filter(record, record.route()));
+  if (!side.empty() && !is_same)
+    registry.transfers.push_back({transfer::SetAside{}, record.name(), {side}});
 }
 
 Transfer job_move_of(const std::string& name) {
@@ -83,6 +75,15 @@ Route version_of(const RouteRecord& record, const Route& route) {
   types.insert(route.events.begin(), route.events.end());
   version.events.assign(types.begin(), types.end());
   return version;
+}
+
+void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term) {
+  const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
+  auto& versions = record.definitions.at(record.owner).versions;
+  auto version = std::ranges::find_if(
+      versions, [&](const RouteVersion& each) { return are_stored_alike(each.route, route); });
+  if (version == versions.end()) version = versions.insert(version, {route, 0});
+  if (version->until_ms - now_ms < 2 * term.count() / 3) version->until_ms = now_ms + term.count();
 }
 
 void remember_filter(RouteRecord& record, const Route& route) {
@@ -207,6 +208,11 @@ void Succession::redirect_to(const RouteHolder& next, const std::string& former_
   for (auto& [owner, definition] : record_->definitions)
     definition.versions.clear();
   put_in_force(next.route, target_of(next));
+  // A job route that becomes a subscriber leaves its service for good, and so does its rollback.
+  if (next.owner == subscribers_owner || record_->owner == subscribers_owner) {
+    record_->definitions.clear();
+    record_->registered_types.clear();
+  }
   record_->owner = next.owner;
   record_->definitions[next.owner] = {next.route, next.destination};
   sort_backlog(former_target);
@@ -232,8 +238,9 @@ void Succession::sort_backlog(const std::string& former_target) {
 
 // A version has a term of its own, because a process without grants writes no holders.
 void Succession::unite_filters(milliseconds term) {
-  std::erase_if(record_->registered_types,
-                [&](const std::string& type) { return matches(holders_.front()->route, type); });
+  std::erase_if(record_->registered_types, [&](const std::string& type) {
+    return std::ranges::all_of(holders_, [&](auto* each) { return matches(each->route, type); });
+  });
   std::vector<Route> held;
   for (const auto* const each : holders_) {
     auto version = version_of(*record_, each->route);

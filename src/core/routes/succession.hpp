@@ -60,6 +60,8 @@ void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::st
 [[nodiscard]] Transfer job_move_of(const std::string& name);
 /// Returns `route` as a version of the stored route, with the types that are registered for that.
 [[nodiscard]] Route version_of(const RouteRecord& record, const Route& route);
+/// Adds the version, or renews it if a third of its term has passed.
+void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteRecord& record, const Route& route);
 /// Lets the route collect what waits for its target. A route that has had that target before takes

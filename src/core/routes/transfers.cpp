@@ -38,13 +38,20 @@ class EventRule {
 
   void operator()(const transfer::HandOver& /*kind*/) { send(); }
   void operator()(const transfer::MoveJobs& /*kind*/) { send(); }
-  void operator()(const transfer::MakeJobs& /*kind*/) { move_.leaves = true; }
   void operator()(const transfer::Retire& kind) { keep_if_untaken(kind.unrouted); }
+
+  // The worker of a subscriber sees to its types. Without states, nothing would be collected again.
+  void operator()(const transfer::MakeJobs& kind) {
+    move_.leaves = true;
+    if (kind.retired_route || !waiting_.event || !registry_.knows_processes) return;
+    const auto& record = registry_.routes.at(transfer_.from);
+    if (!is_subscriber(record.route()) && !is_asked_for_by(transfer_.from))
+      move_.to = {side_place(transfer_.from, target_of(record))};
+  }
 
   void operator()(const transfer::LateHandOver& kind) {
     const auto& next = transfer_.to.front();
-    const bool is_wanted =
-        waiting_.seq <= std::max(kind.wanted_up_to, kind.missed_up_to) || is_asked_for_by(next);
+    const bool is_wanted = waiting_.seq <= kind.wanted_up_to || is_asked_for_by(next);
     if (transfer_.reads_deliveries || (is_wanted && got_by(next) != Got::yes)) return send();
     move_.leaves = true;
     keep_if_untaken(kind.unrouted);
@@ -139,11 +146,18 @@ void keep_track(RouteRegistry& registry, const Transfer& transfer, const EventMo
 
 }  // namespace
 
-std::optional<Transfer> next_transfer(const RouteRegistry& registry) {
-  if (!registry.transfers.empty()) return registry.transfers.front();
+std::optional<Transfer> next_transfer(const RouteRegistry& registry,
+                                      std::set<std::string> blocked) {
+  const auto is_blocked = [&](const std::string& place) { return blocked.contains(place); };
+  for (const auto& each : registry.transfers) {
+    if (!is_blocked(each.from) && std::ranges::none_of(each.to, is_blocked)) return each;
+    blocked.insert(each.from);
+    blocked.insert(each.to.begin(), each.to.end());
+    if (each.may_drop_events()) blocked.insert(held_place);
+  }
   for (const auto& [place, last_seq] : registry.owed) {
     const auto* const record = find_in_force(registry, place);
-    if (record == nullptr || !record->route().job) continue;
+    if (record == nullptr || !record->route().job || is_blocked(place)) continue;
     if (registry.knows_processes ? !record->is_absent() : !holders_of(registry, place).empty())
       return Transfer{transfer::MakeJobs{}, place};
   }
@@ -164,10 +178,11 @@ TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage p
   transfer.after_seq = std::max(transfer.after_seq, page.searched_up_to);
   const auto* const offer = transfer.as<transfer::Offer>();
   if (page.has_more && (offer == nullptr || transfer.after_seq < offer->last_seq)) return step;
-  step.is_last =
-      transfer.reads_deliveries ||
-      !transfer
-           .is<transfer::HandOver, transfer::LateHandOver, transfer::SetAside, transfer::Collect>();
+  const auto* const aside = transfer.as<transfer::SetAside>();
+  const bool moves_deliveries =
+      transfer.is<transfer::HandOver, transfer::LateHandOver, transfer::Collect>() ||
+      (aside != nullptr && !aside->kept_up_to);
+  step.is_last = transfer.reads_deliveries || !moves_deliveries;
   if (const auto* const retirement = transfer.as<transfer::Retire>())
     step.discards_after = retirement->kept_up_to;
   transfer.reads_deliveries = true;

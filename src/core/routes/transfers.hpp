@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,14 +33,17 @@ struct TransferStep {
   std::string from;
   bool moves_deliveries = false;
   std::vector<EventMove> moves = {};
-  std::optional<Route> job_route = {};  ///< The events or jobs that leave become its jobs.
+  /// The jobs that move, and the events that leave for no other place, become its jobs.
+  std::optional<Route> job_route = {};
   /// After the moves, the place's owed events above this number are discarded.
   std::optional<std::int64_t> discards_after = {};
   bool is_last = false;
 };
 
-/// Returns the first stored transfer, or else one for a job route that has returned.
-[[nodiscard]] std::optional<Transfer> next_transfer(const RouteRegistry& registry);
+/// Returns the first stored transfer, or else one for a job route that has returned. It passes over
+/// those from the `blocked` places, and those that share a place with one that it has passed over.
+[[nodiscard]] std::optional<Transfer> next_transfer(const RouteRegistry& registry,
+                                                    std::set<std::string> blocked = {});
 
 /// Decides one page, and moves the position of `transfer` past it.
 [[nodiscard]] TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage page);

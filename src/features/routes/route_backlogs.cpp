@@ -35,11 +35,18 @@ bool lacks_process(const RouteRegistry& registry, const std::string& place) {
 void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   const auto& name = backlog.name;
   const auto discard = fmt::format("run `postrider route forget {} --discard`.", name);
+  const auto place = Place::parse(name);
+  const auto* const record = core::find_in_force(registry, place.route);
   backlog.unattended = !backlog.paused;
   if (name == held_place) {
     add_route_trouble(backlog, "Only retired routes have matched these events, so they are held.");
     backlog.advice = "Add a subscriber or a route that matches them, or " + discard;
-  } else if (const auto place = Place::parse(name); place.is_beside_route()) {
+  } else if (record != nullptr && place.is_kept_for(core::target_of(*record))) {
+    add_route_trouble(backlog, fmt::format("Only an earlier filter of the route {} asks for these "
+                                           "events.",
+                                           place.route));
+    backlog.advice = "Let the route match them again, or " + discard;
+  } else if (place.is_beside_route()) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",
                                            place.route));
@@ -93,18 +100,17 @@ observe::Backlog destinations_backlog(const core::NameConflict& conflict) {
 }
 
 observe::Backlog conflict_backlog(const core::NameConflict& conflict) {
-  if (conflict.kind == core::NameConflict::Kind::two_queues) {
+  using enum core::NameConflict::Kind;
+  if (conflict.kind == running_together || conflict.kind == taking_turns)
+    return destinations_backlog(conflict);
+  if (conflict.owner.empty()) {
+    const auto [fault, advice] = runtime::conflict_text(conflict);
     return {.feature = "route_name",
             .name = conflict.route,
             .blocked = true,
-            .last_failure =
-                "Workers have this subscriber in different queues, and only one of those gets its "
-                "jobs.",
-            .advice =
-                "Finish the deployment. If they are different subscribers, give one a new name, "
-                "without renamed_from."};
+            .last_failure = fault,
+            .advice = advice};
   }
-  if (conflict.owner.empty()) return destinations_backlog(conflict);
   const bool is_of_filters = conflict.kind == core::NameConflict::Kind::owners_filters;
   return {.feature = "route_name",
           .name = fmt::format("{} of '{}'", conflict.route, conflict.owner),

@@ -12,26 +12,55 @@
 #include "features/routes/commands.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
+
+std::string owed_sentence(const std::string& subject, const runtime::OwedExtent& owed) {
+  if (owed.events == 0) return fmt::format("The {} is owed no events.", subject);
+  return fmt::format("The {} is owed {}, from seq {} to {}.", subject,
+                     counted(owed.events, "event"), owed.first_seq, owed.last_seq);
+}
 
 class RouteForgetting {
  public:
   RouteForgetting(const Session& session, const RouteOptions& flags)
       : session_(session), flags_(flags) {}
 
-  /// Fails as `run` would, and otherwise returns what the route is owed.
-  [[nodiscard]] Result<runtime::OwedExtent> preview() const {
+  struct Preview {
+    std::string fact;
+    std::int64_t owed = 0;
+    bool frees_name = false;
+  };
+
+  /// Fails as `run` would, and otherwise says what is waiting for the route.
+  [[nodiscard]] Result<Preview> preview() const {
     auto tables = tables_of(session_);
-    const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
+    auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
+    if (POSTRIDER_TRY(free_name(registry)))
+      return Preview{fmt::format("The {} has been renamed.", subject()), 0, true};
     POSTRIDER_TRY(check(registry));
-    return runtime::owed_extent(tables, flags_.name, 0);
+    const auto& name = flags_.name;
+    const auto owed = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
+    Preview preview{owed_sentence(subject(), owed), owed.events};
+    if (!registry.routes.contains(name)) return preview;
+    const auto unread = POSTRIDER_TRY(
+        runtime::count_unread(tables, {registry.routes.at(name).route()}, registry.last_seq));
+    if (unread.of(name) > 0) {
+      preview.fact +=
+          fmt::format(" It would also miss {} that no relay has read yet.", unread.text_of(name));
+    }
+    return preview;
   }
 
   /// Returns what to tell the user.
   Result<std::string> run() {
     POSTRIDER_TRY(change(&RouteForgetting::forget));
+    if (progress_.has_freed_name) {
+      return fmt::format("The name \"{}\" is free. A process that has it now gets a new route.\n",
+                         harmless(flags_.name));
+    }
     while (progress_.retirement)
       POSTRIDER_TRY(change(&RouteForgetting::discard_page));
     auto text =
@@ -71,6 +100,7 @@ class RouteForgetting {
     std::int64_t untaken = 0;
     std::optional<std::int64_t> first_unread;  ///< of those from before the route's last process
     bool comes_back = false;
+    bool has_freed_name = false;
   };
   using Step = Result<void> (RouteForgetting::*)(Tables&, RouteRegistry&);
 
@@ -109,6 +139,25 @@ class RouteForgetting {
     return std::ranges::count(registry.transfers, flags_.name, &Transfer::from) > 0;
   }
 
+  /// Returns whether the name was only the former name of a route or a subscriber.
+  [[nodiscard]] Result<bool> free_name(RouteRegistry& registry) const {
+    if (registry.routes.contains(flags_.name) || registry.owed.contains(flags_.name)) return false;
+    for (const auto& name : {flags_.name, subscriber_route_name(flags_.name)}) {
+      if (!core::free_former_name(registry, name)) continue;
+      if (core::is_in_transfer(registry, name)) return being_moved();
+      const auto declares_it = [&](const RouteHolder& each) {
+        return each.route.renamed_from == name && core::is_running(registry, each);
+      };
+      if (std::ranges::none_of(registry.holders, declares_it)) return true;
+      return Error{ErrorCode::busy, Disposition::reject,
+                   fmt::format("a running process still names the {} in renamed_from. Deploy it "
+                               "without that option, and try again.",
+                               subject()),
+                   "cli", ""};
+    }
+    return false;
+  }
+
   [[nodiscard]] Result<void> check(const RouteRegistry& registry) const {
     const auto& name = flags_.name;
     const bool is_stored = registry.routes.contains(name);
@@ -131,6 +180,8 @@ class RouteForgetting {
       if (!core::forget_type(registry, name, type)) return not_stored();
       return tables.audit(who_, "route_forget", name, type);
     }
+    progress_.has_freed_name = POSTRIDER_TRY(free_name(registry));
+    if (progress_.has_freed_name) return tables.audit(who_, "route_forget", name, "former name");
     POSTRIDER_TRY(check(registry));
     progress_.comes_back =
         core::find_in_force(registry, name) != nullptr && !core::holders_of(registry, name).empty();
@@ -167,12 +218,6 @@ class RouteForgetting {
   Progress progress_;
 };
 
-std::string owed_sentence(const std::string& subject, const runtime::OwedExtent& owed) {
-  if (owed.events == 0) return fmt::format("The {} is owed no events.", subject);
-  return fmt::format("The {} is owed {}, from seq {} to {}.", subject,
-                     counted(owed.events, "event"), owed.first_seq, owed.last_seq);
-}
-
 }  // namespace
 
 ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
@@ -184,9 +229,13 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
   flags.name = *name;
   RouteForgetting forgetting(session, flags);
   if (flags.dry_run || (flags.discard && !flags.yes)) {
-    const auto owed = forgetting.preview();
-    if (!owed) return console.fail("route forget", owed.error());
-    const auto fact = owed_sentence(forgetting.subject(), *owed);
+    const auto preview = forgetting.preview();
+    if (!preview) return console.fail("route forget", preview.error());
+    const auto& fact = preview->fact;
+    if (flags.dry_run && preview->frees_name) {
+      console.print(fact + " Its former name would be free for a new route.\n");
+      return ExitCode::ok;
+    }
     if (flags.dry_run) {
       console.print(fmt::format(
           "{} It would be forgotten, and its events would {}.\n", fact,
@@ -194,7 +243,7 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
       return ExitCode::ok;
     }
     // Scripts have run this command without --yes, so only a terminal is asked.
-    if (owed->events > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
+    if (preview->owed > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
       console.print("Nothing was changed.\n");
       return ExitCode::ok;
     }

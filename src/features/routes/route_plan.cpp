@@ -1,6 +1,7 @@
 // `route plan`.
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -22,22 +23,39 @@ struct PlannedChange {
   std::string detail;
   std::int64_t waiting = 0;
   std::int64_t failed = 0;
+  std::int64_t unread = 0;  ///< No relay has read these yet. They are part of `waiting`.
   bool needs_attention = false;
 };
 
 using RoutePlan = std::vector<PlannedChange>;
 
+/// Counts the unread events that a route's last process has left behind, or would now. A relay that
+/// runs will read those that have only just been written.
+Result<std::int64_t> count_left_unread(Tables& tables, const RouteRegistry& registry,
+                                       const RouteRecord& record, milliseconds lease_time) {
+  const auto& name = record.name();
+  const auto unread = POSTRIDER_TRY(
+      runtime::count_unread(tables, {record.route()}, core::last_event_wanted(registry, name)));
+  const bool keeps_up = !record.is_absent() && !registry.readers.empty() && unread.of(name) > 0 &&
+                        unread.by_route.at(name).first->created_at + lease_time > registry.now;
+  return keeps_up ? 0 : unread.of(name);
+}
+
 /// A retirement leaves the events from before the route's last process.
 Result<void> note_older_backlog(Tables& tables, const RouteRegistry& registry,
-                                PlannedChange& planned) {
+                                milliseconds lease_time, PlannedChange& planned) {
   const auto& name = planned.change.route;
   const auto boundary = core::last_event_wanted(registry, name);
   const auto all = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
   const auto dropped = POSTRIDER_TRY(runtime::owed_extent(tables, name, boundary));
   // Workers go on with a retired route's jobs, but nothing sends its retries.
   const auto* const stored = core::find_in_force(registry, name);
-  const auto retries = stored != nullptr && stored->route().job ? 0 : planned.waiting - all.events;
-  const auto older = all.events - dropped.events + std::max<std::int64_t>(retries, 0);
+  const auto retries =
+      stored != nullptr && stored->route().job ? 0 : planned.waiting - planned.unread - all.events;
+  std::int64_t unread = 0;
+  if (planned.unread > 0 && stored != nullptr)
+    unread = POSTRIDER_TRY(count_left_unread(tables, registry, *stored, lease_time));
+  const auto older = unread + all.events - dropped.events + std::max<std::int64_t>(retries, 0);
   if (older == 0) return {};
   planned.needs_attention = true;
   planned.detail += fmt::format(
@@ -55,11 +73,28 @@ void note_other_filter(const RouteRegistry& registry, const std::vector<RouteHol
     return stored != nullptr && each.route.name == planned.change.route &&
            !core::has_target_of(each, *stored) && !have_same_filter(each.route, stored->route());
   };
-  if (planned.waiting == 0 || std::ranges::none_of(own, differs)) return;
+  if (planned.waiting == planned.unread || std::ranges::none_of(own, differs)) return;
   planned.needs_attention = true;
   planned.detail +=
       " Its filter changes too, so the rest would wait for the former destination. Let the route "
       "catch up first.";
+}
+
+/// Returns the definition by which each changed route would take the events that are unread now.
+std::vector<Route> planned_routes(const RouteRegistry& registry,
+                                  const std::vector<RouteHolder>& own,
+                                  const core::RouteChanges& changes) {
+  std::set<std::string> names;
+  for (const auto& each : changes)
+    names.insert(each.route);
+  std::vector<Route> routes;
+  for (const auto& each : own) {
+    if (names.erase(each.route.name) > 0) routes.push_back(each.route);
+  }
+  for (const auto& name : names) {
+    if (registry.routes.contains(name)) routes.push_back(registry.routes.at(name).route());
+  }
+  return routes;
 }
 
 Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags) {
@@ -75,14 +110,24 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
   if (const auto refusal = core::refusal_of(registry, own, policy))
     return runtime::refusal_error(*refusal);
 
+  const auto changes = core::plan_deployment(registry, own, policy);
+  const auto unread = POSTRIDER_TRY(
+      runtime::count_unread(tables, planned_routes(registry, own, changes), registry.last_seq));
+  const auto history = POSTRIDER_TRY(runtime::count_history(tables, registry, own));
   RoutePlan plan;
-  for (const auto& change : core::plan_deployment(registry, own, policy)) {
+  for (const auto& change : changes) {
     PlannedChange planned{change, runtime::change_text(change)};
+    planned.unread = unread.of(change.route);
+    planned.waiting = planned.unread + history.of(change.route);
     for (const auto& counts : status.routes) {
       if (counts.route != change.route && counts.route != change.former_name) continue;
       planned.waiting += counts.due + counts.delayed;
       planned.failed += counts.failed;
     }
+    if (planned.unread > 0)
+      planned.detail += " No relay has yet read " + unread.text_of(change.route) + " for it.";
+    if (history.of(change.route) > 0)
+      planned.detail += " " + runtime::history_text(history, change.route);
     planned.needs_attention =
         change.kind == absent && std::ranges::count(flags.allowed_absent, change.route) == 0;
     if (planned.needs_attention)
@@ -90,7 +135,8 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
     if (change.kind == redirected || change.kind == renamed)
       note_other_filter(registry, own, planned);
     if (change.kind == retired || change.kind == lapsed)
-      POSTRIDER_TRY(note_older_backlog(tables, registry, planned));
+      POSTRIDER_TRY(
+          note_older_backlog(tables, registry, session.settings().relay.lease_time, planned));
     plan.push_back(std::move(planned));
   }
   return plan;
@@ -120,6 +166,7 @@ std::string route_plan_json(const RoutePlan& plan, bool is_ok) {
                                {"renamed_from", former.empty() ? nlohmann::ordered_json()
                                                                : nlohmann::ordered_json(former)},
                                {"waiting", each.waiting},
+                               {"unread", each.unread},
                                {"failed", each.failed},
                                {"needs_attention", each.needs_attention},
                                {"detail", each.detail}});

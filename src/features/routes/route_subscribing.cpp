@@ -1,11 +1,15 @@
-// `route subscribe`.
+// `route subscribe` and `route skip-history`, which both prepare for routes that are yet to start.
 
 #include <fmt/format.h>
 
 #include "cli/every_store.hpp"
 #include "cli/given_event.hpp"
+#include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "core/routes/places.hpp"
 #include "features/routes/commands.hpp"
+#include "runtime/routes/own_routes.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/subscribers/registering.hpp"
 
 namespace postrider::cli {
@@ -16,12 +20,39 @@ ExitCode run_route_subscribe(const Call<RouteOptions>& options, Console& console
   const auto declared = runtime::parse_declarations(*text);
   if (!declared) return console.fail("route subscribe", declared.error());
   return for_every_store(options.database, {}, console, [&](const Session& session, Console& own) {
-    if (const auto done = runtime::register_subscribers(session, *declared); !done)
-      return own.fail("route subscribe", done.error());
+    const auto registry =
+        runtime::register_subscribers(session, *declared, core::RegisteredUntil::deployed);
+    if (!registry) return own.fail("route subscribe", registry.error());
+    const auto twins = core::twin_job_routes(*registry);
+    for (const auto& each : declared->subscribers) {
+      if (twins.contains(each.name))
+        own.complain(each.name, runtime::twin_text(twins.at(each.name)));
+    }
     own.print(
         fmt::format("Registered {}.\n", counted(std::ssize(declared->subscribers), "subscriber")));
     return ExitCode::ok;
   });
+}
+
+ExitCode run_route_skip_history(const Call<RouteOptions>& options, Console& console) {
+  const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
+  const auto work = [&](const Session& session, Console& own) {
+    bool was_expected = false;
+    const auto done = transact(session, [&](Tables& tables) {
+      const auto skip = [&](RouteRegistry& registry, auto& /*open*/) {
+        was_expected = core::expects_backfill(registry);
+        registry.precedes_relay = false;
+        return was_expected ? tables.audit(who, "route_skip_history", "", "") : Result<void>();
+      };
+      return runtime::change_registry(tables, who, skip);
+    });
+    if (!done) return own.fail("route skip-history", done.error());
+    own.print(was_expected ? "The routes of the first relay will get no event that has been routed "
+                             "before they start.\n"
+                           : "No history is waiting for a first relay. Nothing was changed.\n");
+    return ExitCode::ok;
+  };
+  return for_every_store(options.database, {}, console, if_usable(work));
 }
 
 }  // namespace postrider::cli

@@ -116,8 +116,11 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
 
 Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) {
   add_service(handler_warnings_service(session_, declared, queues_, monitoring_.log));
+  subscriber_jobs_.finish(declared.finishing);
+  if (!declared.subscribers.empty() || !declared.finishing.empty()) add_service(diverted_jobs_);
   if (declared.subscribers.empty()) {
-    if (!declared.retired.empty()) add_service(retiring_service(session_, declared));
+    if (!declared.retired.empty())
+      add_service(retiring_service(session_, declared, monitoring_.log));
     return {};
   }
   std::vector<core::DeclaredSubscriber> subscribers;
@@ -126,7 +129,7 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
     subscribers.push_back({route.name, route.job->queue, route.renamed_from, route.job->priority});
   if (worker_) worker_->declare_subscribers(std::move(subscribers));
   // This precedes any relay of the process. After an outage, the subscribers' relay stores them.
-  const auto registry = register_subscribers(session_, declared);
+  const auto registry = register_subscribers(session_, declared, core::RegisteredUntil::started);
   if (!registry && registry.error().disposition == Disposition::stop) return registry.error();
   reads_for_subscribers_ = may_read && !relay_;
   const auto& own = subscriber_session_.emplace(session_of_subscribers(session_, declared));
@@ -138,7 +141,6 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
   routes.on_look(registry ? *registry : RouteRegistry());
   auto store =
       reads_for_subscribers_ ? open_relay_store(own) : RelayStore{own.backend().store(), nullptr};
-  add_service(diverted_jobs_);
   add_service(replay_service(own, monitoring_.log));
   subscribers_.emplace(RelayContext{own, monitoring_.log, telemetry_, observer_}, std::move(store),
                        std::move(routes), services_);

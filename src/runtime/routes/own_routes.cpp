@@ -1,9 +1,12 @@
 #include "runtime/routes/own_routes.hpp"
 
 #include <array>
+#include <chrono>
 
 #include <fmt/format.h>
 
+#include "base/timestamp_text.hpp"
+#include "core/routes/places.hpp"
 #include "engine/worker_identity.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "runtime/routes/registry_tables.hpp"
@@ -26,6 +29,7 @@ std::vector<RouteHolder> own_routes(const Session& session, const std::string& o
     // The destination that a pass only tries out must not bind the name.
     if (loops || !holder.is_from_flag) holder.destination = destination_digest(each);
   }
+  if (!own.empty()) own.front().retires = session.settings().retired_routes;
   return own;
 }
 
@@ -52,6 +56,13 @@ Error refusal_error(const core::RouteRefusal& refusal) {
         "another name, or let \"{0}\" catch up with its former destination first. To give those "
         "events up, run `postrider route forget {0} --discard`.",
         refusal.route));
+  }
+  if (refusal.kind == core::RouteRefusal::Kind::too_many) {
+    return config_error(fmt::format(
+        "the route \"{}\" cannot be added, because a database can have {} routes and subscribers. "
+        "Combine routes by patterns and templates, or retire those that `postrider route list` "
+        "shows without a process.",
+        refusal.route, core::max_stored_routes));
   }
   return config_error(fmt::format(
       "the route \"{}\" cannot be renamed or retired without the table outbox_route_holders. Run "
@@ -107,12 +118,72 @@ std::string change_text(const core::RouteChange& change) {
     case absent:
       return "Its events wait while no process has it. " + absence_advice(change.route);
     case returned:
-      return "It gets the events that have waited for it.";
+      return "It gets the events that have waited for it, if it still asks for them.";
     case retired:
     case lapsed:
       break;
   }
   return "It gets no more events, and drops those that came after its last process.";
+}
+
+Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,
+                                  const std::vector<RouteHolder>& own) {
+  std::vector<Route> routes;
+  for (const auto& each : core::expects_backfill(registry) ? own : std::vector<RouteHolder>()) {
+    if (each.owner == program_relays && !registry.routes.contains(each.route.name))
+      routes.push_back(each.route);
+  }
+  return count_routed(tables, routes, registry.last_seq);
+}
+
+std::string history_text(const EventCounts& history, const std::string& route) {
+  return fmt::format(
+      "As a route of the first relay, it also gets the retained history that subscribers and apps "
+      "have already handled: {}. To decline that, run `postrider route skip-history` before the "
+      "relay starts. Afterwards, stop the relay, and run `postrider route forget {} --discard`.",
+      history.text_of(route), route);
+}
+
+ConflictText conflict_text(const core::NameConflict& conflict) {
+  using enum core::NameConflict::Kind;
+  const auto* const rename_one =
+      "Finish the deployment. If they are different subscribers or routes, give one a new name, "
+      "without renamed_from.";
+  if (conflict.kind == two_queues) {
+    return {
+        "Workers have this subscriber in different queues, and only one of those gets its jobs.",
+        rename_one};
+  }
+  if (conflict.kind == two_filters) {
+    return {
+        "Processes ask for different events under this name, and share the events of both.",
+        fmt::format("{} Then run `postrider replay --route NAME --since {}` for each.", rename_one,
+                    timestamp_text(std::chrono::floor<std::chrono::seconds>(conflict.since)))};
+  }
+  if (conflict.kind == retired_in_use) {
+    return {
+        "One process retires this name while another has it, so it loses events whenever that "
+        "one stops.",
+        fmt::format("If the name is still needed, remove the retirement from the one program. "
+                    "Otherwise stop the other, and run `postrider route forget {}`.",
+                    conflict.route)};
+  }
+  return {fmt::format("A rename links \"{}\" and \"{}\", so processes with either name share the "
+                      "events of one route.",
+                      conflict.route, conflict.other_name),
+          fmt::format("Finish the deployment. If each needs all events, remove any renamed_from "
+                      "that links them, and run `postrider route forget {}` if that is the former "
+                      "name. Then run `postrider replay --route NAME --since {}` for each that has "
+                      "missed events.",
+                      conflict.other_name,
+                      timestamp_text(std::chrono::floor<std::chrono::seconds>(conflict.since)))};
+}
+
+std::string twin_text(const std::string& twin) {
+  return fmt::format(
+      "the route \"{0}\" makes the same job of some of the same events, so that job can run twice "
+      "for one event. If one replaces the other, name the older one in renamed_from.",
+      twin);
 }
 
 std::string absence_advice(const std::string& route) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/routes/deployment.hpp"
+#include "runtime/routes/route_places.hpp"
 #include "runtime/session/session.hpp"
 
 namespace postrider::runtime {
@@ -25,6 +26,19 @@ namespace postrider::runtime {
 /// Returns a sentence whose subject is the route.
 [[nodiscard]] std::string change_text(const core::RouteChange& change);
 [[nodiscard]] std::string absence_advice(const std::string& route);
+/// What is wrong, and what to do about it.
+struct ConflictText {
+  std::string fault;
+  std::string advice;
+};
+/// Requires: the conflict is of one of the last four kinds.
+[[nodiscard]] ConflictText conflict_text(const core::NameConflict& conflict);
+[[nodiscard]] std::string twin_text(const std::string& twin);
+
+/// Counts the routed events that `own` would get if it started now, as the routes of a first relay.
+[[nodiscard]] Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,
+                                                const std::vector<RouteHolder>& own);
+[[nodiscard]] std::string history_text(const EventCounts& history, const std::string& route);
 
 /// Fails without migration 035 or its grants.
 [[nodiscard]] Result<void> check_may_subscribe(const Session& session);

@@ -66,7 +66,7 @@ Result<void> add_rows_of_moves(Tables& tables, const core::TransferStep& step) {
   const auto now = POSTRIDER_TRY(tables.now());
   for (const auto& move : step.moves) {
     const auto& event = move.waiting.event;
-    if (event && jobs) {
+    if (event && jobs && move.to.empty()) {
       auto row = jobs->delivery_of(*event, DeliveryId(ids.next()));
       if (!move.waiting.malformed.empty())
         core::fail(row, job_code::undecodable, move.waiting.malformed);

@@ -147,6 +147,7 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
   }
 
   Result<void> fence_readers() override { return tables_.execute_queued("stored_routes_fence"); }
+  Result<void> alert_readers() override { return tables_.execute_queued("partitions_bump"); }
 
  private:
   Result<void> rename(const std::string& former, const std::string& name) {

@@ -1,6 +1,7 @@
 #include "runtime/routes/route_log.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -24,6 +25,12 @@ void RouteLog::plan(const RouteRegistry& registry, const core::RoutePolicy& poli
   }
 }
 
+void RouteLog::history(const EventCounts& counts) {
+  for (const auto& [route, count] : counts.by_route)
+    log_.write(Severity::info, "route_gets_history",
+               {{"route", route}, {"detail", history_text(counts, route)}});
+}
+
 void RouteLog::follow(const RouteRegistry& registry, const core::RouteChanges& changes) {
   using enum core::RouteChange::Kind;
   for (const auto& change : changes) {
@@ -33,50 +40,75 @@ void RouteLog::follow(const RouteRegistry& registry, const core::RouteChanges& c
                fmt::format("route_{}", change_name(kind)),
                {{"route", change.route}, {"detail", change_text(change)}});
   }
-  for (const auto& own : own_)
-    warn_of_other_definitions(registry, own);
-  for (const auto& each : core::name_conflicts(registry, milliseconds(0))) {
-    const auto is_it = [&](const RouteHolder& own) { return own.route.name == each.route; };
-    if (each.kind == core::NameConflict::Kind::running_together ||
-        std::ranges::none_of(own_, is_it))
-      continue;
-    warn("route_name_shared", each.route,
-         "two services have different routes of this name, so one of them misses events. Rename "
-         "one. `postrider check` has the details.");
+  auto holders = core::holders_by_route(registry);
+  const auto twins = core::twin_job_routes(registry);
+  for (const auto& own : own_) {
+    const auto& name = own.route.name;
+    const auto* const record = core::find_in_force(registry, name);
+    if (record != nullptr && (loops_ || !own.is_from_flag))
+      warn_of_other_definitions(*record, own, holders[name]);
+    if (twins.contains(name)) warn("job_made_twice", name, twin_text(twins.at(name)));
   }
+  warn_of_conflicts(registry);
   warned_ = std::exchange(found_, {});
 }
 
-void RouteLog::transfer_failed(const Error& error) {
-  log_.write(Severity::warning, "route_transfer_failed", {{"detail", error.message}});
+void RouteLog::transfer_failed(const std::string& place, const Error& error) {
+  log_.write(Severity::warning, "route_transfer_failed",
+             {{"route", place}, {"detail", error.message}});
 }
 
-void RouteLog::warn_of_other_definitions(const RouteRegistry& registry, const RouteHolder& own) {
+void RouteLog::warn_of_conflicts(const RouteRegistry& registry) {
+  using enum core::NameConflict::Kind;
+  std::set<std::string> names;
+  for (const auto& own : own_) {
+    names.insert({own.route.name, own.route.renamed_from});
+    names.insert(own.retires.begin(), own.retires.end());
+  }
+  for (const auto& each : core::disagreements(registry)) {
+    if (!names.contains(each.route) && (each.kind != two_names || !names.contains(each.other_name)))
+      continue;
+    if (each.kind == two_names || each.kind == retired_in_use) {
+      const auto [fault, advice] = conflict_text(each);
+      warn("route_name_disputed", each.route, fmt::format("{} {}", fault, advice));
+    } else if (!each.owner.empty() || each.kind == taking_turns) {
+      warn("route_name_shared", each.route,
+           "two services have different routes of this name, so one of them misses events. Rename "
+           "one. `postrider check` has the details.");
+    }
+  }
+}
+
+void RouteLog::warn_of_other_definitions(const RouteRecord& record, const RouteHolder& own,
+                                         const core::RouteHolders& holders) {
   const auto& name = own.route.name;
-  const auto* const current = core::find_in_force(registry, name);
-  if (current == nullptr || (own.is_from_flag && !loops_)) return;
   const auto has_other_target = [&](const RouteHolder* each) {
-    return !core::has_target_of(*each, *current);
+    return !core::has_target_of(*each, record);
   };
   const auto has_other_filter = [&](const Route* each) {
     return !have_same_filter(*each, own.route);
   };
-  if (std::ranges::any_of(core::holders_of(registry, name), has_other_target)) {
+  const auto awaited = std::ranges::find_if(record.registered_types, [&](const std::string& type) {
+    return std::ranges::none_of(holders, [&](auto* each) { return matches(each->route, type); });
+  });
+  const auto differs = [&](const RouteHolder* each) { return has_other_filter(&each->route); };
+  if (std::ranges::any_of(holders, has_other_target)) {
     warn("route_redefined", name,
          "another process has a different destination for this route, and each event goes to only "
          "one of them. If they are different routes, rename one.");
-  } else if (is_subscriber(own.route) && !are_placed_alike(own.route, current->route())) {
+  } else if (is_subscriber(own.route) && !are_placed_alike(own.route, record.route())) {
     warn("route_redefined", name,
          "another process has this subscriber in a different queue, and its jobs stay there until "
          "that process has ended. If they are different subscribers, rename one.");
-  } else if (const auto& types = current->registered_types; !types.empty()) {
+  } else if (awaited != record.registered_types.end()) {
     warn("handler_missing", name,
          fmt::format(
              "a version that has not started yet has registered the type {0}. Its jobs wait, "
              "and hold up their aggregates. If that version is withdrawn, run `postrider route "
              "forget {1} --type {0}`.",
-             *types.begin(), name));
-  } else if (std::ranges::any_of(core::definitions_of(*current), has_other_filter)) {
+             *awaited, name));
+  } else if (std::ranges::any_of(holders, differs) ||
+             std::ranges::any_of(core::definitions_of(record), has_other_filter)) {
     warn("route_redefined", name,
          "another process has a different filter for this route. While both run, the route takes "
          "the events of either filter. If they are different routes, rename one.");

@@ -105,8 +105,8 @@ auto waiting_columns(WaitingRow& row) {
                   event.headers, event.created_at, event.available_at, row.owed_to);
 }
 
-Result<core::TransferPage> read_routed_events(Tables& tables, std::int64_t after_seq,
-                                              std::int64_t last_seq) {
+Result<core::TransferPage> read_event_range(Tables& tables, bool routed, std::int64_t after_seq,
+                                            std::int64_t last_seq) {
   const SqlParameter after{":after", after_seq};
   const auto sizes = POSTRIDER_TRY(
       tables.select<std::int64_t, std::size_t>("backfill_sizes", {after, {":last", last_seq}}));
@@ -117,8 +117,9 @@ Result<core::TransferPage> read_routed_events(Tables& tables, std::int64_t after
     if ((bytes += size) >= max_page_bytes) break;
   }
   page.has_more = page.searched_up_to < last_seq;
-  auto rows = POSTRIDER_TRY(
-      tables.select("backfill_events", {after, {":last", page.searched_up_to}}, waiting_columns));
+  const SqlParameters range{
+      after, {":last", page.searched_up_to}, {":routed", std::int64_t{routed ? 1 : 0}}};
+  auto rows = POSTRIDER_TRY(tables.select("backfill_events", range, waiting_columns));
   for (auto& row : rows) {
     auto read = store::read_event(std::move(row.event));
     const auto seq = read.event->seq.value();
@@ -131,7 +132,48 @@ Result<core::TransferPage> read_routed_events(Tables& tables, std::int64_t after
   return page;
 }
 
+Result<EventCounts> count_in_range(Tables& tables, const std::vector<Route>& routes, bool routed,
+                                   std::int64_t after_seq, std::int64_t last_seq) {
+  constexpr int max_counted_pages = 25;
+  EventCounts counts;
+  for (int pages = 0; after_seq < last_seq && !routes.empty(); ++pages) {
+    counts.is_partial = pages == max_counted_pages;
+    if (counts.is_partial) break;
+    const auto page = POSTRIDER_TRY(read_event_range(tables, routed, after_seq, last_seq));
+    for (const auto& route : routes) {
+      for (const auto& each : page.events) {
+        if (each.owed_to.contains(route.name) || !core::asks_for(route, each)) continue;
+        ++counts.by_route[route.name].events;
+        auto& first = counts.by_route[route.name].first;
+        if (!first) first = each.event;
+      }
+    }
+    after_seq = page.searched_up_to;
+  }
+  return counts;
+}
+
 }  // namespace
+
+std::int64_t EventCounts::of(const std::string& route) const {
+  return by_route.contains(route) ? by_route.at(route).events : 0;
+}
+
+std::string EventCounts::text_of(const std::string& route) const {
+  return fmt::format("{}{} event{}", is_partial ? "at least " : "", of(route),
+                     of(route) == 1 ? "" : "s");
+}
+
+Result<EventCounts> count_unread(Tables& tables, const std::vector<Route>& routes,
+                                 std::int64_t last_seq) {
+  const auto first = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
+  return count_in_range(tables, routes, false, first ? *first - 1 : last_seq, last_seq);
+}
+
+Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& routes,
+                                 std::int64_t last_seq) {
+  return count_in_range(tables, routes, true, 0, last_seq);
+}
 
 Result<std::vector<std::string>> unserved_routes(Tables& tables) {
   if (POSTRIDER_TRY(tables.first<std::int64_t>("places_granted")) != 1)
@@ -185,7 +227,7 @@ Result<std::int64_t> discard_owed(Tables& tables, const std::string& place, std:
 Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer,
                                                std::size_t max_events) {
   if (const auto* const backfill = transfer.as<transfer::Backfill>())
-    return read_routed_events(tables, transfer.after_seq, backfill->last_seq);
+    return read_event_range(tables, true, transfer.after_seq, backfill->last_seq);
   auto page = POSTRIDER_TRY(list_waiting(tables, transfer));
   if (page.events.empty()) return page;
   cut_page(page, max_events);

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,27 @@ struct OwedExtent {
   std::int64_t first_seq = 0;
   std::int64_t last_seq = 0;
 };
+
+/// How many events some routes ask for. Only about 50,000 events are looked at.
+struct EventCounts {
+  struct OfRoute {
+    std::int64_t events = 0;
+    std::shared_ptr<const Event> first;
+  };
+
+  std::map<std::string, OfRoute> by_route;  ///< It leaves out the routes without events.
+  bool is_partial = false;
+
+  [[nodiscard]] std::int64_t of(const std::string& route) const;
+  /// Returns words such as "at least 3 events".
+  [[nodiscard]] std::string text_of(const std::string& route) const;
+};
+
+/// These two count up to `last_seq`: what no relay has read yet, and what a backfill would give.
+[[nodiscard]] Result<EventCounts> count_unread(Tables& tables, const std::vector<Route>& routes,
+                                               std::int64_t last_seq);
+[[nodiscard]] Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& routes,
+                                               std::int64_t last_seq);
 
 /// Returns the routes whose destination no running process has.
 [[nodiscard]] Result<std::vector<std::string>> unserved_routes(Tables& tables);

@@ -190,15 +190,15 @@ INSERT INTO {schema}{prefix}outbox_route_gaps (route, first_seq, last_seq, disca
 VALUES (:route, :first_seq, :last_seq, {now});
 
 -- name: backfill_events
--- The routed events of a range, each with every route that has a delivery for it. Primary key; per
--- event the index on (event_seq, route, generation).
+-- The routed or unrouted events of a range, each with every route that has a delivery for it.
+-- Primary key; per event the index on (event_seq, route, generation).
 SELECT e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type,
   e.headers, e.created_at, {event_available_at}, d.route
 FROM {schema}{prefix}outbox_events AS e {by_seq}
   LEFT JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
 WHERE e.seq > :after
   AND e.seq <= :last
-  AND {routed_at} IS NOT NULL
+  AND CASE WHEN {routed_at} IS NULL THEN 0 ELSE 1 END = CAST(:routed AS {integer})
 ORDER BY e.seq;
 
 -- name: backfill_sizes

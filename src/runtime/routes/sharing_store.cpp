@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <utility>
 
+#include "core/routes/registration.hpp"
 #include "engine/route_member.hpp"
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
@@ -74,7 +78,13 @@ class RegisteredStore final : public SharingStore {
     return store_->add_once(event, key, deadline);
   }
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
-    return store_->claim(request, deadline);
+    auto batch = store_->claim(request, deadline);
+    if (!batch) return batch;
+    read_up_to_ = std::max(read_up_to_, last_seen_.last_seq);
+    if (!batch->events.empty())
+      read_up_to_ = std::max(read_up_to_, batch->events.back().event->seq.value());
+    caught_up_at_ = batch->more ? Instant::min() : system_clock().steady();
+    return batch;
   }
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
     return store_->due(request, deadline);
@@ -95,14 +105,17 @@ class RegisteredStore final : public SharingStore {
     if (sharing_.owner == subscribers_owner) POSTRIDER_TRY(check_may_subscribe(session_));
     POSTRIDER_TRY(store_->stored_routes(deadline));  // Its error names a missing grant.
     const auto registry = POSTRIDER_TRY(registry_->read(deadline));
+    for (auto& each : own_)
+      each.route = core::with_stored_predecessor(registry, std::move(each.route));
     engine::RouteMemberOptions options{own_, route_policy(session_.settings(), sharing_.owner)};
     options.on_look = [this](const RouteRegistry& seen, const core::RouteChanges& changes) {
       last_seen_ = seen;
       log_.follow(seen, changes);
+      if (!core::next_transfer(seen)) clear_transfer_failures();
       if (sharing_.on_look) sharing_.on_look(seen);
     };
     options.reads = sharing_.reads;
-    options.on_transfer_failed = std::bind_front(&RouteLog::transfer_failed, &log_);
+    options.on_transfer_failed = std::bind_front(&RegisteredStore::report_failed_transfer, this);
     if (!sharing_.loops) options.work_time = session_.settings().relay.store_timeout;
     if (!sharing_.loops && has_route_from_flag(session_)) {
       options.stores_routes = should_store_trial(registry, own_.at(0).route.name);
@@ -115,7 +128,28 @@ class RegisteredStore final : public SharingStore {
       return refusal_error(*refusal);
     // A plan assumes that the process replaces its like, but workers may differ in their handlers.
     if (sharing_.owner != subscribers_owner) log_.plan(registry, options.policy);
+    Tables tables(session_.backend().table_reader(), deadline.remaining() / 2);
+    if (const auto history = count_history(tables, registry, own_)) log_.history(*history);
     return options;
+  }
+
+  // Its routes send nothing, so `check` fails from the second attempt on. The report expires,
+  // because another process may get the transfer going.
+  void report_failed_transfer(const std::string& place, Error error) {
+    log_.transfer_failed(place, error);
+    const auto name = "route_transfer:" + (place.empty() ? "history" : place);
+    const auto failures = session_.failures().current();
+    if (std::ranges::count(failures, name, &observe::ServiceFailures::Failure::service) > 0)
+      error.disposition = Disposition::stop;
+    error.message = "Waiting work cannot be moved, so its routes stand still: " + error.message;
+    const auto& relay = session_.settings().relay;
+    session_.failures().report(name, error, 2 * relay.lease_time + relay.store_timeout);
+    failed_transfers_.insert(name);
+  }
+
+  void clear_transfer_failures() {
+    for (const auto& name : std::exchange(failed_transfers_, {}))
+      session_.failures().clear(name);
   }
 
   /// The leases may keep the only connection that the server allows. The relay then follows the
@@ -138,7 +172,12 @@ class RegisteredStore final : public SharingStore {
 
   // If this fails, the entry ends with the leases or with its term, as after a crash.
   void leave() {
-    if (member_ && is_reachable_) static_cast<void>(member_->leave(Deadline::after(leave_timeout)));
+    if (!member_ || !is_reachable_) return;
+    // Under traffic, some events always arrive between the last read and the stop.
+    const bool has_kept_up = reads_all_ && caught_up_at_ + session_.settings().relay.lease_time >
+                                               system_clock().steady();
+    static_cast<void>(
+        member_->leave(Deadline::after(leave_timeout), has_kept_up ? read_up_to_ : highest_seq));
   }
 
   // If this fails, the process looks dead until its next lease call. That loses nothing, whereas
@@ -162,6 +201,7 @@ class RegisteredStore final : public SharingStore {
     };
     auto grant = member_->lease(request, take, deadline);
     is_reachable_ = grant.ok();
+    reads_all_ = grant && grant->foreign.empty() && !grant->leases.empty();
     if (!grant && taken && is_server_full(grant.error())) {
       const bool goes_on = POSTRIDER_TRY(add_stored_routes(*taken, deadline));
       if (goes_on) grant = *std::move(taken);
@@ -194,12 +234,16 @@ class RegisteredStore final : public SharingStore {
   const std::unique_ptr<Store> store_;
   const Session& session_;
   const RouteSharing sharing_;
-  const std::vector<RouteHolder> own_ = own_routes(session_, sharing_.owner, sharing_.loops);
+  std::vector<RouteHolder> own_ = own_routes(session_, sharing_.owner, sharing_.loops);
   const std::unique_ptr<engine::RouteRegistryStore> registry_ =
       registry_store_of(session_, sharing_.owner);
   RouteLog log_{sharing_.log, own_, sharing_.loops};
   std::optional<engine::RouteMember> member_;
   RouteRegistry last_seen_;
+  std::set<std::string> failed_transfers_;
+  std::int64_t read_up_to_ = 0;
+  Instant caught_up_at_ = Instant::min();  ///< when the last read, if any, reached the end
+  bool reads_all_ = false;
   bool is_reachable_ = false;
   std::atomic<bool> is_closing_ = false;
 };

@@ -30,9 +30,9 @@ Result<StoredRoutes> rewrite_stored_routes(
   const auto tokens = POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
   auto stored = POSTRIDER_TRY(select_stored_routes(tables));
   const auto before = encode_stored_routes(stored, true);
+  POSTRIDER_TRY(change(stored));
   const bool had_no_relay =
       precedes_relay(stored) || std::ranges::count(tokens, 0) == std::ssize(tokens);
-  POSTRIDER_TRY(change(stored));
   for (auto& [owner, group] : stored)
     group.precedes_relay = had_no_relay && !stored.contains(program_relays);
   if (encode_stored_routes(stored, true) != before)

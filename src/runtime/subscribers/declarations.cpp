@@ -83,7 +83,10 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription subscription) {
   auto [events, is_ordered, renamed_from, on_failed] = std::move(subscription);
   auto policy = job.policy;
-  if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) return {};
+  if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) {
+    finishing.push_back(job_route(subscriber_route_name(policy.job), std::move(events), policy));
+    return {};
+  }
   const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
   if (subscribers.size() == max_subscribers) {
     return unusable_subscriber(
@@ -115,7 +118,11 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription sub
 Result<void> Declarations::retire(const std::string& job) {
   const auto name = subscriber_route_name(job);
   std::erase(retired, name);
-  std::erase_if(subscribers, [&](const Route& each) { return each.name == name; });
+  if (const auto own = std::ranges::find(subscribers, name, &Route::name);
+      own != subscribers.end()) {
+    finishing.push_back(std::move(*own));
+    subscribers.erase(own);
+  }
   retired.push_back(POSTRIDER_TRY(unused_route_name(*this, job)));
   return {};
 }

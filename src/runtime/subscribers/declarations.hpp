@@ -27,6 +27,7 @@ struct Declarations {
   std::optional<std::vector<std::string>> jobs;  ///< all that have a handler, if that is known
   std::vector<std::string> messages;             ///< the types that only a receiver can feed
   std::optional<Unrouted> unrouted = {};         ///< It replaces the setting `relay.unrouted`.
+  std::vector<Route> finishing = {};  ///< retired subscribers that the code still declares
 
   /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
   [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, Subscription subscription);

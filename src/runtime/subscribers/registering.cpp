@@ -1,6 +1,9 @@
 #include "runtime/subscribers/registering.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "core/routes/places.hpp"
@@ -13,19 +16,25 @@
 namespace postrider::runtime {
 namespace {
 
-Result<RouteRegistry> visit_registry(const Session& session, const Declarations& declared) {
+Result<RouteRegistry> visit_registry(const Session& session, const Declarations& declared,
+                                     core::RegisteredUntil until) {
   POSTRIDER_TRY(check_may_subscribe(session));
   const auto own = session_of_subscribers(session, declared);
   RouteRegistry seen;
+  std::optional<core::RouteRefusal> refusal;
   engine::RouteMemberOptions options{{}, route_policy(own.settings(), subscribers_owner), false};
   options.policy.counts_absences = false;
   options.on_look = [&](const RouteRegistry& registry, const auto&) { seen = registry; };
   options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
-    return core::register_subscribers(registry, declared.subscribers, policy);
+    refusal = core::refusal_of(registry, own_routes(own, subscribers_owner, false), policy);
+    if (refusal && refusal->kind == core::RouteRefusal::Kind::too_many) return core::RouteChanges();
+    refusal.reset();
+    return core::register_subscribers(registry, declared.subscribers, policy, until);
   };
   const auto store = registry_store_of(own, subscribers_owner);
   engine::RouteMember visitor(*store, system_clock(), std::move(options));
   POSTRIDER_TRY(visitor.visit(own.deadline()));
+  if (refusal) return refusal_error(*refusal);
   return seen;
 }
 
@@ -49,15 +58,26 @@ Session session_of_subscribers(const Session& session, const Declarations& decla
   return own;
 }
 
-Result<RouteRegistry> register_subscribers(const Session& session, const Declarations& declared) {
+Result<RouteRegistry> register_subscribers(const Session& session, const Declarations& declared,
+                                           core::RegisteredUntil until) {
   if (declared.subscribers.empty()) return RouteRegistry();
-  return visit_registry(session, {declared.subscribers, {}, {}, {}});
+  return visit_registry(session, {declared.subscribers, {}, {}, {}}, until);
 }
 
 std::shared_ptr<service::Service> retiring_service(const Session& session,
-                                                   const Declarations& declared) {
-  const auto step = [&session, declared](const service::Context& context) -> Result<service::Next> {
-    const auto registry = POSTRIDER_TRY(visit_registry(session, declared));
+                                                   const Declarations& declared,
+                                                   observe::Log& log) {
+  const auto warned = std::make_shared<std::set<std::string>>();
+  const auto step = [&session, &log, declared,
+                     warned](const service::Context& context) -> Result<service::Next> {
+    const auto registry =
+        POSTRIDER_TRY(visit_registry(session, declared, core::RegisteredUntil::started));
+    for (const auto& name : declared.retired) {
+      if (core::holders_of(registry, name).empty() || !warned->insert(name).second) continue;
+      const auto [fault, advice] = conflict_text({core::NameConflict::Kind::retired_in_use, name});
+      log.write(Severity::warning, "route_name_disputed",
+                {{"route", name}, {"detail", fault + " " + advice}});
+    }
     const auto is_left = [&](const auto& name) { return registry.routes.contains(name); };
     if (registry.transfers.empty() && std::ranges::none_of(declared.retired, is_left))
       return service::Next::done();

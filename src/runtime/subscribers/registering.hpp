@@ -5,6 +5,8 @@
 #include <memory>
 
 #include "core/housekeeping/housekeeping_plan.hpp"
+#include "core/routes/registration.hpp"
+#include "observe/log.hpp"
 #include "runtime/session/session.hpp"
 #include "runtime/subscribers/declarations.hpp"
 #include "service/service.hpp"
@@ -20,11 +22,13 @@ namespace postrider::runtime {
 ///
 /// Errors: `schema_mismatch` and `permission_denied` say what to run.
 [[nodiscard]] Result<RouteRegistry> register_subscribers(const Session& session,
-                                                         const Declarations& declared);
+                                                         const Declarations& declared,
+                                                         core::RegisteredUntil until);
 
 /// Retires the last subscribers of an application, which leave no relay behind to do so.
 [[nodiscard]] std::shared_ptr<service::Service> retiring_service(const Session& session,
-                                                                 const Declarations& declared);
+                                                                 const Declarations& declared,
+                                                                 observe::Log& log);
 
 /// A worker that reads for its subscribers purges as a worker, so its leases show no relay.
 [[nodiscard]] Result<void> discount_reading_workers(Tables& tables, core::HousekeepingState& state);

@@ -11,6 +11,25 @@
 
 namespace postrider::runtime {
 
+namespace {
+
+JobOutcome type_is_retired() {
+  return JobOutcome::fail("handler_retired",
+                          "no version of this app handles the event's type any more. Discard the "
+                          "job, or restore the handler and retry it.");
+}
+
+/// While a retired subscriber is stored, a worker of the former version may still take the job.
+JobOutcome without_retired_handler(const Session& session, const std::string& route,
+                                   const std::string& type) {
+  auto tables = tables_of(session);
+  const auto stored = read_stored_routes(tables);
+  return stored && !is_stored_route(*stored, route) ? type_is_retired()
+                                                    : without_handler(session, route, type);
+}
+
+}  // namespace
+
 // No process will come for a type that nobody asks for, and its job delays the aggregate's others.
 JobOutcome without_handler(const Session& session, const std::string& route,
                            const std::string& type) {
@@ -19,11 +38,8 @@ JobOutcome without_handler(const Session& session, const std::string& route,
   const auto asks = [&](const Route& each) { return each.name == route && matches(each, type); };
   const bool is_being_renamed =
       stored && route.starts_with(subscriber_prefix) && !is_stored_route(*stored, route);
-  if (stored && !is_being_renamed && std::ranges::none_of(definitions_in_force(*stored), asks)) {
-    return JobOutcome::fail("handler_retired",
-                            "no version of this app handles the event's type any more. Discard the "
-                            "job, or restore the handler and retry it.");
-  }
+  if (stored && !is_being_renamed && std::ranges::none_of(definitions_in_force(*stored), asks))
+    return type_is_retired();
   auto outcome = JobOutcome::snooze(Handlers::no_handler_delay);
   outcome.code = job_code::no_handler;
   outcome.detail =
@@ -47,6 +63,12 @@ void SubscriberJobs::follow(const std::vector<Route>& subscribers, const RouteRe
 
 DivertedJob SubscriberJobs::fit(Task& task) {
   if (!task.event || !is_subscriber(task.job)) return nullptr;
+  const auto retired = std::ranges::find(finishing_, task.job.route, &Route::name);
+  if (retired != finishing_.end() && !matches(*retired, task.event->type)) {
+    return [&session = session_, route = task.job.route, type = task.event->type] {
+      return without_retired_handler(session, route, type);
+    };
+  }
   const MutexLock lock(mutex_);
   const auto found = by_any_name_.find(task.job.route);
   if (found == by_any_name_.end()) return nullptr;

@@ -22,12 +22,15 @@ class SubscriberJobs {
  public:
   explicit SubscriberJobs(const Session& session) : session_(session) {}
 
+  /// Requires: no job has been fitted yet.
+  void finish(const std::vector<Route>& retired) { finishing_ = retired; }
   void follow(const std::vector<Route>& subscribers, const RouteRegistry& registry);
   /// Gives the job the name of its handler here, or diverts it if that does not take its type.
   [[nodiscard]] DivertedJob fit(Task& task);
 
  private:
   const Session& session_;
+  std::vector<Route> finishing_;
   Mutex mutex_;
   std::map<std::string, Route> by_any_name_ POSTRIDER_GUARDED_BY(mutex_);
 };

@@ -126,7 +126,7 @@ Result<void> MemoryRegistry::apply(const core::TransferStep& step, RouteRegistry
     if (step.moves_deliveries || !move.leaves) continue;
     run_.history.note("  {} is no longer owed to {}", seq.value(), step.from);
     owed[step.from].erase(seq);
-    if (step.job_route) make_job(seq, *step.job_route);
+    if (step.job_route && move.to.empty()) make_job(seq, *step.job_route);
   }
   if (step.discards_after)
     std::erase_if(owed[step.from], [&](Seq seq) { return seq.value() > *step.discards_after; });
@@ -170,6 +170,12 @@ Result<void> MemoryRegistry::revoke_lease(const std::string& route) {
   auto& row = tables_.routes().leases[route];
   row.owner.clear();
   row.token = FencingToken(row.token.value() + 1);
+  return {};
+}
+
+Result<void> MemoryRegistry::alert_readers() {
+  for (auto& row : tables_.partitions())
+    ++row.generation;
   return {};
 }
 

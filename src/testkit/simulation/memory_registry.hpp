@@ -36,6 +36,7 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   Result<void> record(const core::RouteChange& change) override;
   Result<void> revoke_lease(const std::string& route) override;
   Result<void> fence_readers() override;
+  Result<void> alert_readers() override;
 
   [[nodiscard]] RouteRegistry snapshot() const;
   void list_owed(RouteRegistry& registry) const;

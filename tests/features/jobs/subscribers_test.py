@@ -196,6 +196,29 @@ class Moves(Subscribed):
         self.halt_first_aggregate()
         self.assert_halted_until_retry()
 
+    def test_a_subscriber_takes_over_from_a_job_route_in_another_queue(self):
+        version = {"invoice": ALL | {"name": "charge", "queue": "money"}}
+        old = self.relay(RELAY + job_route("fee"))
+        version["invoice"]["renamed_from"] = "fee"
+        self.register(version)
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE queue = 'fees'"))
+        self.worker(version)
+        self.write(1)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE queue = 'fees'") == 2)
+        self.stop(old)
+        self.write(2)
+        self.await_booked("invoice", 0, 1, 2)
+        self.assertEqual(self.sql.run("SELECT queue FROM outbox_deliveries"), [("money",)] * 3)
+
+    def test_the_first_route_says_how_much_history_it_gets(self):
+        self.worker({"invoice": ALL, "mail": ALL})
+        self.write(0, 1)
+        self.await_booked("invoice", 0, 1)
+        self.assertRegex(self.cli("route", "plan", self.config(RELAY)), "2 events.*skip-history")
+        self.assertRegex(self.relay(RELAY).log(), "route_gets_history.*2 events")
+        eventually(lambda: sorted(self.sent("audit")) == [0, 1])
+
     def test_a_worker_reads_only_while_no_relay_runs(self):
         self.worker({"invoice": ALL})
         self.write(0)
@@ -226,7 +249,74 @@ class OnSqlite(Moves, administered.OnSqlite):
         new = self.worker(after)
         self.await_booked("invoice", 1)
         self.stop(new)
+        self.emit("a.new", 2)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 2)
+        self.cli("route", "forget", "invoice", "--type=a.new")
         eventually(lambda: self.skip_waits() or "handler_retired" in self.cli("dead", "list"), 0.2)
+
+    def test_the_history_can_be_declined(self):
+        self.worker({"invoice": ALL})
+        self.write(0)
+        self.await_booked("invoice", 0)
+        self.assertIn("will get no event", self.cli("route", "skip-history"))
+        self.relay(RELAY)
+        eventually(self.relay_reads, 0.1)
+        self.write(3)
+        eventually(lambda: self.sent("audit"))
+        self.assertEqual(self.sent("audit"), [3])
+
+    def test_a_clean_restart_of_a_worker_does_not_interrupt_the_relay(self):
+        self.relay(RELAY)
+        worker = self.worker({"invoice": ALL})
+        self.write(0)
+        self.await_booked("invoice", 0)
+        tokens = self.sql.run("SELECT token FROM outbox_partitions")
+        self.stop(worker)
+        self.write(1)
+        self.worker({"invoice": ALL})
+        self.await_booked("invoice", 1)
+        self.assertEqual(self.sql.run("SELECT token FROM outbox_partitions"), tokens)
+
+    def test_a_former_name_is_disputed_until_it_is_freed(self):
+        self.register({"invoice": ALL})
+        renaming = self.worker({"invoice": BILL})
+        eventually(lambda: list(self.stored()) == ["Bill"])
+        self.assertIn("renamed_from", self.cli("route", "forget", "invoice", code=75))
+        self.stop(renaming)
+        both = self.worker({"shop": ALL | {"name": "Bill"}}), self.worker({"crm": ALL | {"name": "invoice"}})
+        for process in both:
+            eventually(lambda log=process.log: "route_name_disputed" in log())
+        self.sql.run("UPDATE outbox_route_holders SET started_at = '2020-01-01T00:00:00.000000Z'")
+        self.assertIn("postrider route forget subscriber.invoice", self.cli("check", code=1))
+        self.cli("route", "forget", "subscriber.invoice")
+        eventually(lambda: len(self.stored()) == 2)
+        self.write(0, 1, 2)
+        for account in "shop", "crm":
+            self.await_booked(account, 0, 1, 2)
+        self.cli("check")
+
+    def test_subscribe_warns_of_a_route_that_makes_the_same_job(self):
+        self.drain(job_route("fee"))
+        process = self.app({"charge": ALL}, "subscribe")
+        self.assertEqual(process.wait(PATIENCE), 0)
+        self.assertIn('"fee" makes the same job', process.log())
+        worker = self.worker({"charge": ALL})
+        eventually(lambda: "job_made_twice" in worker.log())
+
+    def test_a_retired_handler_gets_no_type_that_it_has_not_declared(self):
+        self.cli("queue", "pause", "default")
+        old = self.worker({"invoice": ALL})
+        self.emit("a.other", 0)
+        self.write(1)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 2)
+        self.stop(old)
+        last = self.app({"invoice": ALL | {"on": "a.b"}, "retired": ["invoice"]}, self.config(""))
+        eventually(lambda: not self.stored())
+        self.cli("queue", "resume", "default")
+        self.await_booked("invoice", 1)
+        eventually(lambda: "handler_retired" in self.cli("dead", "list"), 0.2)
+        self.assertEqual(self.booked("invoice"), [1])
+        self.stop(last)
 
     def test_a_worker_with_some_handlers_retires_no_others_and_the_last_one_can_be_retired(self):
         self.register({"invoice": ALL, "mail": ALL})

@@ -120,8 +120,59 @@ class Deployments(Deployed):
         self.drain(AUDIT + FEE)
         self.assertEqual(self.jobs(), [0, 1, 2])
 
+    def test_a_route_that_returns_with_a_narrower_filter_gets_the_rest_only_when_it_asks_again(self):
+        wide = route("feed", events="*") + job_route("fee", events="*")
+        self.drain(AUDIT + wide)
+        self.write(0)
+        self.emit("user.left", 1)
+        self.drain(AUDIT)
+        self.drain(AUDIT + route("feed") + job_route("fee"))
+        self.assertEqual((self.sent("feed"), self.jobs()), ([0], [0]))
+        self.assertIn("Only an earlier filter of the route fee", self.cli("status"))
+        self.drain(AUDIT + wide)
+        self.assertEqual((self.sent("feed"), self.jobs(), self.counts("due")), ([0, 1], [0, 1], {}))
+
+    def test_a_plan_and_a_dry_run_count_the_events_that_no_relay_has_read(self):
+        self.write(0, 1, 2)
+        self.emit("user.left", 3)
+        self.cli("relay", self.config("batch = 1\n" + AUDIT + FEE))
+        self.write(4)
+        plan = self.cli("route", "plan", "--format=json", self.config(retired("fee") + AUDIT), code=1)
+        [change] = json.loads(plan)["changes"]
+        self.assertEqual((change["waiting"], change["unread"]), (3, 3))
+        self.assertIn("older backlog of 2 events", change["detail"])
+        self.assertIn("miss 3 events that no relay has read", self.cli("route", "forget", "fee", "--dry-run"))
+
 
 class OnSqlite(Deployments, administered.OnSqlite):
+    def test_a_retirement_under_traffic_leaves_no_backlog(self):
+        old = self.relay(AUDIT + BILLING)
+        self.write(0)
+        eventually(lambda: self.sent("billing") and not self.sql.count("outbox_events WHERE routed_at IS NULL"))
+        new = self.relay(retired("billing") + AUDIT)
+        for process in old, new:
+            eventually(lambda log=process.log: "route_name_disputed" in log())
+        self.sql.run("CREATE TRIGGER traffic AFTER UPDATE OF ended_at ON outbox_route_holders "
+                     "BEGIN INSERT INTO outbox_events (type, payload) VALUES ('a.b', '1'); END")
+        self.stop(old)
+        eventually(lambda: self.audited("route_forget") and 1 in self.sent("audit"), 0.1)
+        self.assertEqual(self.counts("due"), {})
+
+    def test_a_transfer_that_fails_stops_no_other_route_and_fails_the_check(self):
+        self.LEASE_TIME = "1s"
+        both = AUDIT + job_route("fee") + job_route("tax").replace("charge", "tax")
+        self.drain(both)
+        self.write(0)
+        self.drain(AUDIT)
+        self.sql.run("CREATE TRIGGER stall BEFORE INSERT ON outbox_deliveries WHEN new.route = 'fee' "
+                     "BEGIN SELECT raise(ABORT, 'not yet'); END")
+        self.relay(both)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE route = 'tax'"))
+        eventually(lambda: self.sql.count("outbox_service_failures WHERE needs_operator"), 0.1)
+        self.assertRegex(self.cli("check", code=1), "route.transfer.*fee")
+        self.sql.run("DROP TRIGGER stall")
+        eventually(lambda: self.jobs() == [0, 0] and not self.sql.count("outbox_service_failures"), 0.1)
+
     def test_a_rename_can_be_declared_afterwards(self):
         self.leave_backlog(AUDIT + BILLING, "billing", 0)
         self.cli("route", "resume", "billing")

@@ -1,5 +1,6 @@
 // The rules of routes where the simulator's world `deployments` does not go, or only seldom.
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,6 +10,8 @@
 #include "core/routes/deployment.hpp"
 #include "core/routes/places.hpp"
 #include "core/routes/registration.hpp"
+#include "core/routes/route_view.hpp"
+#include "core/routes/succession.hpp"
 #include "core/routes/transfers.hpp"
 #include "values/subscriber.hpp"
 
@@ -57,15 +60,21 @@ class RouteRules : public ::testing::Test {
     return reconcile(registry, policy);
   }
 
-  /// Finishes all transfers, and returns where one event has gone. An empty name means nowhere.
-  std::string move_event(std::string place, const std::string& type, bool is_delivery = false) {
+  [[nodiscard]] static WaitingEvent waiting(const std::string& type, std::int64_t seq = 1,
+                                            const std::string& place = "old") {
     auto event = std::make_shared<Event>();
     event->type = type;
+    return {seq, event, "", {place}};
+  }
+
+  /// Finishes all transfers, and returns where one event has gone. An empty name means nowhere.
+  std::string move_event(std::string place, const std::string& type, bool is_delivery = false) {
     while (!registry.transfers.empty()) {
       auto& transfer = registry.transfers.front();
       TransferPage page;
-      if (transfer.from == place && transfer.reads_deliveries == is_delivery)
-        page.events.push_back({1, event, "", {place}});
+      if (transfer.from == place && transfer.reads_deliveries == is_delivery &&
+          transfer.after_seq == 0)
+        page.events.push_back(waiting(type, 1, place));
       const auto step = advance(registry, transfer, page);
       for (const auto& move : step.moves)
         place = move.to.empty() ? "" : move.to.front();
@@ -270,6 +279,135 @@ TEST_F(RouteRules, Nothing_is_set_aside_for_a_target_that_has_got_its_own_name) 
   EXPECT_EQ(registry.routes.at("all").side_routes.size(), 1U);
   run_only({holder("all", "x"), holder("all", "y", {"b"}), holder("own", "y", {"b"})});
   EXPECT_TRUE(registry.routes.at("all").side_routes.empty());
+}
+
+TEST_F(RouteRules, A_registered_type_stays_while_any_running_process_lacks_it) {
+  const auto old = subscriber("default");
+  auto next = subscriber("default", {"a", "b"});
+  next.process = "next";
+  run_only({old});
+  register_subscribers(registry, {next.route}, policy);
+  for (const auto& running : {std::vector{old, next}, std::vector{old}, std::vector{next}}) {
+    registry.now += 1min;
+    run_only(running);
+    EXPECT_EQ(registry.routes.at("subscriber.mail").route().events, (Names{"a", "b"}));
+  }
+  run_only({old});
+  EXPECT_EQ(registry.routes.at("subscriber.mail").route().events, (Names{"a"}));
+}
+
+TEST_F(RouteRules, A_worker_that_starts_adds_its_types_only_for_a_term) {
+  run_only({subscriber("default")});
+  register_subscribers(registry, {subscriber("default", {"b"}).route}, policy,
+                       RegisteredUntil::started);
+  EXPECT_TRUE(asks_for(registry, "subscriber.mail", waiting("b")));
+  registry.now += policy.term;
+  reconcile(registry, policy);
+  EXPECT_FALSE(asks_for(registry, "subscriber.mail", waiting("b")));
+}
+
+TEST_F(RouteRules, A_route_that_returns_narrower_keeps_only_what_came_before_its_absence) {
+  const auto goes_to = [&](std::int64_t last_before, bool is_delivery) {
+    registry = {};
+    run_only({holder("all", "x", {"a", "b"})});
+    registry.last_seq = last_before;
+    run_only({});
+    registry.owed["all"] = 1;
+    run_only({holder("all", "x")});
+    return move_event("all", "b", is_delivery);
+  };
+  EXPECT_EQ(goes_to(0, false), "all@x");
+  EXPECT_EQ(goes_to(1, false), "all");
+  EXPECT_EQ(goes_to(0, true), "all");
+}
+
+TEST_F(RouteRules, A_route_that_is_split_while_it_is_absent_leaves_its_backlog_to_the_new_part) {
+  run_only({holder("all", "x", {"a", "b"})});
+  run_only({});
+  registry.last_seq = registry.owed["all"] = 1;
+  run_only({holder("all", "x"), holder("part", "y", {"b"})});
+  EXPECT_EQ(move_event("all", "b"), "part");
+}
+
+TEST_F(RouteRules, A_subscriber_that_restarts_beside_a_relay_changes_no_routing_for_a_term) {
+  const auto relay = holder("all", "x");
+  auto worker = subscriber("default");
+  registry.now += 1s;
+  registry.readers = {relay.process};
+  run_only({relay, worker});
+  const auto before = registry;
+  worker.has_ended = true;
+  run_only({relay, worker});
+  EXPECT_EQ(routing_of(registry), routing_of(before));
+  registry.now += policy.term;
+  EXPECT_EQ(run_only({relay}), (RouteChanges{{Change::absent, "subscriber.mail"}}));
+
+  registry = before;
+  policy.retired = {"subscriber.mail"};
+  EXPECT_EQ(run_only({relay, worker}).back(), (RouteChange{Change::retired, "subscriber.mail"}));
+}
+
+TEST_F(RouteRules, Names_filters_and_retirements_are_conflicts_once_they_have_lasted) {
+  using enum NameConflict::Kind;
+  const auto expect = [&](NameConflict::Kind kind, milliseconds after, const RouteHolder& one,
+                          RouteHolder other) {
+    other.process = "other";
+    run_only({one, other});
+    EXPECT_EQ(disagreements(registry).at(0).kind, kind);
+    registry.now += after - 1s;
+    EXPECT_TRUE(name_conflicts(registry, 10s).empty());
+    registry.now += 1s;
+    EXPECT_EQ(name_conflicts(registry, 10s).at(0).kind, kind);
+  };
+  expect(two_filters, 15min, holder("old", "x"), holder("old", "x", {"b"}));
+  auto retiring = holder("second", "y");
+  retiring.retires = {"old"};
+  expect(retired_in_use, 15min, holder("old", "x"), retiring);
+  expect(two_names, 15min, holder("old", "x"), holder("new", "x", {"a"}, "old"));
+  run_only({holder("new", "x", {"a"}, "old")});
+  registry.transfers.clear();
+  expect(two_names, 10s, holder("new", "x"), holder("old", "x"));
+  EXPECT_TRUE(free_former_name(registry, "old"));
+  EXPECT_EQ(reconcile(registry, policy), (RouteChanges{{Change::added, "old"}}));
+}
+
+TEST_F(RouteRules, A_failing_transfer_holds_up_only_those_that_share_a_place_with_it) {
+  registry.transfers = {{transfer::HandOver{}, "a", {"b"}},
+                        {transfer::SetAside{}, "b", {"b@x"}},
+                        {transfer::Collect{}, "b@x", {"c"}},
+                        {transfer::HandOver{}, "d", {"e"}}};
+  EXPECT_EQ(next_transfer(registry).value().from, "a");
+  EXPECT_EQ(next_transfer(registry, {"a"}).value().from, "d");
+  EXPECT_FALSE(next_transfer(registry, {"a", "d"}));
+}
+
+TEST_F(RouteRules, A_chain_of_renames_is_settled_by_one_call) {
+  run_only({holder("first", "x")});
+  run_only({holder("first", "x"), holder("second", "x", {"a"}, "first"),
+            holder("third", "x", {"b"}, "second"), holder("fourth", "x", {"b"}, "third")});
+  registry.holders.erase(registry.holders.begin());
+  EXPECT_FALSE(reconcile(registry, policy).empty());
+  const auto settled = registry;
+  EXPECT_EQ(reconcile(registry, policy), RouteChanges());
+  EXPECT_TRUE(are_stored_equally(settled, registry));
+}
+
+TEST_F(RouteRules, Whether_a_route_has_got_an_event_is_unknown_if_it_may_be_younger) {
+  run_only({holder("old", "x", {"a", "b"})});
+  registry.last_seq = registry.owed["old"] = 1;
+  run_only({holder("old", "x", {"a", "b"}), holder("new", "y")});
+  run_only({holder("new", "y")});
+  EXPECT_EQ(has_got(registry, "new", "old", waiting("a", 1)), Got::unknown);
+  EXPECT_EQ(has_got(registry, "new", "old", waiting("a", 2)), Got::yes);
+  EXPECT_EQ(has_got(registry, any_route, "old", waiting("b", 2)), Got::no);
+}
+
+TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
+  for (std::size_t number = 0; number < max_stored_routes; ++number)
+    store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
+  EXPECT_FALSE(refusal_of(registry, {holder("0", "x"), holder("new", "x", {"a"}, "1")}, policy));
+  EXPECT_EQ(refusal_of(registry, {holder("new", "x")}, policy).value().kind,
+            RouteRefusal::Kind::too_many);
 }
 
 }  // namespace
