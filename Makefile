@@ -69,6 +69,7 @@ ifdef cross
 	scripts/install-deps $(cross)
 	scripts/fetch-sysroot $(cross)
 	scripts/fetch-librdkafka $(cross)
+	scripts/fetch-sqlite $(cross)
 	cmake --preset $(cross) -DPOSTRIDER_BUILD_TESTS=OFF
 	cmake --build --preset $(cross) --target dist_inputs
 	scripts/dist build/$(cross) build/dist-$(cross) build/dist
@@ -78,6 +79,7 @@ dist-native:
 	scripts/install-deps run build dist
 	POSTRIDER_DEPS=system scripts/toolchain choose build/$(PRESET) run build dist
 	scripts/fetch-librdkafka
+	scripts/fetch-sqlite
 	$(configure)
 	$(build_targets) dist_inputs
 	scripts/dist build/$(PRESET) build/dist
@@ -114,6 +116,7 @@ test-deps: ## Install the packages, servers and drivers that `make test-all` nee
 	scripts/fetch-recipes
 	scripts/fetch-kubernetes
 	scripts/fetch-librdkafka
+	scripts/fetch-sqlite
 
 test-all: test-deps ## Run the tests of CI, which add MySQL, the brokers, all clients and the packages
 	$(configure_tests)

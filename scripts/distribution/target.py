@@ -36,7 +36,7 @@ class Target:
         return run(*self.emulator, *words, LD_LIBRARY_PATH="")
 
     def libraries_of(self, file: Path, preferred: str = "") -> dict[str, Path]:
-        """Asks the target's loader for the libraries of `file`. It looks in the folder `preferred` first."""
+        """Asks the target's loader for the libraries of `file`. It looks in the folders `preferred` first."""
         listed = self.run(self.loader, *(["--library-path", preferred] if preferred else []), "--list", file)
         found = re.findall(r"^\s*([^\s/]+) => (/.+) \(", listed, re.MULTILINE)
         # The emulator, too, prefers a path below the root to the same path on this system.

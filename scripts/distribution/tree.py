@@ -37,9 +37,10 @@ class Tree:
         self.folder = work / self.name
         self.libraries = self.folder / "lib/postrider"
         self.documents = self.folder / "share/doc/postrider"
-        # Empty when the target's librdkafka is new enough.
+        # Each is empty when the target's own library is new enough.
         cross = [self.target.architecture] if self.target.is_foreign else []
         self.own_librdkafka = run(SOURCE / "scripts/fetch-librdkafka", "--where", *cross).strip()
+        self.own_sqlite = run(SOURCE / "scripts/fetch-sqlite", "--where", *cross).strip()
 
     def build_setting(self, name: str) -> str:
         [value] = re.findall(rf"^{name}:\w+=(.*)", (self.build / "CMakeCache.txt").read_text(), re.MULTILINE)
@@ -68,7 +69,8 @@ class Tree:
         copy(CA_BUNDLE, self.libraries / CA_BUNDLE.name)
 
     def add_dependencies_of(self, file: Path) -> dict[str, Path]:
-        linked = self.target.libraries_of(file, preferred=self.own_librdkafka)
+        own = ":".join(filter(None, (self.own_librdkafka, self.own_sqlite)))
+        linked = self.target.libraries_of(file, preferred=own)
         for name, path in linked.items():
             copy(path, self.libraries / name)
         return linked
@@ -81,6 +83,9 @@ class Tree:
                 version = self.own_librdkafka.rsplit("-", 1)[1]
                 component.update(name="librdkafka", version=version,
                                  purl=f"pkg:github/confluentinc/librdkafka@v{version}")
+            elif self.own_sqlite and component["name"] == "libsqlite3-0":
+                version = Path(self.own_sqlite, "VERSION").read_text().strip()
+                component.update(name="sqlite", version=version, purl=f"pkg:generic/sqlite@{version}")
         return bill
 
     def add_documents(self) -> None:
@@ -96,6 +101,9 @@ class Tree:
             if part["name"] == "librdkafka":
                 title += "\n\nPostrider's scripts/fetch-librdkafka adds a fix to the metadata cache."
                 notice = Path(self.own_librdkafka, "LICENSES.txt")
+            elif part["name"] == "sqlite":
+                title += "\n\nPostrider's scripts/fetch-sqlite builds it from the source in Debian 14's archive."
+                notice = Path(self.own_sqlite, "LICENSE.md")
             sections.append(f"{title}\n\n{notice.read_text('utf-8')}")
         # The certificates are this system's, whatever the target is.
         certificates = run("dpkg-query", "--show", "--showformat=${Version}", "ca-certificates")

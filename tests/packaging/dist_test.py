@@ -101,6 +101,14 @@ class Dist(WithKafka, empty_databases.Postgres):
         send(2, b"\xfecaching_sha2_password\0" + b"s" * 20 + b"\0")
         self.assertEqual(len(receive()), 32)  # a SHA-256 digest
 
+    def test_the_tarball_has_a_sqlite_without_the_bug_that_can_damage_a_file(self):
+        self.unpack_tarball()
+        self.variables["POSTRIDER_STORE"] = "sqlite:app.db"
+        self.inside("postrider", "migrate")
+        self.inside("postrider", "job", "enqueue", "ship")
+        findings = json.loads(self.inside("postrider", "doctor", "--deep", "--format=json"))["findings"]
+        self.assertEqual({"wal_reset_bug", "file_damaged"} & {each["code"] for each in findings}, set())
+
     def test_the_image_runs_the_quick_start_as_an_ordinary_user(self):
         [archive] = DIST.glob("*.oci.tar")
         (self.folder / "image").mkdir()

@@ -80,9 +80,8 @@ void check_surroundings(const SqliteSurroundings& around, const std::string& pat
          "this version of SQLite has the WAL-reset bug, unless its packager has patched it.",
          "Two connections that write and checkpoint at the very same moment can "
          "damage the file; it is rare.",
-         "Nothing is needed for a trial. For production, install 3.51.3 or later, for example with "
-         "`micromamba create -p ~/sqlite -c conda-forge libsqlite`. Then start Postrider and the "
-         "application with LD_PRELOAD=$HOME/sqlite/lib/libsqlite3.so.0."});
+         "Nothing is needed for a trial. For production, use a package of `make dist`, which has "
+         "a fixed SQLite, or build with 3.51.3 or later. Upgrade the application's SQLite too."});
   }
 }
 
