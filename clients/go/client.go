@@ -60,6 +60,7 @@ type Client[Tx any] struct {
 	slots     *slots
 	groups    *groupLine[Tx]
 	functions *emitFunctions
+	server    *mysqlServer // for an application's own driver
 	// marksReceipts is true if the last receipt could be updated, so that the next is inserted with its mark.
 	marksReceipts *atomic.Bool
 
@@ -73,7 +74,7 @@ type Client[Tx any] struct {
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
 	return &Client[Tx]{driver: driver, slots: &slots{held: map[slotOwner]int{}}, groups: &groupLine[Tx]{},
-		functions: &emitFunctions{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
+		functions: &emitFunctions{}, server: &mysqlServer{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
 }
 
 // Driver returns the driver that NewClient was given.
@@ -156,6 +157,14 @@ func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, e
 	return events, sql.err
 }
 
+func (c *Client[Tx]) asSent(ctx context.Context, tx Tx, statement string) string {
+	if c.driver.knowsServer {
+		return statement
+	}
+	return c.server.asSent(c.driver.Dialect, statement,
+		func(text string) ([][]string, error) { return c.driver.Query(ctx, tx, text) })
+}
+
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
 	c, err := c.withDriver(ctx)
 	schema, prefix := c.namesIn(ctx)
@@ -164,11 +173,11 @@ func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
 		sql.database = func() any { return c.driver.Database(tx) }
 	}
 	sql.sendQuery = func(ctx context.Context, text string, args ...any) ([][]string, error) {
-		return c.driver.Query(ctx, tx, text, args...)
+		return c.driver.Query(ctx, tx, c.asSent(ctx, tx, text), args...)
 	}
 	if c.driver.Exec != nil {
 		sql.sendExec = func(ctx context.Context, text string, args ...any) (int64, error) {
-			return c.driver.Exec(ctx, tx, text, args...)
+			return c.driver.Exec(ctx, tx, c.asSent(ctx, tx, text), args...)
 		}
 	}
 	if schema != "" {

@@ -37,6 +37,8 @@ type Driver[Tx any] struct {
 	// Database is optional. It returns a comparable value that identifies the transaction's database,
 	// or nil. With it, Client.Emit remembers whether PostgreSQL has a function that makes it cheaper.
 	Database func(tx Tx) any
+
+	knowsServer bool // Query and Exec have their own mysqlServer, which all clients of the driver share.
 }
 
 // SQL returns the driver for database/sql. The client uses db only where it needs a transaction of
@@ -56,13 +58,20 @@ type SQLTx interface {
 // the transaction inside of the library's value, or nil if none is open, and wrap does the reverse.
 func SQLLibrary[Tx any](db *sql.DB, dialect Dialect, unwrap func(Tx) SQLTx,
 	wrap func(context.Context, *sql.Tx) Tx) Driver[Tx] {
+	server := &mysqlServer{}
+	asSent := func(ctx context.Context, tx SQLTx, statement string) string {
+		return server.asSent(dialect, statement, func(text string) ([][]string, error) { return querySQL(ctx, tx, text) })
+	}
 	return Driver[Tx]{
-		Dialect: dialect,
+		Dialect:     dialect,
+		knowsServer: true,
 		Query: func(ctx context.Context, tx Tx, statement string, args ...any) ([][]string, error) {
-			return querySQL(ctx, unwrap(tx), statement, args...)
+			plain := unwrap(tx)
+			return querySQL(ctx, plain, asSent(ctx, plain, statement), args...)
 		},
 		Exec: func(ctx context.Context, tx Tx, statement string, args ...any) (int64, error) {
-			return execSQL(ctx, unwrap(tx), statement, args...)
+			plain := unwrap(tx)
+			return execSQL(ctx, plain, asSent(ctx, plain, statement), args...)
 		},
 		InTransaction: func(ctx context.Context, body func(Tx) error) error {
 			wrapped := func(tx *sql.Tx) error { return body(wrap(ctx, tx)) }

@@ -37,6 +37,9 @@ class SqlDriver {
   virtual Result<void> check_transaction() = 0;
   /// Errors: those of the database. A duplicate key must have the code `already_exists`.
   virtual Result<SqlTextRows> run(const SqlStatement& statement) = 0;
+  /// On MariaDB, return what `mysql_get_server_info` does. Locking reads then begin with a comment,
+  /// as writes do, which keeps snapshot isolation from rolling back the transaction.
+  [[nodiscard]] virtual std::string server_version() const { return {}; }
 };
 
 /// A specialisation with `using type = TheDriver` makes a `Handle&` convert to a `Transaction`.

@@ -10,6 +10,7 @@
 #include "base/timestamp_text.hpp"
 #include "base/try.hpp"
 #include "client/events.hpp"
+#include "store/common/snapshot_isolation.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/sql/factories.hpp"
@@ -49,6 +50,14 @@ class DriverSession final : public store::Borrowed {
       POSTRIDER_TRY(row.run());
     }
     return {};
+  }
+
+  /// A driver that names no version may tell a read by its first word.
+  [[nodiscard]] std::string comment_before(std::string_view sql) const {
+    if (dialect() != Dialect::mysql) return {};
+    const auto version = driver_.server_version();
+    const bool locks = store::is_write(sql) || (!version.empty() && store::is_locking_read(sql));
+    return locks ? store::snapshot_isolation_off(version) : "";
   }
 
   Result<SqlTextRows> send(const SqlStatement& rendered) {
@@ -180,6 +189,7 @@ class DriverQuery final : public store::Query {
       }
       rest.remove_prefix(word.size());
     }
+    made.sql.insert(0, session_.comment_before(source));
     return made;
   }
 

@@ -26,6 +26,7 @@ from ._deferral import (
 from ._endings import judged
 from ._errors import Error, NoTransaction, hook_failed
 from ._merging import COMMIT, PSYCOPG_IDLE, Script, collecting, running
+from ._snapshot_isolation import greeting_of, without_snapshot_isolation
 from ._statements import INSERT_IGNORE, Dialect, Rows, Statement, Statements, Steps
 
 T = TypeVar("T")
@@ -126,11 +127,17 @@ class Driver:
 
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
         with closing(self.cursor()) as cursor:
-            cursor.execute(self.placeholders(sql), tuple(values))
+            cursor.execute(self.placeholders(self.as_sent(sql)), tuple(values))
             if sql.startswith(INSERT_IGNORE):
                 return [(cursor.rowcount,)]
             rows = cursor.fetchall() if cursor.description else []
         return [tuple(row.values() if isinstance(row, Mapping) else row) for row in rows]
+
+    def as_sent(self, sql: str) -> str:
+        return without_snapshot_isolation(sql, self.mysql_version) if self.dialect == "mysql" else sql
+
+    def mysql_version(self) -> str:
+        return greeting_of(self.connection)
 
     def placeholders(self, sql: str) -> str:
         return percent_style(sql)
@@ -412,6 +419,9 @@ class Django(Driver):
     def emit_functions(self) -> dict[str, bool]:
         return emit_functions_of(self.connection.connection)
 
+    def mysql_version(self) -> str:
+        return greeting_of(self.connection.connection)
+
     def watch(self) -> Callable[[], bool]:
         raw = self.connection.connection  # mysqlclient knows of a loss only by a ping.
         return lambda: not self.connection.closed_in_transaction and (
@@ -479,6 +489,9 @@ class SqlAlchemy(Driver):
     def emit_functions(self) -> dict[str, bool]:
         return emit_functions_of(self.bind().connection.driver_connection)
 
+    def mysql_version(self) -> str:
+        return ".".join(map(str, self.bind().dialect.server_version_info or ()))
+
     def watch(self) -> Callable[[], bool]:
         bind = self.bind()  # A session connects only now.
         raw = bind.connection.driver_connection if self.dialect == "postgres" else None
@@ -529,7 +542,8 @@ class SqlAlchemy(Driver):
 
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
         numbers = itertools.count()
-        text = importlib.import_module("sqlalchemy").text(re.sub(r"\?", lambda _: f":p{next(numbers)}", sql))
+        named = re.sub(r"\?", lambda _: f":p{next(numbers)}", self.as_sent(sql))
+        text = importlib.import_module("sqlalchemy").text(named)
         result = self.bind().execute(text, {f"p{number}": value for number, value in enumerate(values)})
         if sql.startswith(INSERT_IGNORE):
             return [(result.rowcount,)]

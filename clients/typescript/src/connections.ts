@@ -4,6 +4,7 @@ import { types } from "node:util";
 import {
   explained, isInsideTransaction, isOutsideTransaction, isUnpreparable, noTransaction,
 } from "./database_errors.js";
+import { isLockingRead, isWrite, type MysqlServer, snapshotIsolationOff } from "./snapshot_isolation.js";
 import { type Dialect, type Flow, PROCEED, isRead, type Rows, type Statement, wait, type Write } from "./steps.js";
 
 type Query = (sql: string, values: unknown[]) => unknown;
@@ -187,20 +188,51 @@ const BY_REFUSAL: Probe = {
 const COUNT: Statement = ["SET @postrider_proceed = (row_count() > 0)"];
 const READ_COUNT: Statement = ["SELECT @postrider_proceed AS n"];
 const AFTER_LOCK = "SET @postrider_proceed = @postrider_proceed AND row_count() >= 0";
-/** Its last result is 1 on MySQL and 2 on MariaDB, or 0 if the adapter has lost the count. */
-const TRY_COUNTING: Statement[] =
-  [["SELECT 1 INTO @postrider_proceed"], COUNT, ["SELECT @postrider_proceed /*M! * 2 */ AS n"]];
+/** Its last result is 1 on MySQL, or 0 if the adapter has lost the count. On MariaDB it is a key of SERIES. */
+const TRY_COUNTING: Statement[] = [["SELECT 1 INTO @postrider_proceed"], COUNT,
+  ["SELECT @postrider_proceed * (1 /*M! + 1 */ /*M!110000 + 1 */ /*M!110400 + 1 */ /*M!110500 + 1 */) AS n"]];
+const SERIES: Record<string, string> = { 2: "10.11.", 3: "", 4: "11.4.", 5: "" };
 
-export class Mysql extends Connection {
+/** Switches MariaDB's snapshot isolation off for the statements that write or lock. */
+abstract class OnMysql extends Connection {
   readonly dialect = "mysql";
+  /** Stands in for the version, so that a plain write need not ask. */
+  protected series = "";
+
+  constructor(query: Query, private readonly server: MysqlServer) {
+    super(query);
+  }
+
+  override *execute(statement: Statement): Flow<Rows> {
+    if (isLockingRead(statement[0])) yield* this.askVersion();
+    return yield* super.execute(statement);
+  }
+
+  protected override send(sql: string, values?: unknown[]): unknown {
+    const { version } = this.server;
+    const hasComment = isWrite(sql) || (version && isLockingRead(sql));
+    return super.send(hasComment ? snapshotIsolationOff(version || this.series) + sql : sql, values);
+  }
+
+  /** It asks once. The answer also shows whether an adapter returns the rows of a read after a comment. */
+  protected *askVersion(): Flow<void> {
+    if (this.server.version !== undefined) return;
+    const [result] = yield* this.sendTogether([[`${snapshotIsolationOff("")}SELECT version() AS v`]]);
+    if (result?.status !== "fulfilled") return;
+    const values = SHAPES.map((unwrap) => String(toRows(unwrap(result.value))?.[0]?.[0]));
+    this.server.version = values.find((value) => /^\d+\./.test(value)) ?? "";
+  }
+}
+
+export class Mysql extends OnMysql {
   private probe = BY_SAVEPOINT;
   private isMariadb = false;
   /** The caller has begun the transaction without autocommit, and nobody else uses it yet. */
   isOwnTransaction = false;
 
   /** `isMysql2` is true for a connection of that driver. Anything else may be a pool, or have its own shapes. */
-  constructor(query: Query, private readonly isMysql2 = false) {
-    super(query);
+  constructor(query: Query, server: MysqlServer, private readonly isMysql2 = false) {
+    super(query, server);
   }
 
   *check(): Flow<void> {
@@ -209,6 +241,7 @@ export class Mysql extends Connection {
 
   /** The query travels with the check, so that a rollback cannot slip between them. */
   private *checkAndRead(query?: Statement): Flow<Rows> {
+    if (query) yield* this.askVersion();
     const counting = this.isMysql2 ? [] : TRY_COUNTING;
     // Preparing a statement resets row_count(), so each statement that reads it must have run before.
     for (let tries = 0; tries < 3; tries++) {
@@ -224,7 +257,8 @@ export class Mysql extends Connection {
       if (!this.isMysql2) {
         const count = this.learnShape(valueOf(results[probing.length + counting.length - 1]));
         if (count === "0") continue;
-        this.isMariadb = count === "2";
+        this.isMariadb = count in SERIES;
+        this.series = SERIES[count] ?? "";
       }
       if (isByRefusal && this.learnShape(valueOf(results[3])) !== "1") {
         if (results[1]?.status === "fulfilled") throw noTransaction();
@@ -276,14 +310,13 @@ export class Mysql extends Connection {
  * MySQL through a library that can put other queries between those of a write, so that row_count() is of no use.
  * It reports each statement's number of rows instead, and refuses statements once its transaction has ended.
  */
-export class CountingMysql extends Connection {
-  readonly dialect = "mysql";
-
+export class CountingMysql extends OnMysql {
   *check(): Flow<void> {
     yield* this.findRows();
   }
 
   *write(write: Write): Flow<Rows> {
+    yield* this.askVersion();
     const [found] = write.unless ? yield* this.execute(write.unless) : [];
     if (found) return [[], found];
     const counts: Settled[] = write.statements.map(() => ({ status: "fulfilled", value: 0 }));

@@ -3,6 +3,7 @@
 import { type Connection, CountingMysql, Mysql, Postgres, Sqlite, SynchronousSqlite } from "./connections.js";
 import { noTransaction } from "./database_errors.js";
 import { NoTransaction } from "./errors.js";
+import { serverOf, serverOfMysql2 } from "./snapshot_isolation.js";
 import { requireOwnTurn } from "./sqlite_turns.js";
 import { type Dialect, drive, type Flow, isRead, type Rows, type Steps } from "./steps.js";
 
@@ -140,14 +141,18 @@ export function connectionOf(tx: Transaction, admitsPool = false): Connection {
     throw new TypeError('Expected a database connection. For an ORM, use an adapter of "postrider/adapters".');
   }
   if (!admitsPool && isPool(tx)) throw noTransaction();
-  if (isOrm(tx) && tx.countsRows) return new CountingMysql((sql, values) => tx.query(sql, values));
   if (isAdapter(tx)) {
-    return new { postgres: Postgres, mysql: Mysql, sqlite: Sqlite }[tx.dialect]((sql, values) => tx.query(sql, values));
+    const query = (sql: string, values: unknown[]) => tx.query(sql, values);
+    if (tx.dialect !== "mysql") return new { postgres: Postgres, sqlite: Sqlite }[tx.dialect](query);
+    const origin = isOrm(tx) ? tx.origin?.() : undefined;
+    const server = serverOf(typeof origin === "object" && origin !== null ? origin : tx);
+    return isOrm(tx) && tx.countsRows ? new CountingMysql(query, server) : new Mysql(query, server);
   }
   if (typeof tx.dialect === "string") throw new TypeError('dialect must be "postgres", "mysql" or "sqlite".');
   if ("execute" in tx) {
     return new Mysql(
-      async (sql, values) => (await (values.length > 0 ? tx.execute(sql, values as never[]) : tx.query(sql)))[0], true);
+      async (sql, values) => (await (values.length > 0 ? tx.execute(sql, values as never[]) : tx.query(sql)))[0],
+      serverOfMysql2(tx), true);
   }
   return new Postgres(
     async (sql, values) => (await tx.query(sql, values as never[])).rows,

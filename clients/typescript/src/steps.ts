@@ -30,7 +30,8 @@ export interface Write {
 /** An operation yields requests, and is sent their rows or thrown their errors. */
 export type Steps<T> = Generator<Statement | Write, T, Rows>;
 
-export const isRead = (sql: string) => /^(SELECT|WITH)/.test(sql);
+/** On MySQL, a comment may come first. */
+export const isRead = (sql: string) => /^(\/\*M![^*]*\*\/ )?(SELECT|WITH)/.test(sql);
 
 /** Code that yields where an async function would await. */
 export type Flow<T> = Generator<unknown, T, unknown>;

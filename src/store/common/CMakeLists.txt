@@ -33,6 +33,7 @@ postrider_library(store_common
     schema_change.hpp schema_change.cpp
     finders/serial_backlog.hpp
     shrinking_batch.hpp
+    snapshot_isolation.hpp
     sql_names.cpp
     storable_text.hpp
     strings_codec.hpp strings_codec.cpp

@@ -11,6 +11,7 @@ use Postrider\Exception\SchemaOutdated;
 final class Sql
 {
     private const MYSQL_DUPLICATE_KEY = 1062;
+    private const LOCKING = '/^(INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$)/s';
     private const MISSING_OBJECT = ['42P01', '42883', '3F000', '42S02'];
 
     public readonly bool $isPostgres;
@@ -52,6 +53,9 @@ final class Sql
     public function run(string $sql, array $values = []): \PDOStatement
     {
         $schema = $this->schema === '' ? '' : ($this->isMysql ? "`$this->schema`." : "\"$this->schema\".");
+        if ($this->isMysql && preg_match(self::LOCKING, $sql) === 1) {
+            $sql = $this->snapshotIsolationOff() . $sql;
+        }
         try {
             $statement = $this->pdo->prepare(preg_replace('/(?<=\s)@(?=\w)/', $schema . $this->prefix, $sql));
             foreach (array_values($values) as $index => $value) {
@@ -163,5 +167,20 @@ final class Sql
         } catch (\PDOException $error) {
             return str_contains($error->getMessage(), 'within a transaction') ?: throw $error;
         }
+    }
+
+    /**
+     * Keeps MariaDB from rolling back the transaction if we lock a row that is newer than its snapshot. The
+     * number is the first version with the setting in the server's series. See docs/internals/writing.md.
+     */
+    private function snapshotIsolationOff(): string
+    {
+        $version = str_replace('5.5.5-', '', (string) $this->pdo->getAttribute(\PDO::ATTR_SERVER_VERSION));
+        $since = match (true) {
+            str_starts_with($version, '10.11.') => 101108,
+            str_starts_with($version, '11.4.') => 110402,
+            default => 110501,
+        };
+        return "/*M!$since SET STATEMENT innodb_snapshot_isolation=0 FOR */ ";
     }
 }

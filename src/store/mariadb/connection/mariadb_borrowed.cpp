@@ -8,6 +8,7 @@
 #include <cstring>
 #include <iterator>
 
+#include "store/common/snapshot_isolation.hpp"
 #include "store/common/statement_words.hpp"
 
 namespace postrider::store::mariadb {
@@ -68,8 +69,11 @@ Result<void> BorrowedMariadb::check_transaction() {
 }
 
 Result<ResultRows> BorrowedMariadb::execute(const std::string& sql, std::string_view doing) {
-  if (auto checked = check_size(sql, doing); !checked) return checked.error();
-  auto rows = send(connection_, sql, doing, Phase::ordinary);
+  const bool locks = dialect() == Dialect::mariadb && (is_write(sql) || is_locking_read(sql));
+  const char* const greeting = locks ? mysql_get_server_info(connection_) : nullptr;
+  const auto text = greeting != nullptr ? snapshot_isolation_off(greeting) + sql : sql;
+  if (auto checked = check_size(text, doing); !checked) return checked.error();
+  auto rows = send(connection_, text, doing, Phase::ordinary);
   if (rows.ok() && rows.value() == nullptr) {
     changes_ = static_cast<std::int64_t>(mysql_affected_rows(connection_));
   }

@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 final class Sql {
   private static final Set<String> MISSING_OBJECT = Set.of("42P01", "42703", "42883", "3F000", "42S02", "42S22");
   private static final String HIDDEN_TABLES = "The search path has two sets of Postrider tables";
+  private static final Pattern LOCKING =
+      Pattern.compile("INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$", Pattern.DOTALL);
   private static final Pattern PLACEHOLDER = Pattern.compile("\\?");
   private static final int MAX_CHUNK_ROWS = 500;
   private static final int MAX_CHUNK_BYTES = 1 << 20;
@@ -42,6 +44,8 @@ final class Sql {
   /** One of postgres, mysql and mariadb. */
   final String database;
   final boolean isPostgres;
+  /** Precedes the statements that write or lock. */
+  private final String comment;
   private int savepoints;
 
   Sql(Connection connection, String schema, String prefix) throws SQLException {
@@ -56,9 +60,20 @@ final class Sql {
           + " with @Import(RecordingOutbox.class).");
     }
     isPostgres = database.equals("postgres");
+    comment = database.equals("mariadb") ? snapshotIsolationOff(server.getDatabaseProductVersion()) : "";
     if (!isPostgres && !schema.isEmpty()) {
       throw new PostriderException(CONFIGURATION, "Only PostgreSQL has a schema for Postrider. Use a prefix instead.");
     }
+  }
+
+  /**
+   * Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot. The
+   * number is the first version with the setting in the server's series. See docs/internals/writing.md.
+   */
+  private static String snapshotIsolationOff(String announced) {
+    String version = announced.replace("5.5.5-", "");
+    int since = version.startsWith("10.11.") ? 101108 : version.startsWith("11.4.") ? 110402 : 110501;
+    return "/*M!" + since + " SET STATEMENT innodb_snapshot_isolation=0 FOR */ ";
   }
 
   /** Returns null for a database that is not supported. */
@@ -216,6 +231,9 @@ final class Sql {
     Iterator<Object> value = Arrays.asList(values).iterator();
     String statement = Arrays.stream(values).noneMatch(this::needsHex) ? text
         : PLACEHOLDER.matcher(text).replaceAll(found -> needsHex(value.next()) ? "unhex(?)" : "?");
+    if (!comment.isEmpty() && LOCKING.matcher(statement).lookingAt()) {
+      statement = comment + statement;
+    }
     return statement.replace(" @", schema.isEmpty() ? " " + prefix : " \"" + schema + "\"." + prefix);
   }
 
