@@ -156,6 +156,10 @@ part-clusters:
 	scripts/install-deps clusters
 	$(call run_part,clusters)
 
+part-drogon:
+	scripts/fetch-debian-13
+	$(call run_part,drogon)
+
 part-arm64:
 	scripts/install-deps images
 	$(MAKE) dist ARCH=arm64
@@ -197,6 +201,17 @@ part-current-servers: current-servers
 part-oldest-mysql: test-build
 	scripts/fetch-mysql 8.0
 	POSTRIDER_TEST_MYSQL_MAJOR=8.0 scripts/run-tests --build-dir build/$(PRESET) --named '[Mm]ysql'
+
+# The writers are the clients, whose suites belong to three parts.
+run_on_current_mariadb = PATH="$(CURDIR)/build/sysroot-trixie/runnable:$$PATH" POSTRIDER_TEST_MARIADB=11.8 \
+  scripts/run-tests --build-dir build/$(PRESET)
+
+part-current-mariadb: test-build
+	scripts/install-deps php
+	scripts/fetch-debian-13
+	$(run_on_current_mariadb) --part mariadb --named '^clients\..*\.mariadb$$'
+	$(run_on_current_mariadb) --part spring --named '^clients\.java\.(starter\.|snapshots\.)?mariadb$$'
+	$(run_on_current_mariadb) --part php --named '^clients\.php\..*\.mariadb$$'
 
 part-current-brokers: current-servers
 	$(build_targets) tests_part_connectors
