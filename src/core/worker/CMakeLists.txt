@@ -15,6 +15,7 @@ postrider_subject(worker
     release_brake.hpp release_brake.cpp
     result_queue.hpp result_queue.cpp
     running_attempts.hpp running_attempts.cpp
+    slot_gathering.hpp
     start_line.hpp start_line.cpp
     stray_attempts.hpp
     subscriber_shares.hpp subscriber_shares.cpp

@@ -100,6 +100,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   calls_.on_success(Call::fetch);
   capacity_.on_fetched(taken.batch);
   if (abilities_.calls_overlap) pace_.on_fetched(taken.batch, taken.asked_at);
+  gathering_.on_fetched(taken.batch, taken.asked_at, step_.now());
   take_plan_.on_taken(taken.batch, step_.now());
   if (shares_.on_fetched(taken.batch, step_.now())) take_plan_.wake(step_.now());
   if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());
@@ -152,6 +153,7 @@ void WorkerCore::on(worker_input::Ended& ended) {
   auto end = AttemptJudge::interpret(attempt, std::move(ended.end));
   if (is_snooze(end, job_code::no_handler)) leave_to_other_workers(attempt.job, end);
   capacity_.on_ended(attempt.job, attempt.started_at, end, attempts_.begun());
+  gathering_.on_ended(attempt.started_at, step_.now());
   const bool has_company = running() > 0 || capacity_.more_is_due() || tickets_.waiting() > 0;
   if (!judge_.on_ended(std::move(attempt), end, ended.cause, has_company))
     tickets_.release(ended.dispatch_id);

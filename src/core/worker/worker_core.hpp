@@ -35,6 +35,7 @@
 #include "core/worker/job_store_calls.hpp"
 #include "core/worker/result_queue.hpp"
 #include "core/worker/running_attempts.hpp"
+#include "core/worker/slot_gathering.hpp"
 #include "core/worker/stray_attempts.hpp"
 #include "core/worker/subscriber_shares.hpp"
 #include "core/worker/take_plan.hpp"
@@ -119,6 +120,7 @@ class WorkerCore {
   [[nodiscard]] Instant record_at() const;
   void plan_fetch();
   void ask_fetch();
+  [[nodiscard]] Instant gathers_until() const;
   [[nodiscard]] bool may_fetch() const;
   [[nodiscard]] Instant fetch_at() const;
   [[nodiscard]] std::size_t free_slots() const;
@@ -156,6 +158,7 @@ class WorkerCore {
   RunningAttempts attempts_;
   FetchCapacity capacity_;
   FetchPace pace_;
+  SlotGathering gathering_;
   StrayAttempts strays_;
   BrokerConnection broker_;
   TicketDesk tickets_;

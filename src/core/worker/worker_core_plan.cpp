@@ -185,8 +185,8 @@ void WorkerCore::ask_record() {
 
 Instant WorkerCore::record_at() const {
   if (!results_.has_waiting() || calls_.is_busy(Call::record)) return Instant::max();
-  return std::max(calls_.ready_at(Call::record, running() > 0),
-                  results_.collects_until(capacity_.result_batch()));
+  return std::max({calls_.ready_at(Call::record, running() > 0),
+                   results_.collects_until(capacity_.result_batch()), gathers_until()});
 }
 
 void WorkerCore::plan_fetch() {
@@ -217,8 +217,14 @@ void WorkerCore::ask_fetch() {
 // When a queue that is due could be fetched from.
 Instant WorkerCore::fetch_at() const {
   if (calls_.is_busy(Call::fetch) || !may_fetch() || free_slots() == 0) return Instant::max();
-  return std::max(
-      {calls_.ready_at(Call::fetch, running() > 0), shares_.ready_at(), pace_.ready_at()});
+  return std::max({calls_.ready_at(Call::fetch, running() > 0), shares_.ready_at(),
+                   pace_.ready_at(), gathers_until()});
+}
+
+// The other stores of a group would take the slots meanwhile.
+Instant WorkerCore::gathers_until() const {
+  if (member_ != nullptr || phase_.shuts_down()) return Instant::min();
+  return gathering_.ready_at(capacity_.free(running(), 0));
 }
 
 bool WorkerCore::may_fetch() const {

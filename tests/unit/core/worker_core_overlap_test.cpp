@@ -62,6 +62,76 @@ TEST(WorkerCoreOverlap, Each_call_waits_a_moment_for_company_while_something_run
   EXPECT_EQ(script.take<Take>().request.limit, 4U);
 }
 
+/// Fills ten slots by a fetch that has taken 2 ms.
+void fill_ten_slots(WorkerScript& script, bool has_backlog) {
+  script.begin();
+  (void)script.take<Take>();
+  auto taken = script.taken({}, has_backlog);
+  for (std::uint64_t number = 1; number <= 10; ++number)
+    taken.batch.tasks.push_back(task_numbered(number));
+  script.advance(milliseconds(2));
+  script.give(std::move(taken));
+}
+
+WorkerOptions ten_slots() {
+  auto options = four_slots();
+  options.concurrency = 10;
+  return options;
+}
+
+TEST(WorkerCoreOverlap, With_a_backlog_of_quick_jobs_ten_share_a_record_and_a_fetch) {
+  for (const bool calls_overlap : {true, false}) {
+    WorkerScript script(ten_slots(), true, calls_overlap);
+    fill_ten_slots(script, true);
+    for (std::uint64_t number = 1; number <= 10; ++number) {
+      script.advance(milliseconds(3));
+      EXPECT_FALSE(script.wants<Take>() || script.wants<Record>()) << number;
+      script.end(number);
+    }
+    EXPECT_EQ(script.take<Record>().request.updates.size(), 10U);
+    script.give(worker_input::Recorded{std::vector(10, RecordAnswer::recorded)});
+    EXPECT_EQ(script.take<Take>().request.limit, 10U);
+  }
+}
+
+TEST(WorkerCoreOverlap, A_free_slot_waits_for_slow_jobs_no_longer_than_two_fetches_take) {
+  WorkerScript script(ten_slots(), true, true);
+  fill_ten_slots(script, true);
+  script.end(1);
+  EXPECT_EQ(script.core_.wake_at(), script.clock_.steady() + milliseconds(4));
+  script.advance(milliseconds(4));
+  EXPECT_TRUE(script.wants<Record>());
+  EXPECT_EQ(script.take<Take>().request.limit, 1U);
+}
+
+TEST(WorkerCoreOverlap, Slots_that_a_fetch_has_left_free_wait_for_its_quick_jobs) {
+  WorkerScript script(ten_slots(), true, true);
+  fill_ten_slots(script, true);
+  script.advance(milliseconds(3));
+  for (std::uint64_t number = 1; number <= 10; ++number)
+    script.end(number);
+  (void)script.take<Take>();
+  auto taken = script.taken({task_numbered(11), task_numbered(12)}, true);
+  script.advance(milliseconds(1));
+  script.give(std::move(taken));
+  script.give(worker_input::Woken{});
+  script.advance(milliseconds(4));
+  EXPECT_FALSE(script.wants<Take>());
+  script.advance(milliseconds(1));
+  EXPECT_TRUE(script.wants<Take>()) << "they take longer than the jobs before them";
+}
+
+TEST(WorkerCoreOverlap, No_slot_waits_without_a_backlog_or_after_a_slow_job) {
+  for (const bool has_backlog : {true, false}) {
+    WorkerScript script(ten_slots(), true, true);
+    fill_ten_slots(script, has_backlog);
+    script.advance(has_backlog ? SlotGathering::longest : milliseconds(1));
+    script.end(1);
+    script.give(worker_input::Woken{});
+    EXPECT_TRUE(script.wants<Record>() && script.wants<Take>()) << has_backlog;
+  }
+}
+
 WorkerOptions collecting_for_20_ms() {
   auto options = four_slots();
   options.record_interval = milliseconds(20);
