@@ -280,16 +280,25 @@ Result<Erasure> CodeJournal::erase(const std::string& id, bool dry_run) {
   return outcome;
 }
 
-Result<void> CodeJournal::delete_orphans(Timestamp before, std::int64_t limit) {
-  const auto rows = query(tables_.session(), "journal_orphans",
-                          {{":before", before}, {":limit", limit}}, {SqlType::text});
-  if (!rows) return rows.error();
-  for (const auto& row : *rows) {
-    auto done = execute_queued(tables_.session(), "journal_delete_orphans",
-                               {{":id", row[0]}, {":before", before}});
-    if (!done) return done;
+Result<std::optional<std::string>> CodeJournal::delete_orphans(Timestamp before,
+                                                               const std::string& after,
+                                                               std::int64_t rows) {
+  constexpr std::int64_t most_orphans = 1000;
+  auto& session = tables_.session();
+  const auto page =
+      POSTRIDER_TRY(query(session, "journal_page", {{":after", after}, {":limit", rows}},
+                          {SqlType::text, SqlType::integer}));
+  const auto last = as_text(page.at(0)[0]);
+  const auto orphans = POSTRIDER_TRY(
+      query(session, "journal_orphans",
+            {{":after", after}, {":last", last}, {":before", before}, {":limit", most_orphans}},
+            {SqlType::text}));
+  for (const auto& row : orphans) {
+    POSTRIDER_TRY(
+        execute_queued(session, "journal_delete_orphans", {{":id", row[0]}, {":before", before}}));
   }
-  return {};
+  if (std::ssize(orphans) == most_orphans) return std::optional(after);
+  return as_integer(page[0][1]) == rows ? std::optional(last) : std::nullopt;
 }
 
 Result<std::string> CodeJournal::progress_of(const std::string& id) {

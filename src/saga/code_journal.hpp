@@ -69,8 +69,10 @@ class CodeJournal {
   /// finished only when its parent has finished too.
   Result<Erasure> erase(const std::string& id, bool dry_run);
 
-  /// Deletes what was sent before that time to up to `limit` sagas that never started.
-  Result<void> delete_orphans(Timestamp before, std::int64_t limit);
+  /// Deletes what was sent before that time to sagas that never started. It looks at about `rows`
+  /// rows behind the saga `after`, and returns where to go on, or nothing at the table's end.
+  Result<std::optional<std::string>> delete_orphans(Timestamp before, const std::string& after,
+                                                    std::int64_t rows);
 
  private:
   Result<std::string> progress_of(const std::string& id);

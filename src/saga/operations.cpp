@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <concepts>
+#include <limits>
 #include <set>
 #include <span>
 #include <utility>
@@ -355,9 +356,8 @@ Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction,
       tables.instances("saga_expired", {{":before", *now - age}, {":limit", limit}});
   if (!expired) return expired.error();
   if (expired->empty()) {
-    constexpr std::int64_t most_orphans = 1000;
-    if (auto done = CodeJournal(tables).delete_orphans(*now - age, most_orphans); !done)
-      return done.error();
+    constexpr auto all_rows = std::numeric_limits<std::int64_t>::max();
+    POSTRIDER_TRY(CodeJournal(tables).delete_orphans(*now - age, "", all_rows));
   }
   return tables.remove(*expired);
 }

@@ -1,21 +1,28 @@
 #include <postrider/saga/retention.hpp>
 
 #include <algorithm>
+#include <optional>
+#include <string>
 #include <utility>
 
-#include <postrider/saga/operations.hpp>
+#include "base/try.hpp"
+#include "saga/code_journal.hpp"
+#include "saga/saga_tables.hpp"
 
 namespace postrider {
 namespace {
 
 /// Each takes four statements.
 constexpr std::size_t most_sagas_per_slice = 100;
+/// No index finds the signals of sagas that never started. So a purger reads `saga_barrier` once,
+/// and from then on one page of it in each sweep.
+constexpr std::int64_t barrier_page_rows = 2000;
 
 class SagaPurger final : public Purger {
  public:
   SagaPurger(std::unique_ptr<Purger> inner, std::function<std::unique_ptr<SagaStore>()> connect,
              const Clock& clock)
-      : inner_(std::move(inner)), connect_(std::move(connect)), operations_(clock) {}
+      : inner_(std::move(inner)), connect_(std::move(connect)), clock_(clock) {}
 
   Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
                            Deadline deadline) override {
@@ -25,25 +32,40 @@ class SagaPurger final : public Purger {
     if (!deleted && deleted.error().code == ErrorCode::permission_denied) return slice;
     if (!deleted) return deleted.error();
     slice->rows += *deleted;
-    slice->more = *deleted > 0;  // even after a short slice: a deleted parent frees its children
+    // Even a short slice is followed by another, because a deleted parent frees its children.
+    slice->more = *deleted > 0 || !has_seen_barrier_;
     return slice;
   }
 
  private:
   Result<std::int64_t> purge_sagas(const PurgeRequest& request, Deadline deadline) {
     const auto limit = static_cast<std::int64_t>(std::min(request.rows, most_sagas_per_slice));
-    Result<std::int64_t> deleted = 0;
-    const auto done = connect_()->transact(deadline, [&](const SagaTransaction& transaction) {
-      deleted = operations_.purge(transaction, request.older_than, limit);
-      return deleted ? Result<void>() : deleted.error();
-    });
-    if (!done) return done.error();
+    std::int64_t deleted = 0;
+    std::optional<std::string> next;
+    const auto work = [&](const SagaTransaction& transaction) -> Result<void> {
+      saga_sql::SagaTables tables(transaction, clock_);
+      const auto now = POSTRIDER_TRY(tables.now());
+      const auto before = now - request.older_than;
+      const auto expired =
+          POSTRIDER_TRY(tables.instances("saga_expired", {{":before", before}, {":limit", limit}}));
+      deleted = POSTRIDER_TRY(tables.remove(expired));
+      if (deleted > 0) return {};
+      next = POSTRIDER_TRY(
+          saga_sql::CodeJournal(tables).delete_orphans(before, orphans_after_, barrier_page_rows));
+      return {};
+    };
+    POSTRIDER_TRY(connect_()->transact(deadline, work));
+    if (deleted > 0) return deleted;
+    orphans_after_ = next.value_or("");
+    has_seen_barrier_ |= !next;
     return deleted;
   }
 
   std::unique_ptr<Purger> inner_;
   std::function<std::unique_ptr<SagaStore>()> connect_;
-  SagaOperations operations_;
+  const Clock& clock_;
+  std::string orphans_after_;
+  bool has_seen_barrier_ = false;
 };
 
 }  // namespace

@@ -31,13 +31,25 @@ std::optional<Instant> PurgePlan::due_at() const {
 PurgeRequest PurgePlan::ask(Instant now) {
   POSTRIDER_ASSERT(!asked_at_ && !kinds_.empty());
   asked_at_ = now;
-  const auto& kind = kinds_[current_];
+  auto& kind = kinds_[current_];
+  if (kind.kept == Kept::events && !std::exchange(sweeps_events_, true)) begin_events(kind, now);
   PurgeRequest request;
   request.kept = kind.kept;
   request.older_than = kind.age;
   request.after = kind.after;
   request.rows = kind.rows;
   return request;
+}
+
+void PurgePlan::begin_events(Kind& events, Instant now) {
+  const auto skip =
+      std::min({passed_ / rereads_per_interval * sweep_interval, longest_skip, events.age});
+  if (now >= left_start_at_ + skip) {
+    position_ = {};
+    passed_ = 0;
+    left_start_at_ = now;
+  }
+  events.after = position_;
 }
 
 std::optional<Notice> PurgePlan::on_slice(const PurgeSlice& slice, Instant now) {
@@ -47,6 +59,10 @@ std::optional<Notice> PurgePlan::on_slice(const PurgeSlice& slice, Instant now) 
   kind.untold += slice.rows;
   auto notice = !slice.more || kind.untold >= most_untold ? told() : std::nullopt;
   if (slice.more) {
+    if (kind.kept == Kept::events) {
+      if (std::exchange(position_, kind.after) < kind.after) passed_ += stayed_at_position_;
+      stayed_at_position_ = static_cast<std::int64_t>(kind.rows) - slice.rows;
+    }
     kind.after = slice.last;
     kind.rows = next_slice_rows(kind.rows, slice, now - *asked_at_);
     for (auto& other : kinds_) {
@@ -84,6 +100,7 @@ std::optional<Notice> PurgePlan::told() {
 }
 
 void PurgePlan::finish_kind(Instant now) {
+  if (kinds_[current_].kept == Kept::events) sweeps_events_ = false;
   kinds_[current_].after = {};
   kinds_[current_].rows = slice_rows;
   kinds_[current_].finished_at = now;

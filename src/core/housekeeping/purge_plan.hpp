@@ -7,6 +7,10 @@
 /// database and never all of it. When no kind has more, the next sweep follows after an interval. A
 /// sweep that lasts longer than that returns to the kinds that it has finished.
 ///
+/// Old events may have to stay, such as those of jobs that still wait. After a sweep has passed
+/// over many, the next ones begin behind them. The more they were, the later a sweep returns to the
+/// start.
+///
 /// A failure is told once in a row, and costs the kind its turn in this sweep.
 
 #include <cstddef>
@@ -33,6 +37,10 @@ class PurgePlan {
   static constexpr milliseconds sweep_interval{60'000};
   /// A sweep that goes on for long tells of itself each time that so many rows are gone.
   static constexpr std::int64_t most_untold = 100'000;
+  /// For so many events that a sweep has passed over, the next return to the start is one interval
+  /// later. It is never further away than `longest_skip`, or than the retention itself.
+  static constexpr std::int64_t rereads_per_interval = 1000;
+  static constexpr milliseconds longest_skip{3'600'000};
 
   explicit PurgePlan(const Retention& retention);
 
@@ -58,6 +66,7 @@ class PurgePlan {
   };
 
   [[nodiscard]] std::optional<Notice> told();
+  void begin_events(Kind& events, Instant now);
   void finish_kind(Instant now);
   void next_kind(Instant now);
 
@@ -65,6 +74,12 @@ class PurgePlan {
   std::size_t current_ = 0;
   Instant due_at_{};
   std::optional<Instant> asked_at_;
+
+  bool sweeps_events_ = false;
+  Seq position_;             // where the last slice with an old event began
+  std::int64_t passed_ = 0;  // the events that have stayed before it
+  std::int64_t stayed_at_position_ = 0;
+  Instant left_start_at_{};
 };
 
 }  // namespace postrider::core

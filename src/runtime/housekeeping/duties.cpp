@@ -151,6 +151,20 @@ class ScheduleFiring final : public service::Service {
   std::optional<engine::ScheduleEngine> engine_;
 };
 
+/// Passes each slice to the purger of the current sweep.
+class CurrentPurger final : public Purger {
+ public:
+  explicit CurrentPurger(const std::unique_ptr<Purger>& current) : current_(current) {}
+
+  Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
+                           Deadline deadline) override {
+    return current_->purge(request, who, deadline);
+  }
+
+ private:
+  const std::unique_ptr<Purger>& current_;
+};
+
 /// Each step deletes one slice. It has a connection only during a sweep.
 class RetentionSweeps final : public service::Service {
  public:
@@ -185,13 +199,14 @@ class RetentionSweeps final : public service::Service {
 
   void purge_slice(const Context& context) {
     const auto& session = host_.session;
-    if (!purger_) {
-      purger_ = with_saga_retention(runtime::purger_of(session), session.backend().saga_store,
-                                    context.clock);
+    if (!purger_) purger_ = runtime::purger_of(session);
+    if (!with_sagas_) {
+      with_sagas_ = with_saga_retention(std::make_unique<CurrentPurger>(purger_),
+                                        session.backend().saga_store, context.clock);
     }
     auto request = sweeps_->ask(context.now());
     request.now = context.clock.database_override();
-    const auto slice = purger_->purge(request, std::nullopt, session.deadline());
+    const auto slice = with_sagas_->purge(request, std::nullopt, session.deadline());
     has_failed_ |= !slice;
     if (!slice && !lacks_role(name(), slice.error())) {
       // The report expires, because another process may take over the purging.
@@ -208,7 +223,8 @@ class RetentionSweeps final : public service::Service {
   Retention retention_;
   std::optional<core::PurgePlan> sweeps_;
   std::unique_ptr<Purger> purger_;
-  bool has_failed_ = false;  ///< in this sweep
+  std::unique_ptr<Purger> with_sagas_;  ///< It keeps its position from sweep to sweep.
+  bool has_failed_ = false;             ///< in this sweep
 };
 
 }  // namespace

@@ -91,13 +91,26 @@ WHERE d.status = 'failed' AND {is_current} AND {turn_keeps_crashing}
 -- Indexes: those of pending, running and failed jobs.
 {{crashing_sagas}};
 
+-- name: journal_page
+-- The last saga among the next rows, and their number. Primary key.
+SELECT coalesce(max(p.saga_id), ''), count(*)
+FROM (
+  SELECT saga_id
+  FROM {schema}{prefix}saga_barrier
+  WHERE saga_id > :after
+  ORDER BY saga_id
+  LIMIT :limit) AS p;
+
 -- name: journal_orphans
--- Sagas that got a signal or a cancellation, but never started. Reads the table.
+-- The sagas of a page that got a signal or a cancellation, but never started. NOT EXISTS could
+-- become a join that reads all instances. Primary keys.
 SELECT DISTINCT b.saga_id
 FROM {schema}{prefix}saga_barrier AS b
-WHERE b.step LIKE 'local/%'
+WHERE b.saga_id > :after
+  AND b.saga_id <= :last
+  AND b.step LIKE 'local/%'
   AND b.created_at <= :before
-  AND NOT EXISTS (SELECT 1 FROM {schema}{prefix}saga_instances AS i WHERE i.id = b.saga_id)
+  AND (SELECT 1 FROM {schema}{prefix}saga_instances AS i WHERE i.id = b.saga_id) IS NULL
 LIMIT :limit;
 
 -- name: journal_delete_orphans

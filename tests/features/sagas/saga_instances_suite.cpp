@@ -1,5 +1,9 @@
 // Starting and finding instances, versions, parking, locks and retention.
 
+#include <deque>
+#include <string>
+#include <string_view>
+
 #include <postrider/saga/choreography.hpp>
 #include <postrider/saga/received.hpp>
 #include <postrider/saga/retention.hpp>
@@ -209,6 +213,43 @@ TEST_F(SagaSuite, retention_deletes_sagas_that_finished_long_ago_and_no_others) 
   EXPECT_FALSE(must(purger->purge(request, {}, Deadline::after(60s))).more);
   EXPECT_THAT(list({.key = "old"}), SizeIs(0));
   EXPECT_THAT(list(), SizeIs(2));
+}
+
+TEST_F(SagaSuite, retention_reads_the_barrier_once_and_then_one_page_in_each_sweep) {
+  static std::deque<std::string> texts;  // Calls need static storage.
+  const auto insert = [&](std::string_view name, const std::string& values) {
+    texts.push_back(
+        "INSERT INTO shop_saga_barrier (saga_id, step, state, round_no, code, reply, created_at) "
+        "VALUES " +
+        values);
+    sql({name, texts.back(), {}, {}});
+  };
+  const auto row = [](const std::string& id, const std::string& step) {
+    return "('" + id + "', '" + step + "', 'done', 0, '', '', '2001-01-01')";
+  };
+  auto participants = row("p0", "a");
+  for (int number = 1; number < 5000; ++number)
+    participants += "," + row("p" + std::to_string(number), "a");
+  insert("participants", participants);
+  const auto purger = with_saga_retention(database_.purger(), database_.own_connection, clock_);
+  const auto orphans_after_sweep = [&] {
+    PurgeRequest request;
+    request.kept = Kept::receipts;
+    request.older_than = 1h;
+    while (must(purger->purge(request, {}, Deadline::after(60s))).more) {
+    }
+    return sql({"orphans",
+                "SELECT saga_id FROM shop_saga_barrier WHERE step <> 'a'",
+                {},
+                {SqlType::text}})
+        .size();
+  };
+
+  insert("first_orphan", row("y", "local/signal/go"));
+  EXPECT_EQ(orphans_after_sweep(), 0U);
+  insert("second_orphan", row("z", "local/signal/go"));
+  for (const auto left : {1U, 1U, 0U})
+    EXPECT_EQ(orphans_after_sweep(), left);
 }
 
 TEST_F(SagaSuite, a_timer_that_nothing_delivers_makes_the_saga_stuck) {

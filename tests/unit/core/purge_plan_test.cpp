@@ -105,6 +105,36 @@ TEST_F(PurgePlanTest, Slices_follow_each_other_with_a_pause_and_are_told_of_once
   EXPECT_EQ(due(plan).after, Seq(0));
 }
 
+TEST_F(PurgePlanTest, Sweeps_begin_behind_old_events_that_stay_and_return_to_them_each_hour) {
+  PurgePlan plan({std::chrono::hours(24), off, off, off});
+  constexpr std::int64_t waiting = 100'000;
+  std::vector<int> minutes_from_start;
+  for (int minute = 0; minute < 100; ++minute) {
+    int slices = 0;
+    for (bool more = true; more; ++slices) {
+      const auto after = plan.ask(now()).after.value();
+      if (after == 0) minutes_from_start.push_back(minute);
+      more = after < waiting;
+      (void)plan.on_slice({0, Seq(after + 500), more}, now());
+    }
+    EXPECT_EQ(slices, minute % 60 == 0 ? 201 : 2) << minute;
+    pass(plan, PurgePlan::sweep_interval);
+  }
+  EXPECT_EQ(minutes_from_start, (std::vector{0, 60}));
+}
+
+TEST_F(PurgePlanTest, A_sweep_begins_at_the_start_if_few_events_stay_or_the_retention_is_short) {
+  for (const auto& [age, deleted] : {std::pair{86'400, 499}, {60, 0}}) {
+    PurgePlan plan({seconds(age), off, off, off});
+    for (std::int64_t slice = 1; slice <= 200; ++slice) {
+      (void)plan.ask(now());
+      (void)plan.on_slice({deleted, Seq(500 * slice), slice < 200}, now());
+    }
+    pass(plan, PurgePlan::sweep_interval);
+    EXPECT_EQ(due(plan).after, Seq(0)) << age;
+  }
+}
+
 TEST_F(PurgePlanTest, A_pause_is_a_quarter_of_its_slice_within_bounds) {
   PurgePlan plan(events_only);
   for (const auto& [took, pause] : {std::pair{0, 2}, {48, 12}, {5000, 100}}) {
