@@ -4,5 +4,6 @@ postrider_subject(assembly
   SOURCES
     assembled_relay.hpp assembled_relay.cpp
     copy_check.hpp copy_check.cpp
+    reader_waker.hpp
     runtime.hpp runtime.cpp
     sources.hpp sources.cpp)

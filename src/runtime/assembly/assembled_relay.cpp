@@ -4,6 +4,7 @@
 #include <functional>
 
 #include <postrider/saga/retention.hpp>
+#include "runtime/assembly/reader_waker.hpp"
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/housekeeping/dead_after.hpp"
 #include "runtime/retention/purger.hpp"
@@ -56,6 +57,15 @@ std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,
     publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
   }
   return recorder;
+}
+
+// A listener of many stores costs a standby nothing, and a log's reader belongs to its store.
+std::shared_ptr<ReaderWaker> listen_only_as_reader(const Session& session, RelayStore& store) {
+  const bool reads_log = session.settings().read.source == EventSource::wal;
+  if (!store.waker || reads_log || session.loaded().shares_listener) return nullptr;
+  auto waker = std::make_shared<ReaderWaker>(std::move(store.waker));
+  store.waker = waker;
+  return waker;
 }
 
 }  // namespace
@@ -121,14 +131,19 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   }
   const auto& session = context.session;
   const auto& backend = session.backend();
+  const bool is_of_worker = destinations.reads != engine::Reads::always;
+  const auto waker = is_of_worker ? listen_only_as_reader(session, store) : nullptr;
+  const auto on_grant = [recorder = recorder_, waker](const std::string& owner,
+                                                      const LeaseGrant& grant) {
+    recorder->note_grant(owner, grant);
+    if (waker) waker->follow(!grant.leases.empty());
+  };
   auto shared =
       sharing_routes(std::move(store.store), session,
                      {destinations.owner, context.loops, destinations.is_reloaded, context.log,
-                      std::bind_front(&inspect::RouteRecorder::note_grant, recorder_),
-                      destinations.reads, destinations.on_look, context.on_ready});
+                      on_grant, destinations.reads, destinations.on_look, context.on_ready});
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
-  const bool is_of_worker = destinations.reads != engine::Reads::always;
   if (context.loops && !is_of_worker) {
     purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
                                 session.failures());

@@ -12,7 +12,10 @@ from own_servers import eventually
 
 STALE_ROWS = "outbox_partitions WHERE leased_until < now()"
 # Connections, and statements a second.
-LIMITS = {"relay": (3, 8), "worker": (2, 3), "worker with duties": (2, 3), "receiver": (3, 10)}
+LIMITS = {"relay": (3, 8), "worker": (2, 3), "worker with duties": (2, 3), "receiver": (3, 10),
+          "standby with a subscriber": (2, 4.7)}
+SUBSCRIBER = r"""printf '\036{"type":"hello","protocol":1,"subscribers":[{"job":"invoice","on":["a.*"]}]}\n'
+exec cat 3>&1 >/dev/null"""
 
 
 def statements(address):
@@ -55,7 +58,8 @@ class Postgres(Daemons):
             held.append({name: len(address.open) for name, address in daemons.items()})
         sent = {name: statements(address) - before[name] for name, address in daemons.items()}
         wal, seconds = self.wal_bytes() - wal, time.monotonic() - began
-        for name, (max_connections, max_rate) in LIMITS.items():
+        for name in daemons:
+            max_connections, max_rate = LIMITS[name]
             connections, rate = statistics.median(each[name] for each in held), sent[name].total() / seconds
             print(f"{name}: {connections:.0f} connections, {rate:.1f} statements a second")
             if connections > max_connections or not 0 < rate <= max_rate:
@@ -81,6 +85,28 @@ class Postgres(Daemons):
             if not (excesses := list(self.excesses(daemons))):
                 break
         self.assertEqual(excesses, [])
+
+    def test_a_standby_with_a_subscriber_keeps_no_session_until_it_takes_over(self):
+        self.use_new_database()
+        self.configure('admin.listen = "off"\npool.idle_timeout = "1s"\n')
+        (self.folder / "handler.sh").write_text(SUBSCRIBER)
+        worker = "--queue", "default", "--stdio", "sh", "handler.sh"
+        reader = self.start_daemon("worker", self.enterContext(Address(self.port)), *worker)
+        eventually(lambda: self.sql.count(STALE_ROWS) == 63, 0.2)
+        standby = {"standby with a subscriber": self.start_counted("worker", *worker)}
+        for _ in range(3):
+            if not (excesses := list(self.excesses(standby))):
+                break
+        self.assertEqual(excesses, [])
+
+        [(owner,)] = self.sql.run("SELECT DISTINCT owner FROM outbox_partitions")
+        reader.kill()
+        taken_with_session = f"outbox_partitions WHERE owner <> '{owner}' AND session_lock IS NOT NULL"
+        eventually(lambda: self.sql.count(taken_with_session) == 64)
+        listeners = "pg_stat_activity WHERE datname = current_database() AND query ~ 'idle_session_[t]imeout'"
+        eventually(lambda: self.sql.count(listeners) == 1)
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'invoice'") == 1)
 
     def test_a_relay_that_renews_one_row_keeps_all_until_it_freezes(self):
         self.use_new_database()

@@ -38,9 +38,13 @@ class Borrower {
     if (!pool_ || !pool_->serves_many_stores()) keep_session();
     return keeps_session();
   }
+  /// From now on, connections are borrowed for each call again. Requires: none is borrowed.
+  void stop_keeping_session() noexcept { request_.loan = Loan::ordinary; }
   [[nodiscard]] bool keeps_session() const noexcept {
     return !pool_ || request_.loan != Loan::ordinary;
   }
+  /// Tells whether it keeps a connection that it could also borrow from a pool for each call.
+  [[nodiscard]] bool keeps_pooled_session() const noexcept { return pool_ && keeps_session(); }
   [[nodiscard]] bool can_spare_listener() const { return !pool_ || pool_->can_spare_listener(); }
   /// It differs between all borrowers of a pool.
   [[nodiscard]] std::uint64_t id() const noexcept { return request_.borrower; }

@@ -222,12 +222,19 @@ Result<void> PostgresConnection::lock_session(Deadline deadline) {
 }
 
 Result<std::optional<std::int32_t>> PostgresConnection::session_lock(Deadline deadline) {
-  borrower_.keep_session_for_leases();
+  if (!is_suspended_) borrower_.keep_session_for_leases();
   // A connection is needed even if none is kept, because the caller asks for the server's identity.
   const CallScope scope(*this);
   POSTRIDER_TRY(acquire(deadline));
   if (auto tried = lock_session(deadline); !tried) return tried.error();
   return locked_ ? lock_key_ : std::nullopt;
+}
+
+void PostgresConnection::suspend_session() noexcept {
+  if (!borrower_.keeps_pooled_session()) return;
+  close();
+  borrower_.stop_keeping_session();
+  is_suspended_ = true;
 }
 
 std::string PostgresConnection::render(const Call& call) const {

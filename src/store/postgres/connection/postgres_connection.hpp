@@ -80,6 +80,11 @@ class PostgresConnection {
   /// The key, when the session of now holds the lock. None behind a pooler, whose sessions live
   /// longer than ours, and while an earlier session of ours is not gone yet.
   Result<std::optional<std::int32_t>> session_lock(Deadline deadline);
+  /// Closes the session of `session_lock`, and borrows from the pool until `resume_session`. It
+  /// does nothing without a pool.
+  void suspend_session() noexcept;
+  void resume_session() noexcept { is_suspended_ = false; }
+  [[nodiscard]] bool is_suspended() const noexcept { return is_suspended_; }
 
   /// Whether all transactions run in the same server session, which LISTEN and session locks need.
   /// It is false behind a pooler in transaction mode. Opens the connection if necessary.
@@ -196,6 +201,7 @@ class PostgresConnection {
   SchemaNames names_;
   std::optional<std::int32_t> lock_key_;
   bool locked_ = false;
+  bool is_suspended_ = false;
   bool brief_lock_waits_ = false;
   std::int64_t session_ = 0;
   std::string error_detail_;

@@ -144,19 +144,26 @@ class PostgresStore final : public Store {
     return id;
   }
 
-  /// Leases, and what is known under them, are of one server. On another one (a standby that was
-  /// promoted, a restored dump) a number may belong to another event, so it gets only a release
-  /// before all leases are gained anew there, under tokens that were never ours.
+  /// A relay with only job routes has nothing to do without a partition, and then keeps no session.
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    connection_->hold_to(std::nullopt);
-    owner_ = request.owner;
-    auto grant = lease_anywhere(request, deadline);
-    if (grant.ok() && leased_elsewhere()) routes_.distrust_tokens();
-    if (grant.ok()) leased_on_ = connection_->identity();
-    connection_->hold_to(leased_on_);
-    if (!grant) return grant;
+    const UrgentScope urgent(connection_->is_suspended());
+    auto grant = POSTRIDER_TRY(lease_partitions(request, deadline));
+    if (!grant.leases.empty() && connection_->is_suspended()) {
+      connection_->resume_session();
+      // The rows must name the new session, or a crash would show only when the leases end.
+      const auto first = std::move(grant);
+      grant = POSTRIDER_TRY(lease_partitions(request, deadline));
+      for (auto& each : grant.leases) {
+        each.gained |= std::ranges::any_of(first.leases, [&](const GrantedLease& earlier) {
+          return earlier.gained && earlier.lease == each.lease;
+        });
+      }
+    }
     PostgresSession session(*connection_);
-    return routes_.add_to(*std::move(grant), session, request, deadline);
+    grant = POSTRIDER_TRY(routes_.add_to(std::move(grant), session, request, deadline));
+    if (grant.leases.empty() && request.routes && request.routes->served.empty())
+      connection_->suspend_session();
+    return grant;
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
@@ -267,6 +274,19 @@ class PostgresStore final : public Store {
     const auto first = Uuid::parse(found.text(0, 0));
     if (!first) return first.error();
     return std::optional(EventId(*first));
+  }
+
+  /// Leases, and what is known under them, are of one server. On another one (a standby that was
+  /// promoted, a restored dump) a number may belong to another event, so it gets only a release
+  /// before all leases are gained anew there, under tokens that were never ours.
+  Result<LeaseGrant> lease_partitions(const LeaseRequest& request, Deadline deadline) {
+    connection_->hold_to(std::nullopt);
+    owner_ = request.owner;
+    auto grant = lease_anywhere(request, deadline);
+    if (grant.ok() && leased_elsewhere()) routes_.distrust_tokens();
+    if (grant.ok()) leased_on_ = connection_->identity();
+    connection_->hold_to(leased_on_);
+    return grant;
   }
 
   Result<LeaseGrant> lease_anywhere(const LeaseRequest& request, Deadline deadline) {

@@ -144,6 +144,8 @@ Result<LeaseGrant> RouteLeases::add_to(LeaseGrant grant, Connection& connection,
       !last_ || (last_->leased.empty() && routes.lacked.empty() && !routes.lists_owed);
   grant.routes = last_;
   if (is_calm && !has_changed && !versions.empty()) return grant;
+  const bool can_hold_none = versions.empty() && routes.served.empty();
+  if (can_hold_none && !has_changed && last_ && last_->leases.empty()) return grant;
 
   last_.reset();  // After an error, the next call reads everything.
   versions_.clear();
