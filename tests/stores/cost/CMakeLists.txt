@@ -50,6 +50,7 @@ if(TARGET postrider_store_mariadb)
   set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
+postrider_database_test(index_scans_test.OnPostgres PART costs)
 postrider_database_test(trips_test.OnPostgres PART costs)
 postrider_database_test(trips_test.OnMysql PART costs)
 postrider_database_test(trips_test.OnMariadb PART mariadb)
