@@ -259,7 +259,7 @@ bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B=
 	scripts/install-deps run build test go
 	scripts/fetch-kafka
 	$(configure_tests)
-	$(build_targets) postrider bench-worker bench-consumer bench-app-sagas
+	$(build_targets) postrider bench-worker bench-consumer bench-app-sagas bench-example
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
 analyze: ## Sanitizers on core, engine, services, runners and stores, and clang's warnings on core and engine

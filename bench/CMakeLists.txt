@@ -23,6 +23,8 @@ postrider_bench(bench-writer
   DEPENDS store_postgres postrider_dep_libpq postrider_dep_json Threads::Threads)
 postrider_bench(bench-worker SOURCES peers/cpp/worker.cpp DEPENDS app)
 postrider_bench(bench-app-sagas SOURCES peers/cpp/sagas.cpp DEPENDS app postrider_dep_libpq)
+postrider_bench(bench-example
+  SOURCES peers/cpp/example.cpp DEPENDS app postrider_dep_libpq postrider_dep_sqlite3)
 postrider_bench(bench-drain
   SOURCES
     drain_main.cpp timed_drain.hpp timed_drain.cpp arguments.hpp quantile.hpp trouble_log.hpp
@@ -118,4 +120,4 @@ set_tests_properties(bench_report PROPERTIES TIMEOUT 120)
 add_test(NAME bench_smoke COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
 set_tests_properties(bench_smoke PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 postrider_part(library bench_smoke)
-postrider_part_needs(library bench bench-app-sagas bench-worker)
+postrider_part_needs(library bench bench-app-sagas bench-example bench-worker)

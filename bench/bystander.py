@@ -155,7 +155,7 @@ class Outbox:
         if self.server.kind == "mysql":
             self.cursor.execute("ANALYZE TABLE outbox_events, outbox_deliveries")
         else:
-            self.cursor.execute("VACUUM ANALYZE")
+            self.cursor.execute("VACUUM ANALYZE outbox_events, outbox_deliveries")
             self.cursor.execute("CHECKPOINT")
         return waited
 

@@ -144,7 +144,7 @@ void Run::measure_replay() {
   };
   const Program relay(programs_, url_of(database), {"relay", "--loop"});
   await_none("outbox_unrouted WHERE seq = " + std::to_string(sizes_.small));
-  session.run("VACUUM ANALYZE");
+  session.run("VACUUM ANALYZE outbox_events");
   const auto latency = [&] {
     return median_live_latency(session, relay.events_file(), milliseconds(sizes_.sample_ms));
   };

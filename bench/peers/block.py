@@ -29,4 +29,4 @@ class Block:
     once: Sequence[str] = ()
     """These contestants run only in the first round, to save time."""
     profile: str = "local"
-    """Its table in bench/README.md: "local", "production" or "application". A profile is published only as a whole."""
+    """Its table in bench/README.md, one of `report.PROFILES`. A profile is published only as a whole."""

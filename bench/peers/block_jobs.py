@@ -34,6 +34,7 @@ def work_off(bench: Bench, worker: Worker, db: str, count: int, seconds: float) 
         used = spent(processes, done)
         starts = processes[0].last_words()
     return {"per_s": done / (ended - min(at for _, at in starts) / 1e6), **used,
+            "open_percent": 100 * (count - done) / count,
             "repeated": len(starts) - len({n for n, _ in starts})}
 
 

@@ -26,13 +26,14 @@ def event_writers(bench: Bench, name: str) -> Figures:
 
 
 def job_writers(bench: Bench, name: str) -> Figures:
-    """`open` counts the jobs that the worker has not finished when the writers stop."""
+    """`open_percent` is the part of the jobs that the worker has not finished when the writers stop."""
     worker = WORKERS[name]
     with bench.fresh(bench.with_jobs(worker, 0)) as (db, _), ExitStack() as stack:
         processes, spent = start(stack, worker, db, 0), bench.meter(broker=False)
         count, rate = json.loads(
             call(BIN / "writer", *flags(db=db, jobs=worker.family, writers=WRITERS, seconds=bench.size(4))))
-        return {"per_s": rate, **spent(processes, count), "open": int(sql(db, worker.open_jobs))}
+        left = int(sql(bench.nearby(db), worker.open_jobs))
+        return {"per_s": rate, **spent(processes, count), "open_percent": 100 * left / count}
 
 
 def block(name: str, contestants: list[str], measure: Callable[[Bench, str], Figures], *goals: Goal) -> Block:
@@ -47,7 +48,7 @@ BLOCKS = [
           Goal("writers of events", "per_s", "Postrider", ["poller, equal delay"], "0.75 or more"),
           Goal("writers of events", "per_s", "Postrider", [UNREAD])),
     block("job_writers", [GO, RIVER, GRAPHILE], job_writers,
-          Goal("writers of jobs", "per_s", GO, [RIVER], "0.85 or more"),
+          Goal("writers of jobs", "per_s", GO, [RIVER], "0.9 or more"),
           Goal("writers of jobs", "per_s", GO, [GRAPHILE])),
     block("latency", ["Postrider", "poller, tuned", "Debezium, 1 ms"],
           functools.partial(Bench.latency, rate=60, count=900),

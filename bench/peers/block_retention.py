@@ -4,7 +4,7 @@ import time
 from contextlib import ExitStack
 
 from block import Figures, Goal
-from blocks import Bench, load
+from blocks import Bench, analyze, load
 from machine import LIVE, POSTRIDER, Process, call, sql, until
 from production import on_both_databases
 from tables import TABLES
@@ -35,7 +35,8 @@ def retention(bench: Bench, name: str) -> Figures:
         call(POSTRIDER, "migrate", "--config", CONFIG)
         load(db, "postrider", range(expired))
         call(POSTRIDER, "relay", "--drain", "--config", CONFIG)
-        sql(db, "VACUUM ANALYZE", "SELECT pg_sleep(1)")
+        analyze(db)
+        time.sleep(1)
 
     def seq(end: str) -> int:
         return int(sql(bench.nearby(db), f"SELECT coalesce({end}(seq), {expired + 1}) FROM outbox_events"))

@@ -1,7 +1,7 @@
 """Sagas of three transactional steps in C++ and Python, beside DBOS, and beside 100,000 that sleep."""
 
 from block import Block, Figures, Goal
-from blocks import Bench
+from blocks import Bench, analyze
 from machine import HERE, POSTRIDER, PYTHON, Words, call, sql
 from production import Production, on_both_databases
 
@@ -27,7 +27,8 @@ def copy_the_sleeper(db: str, count: int) -> None:
         copies("saga_history", "'instance_id', new_id"),
         "SELECT count(*) FROM postrider_enqueue_jobs((SELECT jsonb_agg(jsonb_build_object('payload',"
         f" jsonb_build_object('id', new_id, 'timer', 2)::text)) FROM {numbers}),"
-        """ '{"job": "saga.sleeper", "delay_ms": 2592000000}')""", "VACUUM ANALYZE")
+        """ '{"job": "saga.sleeper", "delay_ms": 2592000000}')""")
+    analyze(db)
 
 
 def sagas(bench: Bench, name: str) -> Figures:

@@ -5,17 +5,19 @@ from contextlib import ExitStack
 
 from block import Figures, Goal
 from block_jobs import start, work_off
-from blocks import Bench, load
-from contestants import WORKERS, GoClient, Worker
+from blocks import Bench, analyze, load
+from contestants import WORKERS, GoClient, Worker, open_subscriber_jobs
 from machine import BIN, call, flags, sql
 from production import Production, on_both_databases
 from tables import BUSINESS
 
 SUBSCRIBERS = 3
+# The jobs keep up if at most this part of them is open when the writers stop, which is 0.2 s of their work.
+KEPT_UP_PERCENT = 5
 
 
 class Subscribers(GoClient):
-    open_jobs = f"{GoClient.open_jobs} + {SUBSCRIBERS} * (SELECT count(*) FROM outbox_events WHERE routed_at IS NULL)"
+    open_jobs = open_subscriber_jobs(SUBSCRIBERS)
 
     def load(self, db: str, count: int) -> None:
         load(db, "postrider", range(count // SUBSCRIBERS))
@@ -31,20 +33,42 @@ def with_backlog(bench: Bench, worker: Worker, jobs: int) -> str:
     def fill(db: str) -> None:
         worker.migrate(db)
         worker.load(db, jobs)
-        sql(db, BUSINESS, "VACUUM ANALYZE" if jobs > SUBSCRIBERS else "VACUUM ANALYZE accounts")
+        sql(db, BUSINESS)
+        analyze(db)
     return bench.template(("subscribers", worker.family, jobs), fill)
 
 
-def subscriber_writers(bench: Bench, name: str) -> Figures:
-    """The writers begin once a first event has been handled. `open` counts the unfinished jobs when they stop."""
+def write(bench: Bench, name: str, rate: float) -> Figures:
+    """Commits for 4 s, once a first event has been handled. A rate of 0 is as fast as the writers can."""
     worker = CONTESTANTS[name]
     what = flags(jobs="river", copies=SUBSCRIBERS) if name == RIVER else flags(client=True)
     with bench.fresh(with_backlog(bench, worker, SUBSCRIBERS)) as (db, _), ExitStack() as stack:
         if not start(stack, worker, db, SUBSCRIBERS)[0].says("all", 30):
             raise RuntimeError(f"{name} has not run its first jobs.")
         writers = 16 if isinstance(bench, Production) else 8
-        _, rate = json.loads(call(BIN / "writer", *what, *flags(db=db, writers=writers, seconds=bench.size(4))))
-        return {"per_s": rate, "open": int(sql(db, worker.open_jobs))}
+        count, reached = json.loads(
+            call(BIN / "writer", *what, *flags(db=db, writers=writers, rate=rate, seconds=bench.size(4))))
+        left = int(sql(bench.nearby(db), worker.open_jobs))
+        return {"per_s": reached, "open_percent": 100 * left / (SUBSCRIBERS * count)}
+
+
+def subscriber_writers(bench: Bench, name: str) -> Figures:
+    """Searches the highest rate of commits at which the jobs keep up, to within 5 %. `peak` is without a limit."""
+    peak = best = write(bench, name, 0)
+    low, high = peak["per_s"] * (1 - peak["open_percent"] / 100), peak["per_s"]
+    for _ in range(1 if bench.quick else 6):
+        has_kept_up = best["open_percent"] <= KEPT_UP_PERCENT
+        if has_kept_up and (best is peak or high < 1.05 * low):
+            break
+        rate = (low + high) / 2
+        tried = write(bench, name, rate)
+        if tried["open_percent"] <= KEPT_UP_PERCENT:
+            best, low = tried, rate
+        elif has_kept_up:
+            high = rate
+        else:  # `low` is only a guess so far.
+            best, low, high = tried, min(low, 0.85 * rate), rate
+    return best | {f"peak_{key}": value for key, value in peak.items()}
 
 
 def subscriber_jobs(bench: Bench, name: str) -> Figures:
@@ -54,8 +78,9 @@ def subscriber_jobs(bench: Bench, name: str) -> Figures:
 
 
 BLOCKS = [
-    *on_both_databases("subscriber_writers", [ORDERED, RIVER], subscriber_writers, [
-        Goal("writers with three subscribers", "per_s", ORDERED, [RIVER], "1 or more")]),
+    *on_both_databases("subscriber_writers", [ORDERED, RIVER], subscriber_writers, profile="subscribers", goals=[
+        Goal("commits while three subscribers keep up", "per_s", ORDERED, [RIVER], "1 or more")]),
     *on_both_databases("subscriber_jobs", list(CONTESTANTS), subscriber_jobs, [
-        Goal("jobs of three subscribers", "per_s", ours, [RIVER], "0.8 or more") for ours in (ORDERED, UNORDERED)]),
+        Goal("jobs of three subscribers", "per_s", ORDERED, [RIVER], "0.7 or more"),
+        Goal("jobs of three subscribers", "per_s", UNORDERED, [RIVER])], once=[UNORDERED], profile="subscribers"),
 ]

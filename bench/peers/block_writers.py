@@ -35,10 +35,12 @@ def sustained(write: Writer, bench: Bench, name: str) -> Figures:
     with bench.warm_relay(name) as (db, where, process):
         spent = bench.meter()
         count, rate = write(db, RELAYS[name].table, bench.size(4))
+        expected = bench.size(RELAYS[name].warm_up) + count
+        left = max(expected - probe("wait", count=expected, seconds=0, **where), 0)
         used = spent([process], count)
-        probe("wait", count=bench.size(RELAYS[name].warm_up) + count, seconds=15, **where)
+        probe("wait", count=expected, seconds=15, **where)
         got = probe("read", **where)
-    return {"per_s": rate, "p50_ms": got["age_p50"], **used,
+    return {"per_s": rate, "p50_ms": got["age_p50"], **used, "open_percent": 100 * left / count,
             "missing": count - got["distinct"], "repeated": got["count"] - got["distinct"]}
 
 

@@ -33,6 +33,18 @@ def load(db: str, table: str, numbers: range, per_commit: int = 100, aggregates:
         END LOOP; END $$""")
 
 
+def analyze(db: str) -> None:
+    """Vacuums and analyses only the tables that have grown enough for autovacuum, so small ones get no statistics."""
+    grown = sql(db, """
+        WITH tables AS MATERIALIZED (SELECT relid::regclass AS name, greatest(reltuples, 0) AS known
+          FROM pg_stat_user_tables JOIN pg_class ON oid = relid)
+        SELECT string_agg(name::text, ', ') FROM tables
+        WHERE (xpath('//n/text()', query_to_xml('SELECT count(*) AS n FROM ' || name, false, true, '')))[1]
+          ::text::bigint > 50 + 1.1 * known""")
+    if grown:
+        sql(db, f"VACUUM ANALYZE {grown}")
+
+
 class Bench:
     role = "postgres"  # of the contestants
 
@@ -95,7 +107,7 @@ class Bench:
 
         def fill(db: str) -> None:
             load(db, table, range(count), aggregates=aggregates)
-            sql(db, "VACUUM ANALYZE")
+            analyze(db)
         base = self.template(table, create)
         return self.template((table, count, aggregates), fill, base) if count else base
 
@@ -107,7 +119,7 @@ class Bench:
 
         def fill(db: str) -> None:
             worker.load(db, count)
-            sql(db, "VACUUM ANALYZE")
+            analyze(db)
         base = self.template((worker.family, 0), create)
         return self.template((worker.family, count), fill, base) if count else base
 
@@ -142,7 +154,7 @@ class Bench:
             relay.prepare(db)
             if from_log:
                 load(db, relay.table, range(count))
-                sql(db, "VACUUM ANALYZE")
+                analyze(db)
                 sql(self.admin, "CHECKPOINT")
             spent = self.meter()
             with relay.start(db, to, topic) as process:

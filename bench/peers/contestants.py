@@ -184,6 +184,11 @@ class PostriderWorker(Worker):
         return f"postrider_enqueue('bench', 'noop', {payload(a, n)})"
 
 
+def open_subscriber_jobs(subscribers: int) -> str:
+    """Returns a query that also counts the jobs which the relay has not created yet."""
+    return f"{PostriderWorker.open_jobs} + {subscribers} * (SELECT count(*) FROM outbox_events WHERE routed_at IS NULL)"
+
+
 class EmbeddedCpp(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         settings = [str(word) for setting in self.settings.items() for word in setting]

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from functools import cache, cached_property
 
 from block import Block, Figures, Goal
-from blocks import Bench, load
+from blocks import Bench, analyze, load
 from contestants import Worker
 from machine import BIN, LIVE, POSTRIDER, Process, call, flags, free_port, listens, postgres_program, sql, until
 from tables import TABLES, payload
@@ -79,11 +79,12 @@ class Production(Bench):
             call(POSTRIDER, "init", "--force", "--config", config, "--store", db, "--to", f"file:{sent}")
             call(POSTRIDER, "relay", "--drain", "--config", config)
             sent.unlink()
-        sql(db, "VACUUM ANALYZE")
+        analyze(db)
 
     def retain_jobs(self, db: str, worker: Worker) -> None:
         if statement := FINISHED_JOBS.get(worker.family):
-            sql(db, statement.replace(":numbers", f"generate_series(1, {self.size(RETAINED)}) AS n"), "VACUUM ANALYZE")
+            sql(db, statement.replace(":numbers", f"generate_series(1, {self.size(RETAINED)}) AS n"))
+            analyze(db)
 
     @contextmanager
     def fresh(self, template: str, to: str | None = None) -> Iterator[tuple[str, str]]:
@@ -98,8 +99,8 @@ production_beside = cache(Production)
 
 
 def on_both_databases(name: str, contestants: Sequence[str], measure: Callable[[Bench, str], Figures],
-                      goals: Sequence[Goal], once: Sequence[str] = ()) -> list[Block]:
-    """Returns the two blocks of a workload in the profile `application`."""
-    return [Block(name, contestants, measure, goals, once, "application"),
+                      goals: Sequence[Goal], once: Sequence[str] = (), profile: str = "application") -> list[Block]:
+    """Returns the two blocks of a workload."""
+    return [Block(name, contestants, measure, goals, once, profile),
             Block(f"production_{name}", contestants, lambda bench, who: measure(production_beside(bench), who), goals,
-                  once, "application")]
+                  once, profile)]

@@ -12,7 +12,7 @@ from machine import ROOT
 
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
-PROFILES = ("production", "local", "application")
+PROFILES = ("production", "local", "subscribers", "application")
 
 
 class Headline(NamedTuple):
@@ -42,8 +42,10 @@ TWO_ROWS = "Postrider writes two rows for a job, and the others one."
 HEADERS = "By default, Postrider sends six headers. The poller sends two, and Debezium one."
 HISTORY = "graphile-worker keeps no finished job."
 ON_BOTH_DATABASES = [
-    ("subscriber_writers", "per_s", "Your commits per second, with three subscribers",
+    ("subscriber_writers", "per_s", "Your commits per second while three subscribers keep up",
      "Postrider writes one event, and River three jobs in one statement."),
+    ("subscriber_writers", "peak_per_s", "Your commits per second in a burst, with three subscribers",
+     "The writers do not wait for the jobs."),
     ("subscriber_jobs", "per_s", "Jobs of three subscribers per second",
      "Postrider also creates the jobs in this time. River's jobs already exist, and have no order."),
     ("receive", "per_s", "Messages received per second", "The hand-written consumers keep no order."),
@@ -78,6 +80,12 @@ PUBLISHED = [
     *((prefix + block, figure, f"{label}, {database}", "As above." if prefix else difference)
       for block, figure, label, difference in ON_BOTH_DATABASES
       for prefix, database in (("", "local"), ("production_", "production"))),
+    *(row for block, database, whose in (("example_postgres", "PostgreSQL", "This includes the server's time."),
+                                         ("example_sqlite", "SQLite", "The database runs in the same process."))
+      for row in ((block, "per_s", f"Jobs per second of the README's example, on {database}",
+                   "Ten threads each commit a row with its receipt."),
+                  (block, "cpu_us", f"CPU time for such a job on {database}, in µs", whose))),
+    ("mysql_jobs", "per_s", "Jobs per second on MySQL", "None of the peers runs on MySQL."),
 ]
 PLAIN_NAMES = {"Debezium, 1 ms": "Debezium, tuned", "poller, equal delay": "poller with the same latency",
                "plain table, not read": "outbox table without a reader", "Postrider, lean": "Postrider, lean format",
@@ -101,6 +109,12 @@ class Ratio(NamedTuple):
 
 def number(value: float) -> str:
     return f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}"
+
+
+def open_note(figures: dict[str, float], figure: str) -> str:
+    """Says how much of a rate's work was not finished when its clock stopped."""
+    percent = round(figures.get(figure.replace("per_s", "open_percent"), 0)) if figure.endswith("per_s") else 0
+    return f" ({percent} % left open)" if percent else ""
 
 
 def medians(runs: list[Run]) -> Medians:
@@ -140,7 +154,8 @@ def ratios(found: Medians, blocks: dict[str, Block]) -> list[Ratio]:
 def headlines(found: Medians) -> str:
     rows = []
     for line in HEADLINES:
-        values = {name: number(each[line.figure]) for name, each in found[f"production_{line.block}"].items()}
+        values = {name: number(each[line.figure]) + open_note(each, line.figure)
+                  for name, each in found[f"production_{line.block}"].items()}
         rows.append([line.label, values[line.ours],
                      "; ".join(f"{called} {values[name]}" for name, called in line.peers.items())])
     return table(["workload", "Postrider", "others"], rows)
@@ -170,6 +185,7 @@ def summary(found: Medians, version: str) -> str:
     for block, figure, label, difference in PUBLISHED:
         if block in found:
             values = [f"{PLAIN_NAMES.get(name, name)}: {number(each[figure])}{heap_note(each, figure)}"
+                      f"{open_note(each, figure)}"
                       for name, each in found[block].items() if figure in each]
             ours = [value.removeprefix("Postrider").lstrip(",: ") for value in values if value.startswith("Postrider")]
             others = [value for value in values if not value.startswith("Postrider")]

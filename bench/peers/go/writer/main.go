@@ -34,6 +34,7 @@ var (
 	count     = flag.Int("writers", 8, "")
 	theirs    = Must(river.NewClient(riverpgxv5.New(nil), &river.Config{}))
 	seconds   = flag.Float64("seconds", 4, "")
+	rate      = flag.Float64("rate", 0, "commits a second of all writers; 0: as many as they can")
 	pad       = strings.Repeat("x", 246)
 )
 
@@ -45,9 +46,18 @@ type args struct {
 
 func (args) Kind() string { return "noop" }
 
-func write(conn *pgx.Conn, end time.Time, written *atomic.Int64) {
+// awaitTurn spreads the commits evenly at the given rate. It returns false once the time is up.
+func awaitTurn(start time.Time, turns *atomic.Int64) bool {
+	if *rate > 0 {
+		due := min(float64(turns.Add(1))/(*rate), *seconds)
+		time.Sleep(time.Until(start.Add(time.Duration(due * float64(time.Second)))))
+	}
+	return time.Since(start).Seconds() < *seconds
+}
+
+func write(conn *pgx.Conn, start time.Time, turns, written *atomic.Int64) {
 	client := postrider.NewClient(postriderpgx.New(conn))
-	for time.Now().Before(end) {
+	for awaitTurn(start, turns) {
 		account := rand.Intn(10000)
 		id := strconv.Itoa(account)
 		job := args{account, written.Add(1), pad}
@@ -80,11 +90,11 @@ func main() {
 	for range *count {
 		conns = append(conns, Must(pgx.Connect(ctx, *db)))
 	}
-	var written atomic.Int64
+	var turns, written atomic.Int64
 	var writers sync.WaitGroup
 	start := time.Now()
 	for _, conn := range conns {
-		writers.Go(func() { write(conn, start.Add(time.Duration(*seconds*float64(time.Second))), &written) })
+		writers.Go(func() { write(conn, start, &turns, &written) })
 	}
 	writers.Wait()
 	Print([]float64{float64(written.Load()), float64(written.Load()) / time.Since(start).Seconds()})
