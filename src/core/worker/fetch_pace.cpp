@@ -1,6 +1,7 @@
 #include "core/worker/fetch_pace.hpp"
 
 #include <chrono>
+#include <utility>
 
 namespace postrider::core {
 
@@ -10,12 +11,14 @@ void FetchPace::on_fetched(const TaskBatch& batch, Instant asked_at) {
   if (may_gather && !batch.tasks.empty()) ++fetches_;
   const auto elapsed = asked_at - counts_since_;
   if (elapsed >= window) {
+    const bool has_just_begun = std::exchange(is_on_trial_, false);
     if (heavy_rate_ && jobs_per_window(asked_at) < *heavy_rate_ / 2) {
       heavy_rate_.reset();
-      pauses_until_ = asked_at + pause_after_drop;
+      if (has_just_begun) pauses_until_ = asked_at + pause_after_drop;
     } else if (!heavy_rate_ && asked_at >= pauses_until_ && fetches_ >= heavy_fetches &&
                elapsed < 2 * window) {
       heavy_rate_ = jobs_per_window(asked_at);
+      is_on_trial_ = true;
     }
     begin_window(asked_at);
   }

@@ -6,7 +6,8 @@
 /// several more jobs in it would. Light traffic, a backlog and jobs with serial keys never wait.
 ///
 /// Traffic may depend on the jobs themselves, as when each one enqueues the next. Gathering would
-/// then slow it down. So it ends for a while as soon as the traffic has halved.
+/// then slow it down. So it ends as soon as the traffic has halved, and stays off for a while if
+/// that happens right after it began. A later drop has another cause, such as a stalled writer.
 
 #include <cstddef>
 #include <optional>
@@ -32,6 +33,7 @@ class FetchPace {
   [[nodiscard]] double jobs_per_window(Instant now) const;
 
   std::optional<double> heavy_rate_;  ///< while it gathers: the jobs of a window before that
+  bool is_on_trial_ = false;          ///< in the first window in which it gathers
   Instant counts_since_{};
   std::size_t fetches_ = 0;
   std::size_t jobs_ = 0;

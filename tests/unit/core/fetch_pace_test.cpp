@@ -34,6 +34,25 @@ TEST(FetchPace, Heavy_traffic_is_gathered) {
   EXPECT_LT(play_traffic(milliseconds(2), false).fetches, 500);
 }
 
+TEST(FetchPace, Gathering_resumes_soon_after_the_writers_have_stalled) {
+  FetchPace pace;
+  auto now = Instant() + std::chrono::hours(1);
+  const auto fetches_in_a_second = [&] {
+    int fetches = 0;
+    for (const auto end = now + std::chrono::seconds(1); now < end; ++fetches) {
+      const auto next = std::max(now + milliseconds(2), pace.ready_at());
+      TaskBatch batch;
+      batch.tasks.resize(static_cast<std::size_t>((next - now) / milliseconds(2)));
+      now = next;
+      pace.on_fetched(batch, now);
+    }
+    return fetches;
+  };
+  EXPECT_LT(fetches_in_a_second(), 100);
+  now += milliseconds(300);
+  EXPECT_LT(fetches_in_a_second(), 100);
+}
+
 TEST(FetchPace, In_light_traffic_each_job_is_fetched_at_once) {
   const auto seen = play_traffic(milliseconds(20), false);
   EXPECT_EQ(seen.fetches, seen.jobs);
