@@ -60,16 +60,21 @@ replay::RunOptions run_options_of(const config::Settings& settings, observe::Log
   return options;
 }
 
+// Every worker with subscribers polls, and there may be many.
+milliseconds poll_interval_of(const config::Settings& settings, bool of_subscribers) {
+  const bool has_many_stores = settings.pool.serves_many_stores;
+  if (of_subscribers) return milliseconds(has_many_stores ? 10'000 : 5000);
+  return std::clamp(settings.relay.sleep, milliseconds(250), max_poll_interval) *
+         (has_many_stores ? 5 : 1);
+}
+
 class ReplayService final : public service::Service {
  public:
   ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log,
                 bool of_subscribers)
       : Service(of_subscribers ? "subscriber_replay" : "replay"),
         relay_name_(session.settings().relay.name),
-        poll_interval_((of_subscribers ? max_poll_interval
-                                       : std::clamp(session.settings().relay.sleep,
-                                                    milliseconds(250), max_poll_interval)) *
-                       (session.settings().pool.serves_many_stores ? 5 : 1)),
+        poll_interval_(poll_interval_of(session.settings(), of_subscribers)),
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),
