@@ -145,6 +145,14 @@ class Findings(Advised):
         self.await_booked("invoice", 3)
         self.await_pass()
 
+    def test_a_subscriber_is_paused(self) -> None:
+        self.worker(INVOICE)
+        self.cli("route", "pause", "invoice")
+        self.follow(self.finding("paused_routes"), "route resume invoice")
+        self.write(0)
+        self.await_booked("invoice", 0)
+        self.await_pass()
+
     def test_a_queue_is_paused(self) -> None:
         self.worker(INVOICE)
         self.cli("queue", "pause", "default")

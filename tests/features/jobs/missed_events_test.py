@@ -138,6 +138,7 @@ class Kills(Missed):
             INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload, routed_at)
             SELECT 'k', n % {self.AGGREGATES}, 'a.b', n, now() - interval '1 hour'
             FROM generate_series(0, {self.EVENTS - 1}) AS n ORDER BY n; ANALYZE""")
+        os.environ["MALLOC_ARENA_MAX"] = "1"  # Each thread's heap keeps a batch, which would look like growth.
         batch, peaks = min(self.RATE // 10, 1000), []
         worker = self.start_worker()
         self.cli("queue", "pause", "default")
