@@ -547,6 +547,18 @@ CREATE TABLE `outbox_throttles` (
   PRIMARY KEY (`route`)
 ) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
 
+CREATE TABLE `outbox_witnesses` (
+  `subject` varchar(64) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `name` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `first_seq` bigint(20) NOT NULL,
+  `last_seq` bigint(20) NOT NULL,
+  `item` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `detail` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `noted_at` datetime(6) NOT NULL,
+  `is_lost` int(11) NOT NULL,
+  PRIMARY KEY (`subject`,`name`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
 CREATE TABLE `outbox_workers` (
   `id` char(36) COLLATE ascii_bin NOT NULL,
   `name` text COLLATE utf8mb4_general_ci NOT NULL,

@@ -288,6 +288,16 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_end_witness() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+BEGIN
+  DELETE FROM "public".outbox_witnesses WHERE subject = 'schedules' AND item = OLD.name;
+  RETURN NULL;
+END
+$$;
+
 CREATE FUNCTION public.outbox_events_before_insert() RETURNS trigger
     LANGUAGE plpgsql
     AS $_$
@@ -1559,6 +1569,7 @@ CREATE TABLE public.outbox_job_schedules (
 ALTER TABLE ONLY public.outbox_job_schedules
     ADD CONSTRAINT outbox_job_schedules_pkey PRIMARY KEY (name);
 CREATE INDEX outbox_job_schedules_next_idx ON public.outbox_job_schedules USING btree (next_at);
+CREATE TRIGGER outbox_job_schedules_end_witness AFTER DELETE ON public.outbox_job_schedules FOR EACH ROW EXECUTE FUNCTION public.outbox_end_witness();
 
 CREATE TABLE public.outbox_keys (
     scope text NOT NULL,
@@ -1845,6 +1856,19 @@ CREATE VIEW public.outbox_unrouted AS
   WHERE ((e.routed_at IS NULL) AND ((e.seq > ( SELECT COALESCE(max(r.last_seq), (0)::bigint) AS "coalesce"
            FROM public.outbox_routed_ranges r)) OR (NOT (EXISTS ( SELECT
            FROM public.outbox_routed_range(e.seq, e.seq) outbox_routed_range(first_seq, last_seq, routed_at))))));
+
+CREATE TABLE public.outbox_witnesses (
+    subject text NOT NULL,
+    name text NOT NULL,
+    first_seq bigint NOT NULL,
+    last_seq bigint NOT NULL,
+    item text NOT NULL,
+    detail text NOT NULL,
+    noted_at timestamp with time zone NOT NULL,
+    is_lost integer NOT NULL
+);
+ALTER TABLE ONLY public.outbox_witnesses
+    ADD CONSTRAINT outbox_witnesses_pkey PRIMARY KEY (subject, name);
 
 CREATE TABLE public.outbox_workers (
     id uuid NOT NULL,

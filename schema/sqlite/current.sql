@@ -543,6 +543,12 @@ CREATE TABLE outbox_job_schedules (
 CREATE INDEX outbox_job_schedules_next
   ON outbox_job_schedules (next_at);
 
+CREATE TRIGGER outbox_job_schedules_end_witness
+AFTER DELETE ON outbox_job_schedules
+BEGIN
+  DELETE FROM outbox_witnesses WHERE subject = 'schedules' AND item = OLD.name;
+END;
+
 CREATE TABLE outbox_keys (
   scope TEXT NOT NULL
     CONSTRAINT scope_has_1_to_255_bytes CHECK (length(CAST(scope AS BLOB)) BETWEEN 1 AND 255),
@@ -793,6 +799,18 @@ CREATE TABLE outbox_throttles (
   route TEXT NOT NULL,
   throttled_until TEXT NOT NULL,
   PRIMARY KEY (route)
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE outbox_witnesses (
+  subject TEXT NOT NULL,
+  name TEXT NOT NULL,
+  first_seq INTEGER NOT NULL,
+  last_seq INTEGER NOT NULL,
+  item TEXT NOT NULL,
+  detail TEXT NOT NULL,
+  noted_at TEXT NOT NULL,
+  is_lost INTEGER NOT NULL,
+  PRIMARY KEY (subject, name)
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE outbox_workers (

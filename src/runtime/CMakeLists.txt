@@ -3,8 +3,8 @@
 postrider_library(runtime
   OPTIMIZE -Og
   SUBJECTS
-    session monitoring excerpts retention housekeeping upgrade routes replay adoption receiver
-    subscribers assembly stores
+    session monitoring excerpts upgrade routes integrity retention housekeeping replay adoption
+    receiver subscribers assembly stores
   DEPENDS base config core engine observe registry service store_adoption tables
   PRIVATE_DEPENDS saga store_common values postrider_dep_fmt postrider_dep_json Threads::Threads)
 
@@ -12,6 +12,8 @@ postrider_embed_sql(tables
   FILES
     excerpts/excerpts.sql
     housekeeping/housekeeping.sql
+    integrity/comparisons.sql
+    integrity/witnesses.sql
     monitoring/server_change.sql
     monitoring/service_failures.sql
     receiver/receiver_reports.sql

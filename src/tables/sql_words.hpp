@@ -137,6 +137,11 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{uuid}", "@", "CAST(CAST(@ AS text) AS uuid)", "@"},
     {"{id}", ":id", "{uuid :id}", ":id"},
     // For `verify`.
+    // PostgreSQL reads its clock once for each of the two columns.
+    {"{stored_as_routed}", "e.routed_at <= e.created_at",
+     "e.routed_at <= e.created_at + interval '100 microseconds'", "e.routed_at <= e.created_at"},
+    {"{routed_when_created}", "e.routed_at = e.created_at",
+     "e.routed_at >= e.created_at - interval '300 microseconds'", "e.routed_at = e.created_at"},
     {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
     {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",
      "pg_sequence_last_value('{schema}{prefix}outbox_events_seq')",

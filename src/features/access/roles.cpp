@@ -53,6 +53,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_replays",          {"",    "SU",   "",    "",     "",     "S", "S", "SIUD", ""}},
   {"outbox_service_failures", {"",    "SID",  "SID", "SID",  "",     "S", "S", "S",    "SID"}},
   {"outbox_housekeeping",     {"",    "SIUD", "SIUD","SIUD", "",     "S", "S", "SD",   "SIUD"}},
+  {"outbox_witnesses",        {"",    "SIUD", "SIUD","SIUD", "",     "S", "S", "SIUD", "SIUD"}},
   {"outbox_wal",              {"",    "SIU",  "",    "",     "",     "S", "S", "S",    ""}},
   {"inbox_receipts",          {"",    "SUD",  "",    "SI",   "SI",   "",  "S", "SIUD", "SI"}},
   {"inbox_messages",          {"",    "S",    "",    "SIUD", "",     "s", "S", "SUD",  ""}},

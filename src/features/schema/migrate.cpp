@@ -21,6 +21,7 @@
 #include "features/adoption/adopt.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
+#include "runtime/integrity/losses.hpp"
 #include "runtime/upgrade/upgrade.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
@@ -241,6 +242,31 @@ void shut_out_older_daemons(const Session& session, Console& console) {
                   done ? "one of their relays holds a lease. Stop it." : done.error().message));
 }
 
+integrity::Losses schema_faults_of(const Session& session) {
+  auto tables = tables_of(session);
+  auto faults = integrity::find_schema_faults(tables);
+  return faults ? *std::move(faults) : integrity::Losses();  // The migration reports the error.
+}
+
+/// Prints and records which of the faults `before` the migration are gone.
+Result<void> report_repairs(const Call<MigrateOptions>& options, const Session& session,
+                            const integrity::Losses& before, Console& console) {
+  if (before.empty()) return {};
+  const auto remaining = schema_faults_of(session);
+  const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
+  for (const auto& fault : before) {
+    if (std::ranges::count(remaining, fault.code, &integrity::Loss::code) > 0) {
+      console.note(fmt::format("postrider: warning: {} {}\n", harmless(fault.what), fault.fix));
+      continue;
+    }
+    console.print(fmt::format("repaired: {}\n", harmless(fault.what)));
+    POSTRIDER_TRY(transact(session, [&](Tables& tables) {
+      return tables.audit(who, "repair", "schema", fault.what);
+    }));
+  }
+  return {};
+}
+
 ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
                     const Steps& steps, Console& console) {
   if (schema_of(steps) == 0 && !options.flags.second_set) {
@@ -248,8 +274,11 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
       return console.fail("migrate", checked.error());
   }
   warn_of_table_rebuild(session, steps, console);
+  const auto faults = schema_of(steps) > 0 ? schema_faults_of(session) : integrity::Losses();
   const auto applied = run_steps(options, session, migrator, steps, console);
   if (!applied) return console.fail("migrate", applied.error());
+  if (const auto reported = report_repairs(options, session, faults, console); !reported)
+    return console.fail("migrate", reported.error());
   if (*applied && session.settings().read.mark != Mark::row) {
     if (const auto packed = pack_event_pages(session); !packed)
       return console.fail("migrate", packed.error());

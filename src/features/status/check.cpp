@@ -19,6 +19,7 @@
 #include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
+#include "runtime/integrity/losses.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "tables/table_check.hpp"
 #include "tables/tables.hpp"
@@ -166,6 +167,17 @@ Result<std::string> add_halting(const Session& session, std::vector<Threshold>& 
   return advice;
 }
 
+/// Adds rows and returns advice if a table has been emptied or replaced.
+Result<std::string> add_losses(const Session& session, std::vector<Threshold>& findings) {
+  const auto losses = POSTRIDER_TRY(integrity::find_losses(session, integrity::Depth::sample));
+  if (losses.empty()) return std::string();
+  findings.push_back(count_finding("tables_disagree", std::ssize(losses), 0));
+  std::string advice;
+  for (const auto& loss : losses)
+    advice += fmt::format("{}\n{}\n", harmless(loss.what), harmless(loss.fix));
+  return advice;
+}
+
 std::string advice_of(const std::vector<Threshold>& findings, const LimitAdvice& advice,
                       const Console& console) {
   auto text = advice.of_missing_reader(console) + advice.of_held_events();
@@ -276,16 +288,18 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   if (!other_advice) return console.fail("check", other_advice.error());
   const auto halting_advice = add_halting(session, findings);
   if (!halting_advice) return console.fail("check", halting_advice.error());
+  const auto loss_advice = add_losses(session, findings);
+  if (!loss_advice) return console.fail("check", loss_advice.error());
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json
-                    ? json_of(findings, exceeded, *blocked)
-                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
-                          *halting_advice + advice_of(findings, {session, ready}, console) +
-                          health_report_text(*health, console) +
-                          backlog_problems_text(backlogs, ages.due, console) +
-                          blocked_text(*blocked, {}, console));
+  console.print(options.flags.json ? json_of(findings, exceeded, *blocked)
+                                   : text_of(findings, console) + *lock_advice + *write_advice +
+                                         *other_advice + *halting_advice + *loss_advice +
+                                         advice_of(findings, {session, ready}, console) +
+                                         health_report_text(*health, console) +
+                                         backlog_problems_text(backlogs, ages.due, console) +
+                                         blocked_text(*blocked, {}, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

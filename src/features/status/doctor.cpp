@@ -21,6 +21,7 @@
 #include "features/status/status_view.hpp"
 #include "runtime/adoption/reading_session.hpp"
 #include "runtime/housekeeping/findings.hpp"
+#include "runtime/integrity/losses.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "tables/tables.hpp"
@@ -115,6 +116,14 @@ void examine_housekeeping(const Session& session, std::vector<Finding>& findings
   append(findings, *found);
 }
 
+void examine_losses(const Session& session, bool deep, std::vector<Finding>& findings) {
+  using integrity::Depth;
+  const auto losses = integrity::find_losses(session, deep ? Depth::all : Depth::sample);
+  if (!losses) return findings.push_back(not_examined("tables", losses.error()));
+  for (const auto& loss : *losses)
+    findings.push_back(loss.finding());
+}
+
 /// The slot or trigger of the configured source, and those that no relay uses.
 void examine_source(const Session& session, Diagnosis& diagnosis) {
   const auto& backend = session.backend();
@@ -197,6 +206,7 @@ ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStor
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
     examine_housekeeping(session, diagnosis->findings);
+    examine_losses(session, chosen.deep, diagnosis->findings);
     if (relays) examine_source(session, *diagnosis);
     if (relays) examine_adopted_tables(session, *diagnosis);
   }

@@ -2,6 +2,7 @@
 postrider_feature(verify
   SOURCES
     commands.hpp commands.cpp
+    loss_repair.cpp
     simulate.cpp
     table_scan.hpp table_scan.cpp
     verify.cpp

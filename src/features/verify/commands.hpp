@@ -15,6 +15,10 @@ namespace postrider::cli {
 struct VerifyOptions {
   std::string history;
   std::string save;
+  std::optional<std::string> requeue;
+  std::string reason;
+  std::string operator_name;
+  bool accept_loss = false;
   bool offline = false;
   bool json = false;
 };
@@ -28,6 +32,8 @@ struct SimulateOptions {
 };
 
 ExitCode run_simulate(const Call<SimulateOptions>& options, Console& console);
+/// With --requeue or --accept-loss.
+ExitCode run_loss_repair(const Call<VerifyOptions>& options, Console& console);
 ExitCode run_verify(const Call<VerifyOptions>& options, Console& console);
 
 [[nodiscard]] Feature verify_feature();

@@ -12,6 +12,7 @@
 #include "features/verify/commands.hpp"
 #include "features/verify/table_scan.hpp"
 #include "features/verify/verify_report.hpp"
+#include "runtime/integrity/losses.hpp"
 #include "testkit/checker/checker.hpp"
 #include "testkit/checker/json_lines.hpp"
 
@@ -63,6 +64,12 @@ class Verification {
       return console_.fail("verify", checked.error());
     if (!checked) skipped->emplace_back("outbox_owed");
     report_.skip(*skipped);
+    const auto losses = integrity::find_losses(session, integrity::Depth::all);
+    if (!losses) return console_.fail("verify", losses.error());
+    for (const auto& loss : *losses) {
+      if (loss.code != "partitions_missing")
+        report_.add_loss(loss);  // The checker has a rule for that.
+    }
     return std::nullopt;
   }
 
@@ -106,6 +113,7 @@ class Verification {
 
 ExitCode run_verify(const Call<VerifyOptions>& options, Console& console) {
   const auto& chosen = options.flags;
+  if (chosen.requeue || chosen.accept_loss) return run_loss_repair(options, console);
   Verification verification(console);
   std::optional<ExitCode> failed;
   if (!chosen.save.empty()) failed = verification.save_to(chosen.save);

@@ -32,6 +32,11 @@ void VerifyReport::add(const checker::Rule& rule, std::string what) {
   if (broken.examples.size() < most_examples) broken.examples.push_back(std::move(what));
 }
 
+void VerifyReport::add_loss(const integrity::Loss& loss) {
+  add({"G2", loss.code, "Repair it as said above, or restore all tables from the same backup."},
+      loss.what + " " + loss.fix);
+}
+
 std::string VerifyReport::text(const Console& console) const {
   Table table({{"checked"}, {"count", true}});
   for (const auto& [name, number] : counts_)

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/console.hpp"
+#include "runtime/integrity/losses.hpp"
 #include "testkit/checker/records.hpp"
 #include "testkit/checker/rules.hpp"
 
@@ -18,6 +19,7 @@ class VerifyReport {
   void count(const checker::Record& record);
   /// Counts every violation, and keeps the first few of each rule.
   void add(const checker::Rule& rule, std::string what);
+  void add_loss(const integrity::Loss& loss);
   void skip(const std::vector<std::string>& tables) { skipped_ = tables; }
 
   [[nodiscard]] std::int64_t violations() const { return violations_; }

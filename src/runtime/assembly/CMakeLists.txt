@@ -1,6 +1,7 @@
 # Puts the engines and the services of one database together.
 postrider_subject(assembly
-  USES adoption excerpts housekeeping monitoring receiver replay retention routes session subscribers
+  USES adoption excerpts housekeeping integrity monitoring receiver replay retention routes session
+    subscribers
   SOURCES
     assembled_relay.hpp assembled_relay.cpp
     copy_check.hpp copy_check.cpp

@@ -7,6 +7,7 @@
 #include "runtime/assembly/reader_waker.hpp"
 #include "runtime/excerpts/excerpt_recorder.hpp"
 #include "runtime/housekeeping/dead_after.hpp"
+#include "runtime/integrity/parts.hpp"
 #include "runtime/retention/purger.hpp"
 #include "runtime/routes/destinations.hpp"
 
@@ -155,9 +156,10 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   options.share |= is_of_worker;
   auto roster = is_of_worker ? shared->yielding_roster() : nullptr;
   if (!roster && backend.roster) roster = backend.roster();
-  relay_.emplace(std::move(shared), std::move(destinations.bindings), std::move(options),
-                 system_clock(), *random_, *recorder_, std::move(purger), std::move(jobs),
-                 relay_schedules(session), RelayScaling{std::move(store.waker), std::move(roster)});
+  relay_.emplace(integrity::witnessing_backlogs(std::move(shared), session),
+                 std::move(destinations.bindings), std::move(options), system_clock(), *random_,
+                 *recorder_, std::move(purger), std::move(jobs), relay_schedules(session),
+                 RelayScaling{std::move(store.waker), std::move(roster)});
 }
 
 Result<void> AssembledRelay::close() {

@@ -10,6 +10,7 @@
 #include "runtime/adoption/adopted_rows.hpp"
 #include "runtime/assembly/copy_check.hpp"
 #include "runtime/housekeeping/housekeeping.hpp"
+#include "runtime/integrity/parts.hpp"
 #include "runtime/monitoring/backlog_watch.hpp"
 #include "runtime/monitoring/failure_recorder.hpp"
 #include "runtime/monitoring/pool_service.hpp"
@@ -233,6 +234,8 @@ void Runtime::add_housekeeping() {
                                            discount_workers),
                     std::back_inserter(services_));
   add_service(failure_recorder(session_, process_name()));
+  add_service(integrity::loss_watch_service(
+      session_, {worker_ != nullptr, receiver_.has_value(), relay_.has_value()}, log));
   add_service(pool_service(session_, log));
   if (relay_ || worker_) add_service(pooler_warning_service(session_, log));
 }

@@ -7,6 +7,7 @@
 #include "core/housekeeping/purge_plan.hpp"
 #include "observe/service_failures.hpp"
 #include "runtime/excerpts/excerpts.hpp"
+#include "runtime/integrity/parts.hpp"
 #include "runtime/retention/archive.hpp"
 #include "runtime/retention/purger.hpp"
 
@@ -40,9 +41,7 @@ class ReportingPurger final : public Purger {
   std::set<Kept> failing_;
 };
 
-}  // namespace
-
-std::unique_ptr<Purger> purger_of(const Session& session) {
+std::unique_ptr<Purger> unguarded_purger_of(const Session& session) {
   const auto& backend = session.backend();
   const std::filesystem::path path = session.settings().archive_file;
   if (path.empty())
@@ -53,6 +52,12 @@ std::unique_ptr<Purger> purger_of(const Session& session) {
       maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
                                          archive.value().publisher()),
       backend.saga_store);
+}
+
+}  // namespace
+
+std::unique_ptr<Purger> purger_of(const Session& session) {
+  return integrity::keeping_evidence(unguarded_purger_of(session), session);
 }
 
 std::unique_ptr<Purger> reporting_failures(std::unique_ptr<Purger> purger,

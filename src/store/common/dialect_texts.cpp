@@ -91,6 +91,25 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     // Differences between the schemas.
     routed_at_placeholder,
     former_schema_word,
+    // The table that had the name of the events, and that our views have followed.
+    {"{replaced_events}", R"((
+      SELECT tbl_name FROM sqlite_master
+      WHERE type = 'trigger' AND name = '{prefix}outbox_events_seq_ascends'
+        AND lower(tbl_name) <> '{prefix}outbox_events'))",
+     R"((
+      SELECT min(d.refobjid::regclass::text)
+      FROM pg_rewrite AS r
+        INNER JOIN pg_depend AS d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid
+        INNER JOIN pg_attribute AS a ON a.attrelid = d.refobjid AND a.attname = 'payload_bytes'
+      WHERE r.ev_class IN (
+          to_regclass('{schema}{prefix}outbox'), to_regclass('{schema}{prefix}outbox_unrouted'))
+        AND d.refobjid NOT IN (r.ev_class, to_regclass('{schema}{prefix}outbox_events'))
+        AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = d.refobjid AND attname = 'xid')))",
+     "NULL"},
+    // How many partitions have a row, how many their numbers call for, and the word above.
+    everywhere("{schema_faults}",
+               "SELECT count(*), CAST(coalesce(max(p.partition) + 1, 0) AS {integer}), "
+               "{replaced_events} FROM {schema}{prefix}outbox_partitions AS p"),
     everywhere("{awaits_answer}", awaits_answer_sql),
     {"{unrouted_events}", "{prefix}outbox_events WHERE routed_at IS NULL",
      "{schema}{prefix}outbox_unrouted", "{prefix}outbox_events WHERE routed_at IS NULL"},

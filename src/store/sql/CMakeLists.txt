@@ -51,6 +51,7 @@ postrider_library(store_sql
     rows.hpp rows.cpp
     schema.hpp schema.cpp
     schema_objects.hpp schema_objects.cpp
+    schema_repair.hpp schema_repair.cpp
     statement_queue.hpp
   DEPENDS base values store_common
   PRIVATE_DEPENDS postrider_dep_fmt)

@@ -11,7 +11,9 @@
 
 #include "base/try.hpp"
 #include "store/common/step_record.hpp"
+#include "store/common/usable_schema.hpp"
 #include "store/sql/rows.hpp"
+#include "store/sql/schema_repair.hpp"
 
 namespace postrider::store {
 namespace {
@@ -124,6 +126,12 @@ BEGIN
 END
 )sql";
 
+/// After an error, the repairs look for themselves, and report what matters.
+bool is_intact(Session& session) {
+  auto row = session.named("schema_is_intact");
+  return row.next() && row.integer(0) == 1;
+}
+
 /// Returns the script that replaces one former name of the schema, or an empty one.
 Result<std::string> relocation_script(Session& session) {
   auto row = session.named("schema_former");
@@ -157,13 +165,18 @@ Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline dea
   if (database_->dialect() != Dialect::sqlite) {
     const auto applied = read_steps(deadline);
     if (!applied) return applied.error();
-    POSTRIDER_TRY(relocate(deadline));
     const auto is_recorded = [](const Migration& step, const auto& row) {
       return step.number == row.first;
     };
     const auto all = database_->migrations();
-    if (std::equal(all.begin(), all.end(), applied->begin(), applied->end(), is_recorded))
+    const bool is_current =
+        std::equal(all.begin(), all.end(), applied->begin(), applied->end(), is_recorded);
+    if (is_current && is_intact(*database_)) return done;
+    POSTRIDER_TRY(relocate(deadline));
+    if (is_current) {
+      POSTRIDER_TRY(repair(deadline));
       return done;
+    }
   }
   const auto ran = around_all(deadline, [&]() -> Result<void> {
     std::optional<SchemaObjects> objects;
@@ -175,6 +188,10 @@ Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline dea
     return {};
   });
   if (!ran) return ran.error();
+  // A store that has just been created has nothing to repair.
+  if ((done.empty() || done.front() > 1) &&
+      target.value_or(oldest_usable_schema) >= oldest_usable_schema)
+    POSTRIDER_TRY(repair(deadline));
   return done;
 }
 
@@ -206,6 +223,14 @@ Result<void> SqlMigrator::relocate(Deadline deadline) {
     POSTRIDER_TRY(around_all(deadline, [&] { return around_step(deadline, run); }));
     last = script;
   }
+}
+
+Result<void> SqlMigrator::repair(Deadline deadline) {
+  const auto script =
+      POSTRIDER_TRY(database_->read(deadline, [&] { return repair_script(*database_); }));
+  if (script.empty()) return {};
+  const auto run = [&] { return run_script(script, "repair of the tables"); };
+  return around_all(deadline, [&] { return around_step(deadline, run); });
 }
 
 Result<void> SqlMigrator::check_target(std::optional<int> target) const {

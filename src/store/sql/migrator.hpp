@@ -52,6 +52,8 @@ class SqlMigrator : public Migrator {
   [[nodiscard]] Result<void> check_target(std::optional<int> target) const;
   /// Repairs tables that have been copied or renamed. Requires: the connection is ready.
   Result<void> relocate(Deadline deadline);
+  /// Restores the rows and the objects that follow from the migrations.
+  Result<void> repair(Deadline deadline);
   Result<AppliedSteps> known_steps();
   /// These two add the step to `done` unless there was nothing to do. `objects` keeps what the
   /// previous step has found.

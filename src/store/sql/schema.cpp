@@ -108,12 +108,18 @@ Result<void> check_engines(Connection& connection) {
 
 /// A relay that counts other partitions would look for events in the wrong ones.
 Result<void> check_partition_count(Connection& connection) {
-  auto counted = connection.named("partitions_count");
+  auto counted = connection.named("schema_faults");
   if (!counted.next() || counted.integer(0) == connection.partitions()) return counted.result();
-  return schema_mismatch_in(connection,
-                            fmt::format("the database was created with {0} partitions and {1} are "
-                                        "configured. Set the partitions to {0}.",
-                                        counted.integer(0), connection.partitions()));
+  if (counted.integer(0) == 0 || counted.integer(0) < counted.integer(1)) {
+    return schema_mismatch_in(connection,
+                              "rows are missing from outbox_partitions. Run `postrider migrate`.");
+  }
+  return schema_mismatch_in(
+      connection,
+      fmt::format("the database was created with {0} partitions and {1} are "
+                  "configured. Set the partitions to {0}. If rows of outbox_partitions were lost, "
+                  "stop the relays, delete the rest, and run `postrider migrate`.",
+                  counted.integer(0), connection.partitions()));
 }
 
 }  // namespace

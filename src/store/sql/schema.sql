@@ -19,6 +19,16 @@ SELECT {former_schema};
 -- The same, and whether the store is a copy that waits for an answer. Primary key.
 SELECT {former_schema}, {awaits_answer};
 
+-- name: schema_faults
+-- The partitions, and the catalog.
+{schema_faults};
+
+-- name: schema_is_intact
+-- 1 if neither schema_former nor schema_faults would find anything. The partitions, and the catalog.
+SELECT CASE WHEN {former_schema} IS NULL AND {replaced_events} IS NULL
+  AND count(*) = max(p.partition) + 1 THEN 1 ELSE 0 END
+FROM {schema}{prefix}outbox_partitions AS p;
+
 -- name: schema_identify
 -- Gives the store an identity unless it has one. Primary key.
 INSERT INTO {schema}{prefix}postrider_schema (number, name)

@@ -177,7 +177,8 @@ WHERE i.indrelid IN (
       'outbox_route_gaps', 'outbox_route_health', 'outbox_route_history', 'outbox_route_holders',
       'outbox_route_leases', 'outbox_routed_ranges', 'outbox_routes', 'outbox_schedule_slots',
       'outbox_schedules', 'outbox_service_failures', 'outbox_store_names', 'outbox_stored_routes',
-      'outbox_targets', 'outbox_throttles', 'outbox_workers', 'postrider_audit', 'postrider_schema',
+      'outbox_targets', 'outbox_throttles', 'outbox_witnesses', 'outbox_workers',
+      'postrider_audit', 'postrider_schema',
       'saga_barrier', 'saga_definitions', 'saga_history', 'saga_instances', 'saga_keys',
       'saga_locks']) AS n (name))
   AND NOT i.indisvalid

@@ -117,9 +117,14 @@ WHERE id = :id
       LIMIT 1) AS running);
 
 -- name: jobs_enqueue_event
--- Marks the events of jobs that are enqueued, as no relay is to route them. Unique index on id.
+-- Marks the events of jobs that are enqueued, as no relay is to route them. The equal times tell
+-- such an event from one that a relay has routed. Only a clock that a test has moved keeps its time.
+-- Unique index on id.
 UPDATE {schema}{prefix}outbox_events {by_index outbox_events_id_key}
-SET routed_at = coalesce(:now, {now})
+SET routed_at = CASE
+  WHEN coalesce(:now, created_at) BETWEEN {least}(created_at, {now_plus_ms -60000}) AND created_at
+    THEN created_at
+  ELSE :now END
 WHERE id {in :event_ids};
 
 -- name: jobs_enqueue

@@ -55,9 +55,10 @@ WHERE seq BETWEEN :first AND :last
 ORDER BY seq;
 
 -- name: events_set_routed
--- Marks a run of events that events_unrouted_ids has found in this transaction. Primary key.
+-- Marks a run of events that events_unrouted_ids has found in this transaction. Only the event of a job
+-- is routed at its creation, so within that millisecond this adds a microsecond. Primary key.
 UPDATE {prefix}outbox_events NOT INDEXED
-SET routed_at = :now
+SET routed_at = CASE created_at WHEN :now THEN replace(:now, '000Z', '001Z') ELSE :now END
 WHERE seq BETWEEN :first AND :last;
 
 -- name: events_owed
