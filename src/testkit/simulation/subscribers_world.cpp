@@ -29,7 +29,7 @@ class SubscribersWorld {
     auto& choices = run.choices;
     options_.concurrency = choices.one_of({5U, 10U});
     options_.queues = {{queue_name, 1, choices.one_of({0U, 0U, 5U})}};
-    options_.heartbeat = 60s;
+    options_.heartbeat = 2s;
     options_.dead_after = 600s;
     for (const auto* const name : {"invoice", "mail", "stock"}) {
       const int kind = choices.one_of({0, 1, 2});
@@ -50,12 +50,15 @@ class SubscribersWorld {
         {&SubscribersWorld::hang, 6, false},
         {&SubscribersWorld::fail_next_job, 8, false},
         {&SubscribersWorld::repair_some, 4, false},
+        {&SubscribersWorld::pause_or_resume, 3, false},
         {&SubscribersWorld::leave_for_weeks, 2, false},
     });
     for (auto& worker : workers_)
       start(worker);
     play_moves(*this, moves, run_.choices, run_.history);
     run_.history.note("faults end");
+    for (auto& each : subscribers_)
+      set_paused(each, false);
     const auto end = run_.now() + time_to_recover;
     const auto is_open = [](const Work& work) { return !is_done(work); };
     while (std::ranges::any_of(work_, is_open) && !run_.history.violation()) {
@@ -80,6 +83,8 @@ class SubscribersWorld {
     bool is_ordered = true;
     bool halts = false;
     bool fails_next = false;
+    bool is_paused = false;
+    Instant pause_known_at = {};  ///< By then, every worker has heard of its last change.
     Instant hangs_until = {};
     std::optional<Instant> unserved_since = {};
   };
@@ -175,6 +180,17 @@ class SubscribersWorld {
 
   void fail_next_job() { choose_subscriber().fails_next = true; }
 
+  void pause_or_resume() {
+    auto& subscriber = choose_subscriber();
+    set_paused(subscriber, !subscriber.is_paused);
+  }
+
+  void set_paused(Subscriber& subscriber, bool is_paused) {
+    if (std::exchange(subscriber.is_paused, is_paused) == is_paused) return;
+    run_.history.note("{} is {}", subscriber.job, is_paused ? "paused" : "resumed");
+    subscriber.pause_known_at = run_.now() + options_.heartbeat + 10ms;
+  }
+
   void repair_some() {
     const bool retries = run_.choices.chance(50);
     for (auto& work : work_) {
@@ -255,8 +271,13 @@ class SubscribersWorld {
 
   void perform(Process& worker, core::worker_action::Beat& beat) {
     beat.request.now = run_.clock.wall();
-    answer(worker, core::worker_input::Beaten{
-                       worker.store->heartbeat(beat.request, no_wait_).value(), run_.now()});
+    core::worker_input::Beaten beaten{worker.store->heartbeat(beat.request, no_wait_).value(),
+                                      run_.now()};
+    if (beat.reads_pauses) beaten.paused_routes.emplace();
+    for (const auto& each : subscribers_) {
+      if (beat.reads_pauses && each.is_paused) beaten.paused_routes->push_back(each.route);
+    }
+    answer(worker, std::move(beaten));
   }
 
   void perform(Process& worker, core::worker_action::Take& take) {
@@ -290,6 +311,8 @@ class SubscribersWorld {
       return answer(worker, core::worker_input::Ended{task.dispatch_id, refusal});
     }
     run_.history.note("{} starts job {}", subscriber.job, task.job.event_seq.value());
+    if (subscriber.is_paused && run_.now() > subscriber.pause_known_at)
+      run_.history.violate("G6", "{} starts a job although it is paused", subscriber.job);
     subscriber.unserved_since.reset();
     worker.running.emplace(task.dispatch_id, &subscriber);
     if (has_to_wait(*work))
@@ -343,7 +366,8 @@ class SubscribersWorld {
         return work.subscriber == &subscriber && work.row->status == DeliveryStatus::pending &&
                !has_to_wait(work);
       });
-      if (!is_served || !waits || hangs(subscriber)) {
+      const bool is_paused = subscriber.is_paused || run_.now() < subscriber.pause_known_at;
+      if (!is_served || !waits || is_paused || hangs(subscriber)) {
         subscriber.unserved_since.reset();
       } else if (!subscriber.unserved_since) {
         subscriber.unserved_since = run_.now();
