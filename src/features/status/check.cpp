@@ -179,10 +179,14 @@ Result<std::string> add_losses(const Session& session, std::vector<Threshold>& f
 }
 
 std::string advice_of(const std::vector<Threshold>& findings, const LimitAdvice& advice,
-                      const Console& console) {
+                      bool is_ready_work_late, const Console& console) {
   auto text = advice.of_missing_reader(console) + advice.of_held_events();
   for (const auto& finding : findings) {
-    if (finding.exceeded) text += advice.of_exceeded(finding.name);
+    if (!finding.exceeded) continue;
+    text +=
+        finding.name == "due_age" && !is_ready_work_late
+            ? "Only blocked jobs exceed due_age. --max-blocked-age gives them their own limit.\n"
+            : advice.of_exceeded(finding.name);
   }
   return text;
 }
@@ -236,7 +240,9 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   const auto blocked = read_blocked_work(tables);
   if (!blocked) return console.fail("check", blocked.error());
   const auto ready = blocked->ready_of(*status);
-  const auto total = total_of(ready);
+  // Scripts read due_age, so it includes blocked jobs until those get a limit of their own.
+  const auto total = total_of(options.flags.max_blocked_age ? ready : *status);
+  const bool is_ready_work_late = total_of(ready).oldest_due_age > ages.due;
   std::vector<Threshold> findings{
       age_finding("unrouted_age", status->events.oldest_unrouted_age, ages.unrouted),
       age_finding("due_age", total.oldest_due_age, ages.due),
@@ -293,13 +299,14 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json ? json_of(findings, exceeded, *blocked)
-                                   : text_of(findings, console) + *lock_advice + *write_advice +
-                                         *other_advice + *halting_advice + *loss_advice +
-                                         advice_of(findings, {session, ready}, console) +
-                                         health_report_text(*health, console) +
-                                         backlog_problems_text(backlogs, ages.due, console) +
-                                         blocked_text(*blocked, {}, console));
+  console.print(options.flags.json
+                    ? json_of(findings, exceeded, *blocked)
+                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
+                          *halting_advice + *loss_advice +
+                          advice_of(findings, {session, ready}, is_ready_work_late, console) +
+                          health_report_text(*health, console) +
+                          backlog_problems_text(backlogs, ages.due, console) +
+                          blocked_text(*blocked, {}, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

@@ -47,7 +47,8 @@ class Commands(Subscribed):
         self.assertEqual({each["name"]: (each["state"], len(each["workers"]), each["ready"], each["blocked"])
                           for each in status["subscribers"]}, {BILL: ("blocked", 1, 0, 2), "mail": ("active", 1, 0, 0)})
         exceeded = [row["check"] for row in self.answer("check", code=1)["checks"] if row["exceeded"]]
-        self.assertEqual(exceeded, ["failed", "blocked_age"])
+        self.assertEqual(exceeded, ["due_age", "failed", "blocked_age"])
+        self.assertIn("Only blocked jobs exceed due_age", self.cli("check", code=1))
         self.cli("check", "--max-failed=1", "--max-blocked-age=36500d")
         for name in (BILL, blocked["route"]):
             self.assertIn(f"Job {job['id']} holds up 2 jobs of the key order/7", self.cli("route", "show", name))
@@ -74,7 +75,7 @@ class Commands(Subscribed):
                      f"(SELECT max(created_at) FROM outbox_events) WHERE id IN {tuple(failed)}")
 
         def late() -> list[str]:
-            rows = self.answer("check", "--max-due-age=1d", code=1)["checks"]
+            rows = self.answer("check", "--max-due-age=1d", "--max-blocked-age=1d", code=1)["checks"]
             return [row["check"] for row in rows if row["exceeded"] and row["check"].endswith("_age")]
 
         [blocked] = self.answer("status")["blocked_keys"]
