@@ -195,14 +195,20 @@ void Turn::enter(const std::string& name) {
   throw Stop(*replay_.stopped);
 }
 
-const StepAttempt& Turn::take_attempt() const {
+const StepAttempt& Turn::take_attempt() {
   if (!replay_.attempt)
     client::refuse("no step is running. Call current_step in an action or an undo.");
+  is_attempt_taken_ = true;
   return *replay_.attempt;
 }
 
+void Turn::begin_attempt(StepAttempt attempt) {
+  replay_.attempt = std::move(attempt);
+  is_attempt_taken_ = false;
+}
+
 void Turn::check_attempt_finished() const {
-  if (replay_.attempt && replay_.attempt->stop.was_read() && ledger_.attempt().stop_requested())
+  if (is_attempt_taken_ && ledger_.attempt().stop_requested())
     throw Stop{Stop::Kind::interrupted, JobOutcome::cancelled()};
 }
 

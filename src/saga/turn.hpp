@@ -48,8 +48,10 @@ class Turn {
 
   [[nodiscard]] Ledger& ledger() const { return ledger_; }
   [[nodiscard]] Replay& replay() { return replay_; }
-  /// Gives the user's code its attempt. Thread safety: any thread.
-  [[nodiscard]] const StepAttempt& take_attempt() const;
+  /// Gives the user's code its attempt, and with it the stop token. Thread safety: any thread.
+  [[nodiscard]] const StepAttempt& take_attempt();
+  [[nodiscard]] bool is_attempt_taken() const { return is_attempt_taken_; }
+  void begin_attempt(StepAttempt attempt);
   /// Interrupts the turn if the user's code may have returned only because of its stop token.
   void check_attempt_finished() const;
 
@@ -91,6 +93,7 @@ class Turn {
   const Deadline deadline_ = Deadline::after(std::chrono::minutes(1));
   const std::thread::id thread_ = std::this_thread::get_id();
   std::atomic<bool> has_step_on_other_thread_ = false;
+  std::atomic<bool> is_attempt_taken_ = false;
   std::int64_t last_position_ = 0;                 ///< of the steps that are stored
   std::map<std::int64_t, std::string> unreached_;  ///< stored steps, by their positions
   Replay replay_;

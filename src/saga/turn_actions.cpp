@@ -146,11 +146,9 @@ class UserStep : public Step {
       });
       if (!ledger_.is_due()) return;
     }
-    turn_.replay().attempt = StepAttempt{name_,
-                                         derived_id(ledger_.id(), ledger_.qualify(name_), "action"),
-                                         entry.attempts + 1,
-                                         is_undo_ ? entry.undo == "started" : !is_new(),
-                                         {ledger_.attempt().stop_token()}};
+    turn_.begin_attempt({name_, derived_id(ledger_.id(), ledger_.qualify(name_), "action"),
+                         entry.attempts + 1, is_undo_ ? entry.undo == "started" : !is_new(),
+                         ledger_.attempt().stop_token()});
     has_run_ = false;
     try {
       attempt_and_record(entry);
@@ -282,8 +280,7 @@ class OutsideStep final : public UserStep {
     });
     call();
     // Without a timeout of its own, code that knows nothing of the stop has simply been slow.
-    if (is_late.get() && (timeout_ || turn_.take_attempt().stop.was_read()))
-      throw RetryableError("timeout");
+    if (is_late.get() && (timeout_ || turn_.is_attempt_taken())) throw RetryableError("timeout");
     outcome.get();
   }
 

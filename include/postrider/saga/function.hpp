@@ -25,9 +25,7 @@
 ///
 /// Thread safety: several sagas run at once. Only the function's own thread can take its steps.
 
-#include <atomic>
 #include <chrono>
-#include <concepts>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -74,47 +72,15 @@ struct CallOptions {
   std::vector<milliseconds> undo_retry_delays = StepOptions().undo_retry_delays;
 };
 
-/// A step's `std::stop_token`, to which it converts. It notices whether the step has used it.
-/// Thread safety: as that of the token.
-struct StepStopToken {
-  // It is an aggregate, because a converting constructor would make `a ? stop : std::stop_token()`
-  // ambiguous. Use the functions, and not these members.
-  std::stop_token unobserved = {};
-  std::shared_ptr<std::atomic<bool>> usage = std::make_shared<std::atomic<bool>>();
-
-  template <std::same_as<std::stop_token> Token>  // so that `= {}` is not ambiguous
-  StepStopToken& operator=(Token token) noexcept {
-    unobserved = std::move(token);
-    return *this;
-  }
-  operator const std::stop_token&() const noexcept {  // NOLINT(google-explicit-constructor)
-    if (usage) *usage = true;
-    return unobserved;
-  }
-  [[nodiscard]] bool stop_requested() const noexcept {
-    return static_cast<const std::stop_token&>(*this).stop_requested();
-  }
-  [[nodiscard]] bool stop_possible() const noexcept { return unobserved.stop_possible(); }
-  /// Whether this token or a copy has been asked for a stop, or converted.
-  [[nodiscard]] bool was_read() const noexcept { return usage && *usage; }
-
-  friend bool operator==(const StepStopToken& one, const StepStopToken& other) noexcept {
-    return one.unobserved == other.unobserved;
-  }
-  friend bool operator==(const StepStopToken& one, const std::stop_token& other) noexcept {
-    return one.unobserved == other;
-  }
-};
-
 /// The action or the undo that runs now.
 struct StepAttempt {
   std::string name;
   std::string key;          ///< the idempotency key, which is the same in each attempt and the undo
   std::int64_t number = 1;  ///< An attempt that a crash has ended is not counted.
   bool is_retry = false;    ///< It has been started before, and a `step` may have had its effect.
-  /// It is set at the timeout and when the app stops. Code that has used it and returns after that
-  /// has not finished, and runs again.
-  StepStopToken stop;
+  /// It is set at the timeout and when the app stops. Code that has taken this struct and returns
+  /// after that has not finished, and runs again.
+  std::stop_token stop;
 };
 
 struct SagaSignal {

@@ -278,8 +278,8 @@ TEST_F(Habits, A_step_or_an_undo_that_returns_at_a_shutdown_runs_again) {
 TEST_F(Habits, A_step_that_never_asks_for_its_stop_token_is_done_when_it_returns_at_a_shutdown) {
   std::atomic<bool> is_job_running = false;
   std::atomic<bool> is_worker_stopping = false;
-  const auto work = [&](const StepAttempt& attempt) {
-    EXPECT_FALSE(attempt.key.empty());
+  const auto work = [&](const std::string& key) {
+    EXPECT_FALSE(key.empty());
     if (++runs > 1) return;
     shutdown.request_stop();
     EXPECT_TRUE(comes_true([&] { return is_worker_stopping.load(); }));
@@ -305,16 +305,8 @@ TEST_F(Habits, A_step_that_never_asks_for_its_stop_token_is_done_when_it_returns
   EXPECT_EQ(read_saga().state, SagaState::completed);
 }
 
-TEST_F(Habits, The_stop_token_of_a_step_is_used_like_a_standard_one) {
-  std::stop_source source;
-  const StepAttempt attempt{.name = "a", .key = "k", .stop = {source.get_token()}};
-  EXPECT_TRUE(attempt.stop.stop_possible() && attempt.stop == source.get_token());
-  EXPECT_FALSE(attempt.stop.was_read());
-  const auto copy = attempt.stop;
-  const std::stop_callback notify(copy, [&] { ++runs; });
-  const std::stop_token plain(attempt.stop);
-  source.request_stop();
-  EXPECT_TRUE(attempt.stop.was_read() && plain.stop_requested() && runs == 1);
+TEST_F(Habits, The_stop_token_of_a_step_is_a_standard_one) {
+  ::testing::StaticAssertTypeEq<decltype(StepAttempt::stop), std::stop_token>();
 }
 
 TEST_F(Habits, The_longest_duration_saturates_or_is_refused) {
