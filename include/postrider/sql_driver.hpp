@@ -39,7 +39,7 @@ class SqlDriver {
   virtual Result<SqlTextRows> run(const SqlStatement& statement) = 0;
   /// On MariaDB, return what `mysql_get_server_info` does. Locking reads then begin with a comment,
   /// as writes do, which keeps snapshot isolation from rolling back the transaction.
-  [[nodiscard]] virtual std::string server_version() const { return {}; }
+  [[nodiscard]] virtual std::string mariadb_server_info() const { return {}; }
 };
 
 /// A specialisation with `using type = TheDriver` makes a `Handle&` convert to a `Transaction`.

@@ -55,7 +55,7 @@ class DriverSession final : public store::Borrowed {
   /// A driver that names no version may tell a read by its first word.
   [[nodiscard]] std::string comment_before(std::string_view sql) const {
     if (dialect() != Dialect::mysql) return {};
-    const auto version = driver_.server_version();
+    const auto version = driver_.mariadb_server_info();
     const bool locks = store::is_write(sql) || (!version.empty() && store::is_locking_read(sql));
     return locks ? store::snapshot_isolation_off(version) : "";
   }

@@ -66,7 +66,9 @@ class MysqlDriver final : public postrider::SqlDriver {
   explicit MysqlDriver(MYSQL* db) : db_(db) {}
 
   [[nodiscard]] SqlDialect dialect() const override { return SqlDialect::mariadb; }
-  [[nodiscard]] std::string server_version() const override { return mysql_get_server_info(db_); }
+  [[nodiscard]] std::string mariadb_server_info() const override {
+    return mysql_get_server_info(db_);
+  }
   Result<void> check_transaction() override {
     if ((db_->server_status & SERVER_STATUS_IN_TRANS) != 0) return {};
     return driver_error(ErrorCode::no_transaction, "autocommit");
