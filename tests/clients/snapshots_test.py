@@ -14,7 +14,7 @@ from unittest import mock
 
 import contract_test
 import pymysql
-from contract_test import DRIVERS, LANGUAGE, NAMES, Actor, Fixture, except_in_java, signed
+from contract_test import DRIVERS, LANGUAGE, NAMES, PREFIX, WORK, Actor, Fixture, except_in_java, signed
 from own_servers import PROGRAM, Mariadb, database_server
 from round_trips import Wire, take
 
@@ -95,6 +95,25 @@ class NewerRows(Fixture):
 
 for each in DRIVERS:
     globals()[f"With_{each}"] = type(f"With_{each}", (NewerRows, unittest.TestCase), {"driver": each})
+
+
+if LANGUAGE == "typescript":
+    class OwnAdapter(Fixture, unittest.TestCase):
+        def test_one_that_tells_a_read_by_its_first_word_still_finds_a_unique_key(self) -> None:
+            program = """
+                import mysql from "mysql2/promise";
+                import { Client } from "postrider";
+                const [url, prefix] = process.argv.slice(1);
+                const db = await mysql.createConnection(url);
+                const query = (sql, values) => db.query(sql, values).then(([rows]) => /^SELECT/.test(sql) ? rows : []);
+                const [client, tx] = [new Client({ prefix }), { dialect: "mysql", query }];
+                await db.query("BEGIN");
+                for (const each of [1, 2]) console.log(await client.enqueue(tx, "export", each, { uniqueKey: "k" }));
+                await db.query("COMMIT");
+                await db.end();"""
+            ids = subprocess.check_output(["node", "--input-type=module", "-e", program, db.url, PREFIX], cwd=WORK,
+                                          text=True)
+            self.assertEqual([(each,) for each in ids.split()], db.sql("SELECT id FROM @outbox_deliveries") * 2)
 
 
 class Comments(Fixture, unittest.TestCase):
