@@ -15,6 +15,7 @@ postrider_library(engine
     relay_engine.hpp relay_engine.cpp
     route_member.hpp route_member.cpp
     route_registry_store.hpp
+    shared_routes.hpp shared_routes.cpp
     runner_lane.hpp runner_lane.cpp
     serial_observer.hpp
     shared_runner.hpp shared_runner.cpp

@@ -8,8 +8,8 @@
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "engine/patience.hpp"
+#include "engine/shared_routes.hpp"
 #include "values/server_full.hpp"
-#include "values/stored_routes.hpp"
 
 namespace postrider::engine {
 namespace {
@@ -53,25 +53,6 @@ RelayOptions limited_to(RelayOptions options, const Purger* purger, const Roster
   return options;
 }
 
-// A change of the stored routes raises the tokens, so they hold for as long as the leases do.
-Result<void> share_stored_routes(Store& store, LeaseGrant& grant, std::vector<Lease>& known,
-                                 Deadline deadline) {
-  std::vector<Lease> leases;
-  std::ranges::transform(grant.leases, std::back_inserter(leases), &GrantedLease::lease);
-  if (leases.empty() || leases == known) return {};
-  const auto text = store.stored_routes(deadline);
-  if (!text && (grant.routes || text.error().code != ErrorCode::permission_denied))
-    return text.error();
-  if (text && !text->empty()) {
-    const auto stored = POSTRIDER_TRY(decode_stored_routes(*text));
-    grant.shared_routes = definitions_in_force(stored);
-    for (const auto& [owner, group] : stored)
-      std::ranges::copy(group.owed_jobs, std::back_inserter(grant.owed_job_routes));
-  }
-  if (text) known = std::move(leases);
-  return {};
-}
-
 Result<core::input::Leased> renew_leases(Store& store, Roster* roster, std::vector<Lease>& known,
                                          const core::action::Lease& asked, Deadline deadline) {
   if (!asked.release.empty()) {
@@ -87,7 +68,8 @@ Result<core::input::Leased> renew_leases(Store& store, Roster* roster, std::vect
   auto grant = store.lease(asked.request, deadline);
   if (!grant) return std::move(grant).error();
   leased.grant = std::move(grant).value();
-  POSTRIDER_TRY(share_stored_routes(store, leased.grant, known, deadline));
+  const auto read = [&] { return store.stored_routes(deadline); };
+  POSTRIDER_TRY(share_stored_routes(read, leased.grant, known));
   return leased;
 }
 

@@ -294,6 +294,18 @@ Result<void> decode_registry(const StoredRoutes& stored, const std::string& stat
   return {};
 }
 
+std::string with_side_routes(const std::string& routes, const std::string& states) {
+  auto stored = decode_stored_routes(routes);
+  RouteRegistry registry;
+  // Whoever uses the text reports what is wrong with it.
+  if (!stored || !decode_registry(*stored, states, registry)) return routes;
+  for (const auto& [name, record] : registry.routes) {
+    for (const auto& side : record.side_routes)
+      (*stored)[side_routes_owner].routes.push_back(side);
+  }
+  return stored->contains(side_routes_owner) ? encode_stored_routes(*stored) : routes;
+}
+
 std::string encode_definition(const RouteHolder& holder) {
   nlohmann::json document;
   visit_definition(holder, field_writer(document));

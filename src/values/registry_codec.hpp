@@ -1,8 +1,8 @@
 #pragma once
 /// \file
 /// Converts between the registry and the two cells of `outbox_stored_routes`, which daemons of the
-/// last release read and write too. The cell `routes` lists the definitions by owner, and is all
-/// that a bare `Relay` reads. The cell `states` has the rest of each record, and the transfers.
+/// last release read and write too. The cell `routes` lists the definitions by owner. The cell
+/// `states` has the rest of each record, and the transfers.
 
 #include <string>
 
@@ -16,6 +16,11 @@ namespace postrider {
 /// Replaces the fields from `routes` to `precedes_relay`. An empty text has no states.
 [[nodiscard]] Result<void> decode_registry(const StoredRoutes& stored, const std::string& states,
                                            RouteRegistry& registry);
+
+/// A bare `Relay` is given the side routes under this owner, which is never stored.
+inline constexpr const char* side_routes_owner = "@sides";
+/// Returns the cell `routes` with the side routes of `states`, which is all that a reader needs.
+[[nodiscard]] std::string with_side_routes(const std::string& routes, const std::string& states);
 
 /// These two convert the fields of a holder that have no column.
 [[nodiscard]] std::string encode_definition(const RouteHolder& holder);

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "values/place.hpp"
+#include "values/registry_codec.hpp"
+
 template <>
 struct nlohmann::adl_serializer<std::chrono::milliseconds> {
   static void to_json(json& stored, std::chrono::milliseconds time) { stored = time.count(); }
@@ -16,33 +19,32 @@ namespace {
 
 /// Visits what decides whether an event gets a row, and what that row holds. The keys, and the
 /// numbers of the enumerators, are a stored format.
-template <class AnyRoute, class Visit>
-void visit_stored_fields(AnyRoute& route, const Visit& visit) {
-  visit("name", route.name);
-  visit("events", route.events);
-  visit("aggregate_types", route.aggregate_types);
-  visit("match_headers", route.match_headers);
-  visit("order", route.order);
-  visit("on_failed", route.on_failed);
-  visit("retry_delays_ms", route.retry_delays);
-  visit("timeout_ms", route.timeout);
-  if (!route.job) return;
-  auto& job = *route.job;
-  visit("job", job.job);
-  visit("queue", job.queue);
-  visit("on_worker_death", job.on_worker_death);
-  visit("max_deaths", job.max_deaths);
-  visit("priority", job.priority);
-  visit("serial_key", job.serial_key);
-  visit("serial_limit", job.serial_limit);
-  visit("unique_key", job.unique_key);
-  visit("fairness_key", job.fairness_key);
-  visit("timeout_limit_ms", job.timeout_limit);
-  visit("expires_after_ms", job.expires_after);
-  visit("completed_event", job.hooks.completed_event);
-  visit("retry_event", job.hooks.retry_event);
-  visit("failed_event", job.hooks.failed_event);
-  visit("death_event", job.hooks.death_event);
+template <class Visit, class... AnyRoute>
+void visit_stored_fields(const Visit& visit, AnyRoute&... route) {
+  visit("name", route.name...);
+  visit("events", route.events...);
+  visit("aggregate_types", route.aggregate_types...);
+  visit("match_headers", route.match_headers...);
+  visit("order", route.order...);
+  visit("on_failed", route.on_failed...);
+  visit("retry_delays_ms", route.retry_delays...);
+  visit("timeout_ms", route.timeout...);
+  if ((!route.job || ...)) return;
+  visit("job", route.job->job...);
+  visit("queue", route.job->queue...);
+  visit("on_worker_death", route.job->on_worker_death...);
+  visit("max_deaths", route.job->max_deaths...);
+  visit("priority", route.job->priority...);
+  visit("serial_key", route.job->serial_key...);
+  visit("serial_limit", route.job->serial_limit...);
+  visit("unique_key", route.job->unique_key...);
+  visit("fairness_key", route.job->fairness_key...);
+  visit("timeout_limit_ms", route.job->timeout_limit...);
+  visit("expires_after_ms", route.job->expires_after...);
+  visit("completed_event", route.job->hooks.completed_event...);
+  visit("retry_event", route.job->hooks.retry_event...);
+  visit("failed_event", route.job->hooks.failed_event...);
+  visit("death_event", route.job->hooks.death_event...);
 }
 
 /// Visits the fields that version 0.4.0 does not write.
@@ -70,7 +72,9 @@ std::optional<StoredRoutes> parse_stored_routes(const std::string& text) {
       });
       for (const auto& entry : item.value().at("routes")) {
         group.routes.push_back(route_of_entry(entry, item.key()));
-        if (!validate(group.routes.back()).empty()) return std::nullopt;
+        auto route = group.routes.back();
+        if (item.key() == side_routes_owner) route.name = Place::parse(route.name).route;
+        if (!validate(route).empty()) return std::nullopt;
       }
       for (const auto& entry : item.value().value("versions", nlohmann::json::array())) {
         group.versions.push_back(
@@ -95,7 +99,7 @@ std::string stored_text(const nlohmann::json& document) {
 
 nlohmann::json route_entry(const Route& route) {
   nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
-  visit_stored_fields(route, [&](const char* key, const auto& value) { entry[key] = value; });
+  visit_stored_fields([&](const char* key, const auto& value) { entry[key] = value; }, route);
   // Version 0.6.0 reads no routes at all if a job route has another `on_failed` than skip.
   if (route.job && route.on_failed == OnFailed::halt)
     entry.update({{"on_failed", OnFailed::skip}, {"halts_key", true}});
@@ -106,7 +110,7 @@ Route route_of_entry(const nlohmann::json& entry, const std::string& owner) {
   Route route;
   if (entry.contains("job")) route.job.emplace();
   if (entry.at("sends").get<bool>()) route.destination = owner;
-  visit_stored_fields(route, [&](const char* key, auto& value) { entry.at(key).get_to(value); });
+  visit_stored_fields([&](const char* key, auto& value) { entry.at(key).get_to(value); }, route);
   if (entry.value("halts_key", false)) route.on_failed = OnFailed::halt;
   return route;
 }
@@ -116,7 +120,15 @@ bool has_route(const std::vector<Route>& routes, const std::string& name) {
 }
 
 bool are_stored_alike(const Route& one, const Route& other) {
-  return stored_text(route_entry(one)) == stored_text(route_entry(other));
+  if (one.job.has_value() != other.job.has_value()) return false;
+  bool are_equal = !one.job || one.destination.empty() == other.destination.empty();
+  const auto compare = [&](const char* /*key*/, const auto& value, const auto& other_value) {
+    are_equal = are_equal && value == other_value;
+  };
+  visit_stored_fields(compare, one, other);
+  // Unequal texts are stored alike if they differ only in bytes that are not UTF-8.
+  return are_equal || (one.events.size() == other.events.size() &&
+                       stored_text(route_entry(one)) == stored_text(route_entry(other)));
 }
 
 bool have_same_filter(const Route& one, const Route& other) {

@@ -157,7 +157,8 @@ class RegisteredStore final : public SharingStore {
   Result<bool> add_stored_routes(LeaseGrant& grant, Deadline deadline) {
     const auto text = POSTRIDER_TRY(store_->stored_routes(deadline));
     auto registry = last_seen_;
-    const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+    auto stored = POSTRIDER_TRY(decode_stored_routes(text));
+    stored.erase(side_routes_owner);
     POSTRIDER_TRY(decode_registry(stored, encode_route_states(last_seen_), registry));
     const auto view = core::view_of(registry, own_, {});
     const auto has_changed = [&](const RouteHolder& own) {

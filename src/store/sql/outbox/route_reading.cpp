@@ -2,6 +2,7 @@
 
 #include "base/try.hpp"
 #include "store/sql/rows.hpp"
+#include "values/registry_codec.hpp"
 
 namespace postrider::store {
 
@@ -15,7 +16,7 @@ Result<std::string> stored_routes_of(Connection& connection, Deadline deadline) 
         "this user may not read outbox_stored_routes. Run `postrider migrate --grants`.");
   }
   auto row = connection.named("routes_stored");
-  if (row.next()) return row.text(0);
+  if (row.next()) return with_side_routes(row.text(0), row.text(1));
   POSTRIDER_TRY(row.result());
   return std::string();
 }

@@ -12,7 +12,7 @@ SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END;
 
 -- name: routes_stored
 -- Primary key.
-SELECT routes
+SELECT routes, states
 FROM {schema}{prefix}outbox_stored_routes
 WHERE id = 1;
 
