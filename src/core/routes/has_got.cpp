@@ -41,6 +41,15 @@ RoutePast past_of(const RouteRegistry& registry, const RouteRecord& record,
   return past;
 }
 
+/// Tells whether the event waits beside the route, which may have been owed it and not sent it.
+bool has_set_aside(const RouteRecord& record, const WaitingEvent& waiting) {
+  return std::ranges::any_of(waiting.owed_to, [&](const std::string& name) {
+    const auto place = Place::parse(name);
+    return place.is_beside_route() &&
+           (place.route == record.name() || record.former_names.contains(place.route));
+  });
+}
+
 Got route_has_got(const RouteRegistry& registry, const RouteRecord& record, const RoutePast& past,
                   const WaitingEvent& waiting) {
   const bool is_owed = waiting.owed_to.contains(record.name());
@@ -53,7 +62,10 @@ Got route_has_got(const RouteRegistry& registry, const RouteRecord& record, cons
     return waiting.seq <= each->last_seq && asks(each);
   };
   if (std::ranges::none_of(past.filters, may_have_taken)) return Got::no;
-  const bool has_always_asked = std::ranges::all_of(past.filters, asks);
+  if (has_set_aside(record, waiting)) return Got::unknown;
+  // The event may have been routed while its offer was open, and so by the present filter.
+  const bool has_always_asked =
+      std::ranges::all_of(past.filters, asks) && asks_for(registry, record.name(), waiting);
   return has_always_asked && waiting.seq > past.missed_up_to ? Got::yes : Got::unknown;
 }
 

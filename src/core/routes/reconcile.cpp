@@ -159,7 +159,7 @@ class Reconciler {
       return;
     const auto missed = other->missed_up_to.contains(name) ? other->missed_up_to.at(name) : 0;
     registry_.transfers.push_back(retirement_after(name, missed, Unrouted::hold));
-    erase_route(registry_, name);
+    forget_route(registry_, name);
   }
 
   void add_routes() {

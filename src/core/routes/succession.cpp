@@ -189,6 +189,10 @@ void Succession::rename_to(const Route& successor_route) {
   moved.absence.reset();
   erase_route(registry_, former);
   record_ = &(registry_.routes[next] = std::move(moved));
+  const auto is_next = [&](const Route& each) { return Place::parse(each.name).route == next; };
+  // A subscriber that has been stored under this name before may have jobs in another queue.
+  if (is_subscriber(successor_route) && std::ranges::any_of(registry_.forgotten_filters, is_next))
+    registry_.transfers.push_back(job_move_of(next));
   inherit_backlog(registry_, *record_, next);
   registry_.transfers.push_back({transfer::HandOver{}, former, {next}});
   changes_.push_back({RouteChange::Kind::renamed, next, former});
