@@ -61,10 +61,14 @@ void add_simulate(Command app) {
                                       "First seed to run [default: 1]")})
     option.excludes(seed);
   const auto mutants = simulation::mutant_names();
+  const auto worlds = simulation::world_names();
+  auto world = simulate.option("--world", "NAME", chosen.world, "Run the seeds only in this world")
+                   .one_of({worlds.begin(), worlds.end()});
   simulate
       .option("--mutant", "NAME", chosen.mutant,
               "Inject a known bug, to show that the simulation detects it")
-      .one_of({mutants.begin(), mutants.end()});
+      .one_of({mutants.begin(), mutants.end()})
+      .excludes(world);
   simulate.add_format(chosen.json);
 }
 

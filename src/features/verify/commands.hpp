@@ -27,6 +27,7 @@ struct SimulateOptions {
   std::uint64_t seeds = 2000;
   std::uint64_t first_seed = 1;
   std::optional<std::uint64_t> seed;  ///< this one only, with its time line
+  std::string world;
   std::string mutant;
   bool json = false;
 };

@@ -32,10 +32,11 @@ void say_last_words(int /*signal*/) {
 }
 
 ExitCode show_seed(std::uint64_t seed, const SimulateOptions& options, Console& console) {
-  const auto runs = simulation::explain(seed, options.mutant);
+  const auto runs = simulation::explain(seed, options.mutant, options.world);
   const auto& violation = runs.front().violation;
-  const auto replay = fmt::format("postrider simulate --seed {}{}{}", seed,
-                                  options.mutant.empty() ? "" : " --mutant ", options.mutant);
+  auto replay = fmt::format("postrider simulate --seed {}", seed);
+  if (!options.world.empty()) replay += " --world " + options.world;
+  if (!options.mutant.empty()) replay += " --mutant " + options.mutant;
   Json json{{"seed", seed}, {"violation", nullptr}};
   std::string text;
   for (const auto& run : runs) {
@@ -71,7 +72,13 @@ void show_sweep(const simulation::Sweep& sweep, bool as_json, Console& console) 
   for (std::size_t i = 0; i < situation_names.size(); ++i) {
     const std::string name(situation_names[i]);
     json["situations"][name] = sweep.reached[i];
-    table.add({{name}, {std::to_string(sweep.reached[i])}});
+    if (sweep.worlds.size() > 1 || sweep.reached[i] > 0)
+      table.add({{name}, {std::to_string(sweep.reached[i])}});
+  }
+  Table judged({{"JUDGED"}, {"TIMES", true}});
+  for (const auto& [what, times] : sweep.counts) {
+    json["counts"][std::string(what)] = times;
+    judged.add({{std::string(what)}, {std::to_string(times)}});
   }
   Table speeds({{"WORLD"}, {"SCHEDULES/S", true}});
   simulation::WorldEffort total;
@@ -85,11 +92,17 @@ void show_sweep(const simulation::Sweep& sweep, bool as_json, Console& console) 
   const auto rate = schedules_per_second(total);
   json["schedules_per_second"] = rate;
   if (as_json) return console.print(printed(json));
+  if (std::ranges::any_of(sweep.reached, [](auto seeds) { return seeds > 0; }))
+    console.print(table.text(console) + "\n");
+  if (!sweep.counts.empty()) console.print(judged.text(console) + "\n");
   console.print(
-      fmt::format("{}\n{}\nNo guarantee is broken in {}, each played twice in each world.\n"
+      fmt::format("{}\nNo guarantee is broken in {}{}.\n"
                   "{} schedules per second of one core, digest {}\n",
-                  table.text(console), speeds.text(console),
-                  counted(static_cast<std::int64_t>(sweep.seeds), "seed"), rate, digest));
+                  speeds.text(console), counted(static_cast<std::int64_t>(sweep.seeds), "seed"),
+                  total.schedules == sweep.seeds * 2 || sweep.worlds.size() > 1
+                      ? ", each played twice in each world"
+                      : "",
+                  rate, digest));
 }
 
 }  // namespace
@@ -105,7 +118,8 @@ ExitCode run_simulate(const Call<SimulateOptions>& options, Console& console) {
     if (done % seeds_per_progress != 0) return;
     console.progress(fmt::format("{} of {} seeds", done, chosen.seeds));
   };
-  const auto sweep = simulation::sweep(chosen.first_seed, chosen.seeds, chosen.mutant, on_seed);
+  const auto sweep =
+      simulation::sweep(chosen.first_seed, chosen.seeds, chosen.mutant, on_seed, chosen.world);
   console.end_progress();
   if (!sweep.violation) {
     show_sweep(sweep, chosen.json, console);

@@ -6,7 +6,10 @@ postrider_library(simulation
     checker.hpp checker.cpp
     choices.hpp choices.cpp
     deployment_checker.hpp deployment_checker.cpp
+    deployment_declarations.hpp deployment_declarations.cpp
     deployment_mutants.hpp deployment_mutants.cpp
+    deployment_operator.hpp deployment_operator.cpp
+    deployment_processes.hpp deployment_processes.cpp
     deployment_world.cpp
     event_log.hpp event_log.cpp
     history.hpp

@@ -51,6 +51,10 @@ class History {
 
   void reach(Situation situation) { reached_.set(static_cast<std::size_t>(situation)); }
 
+  /// Requires: `what` is a literal.
+  void count(std::string_view what, std::uint64_t times = 1) { counts_[what] += times; }
+
+  [[nodiscard]] const Counts& counts() const { return counts_; }
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
   [[nodiscard]] const std::vector<std::string>& lines() const { return lines_; }
   [[nodiscard]] const std::bitset<situation_names.size()>& reached() const { return reached_; }
@@ -70,6 +74,7 @@ class History {
   std::uint64_t digest_ = 0;
   std::vector<std::string> lines_;
   std::bitset<situation_names.size()> reached_;
+  Counts counts_;
   std::optional<Violation> violation_;
 };
 

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "base/try.hpp"
 #include "core/routes/places.hpp"
 #include "values/registry_codec.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::simulation {
 
@@ -50,17 +52,41 @@ Result<RouteRegistry> MemoryRegistry::read(Deadline /*deadline*/) {
 
 Result<void> MemoryRegistry::change(const Work& work, Deadline deadline) {
   auto registry = POSTRIDER_TRY(read(deadline));
-  POSTRIDER_TRY(work(registry, *this));
+  const auto before = std::tuple(tables_.routes(), tables_.partitions(), tables_.paused_routes());
+  undo_.clear();
+  if (auto done = work(registry, *this); !done) {
+    run_.history.note("  the transaction is rolled back");
+    std::tie(tables_.routes(), tables_.partitions(), tables_.paused_routes()) = before;
+    for (; !undo_.empty(); undo_.pop_back())
+      undo_.back()();
+    return done;
+  }
   ++transactions_;
-  const auto stored =
-      decode_stored_routes(encode_stored_routes(stored_routes_of(registry))).value();
+  const auto is_unused = [](const auto& row) { return row.token == FencingToken(); };
+  POSTRIDER_TRY(
+      store(registry, rows_.precedes_relay || std::ranges::all_of(std::get<1>(before), is_unused)));
+  return interrupt_();
+}
+
+Result<void> MemoryRegistry::store(const RouteRegistry& registry, bool had_no_relay) {
+  auto stored = stored_routes_of(registry);
+  for (auto& [owner, group] : stored)
+    group.precedes_relay = had_no_relay && !stored.contains(program_relays);
+  auto routing = encode_stored_routes(stored, true);
+  if (std::exchange(routing_, routing) != routing) POSTRIDER_TRY(fence_readers());
+  stored = POSTRIDER_TRY(decode_stored_routes(encode_stored_routes(stored)));
   POSTRIDER_TRY(decode_registry(stored, encode_route_states(registry), rows_));
   for (auto& [name, record] : rows_.routes)
     record.absence = registry.routes.at(name).absence;
   std::erase_if(rows_.holders, [&](const RouteHolder& row) {
     return std::ranges::count(registry.holders, row.process, &RouteHolder::process) == 0;
   });
-  return interrupt_();
+  return {};
+}
+
+std::string MemoryRegistry::stored_routes() const {
+  return with_side_routes(encode_stored_routes(stored_routes_of(rows_)),
+                          encode_route_states(rows_));
 }
 
 Result<void> MemoryRegistry::announce(const std::vector<RouteHolder>& holders,
@@ -92,13 +118,18 @@ Result<void> MemoryRegistry::end(const std::string& process, Deadline /*deadline
   return interrupt_();
 }
 
+bool MemoryRegistry::waits_for(const Transfer& transfer, Seq seq) const {
+  if (const auto* const backfill = transfer.as<transfer::Backfill>())
+    return seq.value() <= backfill->last_seq && tables_.events().at(seq).routed_at;
+  return transfer.reads_deliveries ? tables_.is_open({seq, transfer.from})
+                                   : tables_.routes().owes(transfer.from, seq);
+}
+
 Result<core::TransferPage> MemoryRegistry::read_page(const Transfer& transfer) {
   core::TransferPage page;
   for (const auto& [seq, row] : tables_.events()) {
+    if (seq.value() <= transfer.after_seq || !waits_for(transfer, seq)) continue;
     const testing::DeliveryKey key{seq, transfer.from};
-    const bool waits = transfer.reads_deliveries ? tables_.is_open(key)
-                                                 : tables_.routes().owes(transfer.from, seq);
-    if (!waits || seq.value() <= transfer.after_seq) continue;
     page.has_more = page.events.size() == page_size_;
     if (page.has_more) break;
     auto& waiting = page.events.emplace_back(core::WaitingEvent{seq.value(), row.event});
@@ -107,11 +138,20 @@ Result<core::TransferPage> MemoryRegistry::read_page(const Transfer& transfer) {
     for (const auto& [place, owed] : tables_.routes().owed) {
       if (owed.contains(seq)) waiting.owed_to.insert(place);
     }
+    if (!transfer.is<transfer::Backfill>()) continue;
+    for (const auto& route : transfer.to) {
+      if (tables_.deliveries().contains({seq, route})) waiting.owed_to.insert(route);
+    }
   }
   return page;
 }
 
 Result<void> MemoryRegistry::apply(const core::TransferStep& step, RouteRegistry& registry) {
+  const std::string lineage(1, failing_lineage_);
+  if ((step.from.starts_with(lineage) ||
+       step.from.starts_with(std::string(subscriber_prefix) + lineage)) &&
+      std::ranges::any_of(step.moves, &core::EventMove::leaves))
+    return no_answer();
   auto& owed = tables_.routes().owed;
   for (const auto& move : step.moves) {
     const Seq seq(move.waiting.seq);
@@ -138,6 +178,10 @@ void MemoryRegistry::move_delivery(Seq seq, const core::TransferStep& step, cons
   auto row = tables_.deliveries().at({seq, step.from});
   const auto* const found = tables_.find_job(row.id);
   auto job = found != nullptr ? std::optional(*found) : std::nullopt;
+  undo_.emplace_back([this, row, job] {
+    if (tables_.find_delivery(row.id) != nullptr) tables_.erase_delivery(row.id);
+    job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);
+  });
   if (job && step.job_route) job->policy = step.job_route->job.value();
   tables_.erase_delivery(row.id);
   row.route = to;
@@ -151,7 +195,9 @@ void MemoryRegistry::make_job(Seq seq, const Route& route) {
   row.route = route.name;
   testing::JobColumns job;
   job.policy = route.job.value();
-  tables_.insert_job(std::move(row), std::move(job));
+  const auto id = row.id;
+  if (tables_.insert_job(std::move(row), std::move(job)))
+    undo_.emplace_back([this, id] { tables_.erase_delivery(id); });
 }
 
 Result<void> MemoryRegistry::record(const core::RouteChange& change) {

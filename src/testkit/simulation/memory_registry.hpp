@@ -17,8 +17,8 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   /// It is called before and after each call. The world may let others act, or fail the call.
   using Interruption = std::function<Result<void>()>;
 
-  MemoryRegistry(Run& run, testing::Tables& tables, Interruption interrupt)
-      : run_(run), tables_(tables), interrupt_(std::move(interrupt)) {}
+  MemoryRegistry(Run& run, testing::Tables& tables, std::size_t page_size, Interruption interrupt)
+      : run_(run), tables_(tables), page_size_(page_size), interrupt_(std::move(interrupt)) {}
 
   Result<RouteRegistry> read(Deadline deadline) override;
   Result<void> change(const Work& work, Deadline deadline) override;
@@ -26,6 +26,14 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   Result<bool> renew(const std::string& process, milliseconds term, Deadline deadline) override;
   Result<void> end(const std::string& process, Deadline deadline) override;
 
+  /// Every page that would take work from a route of this lineage fails. Zero means none.
+  void fail_transfers_of(char lineage) { failing_lineage_ = lineage; }
+  [[nodiscard]] char failing_lineage() const { return failing_lineage_; }
+
+  /// Reads the registry without an interruption.
+  [[nodiscard]] RouteRegistry snapshot() const;
+  /// Returns what `Store::stored_routes` would.
+  [[nodiscard]] std::string stored_routes() const;
   [[nodiscard]] bool has_transfers() const { return !rows_.transfers.empty(); }
   [[nodiscard]] bool shows_running(const std::string& process) const;
   [[nodiscard]] int transactions() const { return transactions_; }
@@ -38,18 +46,23 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   Result<void> fence_readers() override;
   Result<void> alert_readers() override;
 
-  [[nodiscard]] RouteRegistry snapshot() const;
+  Result<void> store(const RouteRegistry& registry, bool had_no_relay);
+  [[nodiscard]] bool waits_for(const Transfer& transfer, Seq seq) const;
   void list_owed(RouteRegistry& registry) const;
   void move_delivery(Seq seq, const core::TransferStep& step, const std::string& to);
   void make_job(Seq seq, const Route& route);
 
   Run& run_;
   testing::Tables& tables_;
+  const std::size_t page_size_;
   const Interruption interrupt_;
-  const std::size_t page_size_ = run_.choices.one_of({100U, 1U, 2U});
   IdGenerator ids_{run_.clock, run_.random};
   RouteRegistry rows_;  ///< It has only what has come through the stored formats.
+  std::vector<std::function<void()>> undo_;  ///< It takes back changes of deliveries.
+  std::string routing_ = encode_stored_routes(
+      {}, true);  ///< A change of this part of the stored routes fences the readers.
   int transactions_ = 0;
+  char failing_lineage_ = 0;
 };
 
 }  // namespace postrider::simulation

@@ -112,11 +112,12 @@ const std::vector<World>& all_worlds() {
   return worlds;
 }
 
-/// All of them, or the one that the mutant lives in.
-std::vector<const World*> worlds_for(std::string_view mutant) {
+/// All of them, or the one that is named, or that the mutant lives in.
+std::vector<const World*> worlds_for(std::string_view mutant, std::string_view name) {
   std::vector<const World*> chosen;
   for (const auto& world : all_worlds()) {
-    if (mutant.empty() || std::ranges::count(world.mutant_names, mutant) > 0)
+    if (mutant.empty() ? name.empty() || name == world.name
+                       : std::ranges::count(world.mutant_names, mutant) > 0)
       chosen.push_back(&world);
   }
   POSTRIDER_ASSERT(!chosen.empty());
@@ -131,16 +132,18 @@ History play(const World& world, Choices& choices, std::string_view mutant,
   return history;
 }
 
-void add_seed(Sweep& result, const World& world, std::uint64_t seed, std::string_view mutant) {
+void add_seed(Sweep& result, const World& world, std::uint64_t seed, std::string_view mutant,
+              bool replays) {
   Choices choices(seed, world.hostile_steps);
   const auto history = play(world, choices, mutant);
-  choices.rewind();
-  const auto again = play(world, choices, mutant);
   result.digest = mixed(result.digest, history.digest());
   for (std::size_t situation = 0; situation < result.reached.size(); ++situation)
     result.reached[situation] += history.reached()[situation] ? 1 : 0;
+  for (const auto& [what, times] : history.counts())
+    result.counts[what] += times;
   result.violation = history.violation();
-  if (again.digest() != history.digest()) {
+  choices.rewind();
+  if (replays && play(world, choices, mutant).digest() != history.digest()) {
     result.violation = Violation{"determinism", "the same choices gave two different histories"};
   }
 }
@@ -166,9 +169,16 @@ std::vector<std::string_view> mutant_names() {
   return names;
 }
 
+std::vector<std::string_view> world_names() {
+  std::vector<std::string_view> names;
+  for (const auto& world : all_worlds())
+    names.push_back(world.name);
+  return names;
+}
+
 Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant,
-            const std::function<void(std::uint64_t)>& on_seed) {
-  const auto worlds = worlds_for(mutant);
+            const std::function<void(std::uint64_t)>& on_seed, std::string_view only_world) {
+  const auto worlds = worlds_for(mutant, only_world);
   Sweep result;
   for (const auto* world : worlds)
     result.worlds.push_back({world->name});
@@ -176,10 +186,11 @@ Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant,
     const auto seed = first + result.seeds++;
     if (on_seed) on_seed(seed);
     for (std::size_t i = 0; i < worlds.size() && !result.violation; ++i) {
-      if (mutant.empty() && (seed - first) % worlds[i]->seed_stride != 0) continue;
+      const bool is_on_stride = (seed - first) % worlds[i]->seed_stride == 0;
+      if (worlds.size() > 1 && !is_on_stride) continue;
       const auto start = std::clock();
-      add_seed(result, *worlds[i], seed, mutant);
-      result.worlds[i].schedules += 2;
+      add_seed(result, *worlds[i], seed, mutant, is_on_stride);
+      result.worlds[i].schedules += is_on_stride ? 2 : 1;
       result.worlds[i].processor_seconds +=
           static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
     }
@@ -187,9 +198,10 @@ Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant,
   return result;
 }
 
-std::vector<Explanation> explain(std::uint64_t seed, std::string_view mutant) {
+std::vector<Explanation> explain(std::uint64_t seed, std::string_view mutant,
+                                 std::string_view only_world) {
   std::vector<Explanation> runs;
-  for (const auto* world : worlds_for(mutant)) {
+  for (const auto* world : worlds_for(mutant, only_world)) {
     runs.push_back(explain_in(*world, seed, mutant));
     if (runs.back().violation) return {runs.back()};
   }

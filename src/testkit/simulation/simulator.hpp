@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -154,9 +155,12 @@ struct Violation {
   std::string message;
 };
 
+/// What a checker has judged, and how often it has exempted an event for each reason.
+using Counts = std::map<std::string_view, std::uint64_t>;
+
 struct WorldEffort {
   std::string_view world;
-  std::uint64_t schedules = 0;  ///< played: each seed twice
+  std::uint64_t schedules = 0;  ///< with the second plays of seeds
   double processor_seconds = 0;
 };
 
@@ -165,6 +169,7 @@ struct Sweep {
   std::vector<WorldEffort> worlds;
   std::uint64_t digest = 0;                                     ///< of everything that happened
   std::array<std::uint64_t, situation_names.size()> reached{};  ///< by so many seeds
+  Counts counts;
   std::optional<Violation> violation;
 };
 
@@ -180,20 +185,24 @@ struct Explanation {
 
 /// The known-bad variants that can be planted.
 [[nodiscard]] std::vector<std::string_view> mutant_names();
+[[nodiscard]] std::vector<std::string_view> world_names();
 
 /// Plays `seeds` seeds from `first` on, up to the first violation. `on_seed` is called before each.
-/// A seed is played in every world; with a mutant, in the mutant's world only. Without a mutant,
-/// the costly world `deployments` gets only `first` and every 250th seed after it.
+/// A seed is played in the mutant's world, or else in `only_world`, or else in every world. Among
+/// all worlds, the costly `deployments` gets only `first` and every 250th seed after it. Alone, it
+/// gets every seed, and plays only those a second time.
 ///
-/// Requires: `mutant` is empty or one of `mutant_names`.
+/// Requires: each name is empty, or one of `mutant_names` or `world_names`.
 [[nodiscard]] Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant = {},
-                          const std::function<void(std::uint64_t)>& on_seed = {});
+                          const std::function<void(std::uint64_t)>& on_seed = {},
+                          std::string_view only_world = {});
 
 /// The time lines of one seed. If it breaks a guarantee there is just one: that of a shrunk
 /// schedule which breaks the same.
 ///
 /// Requires: as `sweep`.
-[[nodiscard]] std::vector<Explanation> explain(std::uint64_t seed, std::string_view mutant = {});
+[[nodiscard]] std::vector<Explanation> explain(std::uint64_t seed, std::string_view mutant = {},
+                                               std::string_view only_world = {});
 
 /// Plays the tape of an `Explanation`. Requires: `world` exists, and `mutant` is empty or its own.
 [[nodiscard]] Explanation replay(std::string_view world, Tape tape, std::string_view mutant = {});

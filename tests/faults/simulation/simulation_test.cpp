@@ -43,6 +43,28 @@ TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
 
 INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
 
+// A sweep of all worlds plays this one only for every 250th seed.
+using Deployments = ::testing::TestWithParam<int>;
+
+TEST_P(Deployments, Each_destination_gets_what_it_asks_for_and_nothing_else) {
+  const auto result =
+      Workshop().run({"simulate", "--world=deployments", "--first-seed", std::to_string(GetParam()),
+                      "--seeds", std::to_string(seeds_per_run), "--format=json"});
+  ASSERT_EQ(result.code, 0) << result.err << result.out;
+  const auto counts = nlohmann::json::parse(result.out).at("counts");
+  const auto count = [&](const char* what) { return counts.value(what, 0); };
+  EXPECT_GT(count("deliveries_due"), 20 * seeds_per_run);
+  EXPECT_LT(count("exempt_loss_of_a_retired_route"), count("deliveries_due") / 20);
+  EXPECT_GT(count("has_got_yes"), 0);
+  EXPECT_GT(count("has_got_no"), 0);
+}
+
+constexpr int deployments_in_a_minute = 3000;
+INSTANTIATE_TEST_SUITE_P(FirstMinute, Deployments,
+                         ::testing::Range(1, deployments_in_a_minute, seeds_per_run));
+INSTANTIATE_TEST_SUITE_P(FromSeed, Deployments,
+                         ::testing::Range(deployments_in_a_minute + 1, 24'000, seeds_per_run));
+
 // More seeds than nearly every mutant needs to be caught.
 TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
   for (int first = 1; first <= 500; first += seeds_per_run)
@@ -84,7 +106,9 @@ TEST(Simulate, The_seeds_and_tapes_of_mended_defects_break_no_guarantee) {
   for (const auto& file : std::filesystem::directory_iterator(corpus)) {
     const auto report = nlohmann::json::parse(std::ifstream(file.path()));
     EXPECT_FALSE(replay(report).violation) << file;
-    EXPECT_FALSE(simulation::sweep(report.at("seed").get<std::uint64_t>(), 1).violation) << file;
+    const auto world = report.at("runs").at(0).at("world").get<std::string>();
+    const auto seed = report.at("seed").get<std::uint64_t>();
+    EXPECT_FALSE(simulation::sweep(seed, 1, {}, {}, world).violation) << file;
   }
 }
 
@@ -93,6 +117,8 @@ TEST(Simulate, Wrong_options_are_refused) {
   EXPECT_EQ(shop.run({"simulate", "--seeds", "0"}).code, 64);
   EXPECT_EQ(shop.run({"simulate", "--seed", "-1"}).code, 64);
   EXPECT_EQ(shop.run({"simulate", "--seed", "1", "--seeds", "2"}).code, 64);
+  EXPECT_EQ(shop.run({"simulate", "--world", "sql", "--mutant", "no_fence"}).code, 64);
+  EXPECT_THAT(shop.run({"simulate", "--world", "deploy"}).err, HasSubstr("deployments"));
   EXPECT_THAT(shop.run({"simulate", "--mutant", "nofence"}).err, HasSubstr("no_fence"));
 }
 
