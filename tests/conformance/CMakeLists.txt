@@ -23,6 +23,15 @@ postrider_suite(store_conformance
     store_targets.cpp
   DEPENDS base values)
 
+postrider_suite(route_conformance
+  SOURCES
+    route_conformance.hpp route_conformance.cpp
+    route_leases.cpp
+    route_owed.cpp
+    route_registry.cpp
+    store_builders.cpp
+  DEPENDS base values core engine)
+
 postrider_suite(job_store_conformance
   SOURCES
     common_builders.hpp

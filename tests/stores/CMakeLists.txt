@@ -192,3 +192,17 @@ if(TARGET postrider_store_sqlite AND TARGET postrider_store_postgres
     SOURCES rows_at_risk_test.cpp
     DEPENDS store_sqlite test_mariadb_database test_postgres_database test_program)
 endif()
+
+# Owed events, route leases and the registry of routes, on each store.
+if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_store_postgres
+   AND TARGET postrider_store_mariadb)
+  postrider_test(route_stores_test
+    PART mariadb FOR */mariadb
+    SOURCES route_stores_test.cpp sqlite_database.cpp
+    DEPENDS route_conformance registry_mariadb registry_postgres registry_sqlite runtime simulation
+            store_memory test_mariadb_database test_postgres_database postrider_dep_fmt postrider_dep_sqlite3
+    ONE_PROCESS ON)
+  postrider_use_servers(route_stores_test postgres)
+  postrider_use_servers(route_stores_test/mariadb mariadb)
+  postrider_test_on_mysql(route_stores_test "*/mariadb")
+endif()
