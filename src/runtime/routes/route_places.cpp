@@ -132,6 +132,12 @@ Result<core::TransferPage> read_event_range(Tables& tables, bool routed, std::in
   return page;
 }
 
+/// The role `monitor` may make a plan, but may not read the types of events.
+Result<EventCounts> without_counts(const Error& error) {
+  if (is_table_unavailable(error)) return EventCounts();
+  return error;
+}
+
 Result<EventCounts> count_in_range(Tables& tables, const std::vector<Route>& routes, bool routed,
                                    std::int64_t after_seq, std::int64_t last_seq) {
   constexpr int max_counted_pages = 25;
@@ -139,16 +145,17 @@ Result<EventCounts> count_in_range(Tables& tables, const std::vector<Route>& rou
   for (int pages = 0; after_seq < last_seq && !routes.empty(); ++pages) {
     counts.is_partial = pages == max_counted_pages;
     if (counts.is_partial) break;
-    const auto page = POSTRIDER_TRY(read_event_range(tables, routed, after_seq, last_seq));
+    const auto page = read_event_range(tables, routed, after_seq, last_seq);
+    if (!page) return without_counts(page.error());
     for (const auto& route : routes) {
-      for (const auto& each : page.events) {
+      for (const auto& each : page->events) {
         if (each.owed_to.contains(route.name) || !core::asks_for(route, each)) continue;
         ++counts.by_route[route.name].events;
         auto& first = counts.by_route[route.name].first;
         if (!first) first = each.event;
       }
     }
-    after_seq = page.searched_up_to;
+    after_seq = page->searched_up_to;
   }
   return counts;
 }
@@ -166,8 +173,9 @@ std::string EventCounts::text_of(const std::string& route) const {
 
 Result<EventCounts> count_unread(Tables& tables, const std::vector<Route>& routes,
                                  std::int64_t last_seq) {
-  const auto first = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
-  return count_in_range(tables, routes, false, first ? *first - 1 : last_seq, last_seq);
+  const auto first = tables.first<std::int64_t>("registry_first_unrouted");
+  if (!first) return without_counts(first.error());
+  return count_in_range(tables, routes, false, first->value_or(last_seq + 1) - 1, last_seq);
 }
 
 Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& routes,
