@@ -23,8 +23,9 @@ constexpr std::int64_t successor_slice_rows = 10'000;
 constexpr int max_successor_slices = 20;
 constexpr std::chrono::seconds successor_timeout{3};
 constexpr std::size_t max_keyed_letters = 100'000;
-// A range also has the dead letters that were not selected, so a few ids are looked up one by one.
-constexpr std::size_t max_letters_read_singly = 100;
+// A range also has the dead letters that were not selected, so a few ids share only a narrow one.
+constexpr std::size_t max_letters_in_narrow_ranges = 100;
+constexpr std::int64_t narrow_range_seqs = 1000;
 constexpr std::size_t letters_per_range = 1000;
 
 /// A dead letter with its key, or a job that has started.
@@ -78,6 +79,14 @@ struct RetriedKeys {
   }
 };
 
+/// `letters` is not empty, and is in the order of `seq`.
+std::size_t count_in_narrow_range(std::span<const RetriedLetter> letters) {
+  const auto end = letters.front().event_seq.value() + narrow_range_seqs;
+  const auto is_inside = [&](const RetriedLetter& each) { return each.event_seq.value() < end; };
+  return static_cast<std::size_t>(std::ranges::partition_point(letters, is_inside) -
+                                  letters.begin());
+}
+
 class SuccessorSearch {
  public:
   explicit SuccessorSearch(const Session& session) : inspection_(session) {}
@@ -96,10 +105,12 @@ class SuccessorSearch {
 
   Result<void> search(std::span<const RetriedLetter> letters) {
     read_former_names();
-    const auto step = letters.size() <= max_letters_read_singly ? 1 : letters_per_range;
-    for (std::size_t first = 0; first < letters.size(); first += step) {
-      if (!may_go_on(retried_ids_.size() < max_keyed_letters)) break;
-      POSTRIDER_TRY(read_keys(letters.subspan(first, std::min(step, letters.size() - first))));
+    const bool is_narrow = letters.size() <= max_letters_in_narrow_ranges;
+    while (!letters.empty() && may_go_on(retried_ids_.size() < max_keyed_letters)) {
+      const auto count =
+          is_narrow ? count_in_narrow_range(letters) : std::min(letters_per_range, letters.size());
+      POSTRIDER_TRY(read_keys(letters.first(count)));
+      letters = letters.subspan(count);
     }
     POSTRIDER_TRY(search_jobs());
     if (routes_.empty()) return {};
