@@ -16,6 +16,8 @@ bool is_named_after(const std::string& route, const std::string& job) {
 
 char in_route_name(char letter) {
   if (letter >= 'A' && letter <= 'Z') return static_cast<char>(letter - 'A' + 'a');
+  // Commands also look up what is no job's name, and a part of a character is not valid text.
+  if (static_cast<unsigned char>(letter) > 127) return '_';
   return letter == ':' ? '.' : letter;
 }
 
