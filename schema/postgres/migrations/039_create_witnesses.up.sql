@@ -27,6 +27,8 @@ BEGIN
 END
 $$;
 
+REVOKE ALL ON FUNCTION {schema}{prefix}outbox_end_witness() FROM PUBLIC;
+
 CREATE TRIGGER {prefix}outbox_job_schedules_end_witness
   AFTER DELETE ON {schema}{prefix}outbox_job_schedules
   FOR EACH ROW

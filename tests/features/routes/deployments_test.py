@@ -130,7 +130,7 @@ class Deployments(Deployed):
         self.assertEqual((self.sent("feed"), self.jobs()), ([0], [0]))
         self.assertIn("Only an earlier filter of the route fee", self.cli("status"))
         self.drain(AUDIT + wide)
-        self.assertEqual((self.sent("feed"), self.jobs(), self.counts("due")), ([0, 1], [0, 1], {}))
+        self.assertEqual((self.sent("feed"), self.jobs(), self.sql.count("outbox_owed")), ([0, 1], [0, 1], 0))
 
     def test_a_plan_and_a_dry_run_count_the_events_that_no_relay_has_read(self):
         self.write(0, 1, 2)
@@ -139,7 +139,7 @@ class Deployments(Deployed):
         self.write(4)
         plan = self.cli("route", "plan", "--format=json", self.config(retired("fee") + AUDIT), code=1)
         [change] = json.loads(plan)["changes"]
-        self.assertEqual((change["waiting"], change["unread"]), (3, 3))
+        self.assertEqual((change["waiting"], change["unread"]), (4, 3))  # The first event's job waits too.
         self.assertIn("older backlog of 2 events", change["detail"])
         self.assertIn("miss 3 events that no relay has read", self.cli("route", "forget", "fee", "--dry-run"))
 
