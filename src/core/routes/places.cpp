@@ -14,9 +14,8 @@ namespace {
 /// A term that ends later than this was written before the clock was set back.
 constexpr std::chrono::hours longest_holder_term{2};
 
-/// A subscriber's versions are one consumer under any name, so their filters are always united.
 std::string target_of_jobs(const Route& route) {
-  return is_subscriber(route) ? "(subscriber)" : route.job->job;
+  return is_subscriber(route) ? subscribers_target : route.job->job;
 }
 
 bool process_has(const RouteRegistry& registry, const std::string& process,

@@ -35,6 +35,9 @@ using RouteHolders = std::vector<const RouteHolder*>;
 
 // ---- targets
 
+/// A subscriber's versions are one consumer under any name, so their filters are always united.
+inline constexpr const char* subscribers_target = "(subscriber)";
+
 [[nodiscard]] std::string target_of(const RouteHolder& holder);
 [[nodiscard]] std::string target_of(const RouteDefinition& definition);
 [[nodiscard]] std::string target_of(const RouteRecord& record);

@@ -413,11 +413,14 @@ class Reconciler {
   /// Sets what the readers do with the route's events, besides sending them.
   void instruct_readers(RouteRecord& record, const RouteHolders& holders) {
     const auto& name = record.name();
+    const auto announced = announced_types(record);
+    announce_types(record, {});
     if (registry_.knows_processes && !holders.empty()) {
       Succession(registry_, name, holders, changes_).set_side_routes();
     } else {
       record.side_routes.clear();
     }
+    announce_types(record, announced);
     if (!registry_.knows_processes && holders.empty()) return;
     // A single pass makes the jobs that are owed, and so need not interrupt the readers twice.
     const bool has_only_passes = registry_.knows_processes && !holders.empty() &&

@@ -41,6 +41,12 @@ void register_types(RouteRegistry& registry, RouteRecord& record, const Route& r
   }
 }
 
+void announce_to_job_route(RouteRecord& record, const Route& subscriber) {
+  auto types = announced_types(record);
+  types.insert(subscriber.events.begin(), subscriber.events.end());
+  announce_types(record, types);
+}
+
 bool was_retired(const RouteRegistry& registry, const Route& route) {
   return std::ranges::any_of(registry.forgotten_filters, [&](const Route& each) {
     return Place::parse(each.name).route == route.name;
@@ -59,8 +65,11 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
     const bool is_reused = place != route.name && has_route(subscribers, place);
     if (is_reused) continue;
     if (const auto* const record = find_in_force(registry, place)) {
-      if (is_subscriber(record->route()))
+      if (is_subscriber(record->route())) {
         register_types(registry, registry.routes.at(place), route, policy, until);
+      } else if (until == RegisteredUntil::deployed) {
+        announce_to_job_route(registry.routes.at(place), route);
+      }
     } else {
       registry.holders.push_back(registering_holder(registry, route));
       if (was_retired(registry, route)) restored.push_back(route);
@@ -122,6 +131,10 @@ std::vector<Route> routes_of(const RouteRegistry& registry, const std::string& o
 bool forget_type(RouteRegistry& registry, const std::string& name, const std::string& type) {
   const auto found = registry.routes.find(name);
   if (found == registry.routes.end()) return false;
+  if (auto announced = announced_types(found->second); announced.erase(type) > 0) {
+    announce_types(found->second, announced);
+    return true;
+  }
   auto& definitions = found->second.definitions;
   auto removed = found->second.registered_types.erase(type);
   for (auto& [owner, definition] : definitions)

@@ -19,12 +19,26 @@ bool has_alike(const std::vector<Route>& routes, const Route& route) {
 
 /// Tells whether the holder's target gets the same events under another name.
 bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
+  if (is_subscriber(holder.route)) return false;  // Another subscriber is another consumer.
   return std::ranges::any_of(registry.routes, [&](const auto& each) {
     const auto& other = each.second;
     return other.presence != Presence::of_handlers && target_of(other) == target_of(holder) &&
            have_same_filter(other.route(), holder.route) &&
            !holders_of(registry, each.first).empty();
   });
+}
+
+// It is a side route, because version 0.6.0 would give `registered_types` to the job route. That of
+// a running subscriber has a job.
+bool is_announcement(const Route& side) {
+  return !side.job && Place::parse(side.name).is_kept_for(subscribers_target);
+}
+
+/// Tells whether the route has had this name, or is a subscriber that is named after it.
+bool stands_for(const RouteRecord& record, const std::string& name) {
+  const auto in_code = is_subscriber(record.route()) ? subscriber_route_name(name) : name;
+  return name == record.name() || record.former_names.contains(name) ||
+         (in_code != name && (in_code == record.name() || in_code == record.route().renamed_from));
 }
 
 }  // namespace
@@ -77,6 +91,20 @@ Route version_of(const RouteRecord& record, const Route& route) {
   return version;
 }
 
+std::set<std::string> announced_types(const RouteRecord& record) {
+  const auto side = std::ranges::find_if(record.side_routes, is_announcement);
+  if (side == record.side_routes.end()) return {};
+  return {side->events.begin(), side->events.end()};
+}
+
+void announce_types(RouteRecord& record, const std::set<std::string>& types) {
+  std::erase_if(record.side_routes, is_announcement);
+  if (types.empty()) return;
+  auto& side = *record.side_routes.emplace(record.side_routes.begin());
+  side.name = Place{Place::Kind::suspended, record.name(), subscribers_target}.name();
+  side.events.assign(types.begin(), types.end());
+}
+
 void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term) {
   const auto now_ms = std::chrono::floor<milliseconds>(now.time_since_epoch()).count();
   auto& versions = record.definitions.at(record.owner).versions;
@@ -105,10 +133,11 @@ void collect_side_places(RouteRegistry& registry, const RouteRecord& record, boo
   for (const auto& each : registry.transfers) {
     if (each.is<transfer::SetAside>()) places.insert(each.to.front());
   }
+  const bool takes_from_others = has_new_target && !is_subscriber(record.route());
   for (const auto& name : places) {
     const auto place = Place::parse(name);
-    const bool is_own = place.route == record.name() || record.former_names.contains(place.route);
-    if (place.is_kept_for(target_of(record)) && (is_own || has_new_target))
+    if (place.is_kept_for(target_of(record)) &&
+        (takes_from_others || stands_for(record, place.route)))
       registry.transfers.push_back({transfer::Collect{}, name, {record.name()}});
   }
 }
@@ -215,7 +244,8 @@ void Succession::redirect_to(const RouteHolder& next, const std::string& former_
   // A job route that becomes a subscriber leaves its service for good, and so does its rollback.
   if (next.owner == subscribers_owner || record_->owner == subscribers_owner) {
     record_->definitions.clear();
-    record_->registered_types.clear();
+    record_->registered_types = announced_types(*record_);
+    announce_types(*record_, {});
   }
   record_->owner = next.owner;
   record_->definitions[next.owner] = {next.route, next.destination};

@@ -5,6 +5,7 @@
 /// Invariant: the name and the target in force stay for as long as a process has them. Only filters
 /// of that target are united. What another target asks for besides waits in its side place.
 
+#include <set>
 #include <string>
 #include <utility>
 
@@ -60,12 +61,17 @@ void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::st
 [[nodiscard]] Transfer job_move_of(const std::string& name);
 /// Returns `route` as a version of the stored route, with the types that are registered for that.
 [[nodiscard]] Route version_of(const RouteRecord& record, const Route& route);
+/// Returns the types that are registered for a subscriber which is to replace this job route.
+[[nodiscard]] std::set<std::string> announced_types(const RouteRecord& record);
+/// Replaces them. Their events wait in a suspended place, unless the job route takes them.
+void announce_types(RouteRecord& record, const std::set<std::string>& types);
 /// Adds the version, or renews it if a third of its term has passed.
 void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteRecord& record, const Route& route);
 /// Lets the route collect what waits for its target. A route that has had that target before takes
-/// nothing from other routes' side places, because it may have sent those events itself.
+/// nothing from other routes' side places, because it may have sent those events itself. Nor does a
+/// subscriber, because all subscribers have the same target.
 void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target);
 
 }  // namespace postrider::core

@@ -41,6 +41,15 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   if (name == held_place) {
     add_route_trouble(backlog, "Only retired routes have matched these events, so they are held.");
     backlog.advice = "Add a subscriber or a route that matches them, or " + discard;
+  } else if (place.is_kept_for(core::subscribers_target)) {
+    add_route_trouble(backlog, fmt::format("Only the subscriber that replaces the job route {} "
+                                           "asks for these events.",
+                                           place.route));
+    backlog.advice = fmt::format(
+        "Start its worker, and stop the processes that have the job route. If the subscriber is "
+        "withdrawn, run `postrider route forget {} --type TYPE` for each type that it has "
+        "registered, and then `postrider route forget '{}' --discard`.",
+        place.route, name);
   } else if (record != nullptr && place.is_kept_for(core::target_of(*record))) {
     add_route_trouble(backlog, fmt::format("Only an earlier filter of the route {} asks for these "
                                            "events.",

@@ -104,7 +104,8 @@ void DeploymentOperator::replace_job_route() {
   auto* const route = find('j');
   if (route == nullptr || route->is_subscriber) return;
   previous_ = current_;
-  *route = {route->target, fresh_target('j'), route->types, route->name, true};
+  const auto types = choices_.chance(50) ? route->types : draw_types();
+  *route = {route->target, fresh_target('j'), types, route->name, true};
   deploy();
 }
 

@@ -254,6 +254,21 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.cli("route", "forget", "invoice", "--type=a.new")
         eventually(lambda: self.skip_waits() or "handler_retired" in self.cli("dead", "list"), 0.2)
 
+    def test_a_type_registered_for_the_successor_of_a_job_route_waits_for_it(self):
+        version = {"invoice": ALL | {"renamed_from": "fee"}}
+        old = self.relay(RELAY + job_route("fee", events="a.b"))
+        self.register(version)
+        self.write(0)
+        self.emit("a.other", 1)
+        eventually(lambda: len(self.sent("audit")) == 2 and self.sql.count("outbox_owed"))
+        self.assertEqual(self.jobs(), [0])
+        self.assertIn("Only the subscriber that replaces the job route fee", self.cli("status"))
+        self.stop(old)
+        self.emit("a.other", 2)
+        self.drain(RELAY)
+        self.worker(version)
+        self.await_booked("invoice", 0, 1, 2)
+
     def test_the_history_can_be_declined(self):
         self.worker({"invoice": ALL})
         self.write(0)

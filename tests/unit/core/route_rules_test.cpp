@@ -1,4 +1,5 @@
 // The rules of routes where the simulator's world `deployments` does not go, or only seldom.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -52,6 +53,13 @@ class RouteRules : public ::testing::Test {
     made.owner = subscribers_owner;
     made.route.job.emplace().job = "mail";
     made.route.job->queue = queue;
+    return made;
+  }
+
+  /// It replaces the job route "fee".
+  [[nodiscard]] RouteHolder successor(const Names& types) const {
+    auto made = subscriber("default", types);
+    made.route.renamed_from = "fee";
     return made;
   }
 
@@ -400,6 +408,43 @@ TEST_F(RouteRules, Whether_a_route_has_got_an_event_is_unknown_if_it_may_be_youn
   EXPECT_EQ(has_got(registry, "new", "old", waiting("a", 1)), Got::unknown);
   EXPECT_EQ(has_got(registry, "new", "old", waiting("a", 2)), Got::yes);
   EXPECT_EQ(has_got(registry, any_route, "old", waiting("b", 2)), Got::no);
+}
+
+TEST_F(RouteRules, Types_registered_beside_a_job_route_wait_for_their_subscriber_alone) {
+  const auto next = successor({"a", "b"});
+  const std::string place = "fee@suspended@(subscriber)";
+  run_only({job_holder("fee")});
+  register_subscribers(registry, {next.route}, policy);
+  EXPECT_FALSE(asks_for(registry, "fee", waiting("b")));
+  run_only({});
+  const auto side = registry.routes.at("fee").side_routes.at(0);
+  EXPECT_EQ(side.name, place);
+  EXPECT_TRUE(asks_for(side, waiting("b")));
+
+  registry.last_seq = registry.owed[place] = 1;
+  auto other = subscriber("default", {"b"});
+  other.route.name = subscriber_route_name(other.route.job->job = "other");
+  run_only({other});
+  EXPECT_TRUE(std::ranges::none_of(registry.transfers, &Transfer::is<transfer::Collect>));
+  registry.transfers.clear();
+  run_only({next});
+  EXPECT_TRUE(registry.routes.at("subscriber.mail").side_routes.empty());
+  EXPECT_EQ(move_event(place, "b"), "subscriber.mail");
+}
+
+TEST_F(RouteRules, A_type_registered_beside_a_job_route_can_be_withdrawn) {
+  run_only({job_holder("fee")});
+  register_subscribers(registry, {successor({"a"}).route}, policy);
+  EXPECT_TRUE(forget_type(registry, "fee", "a"));
+  EXPECT_TRUE(registry.routes.at("fee").side_routes.empty());
+  EXPECT_TRUE(asks_for(registry, "fee", waiting("a")));
+}
+
+TEST_F(RouteRules, Another_subscriber_with_the_same_types_does_not_stand_in_for_a_waiting_one) {
+  auto other = subscriber("other", {"b"});
+  other.route.name = subscriber_route_name(other.route.job->job = "other");
+  run_only({job_holder("fee"), other, successor({"b"})});
+  EXPECT_EQ(registry.routes.at("fee").side_routes.size(), 1U);
 }
 
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
