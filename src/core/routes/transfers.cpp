@@ -15,7 +15,10 @@ std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer&
     return jobs->retired_route ? jobs->retired_route : registry.routes.at(transfer.from).route();
   if (!transfer.reads_deliveries) return std::nullopt;
   const auto* const next = find_in_force(registry, transfer.to.front());
-  if (next == nullptr || !is_subscriber(next->route())) return std::nullopt;
+  if (next == nullptr || !next->route().job) return std::nullopt;
+  // Between two job routes, a job keeps its name and queue.
+  if (!is_subscriber(next->route()) && !transfer.from.starts_with(subscriber_prefix))
+    return std::nullopt;
   return next->route();
 }
 
@@ -99,6 +102,11 @@ class EventRule {
   void send() {
     move_.to = transfer_.to;
     move_.leaves = true;
+    // A subscriber's worker checks the type of each job, but that of a job route would run it.
+    const auto& next = transfer_.to.front();
+    move_.fails = waiting_.is_job && waiting_.event &&
+                  transfer_.from.starts_with(subscriber_prefix) &&
+                  !next.starts_with(subscriber_prefix) && !is_asked_for_by(next);
   }
 
   /// An event that is about to lose its last place follows `relay.unrouted`.

@@ -26,7 +26,8 @@ struct EventMove {
   WaitingEvent waiting;
   std::vector<std::string> to = {};  ///< A delivery goes to one place, and always leaves.
   bool leaves = false;
-  bool fails = false;  ///< It becomes a dead letter of `unrouted_route`.
+  /// An owed event becomes a dead letter of `unrouted_route`, and a job one of its new route.
+  bool fails = false;
 };
 
 struct TransferStep {

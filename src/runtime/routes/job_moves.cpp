@@ -1,8 +1,9 @@
-// Gives the open jobs of a subscriber its new name and queue.
+// Gives the open jobs of a subscriber the name, queue and serial key of their new route.
 #include <set>
 #include <string>
 #include <utility>
 
+#include "core/jobs/job_route.hpp"
 #include "runtime/routes/route_places.hpp"
 #include "values/subscriber.hpp"
 
@@ -12,7 +13,7 @@ namespace {
 class JobMover {
  public:
   JobMover(Tables& tables, const core::TransferStep& step)
-      : tables_(tables), former_(step.from), route_(step.job_route.value()) {}
+      : tables_(tables), former_(step.from), route_(step.job_route.value()), jobs_(route_) {}
 
   [[nodiscard]] SqlParameters names_of(std::int64_t seq) const {
     return {{":seq", seq},
@@ -22,8 +23,9 @@ class JobMover {
             {":queue", route_.job->queue}};
   }
 
-  Result<void> move(std::int64_t seq, const std::string& queue, const std::string& key) {
-    const auto new_key = renamed_key(key, former_, route_.name);
+  Result<void> move(const core::EventMove& job, const std::string& queue, const std::string& key) {
+    const auto seq = job.waiting.seq;
+    const auto new_key = key_of(job.waiting, key);
     const bool changes_line = !key.empty() && (new_key != key || queue != route_.job->queue);
     if (changes_line && moved_lines_.emplace(queue, key).second) {
       const SqlParameters line{{":queue", route_.job->queue},
@@ -34,8 +36,10 @@ class JobMover {
       POSTRIDER_TRY(tables_.execute_queued("places_move_job_line", line));
       POSTRIDER_TRY(tables_.execute_queued("places_move_halted_jobs", line));
     }
+    const SqlParameter own_key{":key", key.empty() ? SqlValue() : SqlValue(new_key)};
+    if (job.fails) return fail(seq, own_key);
     auto row = names_of(seq);
-    row.push_back({":key", key.empty() ? SqlValue() : SqlValue(new_key)});
+    row.push_back(own_key);
     return tables_.execute_queued("places_move_job", row);
   }
 
@@ -44,9 +48,30 @@ class JobMover {
   }
 
  private:
+  // A subscriber and a job route spell their keys differently, so the job gets the key of those
+  // that will follow it. One that had no key was promised no order.
+  [[nodiscard]] std::string key_of(const core::WaitingEvent& job, const std::string& key) const {
+    if (former_.starts_with(subscriber_prefix) && is_subscriber(route_))
+      return renamed_key(key, former_, route_.name);
+    if (!job.event) return key;
+    const auto made = jobs_.delivery_of(*job.event, DeliveryId()).job.value().policy.serial_key;
+    return made.empty() ? key : made;
+  }
+
+  // It keeps its job's name, so that no retry hands it to the job route's handler.
+  Result<void> fail(std::int64_t seq, const SqlParameter& key) {
+    const SqlParameter event{":seq", seq};
+    const SqlParameter former{":former", former_};
+    POSTRIDER_TRY(tables_.execute_queued("places_fail_job", {event, former}));
+    return tables_.execute_queued(
+        "places_move_failed_job",
+        {event, former, key, {":route", route_.name}, {":queue", route_.job->queue}});
+  }
+
   Tables& tables_;
   const std::string& former_;
   const Route& route_;
+  const core::JobRoute jobs_;
   std::set<std::pair<std::string, std::string>> moved_lines_;
 };
 
@@ -68,7 +93,7 @@ Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step
     const auto& queue = std::get<std::string>(row.at(0));
     const auto& key = std::get<std::string>(row.at(1));
     const bool has_twin = std::get<std::int64_t>(row.at(2)) > 0;
-    POSTRIDER_TRY(has_twin ? mover.cancel(seq) : mover.move(seq, queue, key));
+    POSTRIDER_TRY(has_twin ? mover.cancel(seq) : mover.move(step.moves[i], queue, key));
   }
   return {};
 }

@@ -70,7 +70,7 @@ struct EventCounts {
 [[nodiscard]] Result<void> add_job_of_event(Tables& tables, const NewDelivery& row,
                                             const Event& event, Timestamp now);
 
-/// Carries out a step that moves the jobs of a subscriber.
+/// Carries out a step that moves jobs to a subscriber, or from one to a job route.
 [[nodiscard]] Result<void> move_subscriber_jobs(Tables& tables, const core::TransferStep& step);
 
 }  // namespace postrider::runtime

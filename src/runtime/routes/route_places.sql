@@ -159,6 +159,22 @@ SET route = :route, job = :job, queue = :queue, serial_key = :key
 WHERE event_seq = :seq
   AND route = :former;
 
+-- name: places_fail_job
+-- The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed',
+  failure_detail = 'only the subscriber that this job route has replaced asks for the event. Discard the job, or restore the subscriber and retry it.'
+WHERE event_seq = :seq
+  AND route = :former
+  AND status = 'pending';
+
+-- name: places_move_failed_job
+-- The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET route = :route, queue = :queue, serial_key = :key
+WHERE event_seq = :seq
+  AND route = :former;
+
 -- name: places_cancel_job
 -- The same index.
 UPDATE {schema}{prefix}outbox_deliveries

@@ -182,7 +182,11 @@ void MemoryRegistry::move_delivery(Seq seq, const core::TransferStep& step, cons
     if (tables_.find_delivery(row.id) != nullptr) tables_.erase_delivery(row.id);
     job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);
   });
-  if (job && step.job_route) job->policy = step.job_route->job.value();
+  const auto fails = [&](const auto& each) {
+    return each.fails && each.waiting.seq == seq.value();
+  };
+  if (job && step.job_route && std::ranges::none_of(step.moves, fails))
+    job->policy = step.job_route->job.value();
   tables_.erase_delivery(row.id);
   row.route = to;
   job ? tables_.insert_job(row, *job) : tables_.insert_delivery(row);

@@ -211,6 +211,27 @@ class Moves(Subscribed):
         self.await_booked("invoice", 0, 1, 2)
         self.assertEqual(self.sql.run("SELECT queue FROM outbox_deliveries"), [("money",)] * 3)
 
+    def test_open_jobs_share_the_keys_of_later_ones_on_the_way_to_a_subscriber_and_back(self):
+        def lines():
+            return self.sql.run("SELECT DISTINCT job, queue, serial_key FROM outbox_deliveries "
+                                "WHERE status = 'pending'")
+
+        old = RELAY + job_route("fee", events="a.b", more='serial_key = "{aggregate_id}"')
+        self.cli("queue", "pause", "money")
+        self.write(0)
+        self.drain(old)
+        worker = self.worker({"invoice": ALL | {"queue": "money", "renamed_from": "fee"}})
+        self.write(3)
+        self.emit("a.other", 4)
+        eventually(lambda: self.jobs() == [0, 3, 4], 0.1)
+        self.assertEqual({key for _, _, key in lines()}, {"subscriber.invoice/k/0", None})
+        self.stop(worker)
+        self.write(6)
+        self.drain(old)
+        self.assertEqual((self.jobs(), lines()), ([0, 3, 4, 6], [("charge", "fees", "0")]))
+        failed = "SELECT route, job, failure_code FROM outbox_deliveries WHERE status = 'failed'"
+        self.assertEqual(self.sql.run(failed), [("fee", "invoice", "handler_retired")])
+
     def test_the_first_route_says_how_much_history_it_gets(self):
         self.worker({"invoice": ALL, "mail": ALL})
         self.write(0, 1)

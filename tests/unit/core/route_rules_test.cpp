@@ -447,6 +447,22 @@ TEST_F(RouteRules, Another_subscriber_with_the_same_types_does_not_stand_in_for_
   EXPECT_EQ(registry.routes.at("fee").side_routes.size(), 1U);
 }
 
+TEST_F(RouteRules, A_job_route_takes_back_only_those_jobs_of_its_subscriber_that_it_asks_for) {
+  run_only({job_holder("fee")});
+  run_only({successor({"a", "b"})});
+  registry.transfers.clear();
+  run_only({job_holder("fee")});
+  auto hand_over = registry.transfers.at(0);
+  hand_over.reads_deliveries = true;
+  TransferPage page{{waiting("a", 1), waiting("b", 2)}};
+  for (auto& each : page.events)
+    each.is_job = true;
+  const auto step = advance(registry, hand_over, page);
+  EXPECT_EQ(step.job_route.value().job.value().job, "charge");
+  EXPECT_FALSE(step.moves.at(0).fails);
+  EXPECT_TRUE(step.moves.at(1).fails);
+}
+
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
   for (std::size_t number = 0; number < max_stored_routes; ++number)
     store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
