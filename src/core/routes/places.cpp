@@ -113,11 +113,12 @@ std::set<std::string> routes_in_transfer(const RouteRegistry& registry) {
 }
 
 std::string target_of(const RouteHolder& holder) {
-  return holder.route.job ? target_of_jobs(holder.route) : holder.destination;
+  return holder.route.job ? target_of_jobs(holder.route) : without_variant(holder.destination);
 }
 
 std::string target_of(const RouteDefinition& definition) {
-  return definition.route.job ? target_of_jobs(definition.route) : definition.destination;
+  return definition.route.job ? target_of_jobs(definition.route)
+                              : without_variant(definition.destination);
 }
 
 std::string target_of(const RouteRecord& record) {
@@ -129,9 +130,28 @@ bool may_be_one_destination(const std::string& digest, const std::string& other)
          other.starts_with(digest + '.');
 }
 
+std::string without_variant(const std::string& digest) {
+  return digest.substr(0, digest.find(variant_mark));
+}
+
+bool are_other_variants(const std::string& digest, const std::string& other) {
+  const auto one = digest.find(variant_mark);
+  const auto two = other.find(variant_mark);
+  return one != std::string::npos && two != std::string::npos &&
+         digest.substr(one) != other.substr(two);
+}
+
+const std::string& digest_of(const RouteRecord& record) {
+  return record.definitions.at(record.owner).destination;
+}
+
 bool has_target_of(const RouteHolder& holder, const RouteRecord& record) {
   if (holder.route.job) return record.route().job && target_of(holder) == target_of(record);
-  return !record.route().job && may_be_one_destination(holder.destination, target_of(record));
+  if (record.route().job || !may_be_one_destination(target_of(holder), target_of(record)))
+    return false;
+  const auto agrees = [&](const Route* each) { return have_same_filter(*each, holder.route); };
+  return !are_other_variants(holder.destination, digest_of(record)) ||
+         std::ranges::all_of(definitions_of(record), agrees);
 }
 
 bool has_always_had_filter(const RouteRecord& record, const Route& route) {

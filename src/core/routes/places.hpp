@@ -43,6 +43,13 @@ inline constexpr const char* subscribers_target = "(subscriber)";
 [[nodiscard]] std::string target_of(const RouteRecord& record);
 /// A digest may lack its second part, which follows a dot, or be empty. It then says less.
 [[nodiscard]] bool may_be_one_destination(const std::string& digest, const std::string& other);
+/// A webhook's digest ends with this mark and its *variant*, which covers its secrets and headers.
+inline constexpr const char* variant_mark = ".~";
+[[nodiscard]] std::string without_variant(const std::string& digest);
+/// Tells whether both digests have a variant, and those differ.
+[[nodiscard]] bool are_other_variants(const std::string& digest, const std::string& other);
+[[nodiscard]] const std::string& digest_of(const RouteRecord& record);
+/// Another variant is a rotated secret if it asks for the same events, and else another target.
 [[nodiscard]] bool has_target_of(const RouteHolder& holder, const RouteRecord& record);
 /// Tells whether every filter that the route is known to have had is that of `route`.
 [[nodiscard]] bool has_always_had_filter(const RouteRecord& record, const Route& route);

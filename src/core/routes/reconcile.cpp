@@ -183,9 +183,11 @@ class Reconciler {
     const auto& name = holder.route.name;
     const auto target = target_of(holder);
     // A service that has taken turns under another's name now has its own.
+    const auto is_own = [&](const DestinationTurn& each) {
+      return without_variant(each.target) == target;
+    };
     for (auto& [other_name, other] : registry_.routes) {
-      if (std::ranges::count(other.turns, target, &DestinationTurn::target) > 0)
-        other.turns.clear();
+      if (std::ranges::any_of(other.turns, is_own)) other.turns.clear();
     }
     auto& record = store_route(registry_, holder.owner, holder.route, holder.destination);
     record.is_from_flag = holder.is_from_flag;

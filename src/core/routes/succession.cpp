@@ -185,7 +185,7 @@ const RouteHolder* Succession::successor() const {
 void Succession::succeed(const RouteHolder& next) {
   const auto former_target = target_of(*record_);
   const bool is_redirected = !has_target_of(next, *record_);
-  if (is_redirected) note_turn();
+  if (is_redirected) note_turn(next);
   if (next.route.name != name()) rename_to(next.route);
   if (is_redirected) redirect_to(next, former_target);
 }
@@ -227,14 +227,17 @@ void Succession::rename_to(const Route& successor_route) {
   changes_.push_back({RouteChange::Kind::renamed, next, former});
 }
 
-void Succession::note_turn() {
+void Succession::note_turn(const RouteHolder& next) {
   const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, *record_); };
   if (std::ranges::any_of(holders_, has_former)) return;
   auto& turns = record_->turns;
   if (turns.size() >= max_remembered_turns) turns.erase(turns.begin() + 1);
   // A replay starts at the first turn, which has taken the events since the last process.
   const bool is_dated_back = turns.empty() && record_->unheld_since != Timestamp();
-  turns.push_back({target_of(*record_), is_dated_back ? record_->unheld_since : registry_.now});
+  // A series of new secrets is no return to an earlier target.
+  const bool keeps_address = target_of(next) == target_of(*record_);
+  turns.push_back({keeps_address ? digest_of(*record_) : target_of(*record_),
+                   is_dated_back ? record_->unheld_since : registry_.now});
 }
 
 void Succession::redirect_to(const RouteHolder& next, const std::string& former_target) {
@@ -357,9 +360,10 @@ void Succession::take_former_places(Unrouted unrouted) {
     if (old == nullptr) continue;
     for (const auto& filter : old->filters)
       remember_filter(*record_, filter.route);
+    const bool has_other_target =
+        target != target_of(*record_) || are_other_variants(digest_of(*old), digest_of(*record_));
     erase_route(registry_, former);
-    target != target_of(*record_) ? sort_backlog(target)
-                                  : collect_side_places(registry_, *record_, false);
+    has_other_target ? sort_backlog(target) : collect_side_places(registry_, *record_, false);
   }
 }
 

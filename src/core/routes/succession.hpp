@@ -38,7 +38,7 @@ class Succession {
   void succeed(const RouteHolder& next);
   void move_subscriber();
   void rename_to(const Route& successor_route);
-  void note_turn();
+  void note_turn(const RouteHolder& next);
   void redirect_to(const RouteHolder& next, const std::string& former_target);
   void sort_backlog(const std::string& former_target);
   void unite_filters(milliseconds term);

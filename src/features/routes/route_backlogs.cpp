@@ -52,9 +52,11 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
         place.route, name);
   } else if (record != nullptr && place.is_kept_for(core::target_of(*record))) {
     add_route_trouble(backlog, fmt::format("Only an earlier filter of the route {} asks for these "
-                                           "events.",
+                                           "events, or a version with other secrets or headers.",
                                            place.route));
-    backlog.advice = "Let the route match them again, or " + discard;
+    backlog.advice =
+        "Let the route match them again, give that version a route with a name of its own, or " +
+        discard;
   } else if (place.is_beside_route()) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",

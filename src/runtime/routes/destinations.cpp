@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,6 +15,7 @@
 #include "base/try.hpp"
 #include "config/declared_sagas.hpp"
 #include "config/secret_files.hpp"
+#include "core/routes/places.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -33,6 +35,18 @@ std::string address_detail(const config::RouteSettings& settings) {
   if (!url.starts_with("http") || std::ranges::any_of(settings.file_values, is_address)) return {};
   const auto start = url.find_first_of("/?", url.find("://") + 3);
   return start == std::string::npos ? std::string() : url.substr(start);
+}
+
+/// Any part of a webhook's URL or headers can be a secret that rotates, or can choose the receiver.
+std::string webhook_variant(const config::RouteSettings& settings) {
+  auto text = settings.route.destination;
+  if (!text.starts_with("http")) return {};
+  for (const auto& [key, value] : settings.destination_values) {
+    const auto* const lines = std::get_if<std::vector<std::string>>(&value);
+    if (lines != nullptr && key.ends_with(".headers"))
+      text += fmt::format("\n{}", fmt::join(*lines, "\n"));
+  }
+  return core::variant_mark + short_digest(text, 3);
 }
 
 }  // namespace
@@ -115,7 +129,8 @@ std::string destination_digest(const config::RouteSettings& settings) {
   }
   const auto detail = address_detail(settings);
   const bool hides_detail = !detail.empty() && !place.ends_with(detail);
-  return short_digest(place, 8) + (hides_detail ? "." + short_digest(detail, 3) : "");
+  return short_digest(place, 8) + (hides_detail ? "." + short_digest(detail, 3) : "") +
+         webhook_variant(settings);
 }
 
 }  // namespace postrider::runtime

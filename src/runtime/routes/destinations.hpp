@@ -35,6 +35,7 @@ namespace postrider::runtime {
 /// Returns a digest of where a route's messages go: the server, the path, and the topic or its
 /// like. Logins and other options do not count. It is empty if the route has no URL. Version 0.5.0
 /// stores only its first part, which leaves out the query and the variables of a webhook.
+/// A webhook's digest ends with its variant. See `core::has_target_of`.
 [[nodiscard]] std::string destination_digest(const config::RouteSettings& settings);
 
 }  // namespace postrider::runtime

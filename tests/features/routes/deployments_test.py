@@ -308,6 +308,25 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.folder.mkdir()
         self.assertIn("redirected", self.cli("route", "plan", self.config(BILLING)))
 
+    def test_another_token_or_header_is_another_destination_only_with_another_filter(self):
+        def plan(to, key, events):
+            text = (f'[[routes]]\nname = "hook"\nevents = ["{events}"]\nto = "{to}"\n[routes.http]\n'
+                    f'allow = ["127.0.0.1"]\nplain_http = true\nheaders = ["X-Key: {key}"]\n')
+            planned = self.cli("route", "plan", self.config(text))
+            self.drain(text)
+            return planned
+
+        url = f"http://127.0.0.1:{self.enterContext(free_port())}/hook"
+        for name in "ab":
+            (self.folder / name).write_text(f"{url}/{name}1{'0123456789abcdef' * 2}")
+        files = [(f"${{file:{self.folder / name}}}", "a") for name in "ab"]
+        for first, second in ((url, "a"), (url, "b")), ((url, "a"), (f"{url}?team=b", "a")), files:
+            plan(*first, "a.*")
+            self.assertIn("would not change", plan(*second, "a.*"))
+            self.assertNotIn("redirected", plan(*second, "b.*"))
+            plan(*first, "a.*")
+            self.assertIn("redirected", plan(*second, "b.*"))
+
     def test_neither_the_flag_nor_init_takes_the_route_of_a_file(self):
         self.cli("relay")
         self.write(0)

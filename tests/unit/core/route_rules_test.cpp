@@ -463,6 +463,30 @@ TEST_F(RouteRules, A_job_route_takes_back_only_those_jobs_of_its_subscriber_that
   EXPECT_TRUE(step.moves.at(1).fails);
 }
 
+TEST_F(RouteRules, Another_secret_is_the_same_target_only_while_it_asks_for_the_same_events) {
+  const auto first = holder("hook", "x.~1");
+  run_only({first});
+  EXPECT_EQ(run_only({first, holder("hook", "x.~2"), holder("hook", "x")}), RouteChanges());
+  EXPECT_TRUE(disagreements(registry).empty());
+
+  run_only({first});
+  const auto other = holder("hook", "x.~2", {"b"});
+  run_only({first, other});
+  EXPECT_FALSE(may_serve(registry, other));
+  EXPECT_FALSE(asks_for(registry, "hook", waiting("b")));
+  EXPECT_EQ(disagreements(registry).at(0).kind, NameConflict::Kind::running_together);
+  run_only({other});
+  EXPECT_EQ(move_event("hook", "a"), "hook@x");
+  run_only({other, holder("own", "x.~3")});
+  EXPECT_EQ(move_event("hook@x", "a"), "own");
+}
+
+TEST_F(RouteRules, A_series_of_new_secrets_and_filters_is_no_conflict) {
+  for (const std::string number : {"1", "2", "3", "4", "5", "6"})
+    run_only({holder("hook", "x.~" + number, {number})});
+  EXPECT_TRUE(disagreements(registry).empty());
+}
+
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
   for (std::size_t number = 0; number < max_stored_routes; ++number)
     store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
