@@ -50,7 +50,9 @@ class Reconciler {
     for_each_route(&Reconciler::follow_holders);
     for_each_route(&Reconciler::follow_presence);
     if (registry_.knows_processes) {
-      offer_untaken_events();  // It comes first, because the next two steps drop events.
+      for (const auto& [name, target] : left_targets_)
+        offer_to_former_target(name, target);
+      offer_untaken_events();  // Offers come first, because the next two steps drop events.
       for_each_route(&Reconciler::take_former_places);
       for_each_route(&Reconciler::retire_if_asked);
       end_former_filters();
@@ -204,8 +206,13 @@ class Reconciler {
     leave_former_owners(record, holders);
     if (holders.empty()) {
       record.definitions.at(record.owner).route = version_of(record, record.route());
-    } else {
-      Succession(registry_, record.name(), holders, changes_).follow_holders(policy_.term);
+      return;
+    }
+    const auto target = target_of(record);
+    const auto known = std::ssize(changes_);
+    Succession(registry_, record.name(), holders, changes_).follow_holders(policy_.term);
+    for (auto each = changes_.begin() + known; each != changes_.end(); ++each) {
+      if (each->kind == RouteChange::Kind::redirected) left_targets_[each->route] = target;
     }
   }
 
@@ -313,6 +320,27 @@ class Reconciler {
     const auto had_it_formerly = [&](const auto& former) { return had_it(former.first); };
     return !record.filters.empty() &&
            (had_it(record.name()) || std::ranges::any_of(record.former_names, had_it_formerly));
+  }
+
+  // The backlog follows its route, but the former target has asked for it too, and may still run.
+  void offer_to_former_target(const std::string& name, const std::string& target) {
+    const auto* const own = find_in_force(registry_, name);
+    if (own == nullptr || is_subscriber(own->route()) || target == subscribers_target ||
+        (!registry_.owed.contains(name) && !is_in_transfer(registry_, name)))
+      return;
+    transfer::Offer offer{registry_.last_seq, {{own->route()}}};
+    offer.former_filters.front().route.name = side_place(name, target);
+    std::vector<std::string> takers;
+    for (const auto& [other_name, other] : registry_.routes) {
+      if (other_name == name || other.presence != Presence::present || other.is_from_flag ||
+          target_of(other) != target)
+        continue;
+      takers.push_back(other_name);
+      if (!other.turns.empty()) continue;  // What it has got may have gone to another target.
+      for (const auto& filter : other.filters)
+        offer.former_filters.emplace_back(filter).route.name = other_name;
+    }
+    if (!takers.empty()) registry_.transfers.push_back({offer, name, takers});
   }
 
   void offer_untaken_events() {
@@ -436,7 +464,8 @@ class Reconciler {
   std::map<std::string, std::vector<Route>> before_;
   std::map<std::string, bool> stopped_cleanly_;  ///< for each route of a process that has gone
   std::set<std::string> added_;
-  std::set<std::string> returned_changed_;  ///< These have come back with another filter.
+  std::map<std::string, std::string> left_targets_;  ///< for each route that has been redirected
+  std::set<std::string> returned_changed_;           ///< These have come back with another filter.
   std::set<std::string> in_transfer_;
   RouteChanges changes_;
 };

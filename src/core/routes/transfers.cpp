@@ -33,6 +33,12 @@ std::int64_t* missed_by_new_route(RouteRegistry& registry, const Transfer& offer
   return &record->second.missed_up_to[offer.from];
 }
 
+/// Such an offer has a filter that is named as the target's side place.
+bool is_to_former_target(const transfer::Offer& offer) {
+  return !offer.former_filters.empty() &&
+         Place::parse(offer.former_filters.front().route.name).is_beside_route();
+}
+
 /// Decides where one event goes. There is one rule for each kind of transfer.
 class EventRule {
  public:
@@ -69,12 +75,17 @@ class EventRule {
   }
 
   // The event stays where it is, so a route that may have got it loses nothing by being left out.
+  // A former target was owed the event, so it is left out only if it has certainly got it.
   void operator()(const transfer::Offer& kind) {
     if (waiting_.seq > kind.last_seq) return;
     const bool is_held = transfer_.from == held_place;
-    const bool is_untaken = is_held || got_by(any_route) != Got::yes;
+    const bool is_debt = is_to_former_target(kind);
+    const bool is_untaken = is_held || is_debt || got_by(any_route) != Got::yes;
+    const auto lacks_it = [&](const std::string& name) {
+      return is_held || (is_debt ? got_by(name) != Got::yes : got_by(name) == Got::no);
+    };
     for (const auto& name : transfer_.to) {
-      if (is_untaken && is_asked_for_by(name) && (is_held || got_by(name) == Got::no)) {
+      if (is_untaken && is_asked_for_by(name) && lacks_it(name)) {
         move_.to.push_back(name);
       } else if (!waiting_.owed_to.contains(name)) {
         if (auto* const missed = missed_by_new_route(registry_, transfer_, name))

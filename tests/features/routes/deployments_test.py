@@ -200,6 +200,20 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.drain(AUDIT + route("y", "orders") + route("x", "users", "user.*"))
         self.assertEqual((self.sent("orders"), self.sent("users"), self.counts("due")), ([0], [1], {}))
 
+    def test_a_former_destination_that_stays_under_another_name_gets_its_backlog_too(self):
+        self.leave_backlog(AUDIT + route("feed", "old"), "feed", 0, 1)
+        self.cli("route", "resume", "feed")
+        self.write(2)
+        self.drain(AUDIT + route("feed", "new") + route("legacy", "old"))
+        for file in "old", "new":
+            self.assert_once_and_in_order(self.sent(file), 3)
+
+    def test_so_does_one_that_swaps_names_with_a_route_that_has_sent_the_same_events(self):
+        self.leave_backlog(AUDIT + route("x", "all", "*") + route("y", "some"), "x", 0)
+        self.cli("route", "resume", "x")
+        self.drain(AUDIT + route("y", "all", "*") + route("x", "some"))
+        self.assertEqual((self.sent("all"), self.counts("due")), ([0], {}))
+
     def test_forgetting_a_route_names_the_events_that_no_relay_has_read(self):
         self.write(0, 1)
         self.cli("relay", self.config("batch = 1\n" + AUDIT + FEE))

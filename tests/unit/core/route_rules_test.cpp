@@ -487,6 +487,20 @@ TEST_F(RouteRules, A_series_of_new_secrets_and_filters_is_no_conflict) {
   EXPECT_TRUE(disagreements(registry).empty());
 }
 
+TEST_F(RouteRules, A_former_target_under_a_new_name_is_offered_the_backlog_that_it_has_not_got) {
+  const auto goes_to = [&](std::int64_t owed_when_it_was_added) {
+    registry = {};
+    run_only({holder("all", "x")});
+    if (owed_when_it_was_added > 0) registry.last_seq = registry.owed["all"] = 1;
+    run_only({holder("all", "x"), holder("legacy", "x")});
+    registry.last_seq = registry.owed["all"] = 1;
+    run_only({holder("all", "y"), holder("legacy", "x")});
+    return move_event("all", "a");
+  };
+  EXPECT_EQ(goes_to(1), "legacy");
+  EXPECT_EQ(goes_to(0), "all");
+}
+
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
   for (std::size_t number = 0; number < max_stored_routes; ++number)
     store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
