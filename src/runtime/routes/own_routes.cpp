@@ -110,7 +110,8 @@ std::string change_text(const core::RouteChange& change) {
     case added:
       return "It gets new events, and those that no route has taken.";
     case changed:
-      return "It has another filter, or other options.";
+      return "It has another filter, or other options. A filter applies to the events that no "
+             "relay has read, so an earlier backlog is still sent.";
     case redirected:
       return "It has another destination or job, which also gets the backlog that it asks for.";
     case renamed:
@@ -118,7 +119,8 @@ std::string change_text(const core::RouteChange& change) {
     case absent:
       return "Its events wait while no process has it. " + absence_advice(change.route);
     case returned:
-      return "It gets the events that have waited for it, if it still asks for them.";
+      return "It gets the events that came while it was absent, if it still asks for them. A "
+             "backlog from before that is still sent.";
     case retired:
     case lapsed:
       break;
