@@ -14,11 +14,10 @@ namespace postrider::runtime {
 namespace {
 
 JobOutcome type_is_retired() {
-  return JobOutcome::fail(
-      "handler_retired",
-      "no version of this app handles the event's type any more. Discard the "
-      "job, or restore the handler and retry it. If another subscriber has the type now, "
-      "first give it the event with `postrider replay --route NAME --since TIME`.");
+  return JobOutcome::fail("handler_retired",
+                          "no version of this app handles the event's type any more. Discard the "
+                          "job, or restore the handler and retry it. If another subscriber has the "
+                          "type now, run `postrider replay --route NAME` too.");
 }
 
 /// While a retired subscriber is stored, a worker of the former version may still take the job.
