@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "core/routes/places.hpp"
 #include "core/routes/registration.hpp"
 #include "engine/route_member.hpp"
@@ -36,6 +38,21 @@ Result<RouteRegistry> visit_registry(const Session& session, const Declarations&
   POSTRIDER_TRY(visitor.visit(own.deadline()));
   if (refusal) return refusal_error(*refusal);
   return seen;
+}
+
+// A worker without subscribers reads no events, so it cannot end such a retirement by itself.
+bool awaits_reader(const RouteRegistry& registry, const std::string& name) {
+  const auto* const record = core::find_in_force(registry, name);
+  return record != nullptr && record->is_absent() && registry.readers.empty() &&
+         registry.first_unread_seq <= record->absent_after_seq;
+}
+
+std::string unread_events_text(const std::string& name) {
+  return fmt::format(
+      "the subscriber cannot be retired yet, because no process has read its last events. Run a "
+      "worker with this or any other subscriber until it has caught up. To give those events up, "
+      "run `postrider route forget {} --discard`.",
+      name);
 }
 
 }  // namespace
@@ -73,6 +90,10 @@ std::shared_ptr<service::Service> retiring_service(const Session& session,
     const auto registry =
         POSTRIDER_TRY(visit_registry(session, declared, core::RegisteredUntil::started));
     for (const auto& name : declared.retired) {
+      if (awaits_reader(registry, name) && warned->insert("unread " + name).second) {
+        log.write(Severity::warning, "retirement_waits",
+                  {{"route", name}, {"detail", unread_events_text(name)}});
+      }
       if (core::holders_of(registry, name).empty() || !warned->insert(name).second) continue;
       const auto [fault, advice] = conflict_text({core::NameConflict::Kind::retired_in_use, name});
       log.write(Severity::warning, "route_name_disputed",

@@ -372,6 +372,16 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.stop(partial)
         eventually(lambda: not self.stored())
 
+    def test_a_retirement_that_waits_for_unread_events_says_what_to_do(self):
+        self.write(0)
+        self.register({"invoice": ALL})
+        last = self.worker({"retired": ["invoice"]})
+        eventually(lambda: "retirement_waits" in last.log())
+        reader = self.worker({"invoice": ALL})
+        self.await_booked("invoice", 0)
+        self.stop(reader)
+        eventually(lambda: not self.stored(), 0.1)
+
     def test_a_worker_does_not_look_dead_at_the_moment_when_it_hands_over(self):
         self.worker({"invoice": ALL})
         terms = "SELECT expires_at > last_seen_at FROM outbox_route_holders"
