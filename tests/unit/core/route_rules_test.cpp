@@ -477,13 +477,16 @@ TEST_F(RouteRules, Another_secret_is_the_same_target_only_while_it_asks_for_the_
   EXPECT_EQ(disagreements(registry).at(0).kind, NameConflict::Kind::running_together);
   run_only({other});
   EXPECT_EQ(move_event("hook", "a"), "hook@x");
+  registry.owed["hook@x"] = 1;
   run_only({other, holder("own", "x.~3")});
   EXPECT_EQ(move_event("hook@x", "a"), "own");
 }
 
 TEST_F(RouteRules, A_series_of_new_secrets_and_filters_is_no_conflict) {
-  for (const std::string number : {"1", "2", "3", "4", "5", "6"})
+  for (const std::string number : {"1", "2", "3", "4", "5", "6"}) {
     run_only({holder("hook", "x.~" + number, {number})});
+    registry.transfers.clear();
+  }
   EXPECT_TRUE(disagreements(registry).empty());
 }
 
