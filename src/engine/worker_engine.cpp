@@ -236,12 +236,17 @@ void WorkerEngine::take_step(std::vector<core::WorkerInput> inputs) {
 
 void WorkerEngine::execute(core::worker_action::Take& take) {
   take.request.now = clock_.database_override();
-  lanes_->takes.ask([&store = *store_, request = std::move(take.request),
-                     deadline = store_deadline(),
+  lanes_->takes.ask([&store = *store_, &reader = std::as_const(unused_pause_reader_),
+                     asked = std::move(take), deadline = store_deadline(),
                      asked_at = clock_.steady()]() -> core::WorkerInput {
-    auto batch = store.take(request, deadline);
+    auto batch = store.take(asked.request, deadline);
     if (!batch) return core::worker_input::TakeFailed{std::move(batch).error()};
-    return core::worker_input::Taken{std::move(batch).value(), asked_at};
+    core::worker_input::Taken taken{std::move(batch).value(), asked_at};
+    if (reader && asked.needs_pauses(taken.batch)) {
+      const auto read_pauses = PauseReader(reader);
+      taken.paused_routes = read_pauses();
+    }
+    return taken;
   });
 }
 

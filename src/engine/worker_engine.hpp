@@ -42,10 +42,14 @@ class WorkerEngine {
   void declare_subscribers(std::vector<core::DeclaredSubscriber> subscribers) {
     subscribers_ = std::move(subscribers);
   }
-  /// Returns the paused routes, or nothing if it cannot tell. It is called after a heartbeat.
+  /// Returns the paused routes, or nothing if it cannot tell. It is called after a heartbeat. A
+  /// copy is called on another thread, after the fetch that brings the first job of a subscriber.
   using PauseReader = std::function<std::optional<std::vector<std::string>>()>;
   /// Call it before `run`.
-  void read_pauses_with(PauseReader reader) { read_pauses_ = std::move(reader); }
+  void read_pauses_with(PauseReader reader) {
+    unused_pause_reader_ = reader;
+    read_pauses_ = std::move(reader);
+  }
   Result<WorkerReport> run();
   void request_stop() noexcept;
   void close();
@@ -114,6 +118,7 @@ class WorkerEngine {
 
   std::vector<core::DeclaredSubscriber> subscribers_;
   PauseReader read_pauses_;
+  PauseReader unused_pause_reader_;  // It is only copied, because a reader has state.
   OwnStart own_start_;
   std::optional<core::WorkerCore> core_;  // from here on: while it works
   std::optional<Lanes> lanes_;

@@ -44,7 +44,8 @@ class SubscriberShares {
 
   /// Subscribers in queues that the worker does not serve are ignored.
   void declare(const std::vector<DeclaredSubscriber>& subscribers);
-  [[nodiscard]] bool knows_subscribers() const { return !shares_.empty(); }
+  [[nodiscard]] bool knows_subscribers() const { return !shares_.empty() || !paused_.empty(); }
+  [[nodiscard]] bool is_paused(const Job& job) const { return paused_.contains(job.route); }
   /// `routes` are all that are paused. Returns true if a subscriber has been resumed.
   [[nodiscard]] bool follow_pauses(const std::vector<std::string>& routes);
 

@@ -102,6 +102,8 @@ void WorkerCore::on(worker_input::Taken& taken) {
   if (abilities_.calls_overlap) pace_.on_fetched(taken.batch, taken.asked_at);
   gathering_.on_fetched(taken.batch, taken.asked_at, step_.now());
   take_plan_.on_taken(taken.batch, step_.now());
+  if (taken.paused_routes && shares_.follow_pauses(*taken.paused_routes))
+    take_plan_.wake(step_.now());
   if (shares_.on_fetched(taken.batch, step_.now())) take_plan_.wake(step_.now());
   if (member_ != nullptr) member_->on_fetched(taken.batch, step_.now());
   attempts_.on_fetched();
@@ -129,7 +131,8 @@ void WorkerCore::admit(Task&& task, Instant asked_at, Call call) {
   const bool may_start = is_wanted && running() < abilities_.slots;
   if (const auto end = end_before_start(task, step_.now() - asked_at, may_start))
     return judge_.decide(task.job, notice_about(task), *end);
-  if (member_ != nullptr && !member_->admits(task.job.queue))
+  const bool is_paused = call == Call::fetch && shares_.is_paused(task.job);
+  if (is_paused || (member_ != nullptr && !member_->admits(task.job.queue)))
     return judge_.decide_not_started(task.job, notice_about(task));
   take_plan_.on_opened(task.job.queue);
   shares_.on_opened(task.job);

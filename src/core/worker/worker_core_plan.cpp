@@ -211,7 +211,7 @@ void WorkerCore::ask_fetch() {
   request.max_delay = options_.poll;
   request.max_bytes = free_bytes();
   if (member_ != nullptr) member_->on_fetch(request, step_.now());
-  step_.ask(worker_action::Take{std::move(request)});
+  step_.ask(worker_action::Take{std::move(request), shares_.knows_subscribers()});
 }
 
 // When a queue that is due could be fetched from.

@@ -11,6 +11,7 @@
 /// answers `OpenSource`, and `SourceFailed` comes whenever the connection is lost, before anything
 /// of the next one.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -26,6 +27,8 @@
 #include <postrider/result.hpp>
 #include <postrider/task_source_values.hpp>
 #include <postrider/worker_values.hpp>
+
+#include "values/subscriber.hpp"
 
 namespace postrider::core {
 
@@ -64,6 +67,8 @@ struct Stop {};
 struct Taken {
   TaskBatch batch;
   Instant asked_at{};
+  /// It is empty unless `Take::needs_pauses` held and the read has succeeded.
+  std::optional<std::vector<std::string>> paused_routes = {};
 };
 /// By the order of the updates in `worker_action::Record`.
 struct Recorded {
@@ -143,6 +148,14 @@ namespace worker_action {
 
 struct Take {
   TakeRequest request;
+  bool knows_pauses = true;  ///< Its heartbeats read them.
+
+  /// Whether the pauses have to be read before the jobs of this fetch can start.
+  [[nodiscard]] bool needs_pauses(const TaskBatch& batch) const {
+    return !knows_pauses && std::ranges::any_of(batch.tasks, [](const Task& task) {
+      return is_subscriber(task.job);
+    });
+  }
 };
 struct Record {
   RecordRequest request;

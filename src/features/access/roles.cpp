@@ -27,7 +27,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_keys",             {"SI",  "SUD",  "",    "",     "",     "",  "S", "SIUD", "SI"}},
   {"outbox_deliveries",       {"",    "SIUD", "SU",  "",     "",     "S", "S", "SIUD", "SIU"}},
   {"outbox_partitions",       {"",    "SU",   "S",   "S",    "",     "S", "S", "SU",   "S"}},
-  {"outbox_routes",           {"",    "SID",  "",    "",     "",     "S", "S", "SID",  ""}},
+  {"outbox_routes",           {"",    "SID",  "S",   "",     "",     "S", "S", "SID",  "S"}},
   {"outbox_route_health",     {"",    "SIUD", "",    "",     "",     "S", "S", "S",    ""}},
   {"outbox_route_history",    {"",    "SID",  "",    "",     "",     "",  "S", "S",    ""}},
   {"outbox_route_leases",     {"",    "SIU",  "",    "",     "",     "S", "S", "SIU",  ""}},

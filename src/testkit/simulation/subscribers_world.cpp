@@ -1,6 +1,6 @@
 // G5 and G6 for subscribers. Two worker cores fetch from the store in memory, and the older one may
-// lack a subscriber. Subscribers hang, have backlogs and fail for good, the newer worker is away
-// for weeks, and an operator retries and discards dead letters.
+// lack a subscriber, or declare none. Subscribers hang, have backlogs and fail for good, the newer
+// worker is away for weeks, and an operator pauses them, and retries and discards dead letters.
 //
 // Calls of the store never fail here. The worker world checks what a core does when they do.
 #include <algorithm>
@@ -40,6 +40,11 @@ class SubscribersWorld {
     }
     workers_.resize(choices.one_of({1U, 2U}));
     workers_.back().lacks_last = workers_.size() > 1 && choices.chance(70);
+    if (workers_.size() > 1 && !workers_.back().lacks_last) {
+      // It comes first, or the other worker would leave it few jobs.
+      workers_.front().declares_none = true;
+      run.history.note("a worker has the handlers, but declares no subscriber");
+    }
   }
 
   void play() {
@@ -98,6 +103,7 @@ class SubscribersWorld {
     std::unique_ptr<core::WorkerCore> core;
     std::unique_ptr<JobStore> store;
     bool lacks_last = false;  ///< of the subscribers
+    bool declares_none = false;
     Instant away_until = {};  ///< Its fetches find nothing until then.
     std::multimap<Instant, core::WorkerInput> inputs;
     std::map<DispatchId, const Subscriber*> running;
@@ -123,7 +129,7 @@ class SubscribersWorld {
     worker.store = testing::make_memory_job_store(database_);
     core::worker_input::Begin begin;
     for (const auto& each : subscribers_) {
-      if (has(worker, each) && !run_.planted("subscribers_share_no_slots"))
+      if (has(worker, each) && !worker.declares_none && !run_.planted("subscribers_share_no_slots"))
         begin.subscribers.push_back({each.route, queue_name});
     }
     step(worker, std::move(begin));
@@ -266,6 +272,14 @@ class SubscribersWorld {
     worker.inputs.emplace(run_.now() + 1ms, std::move(input));
   }
 
+  [[nodiscard]] std::vector<std::string> paused_routes() const {
+    std::vector<std::string> routes;
+    for (const auto& each : subscribers_) {
+      if (each.is_paused) routes.push_back(each.route);
+    }
+    return routes;
+  }
+
   template <class Action>
   void perform(Process& /*worker*/, Action& /*action*/) {}
 
@@ -273,10 +287,7 @@ class SubscribersWorld {
     beat.request.now = run_.clock.wall();
     core::worker_input::Beaten beaten{worker.store->heartbeat(beat.request, no_wait_).value(),
                                       run_.now()};
-    if (beat.reads_pauses) beaten.paused_routes.emplace();
-    for (const auto& each : subscribers_) {
-      if (beat.reads_pauses && each.is_paused) beaten.paused_routes->push_back(each.route);
-    }
+    if (beat.reads_pauses) beaten.paused_routes = paused_routes();
     answer(worker, std::move(beaten));
   }
 
@@ -284,8 +295,10 @@ class SubscribersWorld {
     take.request.now = run_.clock.wall();
     if (run_.planted("passed_routes_fetched")) take.request.passed_routes.clear();
     if (run_.now() < worker.away_until) take.request.queues.clear();
-    answer(worker, core::worker_input::Taken{worker.store->take(take.request, no_wait_).value(),
-                                             run_.now()});
+    core::worker_input::Taken taken{worker.store->take(take.request, no_wait_).value(), run_.now()};
+    if (take.needs_pauses(taken.batch) && !run_.planted("first_fetch_reads_no_pauses"))
+      taken.paused_routes = paused_routes();
+    answer(worker, std::move(taken));
   }
 
   void perform(Process& worker, core::worker_action::Record& record) {
@@ -319,7 +332,7 @@ class SubscribersWorld {
       run_.history.violate("G5", "job {} passes an earlier event", task.job.event_seq.value());
     const auto held = std::ranges::count_if(
         worker.running, [&](const auto& each) { return each.second == &subscriber; });
-    if (5 * static_cast<std::size_t>(held) > 4 * slots())
+    if (!worker.declares_none && 5 * static_cast<std::size_t>(held) > 4 * slots())
       run_.history.violate("G6", "{} holds {} of {} slots", subscriber.job, held, slots());
     const bool fails = std::exchange(subscriber.fails_next, false);
     worker.inputs.emplace(std::max<Instant>(run_.now() + job_time, subscriber.hangs_until),
@@ -359,8 +372,8 @@ class SubscribersWorld {
     const bool has_room = std::ranges::count_if(subscribers_, hangs) < 2 || slots() > 5;
     for (auto& subscriber : subscribers_) {
       const bool is_served = std::ranges::any_of(workers_, [&](const Process& worker) {
-        return has(worker, subscriber) && run_.now() >= worker.away_until &&
-               (has_room || worker.running.size() < slots());
+        return has(worker, subscriber) && !worker.declares_none &&
+               run_.now() >= worker.away_until && (has_room || worker.running.size() < slots());
       });
       const bool waits = std::ranges::any_of(work_, [&](const Work& work) {
         return work.subscriber == &subscriber && work.row->status == DeliveryStatus::pending &&

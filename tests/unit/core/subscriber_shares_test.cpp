@@ -98,6 +98,31 @@ TEST(SubscriberShares, A_paused_subscriber_is_passed_over_under_both_names_and_i
   EXPECT_THAT(passed_in("shipping"), IsEmpty());
 }
 
+TEST(SubscriberShares, A_worker_without_subscribers_gives_back_the_first_job_of_a_paused_one) {
+  WorkerScript script;
+  script.give(worker_input::Begin{});
+  EXPECT_FALSE(script.take<worker_action::Beat>().reads_pauses);
+  script.give(script.alive());
+  const auto fetch = script.take<worker_action::Take>();
+  auto taken = script.taken({task_numbered(1), task_numbered(2)});
+  EXPECT_FALSE(fetch.needs_pauses(taken.batch));
+  auto& job = taken.batch.tasks.front().job;
+  job.route = "subscriber." + job.job;
+  EXPECT_TRUE(fetch.needs_pauses(taken.batch));
+
+  taken.paused_routes = std::vector{job.route};
+  script.give(taken);
+
+  EXPECT_EQ(script.starts(), 1U);
+  script.wait_until_recording();
+  const auto update = script.record().at(0);
+  EXPECT_EQ(update.dispatch_id, dispatch_numbered(1));
+  EXPECT_TRUE(update.keeps_place);
+  const auto next = script.take<worker_action::Take>();
+  EXPECT_THAT(next.request.passed_in("shipping"), ElementsAre(job.route));
+  EXPECT_FALSE(next.needs_pauses(taken.batch));
+}
+
 TEST(SubscriberShares, The_only_subscriber_gets_every_slot) {
   EXPECT_EQ(SharesScript({"mail"}).fill_with("mail"), 10U);
 }
