@@ -12,7 +12,9 @@
 #include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/jobs/commands.hpp"
+#include "runtime/routes/stored_routes.hpp"
 #include "store/common/strings_codec.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -65,13 +67,14 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
 }
 
 /// A subscriber's workers also refuse the types that only another version of it has registered.
-void name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
+/// Returns whether that is the reason.
+bool name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
   // The role `monitor` may not read types, and keeps the general advice.
   const auto rows = source.tables.select<std::string, std::string>(
       "jobs_refused_type", {{":job", backlog.name},
                             {":since", source.now - refusal_window},
                             {":until", source.now + refusal_window}});
-  if (!rows || rows->empty()) return;
+  if (!rows || rows->empty()) return false;
   const auto& [route, type] = rows->front();
   backlog.last_failure = fmt::format(
       "No running version of this subscriber takes the type {}, so later events of those "
@@ -81,6 +84,22 @@ void name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
       "Start the version that takes it, or if that is withdrawn, run `postrider route forget {} "
       "--type {}`.",
       route, shell_word(type));
+  return true;
+}
+
+/// A worker that lacks a subscriber leaves its jobs to the others, so they must not be cancelled.
+/// Returns whether the refusals are worth a report.
+bool explain_unknown_job(BacklogSource& source, observe::Backlog& backlog) {
+  if (name_refused_type(source, backlog)) return true;
+  const auto stored = runtime::read_stored_routes(source.tables);
+  if (!stored || !is_stored_route(*stored, subscriber_route_name(backlog.name))) return true;
+  backlog.last_failure =
+      "Workers that lack this subscriber or a type of it keep refusing its jobs.";
+  backlog.advice = fmt::format(
+      "Start a worker that has it. `postrider route show {}` shows its workers, and whether it is "
+      "paused.",
+      shell_word(backlog.name));
+  return backlog.blocked;
 }
 
 /// Reports jobs that use no attempt and do not get done, whatever the reason.
@@ -99,10 +118,12 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
     backlog.waiting += waiting;
     backlog.blocked |= refusals >= refusals_until_stuck;
   }
+  Backlogs reported;
   for (auto& backlog : backlogs) {
-    if (backlog.feature == "unknown_jobs") name_refused_type(source, backlog);
+    if (backlog.feature != "unknown_jobs" || explain_unknown_job(source, backlog))
+      reported.push_back(std::move(backlog));
   }
-  return backlogs;
+  return reported;
 }
 
 using QueueBacklogs = std::map<std::string, observe::Backlog>;

@@ -115,13 +115,18 @@ std::string blocking_error(const BlockingJob& job, Tables* errors) {
   return job.failure_code + (text.empty() ? "" : " (" + text + ")");
 }
 
+std::string next_attempt_text(const BlockingJob& job) {
+  if (!job.next_attempt_at) return "It is running again.";
+  const auto time = inspect::time_in_words(*job.next_attempt_at);
+  if (*job.next_attempt_at > system_clock().wall())
+    return fmt::format("Its next attempt is due at {}.", time);
+  return fmt::format(
+      "Its next attempt has been due since {}, and waits for a worker or for a pause to end.",
+      time);
+}
+
 std::string blocking_job_text(const Blockage& blockage, const BlockingJob& job, Tables* errors) {
-  std::string next = "It is a dead letter.";
-  if (!blockage.is_halted) {
-    next = job.next_attempt_at ? fmt::format("Its next attempt is due at {}.",
-                                             inspect::time_in_words(*job.next_attempt_at))
-                               : "It is running again.";
-  }
+  const auto next = blockage.is_halted ? "It is a dead letter." : next_attempt_text(job);
   const auto repairs = repairs_of(blockage, job);
   return harmless(fmt::format("  Job {} holds up {} of the key {}.", job.id,
                               counted(job.waiting, "job"), key_in_words(blockage, job))) +

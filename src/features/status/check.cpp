@@ -24,6 +24,7 @@
 #include "tables/table_check.hpp"
 #include "tables/tables.hpp"
 #include "values/place.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -218,6 +219,19 @@ std::string json_of(const std::vector<Threshold>& findings, bool exceeded,
   return printed(json);
 }
 
+/// The jobs of a paused subscriber are made and become due, so their age says nothing.
+void overlook_paused_subscribers(Status& status, observe::BlockedWork& blocked) {
+  const auto is_paused = [&](const auto& each) {
+    return each.route.starts_with(subscriber_prefix) &&
+           std::ranges::count(status.paused_routes, each.route) > 0;
+  };
+  for (auto& counts : status.routes) {
+    if (is_paused(counts)) counts.oldest_due_age.reset();
+  }
+  std::erase_if(blocked.due, is_paused);
+  std::erase_if(blocked.blockages, is_paused);
+}
+
 struct MaxAges {
   milliseconds unrouted;
   milliseconds due;
@@ -237,8 +251,9 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
     return Place::parse(each.route).kind == Place::Kind::suspended;
   });
 
-  const auto blocked = read_blocked_work(tables);
+  auto blocked = read_blocked_work(tables);
   if (!blocked) return console.fail("check", blocked.error());
+  if (options.flags.allow_paused) overlook_paused_subscribers(*status, *blocked);
   const auto ready = blocked->ready_of(*status);
   // Scripts read due_age, so it includes blocked jobs until those get a limit of their own.
   const auto total = total_of(options.flags.max_blocked_age ? ready : *status);

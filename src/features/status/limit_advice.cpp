@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/table.hpp"
 #include "features/common/route_lookup.hpp"
@@ -12,6 +14,7 @@
 #include "features/events/inspection.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -161,8 +164,35 @@ std::string LimitAdvice::of_dead_letters() const {
         "{0} has {1}. `postrider {2}` shows why.\nFix the cause and run `postrider dead retry "
         "--route {3}`, or give up with `postrider dead discard --route {3}`.\n",
         route.subject, counted(counts.failed, "dead letter"), route.listing, route.word);
+    text += of_moved_types(counts.route);
   }
   return text;
+}
+
+// A retry cannot help a job whose type has gone to another subscriber.
+std::string LimitAdvice::of_moved_types(const std::string& route) const {
+  if (!route.starts_with(subscriber_prefix)) return {};
+  DeadFilter filter;
+  filter.route = route;
+  filter.failure_code = "handler_retired";
+  const auto letters = session_.backend().operations()->dead_letters(filter, session_.deadline());
+  if (!letters || letters->empty()) return {};
+  std::set<std::string> types;
+  for (const auto& letter : *letters)
+    types.insert(letter.event_type);
+  std::set<std::string> lines;
+  for (const auto& other : definitions_in_force(stored())) {
+    if (other.name == route || !is_subscriber(other)) continue;
+    for (const auto& type : types) {
+      if (!matches(other, type) || lines.size() >= max_advised_items) continue;
+      const auto taker = named(other.name);
+      lines.insert(fmt::format(
+          "{} takes the type {}. If it is to do this work now, run `postrider replay --route {} "
+          "--type {}`, and then discard these dead letters.\n",
+          taker.subject, harmless(type), taker.word, shell_word(type)));
+    }
+  }
+  return fmt::format("{}", fmt::join(lines, ""));
 }
 
 }  // namespace postrider::cli

@@ -49,6 +49,7 @@ class LimitAdvice {
   [[nodiscard]] Held held() const;
   [[nodiscard]] std::string of_due_work() const;
   [[nodiscard]] std::string of_dead_letters() const;
+  [[nodiscard]] std::string of_moved_types(const std::string& route) const;
 
   const Session& session_;
   const Status& status_;

@@ -184,6 +184,38 @@ class Findings(Advised):
         self.follow(self.finding("failed"), "dead discard")
         self.await_pass()
 
+    def test_the_only_worker_lacks_a_subscriber(self) -> None:
+        self.register({"mail": ALL})
+        self.worker(INVOICE)
+        self.cli("queue", "pause", "default")
+        mailer = self.worker({"mail": ALL})
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 2, 0.1)
+        self.stop(mailer)
+        self.cli("queue", "resume", "default")
+        self.await_refusals()
+        text = self.finding("unknown_jobs_blocked")
+        self.assertNotIn("cancel", text)
+        self.assertIn("mail", self.follow(text, "route show"))
+        self.worker({"mail": ALL})
+        self.await_booked("mail", 0)
+        self.await_pass()
+
+    def test_a_type_has_gone_to_another_subscriber(self) -> None:
+        self.cli("queue", "pause", "default")
+        old = self.worker(INVOICE)
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries"), 0.1)
+        self.stop(old)
+        self.worker({"invoice": ALL | {"on": "b.*"}, "mail": ALL})
+        self.cli("queue", "resume", "default")
+        eventually(lambda: self.skip_waits() or self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.2)
+        text = self.finding("failed")
+        self.follow(text, "replay --route mail --type a.b")
+        self.await_booked("mail", 0)
+        self.follow(text, "dead discard")
+        self.await_pass()
+
     def test_an_enqueued_job_has_no_handler_and_another_fails(self) -> None:
         (self.folder / "invoice.refuses.1").touch()
         self.worker(INVOICE)

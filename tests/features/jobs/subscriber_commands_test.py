@@ -103,6 +103,38 @@ class Commands(Subscribed):
         self.cli("route", "resume", BILL)
         self.await_booked("invoice", 1, 2, 3)
 
+    def test_a_worker_without_subscribers_neither_runs_nor_refuses_the_jobs_of_a_paused_one(self) -> None:
+        self.cli("queue", "pause", "default")
+        full = self.worker({"invoice": ALL, "mail": ALL})
+        self.cli("route", "pause", "mail")
+        self.write(*range(6))
+        eventually(lambda: self.sql.count("outbox_deliveries") == 12, 0.1)
+        self.stop(full)
+        self.cli("queue", "resume", "default")
+        untouched = "outbox_deliveries WHERE job = 'mail' AND status = 'pending' AND attempts + snoozes = 0"
+        for number, plain in enumerate([{"invoice": {}}, {"invoice": {}, "mail": {}}], 6):
+            self.cli("job", "enqueue", "invoice", f"--payload={number}")
+            worker = self.worker(plain)
+            self.await_booked("invoice", *range(number + 1))
+            eventually(lambda: self.sql.count(untouched) == 6, 0.1)
+            if "mail" not in plain:
+                self.stop(worker)
+        self.assertEqual(self.booked("mail"), [])
+        self.cli("route", "resume", "mail")
+        self.await_booked("mail", *range(6))
+        self.assert_once_and_in_order(self.booked("mail"), 6)
+
+    def test_check_can_allow_a_pause_however_long_it_lasts(self) -> None:
+        self.register({"mail": ALL})
+        self.cli("route", "pause", "mail")
+        self.worker({"mail": ALL})
+        self.write_order(7, 1, 2)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 2, 0.1)
+        self.make_old("job = 'mail'")
+        self.sql.run("UPDATE outbox_deliveries SET attempts = 1, failure_code = 'exception' WHERE event_seq = 1")
+        self.assertIn("Its next attempt has been due since", self.cli("check", code=1))
+        self.cli("check", "--allow-paused")
+
 
 class OnSqlite(Commands, administered.OnSqlite):
     def test_status_fits_a_terminal_of_100_columns_and_a_pipe_gets_every_column(self) -> None:
