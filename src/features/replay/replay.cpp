@@ -79,18 +79,21 @@ class ReplayCommand {
     if (!request) return fail(request.error());
     const auto selected = replay_selection_text(*request);
     const auto& jobs = findings_.jobs;
-    const bool is_in_doubt = jobs && jobs->purged_jobs > 0 && !options_.include_purged;
+    const bool may_repeat = jobs && jobs->purged_jobs > 0;
+    const bool is_in_doubt = may_repeat && !options_.include_purged;
+    auto found = replay_findings_text(findings_);
+    if (may_repeat && !is_in_doubt) found += repeated_jobs_text(*jobs);
     if (options_.dry_run || request->total == 0) {
       const auto text = fmt::format(
           "{} {} to {}.\n{}{}",
           options_.dry_run ? "A replay would send" : "No replay was started: there are", selected,
-          target_, replay_findings_text(findings_),
+          target_, found,
           is_in_doubt ? "It would not start, because " + purged_jobs_text(*jobs) + "\n" : "");
       console_.print(options_.json ? replay_start_json(*request, findings_) : text);
       return ExitCode::ok;
     }
     if (is_in_doubt) return fail(replay_refused(purged_jobs_text(*jobs)));
-    console_.note(replay_findings_text(findings_));
+    console_.note(found);
     if (const auto declined = confirm(fmt::format("Send {} to {}?", selected, target_)))
       return *declined;
     return report(replay::create_replay(*database_, *request, selected, session_.deadline()));

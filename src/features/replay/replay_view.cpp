@@ -109,10 +109,22 @@ std::string replay_selection_text(const replay::Replay& request) {
 
 std::string purged_jobs_text(const replay::JobOutlook& jobs) {
   return fmt::format(
-      "the jobs of {} have been purged or deleted, so a replay cannot know whether they have run. "
+      "the jobs of {} have been purged or deleted{}, so a replay cannot know whether they have "
+      "run. "
       "The last of those events was written at {}. Choose a later --since, or add --include-purged "
-      "to make those jobs again.",
-      counted(jobs.purged_jobs, "event"), text_if(jobs.last_purged_at));
+      "to make those jobs again. Those that had finished then run again, also with `inbox`.",
+      counted(jobs.purged_jobs, "event"),
+      jobs.has_forgotten_name ? ", or are under a former name that has been forgotten" : "",
+      text_if(jobs.last_purged_at));
+}
+
+std::string repeated_jobs_text(const replay::JobOutlook& jobs) {
+  return fmt::format(
+      "Repeated: {} may have had a job already. Those that had finished run again, also with "
+      "`inbox`, because the new jobs have new ids. To repeat fewer, narrow the replay with "
+      "--since, "
+      "--until, --type or --aggregate.\n",
+      counted(jobs.purged_jobs, "event"));
 }
 
 std::string replay_findings_text(const ReplayFindings& findings) {

@@ -24,6 +24,8 @@ struct ReplayFindings {
 [[nodiscard]] std::string replay_findings_text(const ReplayFindings& findings);
 /// Says why the replay cannot know whether some events were missed.
 [[nodiscard]] std::string purged_jobs_text(const replay::JobOutlook& jobs);
+/// Returns a line about what --include-purged does with those jobs.
+[[nodiscard]] std::string repeated_jobs_text(const replay::JobOutlook& jobs);
 /// One line with the state, the progress and the current problem.
 [[nodiscard]] std::string replay_progress_text(const replay::Replay& row);
 

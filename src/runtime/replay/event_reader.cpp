@@ -17,6 +17,7 @@ struct ReplayedRow {
   std::string status;  ///< It is that of a delivery to the route that did not complete.
   bool is_owed = false;
   bool has_job = false;
+  bool has_forgotten_job = false;  ///< under a name that is no longer the route's
 };
 
 namespace {
@@ -39,9 +40,10 @@ EventReader::EventReader(Tables& tables, const ReplayedRoute& replayed, Selectio
                          const ArchiveSource& archive, Purpose purpose)
     : tables_(tables),
       route_(replayed.route),
-      former_names_(replayed.former_names),
+      names_(replayed.former_names),
       selection_(std::move(selection)),
       purpose_(purpose) {
+  names_.push_back(route_.name);
   if (!selection_.type.empty()) type_filter_.events = {selection_.type};
   if (selection_.with_archive && !route_.job) archive_.emplace(archive);
 }
@@ -60,7 +62,11 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
       POSTRIDER_TRY(tables_.select("replay_events_read", std::move(parameters), replayed_columns));
 
   // This comes second, because an owed event can get its job in between.
-  const auto jobs = POSTRIDER_TRY(read_jobs(after, found.empty() ? after : extent.last_row));
+  const auto last_found = found.empty() ? after : extent.last_row;
+  const auto jobs = POSTRIDER_TRY(read_jobs(names_, after, last_found));
+  const auto forgotten = POSTRIDER_TRY(
+      read_jobs(survey_ != nullptr ? survey_->forgotten_names() : std::vector<std::string>(), after,
+                last_found));
 
   Batch batch{{}, extent.end};
   if (archive_) {
@@ -73,6 +79,7 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
   for (auto& row : found) {
     const auto job = jobs.find(row.event.seq);
     row.has_job = job != jobs.end();
+    row.has_forgotten_job = forgotten.contains(row.event.seq);
     const bool is_enqueued = row.has_job && job->second;
     if (row.event.seq <= batch.end && !is_enqueued) POSTRIDER_TRY(add_row(row, batch));
   }
@@ -119,12 +126,10 @@ Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std
   return Extent{scanned_end, at_end ? last : scanned_end};
 }
 
-// A rename moves jobs to the present name, so that is read last.
-Result<std::map<std::int64_t, bool>> EventReader::read_jobs(std::int64_t after, std::int64_t last) {
+Result<std::map<std::int64_t, bool>> EventReader::read_jobs(const std::vector<std::string>& names,
+                                                            std::int64_t after, std::int64_t last) {
   std::map<std::int64_t, bool> are_enqueued;
   if (!route_.job || last <= after) return are_enqueued;
-  auto names = former_names_;
-  names.push_back(route_.name);
   for (const auto& name : names) {
     const auto rows = POSTRIDER_TRY(
         tables_.select<std::int64_t, bool>("replay_events_jobs", {{":after", after},
@@ -158,7 +163,8 @@ Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
   } else if (!read.malformed.empty()) {
     ++left_out_.unreadable;
   } else {
-    if (survey_ != nullptr) POSTRIDER_TRY(survey_->add_missed(*read.event, *row.routed_at));
+    if (survey_ != nullptr)
+      POSTRIDER_TRY(survey_->add_missed(*read.event, *row.routed_at, row.has_forgotten_job));
     batch.events.push_back(std::move(read.event));
   }
   return {};

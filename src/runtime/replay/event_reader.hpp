@@ -66,14 +66,15 @@ class EventReader {
   [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
                                     const SqlParameters& more) const;
   Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
-  Result<std::map<std::int64_t, bool>> read_jobs(std::int64_t after, std::int64_t last);
+  Result<std::map<std::int64_t, bool>> read_jobs(const std::vector<std::string>& names,
+                                                 std::int64_t after, std::int64_t last);
   Result<void> add_row(ReplayedRow& row, Batch& batch);
   Result<void> add_archived(std::int64_t after, Batch& batch);
   [[nodiscard]] bool is_selected(const Event& event) const;
 
   Tables& tables_;
   const Route& route_;
-  const std::vector<std::string>& former_names_;
+  std::vector<std::string> names_;  // A rename moves jobs to the present one, so that comes last.
   JobSurvey* survey_ = nullptr;
   Selection selection_;
   Route type_filter_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "runtime/routes/route_history.hpp"
@@ -27,11 +28,33 @@ Result<void> JobSurvey::begin(Timestamp since) {
     if (seq > 1 && created_at > since) outlook_.retained_since = created_at;
   }
   if (oldest.empty()) outlook_.retained_since = POSTRIDER_TRY(tables_.now());
+  return read_forgotten_names();
+}
+
+// Only the audit still has them. The process that makes the jobs may not read it, and so cannot
+// leave those events out.
+Result<void> JobSurvey::read_forgotten_names() {
+  constexpr std::string_view opening = "was ";
+  const auto renames =
+      POSTRIDER_TRY(tables_.select<std::string, std::string>("replay_route_renames"));
+  for (const auto& [name, detail] : renames) {
+    if (!detail.starts_with(opening) || !has_had_name(name)) continue;
+    auto former = detail.substr(opening.size());
+    if (!has_had_name(former)) forgotten_names_.push_back(std::move(former));
+  }
   return {};
 }
 
-Result<void> JobSurvey::add_missed(const Event& event, Timestamp routed_at) {
-  if (POSTRIDER_TRY(has_had_job(event, routed_at))) {
+bool JobSurvey::has_had_name(const std::string& name) const {
+  return name == replayed_.route.name || std::ranges::count(replayed_.former_names, name) > 0 ||
+         std::ranges::count(forgotten_names_, name) > 0;
+}
+
+Result<void> JobSurvey::add_missed(const Event& event, Timestamp routed_at,
+                                   bool has_forgotten_job) {
+  const bool had_job = POSTRIDER_TRY(has_had_job(event, routed_at));
+  outlook_.has_forgotten_name |= has_forgotten_job;
+  if (had_job || has_forgotten_job) {
     ++outlook_.purged_jobs;
     outlook_.last_purged_at = std::max(outlook_.last_purged_at, event.created_at);
   }
@@ -57,7 +80,7 @@ Result<bool> JobSurvey::has_had_job(const Event& event, Timestamp routed_at) {
   const auto is_dropped = [seq = event.seq.value()](const auto& gap) {
     return seq >= std::get<0>(gap) && seq <= std::get<1>(gap);
   };
-  const auto& [route, former_names] = replayed_;
+  const auto& route = replayed_.route;
   if (!route.job || !route.job->unique_key.empty() || std::ranges::any_of(gaps_, is_dropped))
     return false;
   if (routed_at < recorded_from_ || routed_at >= recorded_until_) {
@@ -69,8 +92,7 @@ Result<bool> JobSurvey::has_had_job(const Event& event, Timestamp routed_at) {
     recorded_.clear();
     const auto routes = POSTRIDER_TRY(inspect::routes_at(tables_, routed_at));
     for (const auto& [each, address] : routes.value_or(inspect::RecordedRoutes())) {
-      if (each.job && (each.name == route.name || std::ranges::count(former_names, each.name) > 0))
-        recorded_.push_back(each);
+      if (each.job && has_had_name(each.name)) recorded_.push_back(each);
     }
   }
   return std::ranges::any_of(recorded_, [&](const Route& each) { return matches(each, event); });

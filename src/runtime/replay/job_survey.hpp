@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <tuple>
 #include <unordered_map>
 #include <vector>
@@ -19,9 +20,10 @@ struct JobOutlook {
   std::int64_t follow_newer = 0;
   bool is_estimated = false;  ///< That number comes from a sample of the aggregates.
   /// The events without a job that were routed while the route asked for them. Their jobs have been
-  /// deleted, and may have run.
+  /// deleted, and may have run. It includes those with a job under a forgotten name.
   std::int64_t purged_jobs = 0;
-  Timestamp last_purged_at;  ///< When the newest of those was written.
+  bool has_forgotten_name = false;  ///< Some of them have such a job.
+  Timestamp last_purged_at;         ///< When the newest of those was written.
   /// It is set if the purge may have taken selected events from before this time.
   std::optional<Timestamp> retained_since;
 };
@@ -34,17 +36,23 @@ class JobSurvey {
   /// `since` is the beginning of the selection.
   [[nodiscard]] Result<void> begin(Timestamp since);
   /// These two take the events of the route in the order of `seq`.
-  [[nodiscard]] Result<void> add_missed(const Event& event, Timestamp routed_at);
+  [[nodiscard]] Result<void> add_missed(const Event& event, Timestamp routed_at,
+                                        bool has_forgotten_job);
   void add_taken(const Event& event);
 
+  /// The route has had these names, but they are free again, and may belong to another route.
+  [[nodiscard]] const std::vector<std::string>& forgotten_names() const { return forgotten_names_; }
   [[nodiscard]] const JobOutlook& outlook() const { return outlook_; }
 
  private:
+  [[nodiscard]] Result<void> read_forgotten_names();
+  [[nodiscard]] bool has_had_name(const std::string& name) const;
   [[nodiscard]] Result<bool> has_had_job(const Event& event, Timestamp routed_at);
 
   Tables& tables_;
   const ReplayedRoute& replayed_;
   JobOutlook outlook_;
+  std::vector<std::string> forgotten_names_;
   std::vector<std::tuple<std::int64_t, std::int64_t>> gaps_;  // Retirements have dropped these.
   // The route had these filters from `recorded_from_` until before `recorded_until_`.
   std::vector<Route> recorded_;

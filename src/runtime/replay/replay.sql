@@ -149,16 +149,20 @@ SELECT
         WHERE d.event_seq = e.seq));
 
 -- name: replay_events_jobs
--- The events that have a job of the route, and with 1 those of enqueued jobs, which go to no route.
--- An event can have a job only once in a queue, whatever the route. The index on (event_seq, route,
--- generation).
-SELECT d.event_seq, CASE WHEN d.route = '@enqueue' THEN 1 ELSE 0 END
+-- The events that have a job of the route, and with 1 those that were written for one job and go to
+-- no route. Such a job was enqueued, or has its event's id, as the copy that `job rerun` makes
+-- under the original's route. An event can have a job only once in a queue, whatever the route. The
+-- index on (event_seq, route, generation).
+SELECT d.event_seq, CASE WHEN d.route = '@enqueue' OR d.id = d.event_id THEN 1 ELSE 0 END
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
 WHERE d.event_seq > :after
   AND d.event_seq <= :last
-  AND {current}
   AND d.kind = 'job'
-  AND (d.route = '@enqueue' OR d.route = :route OR (d.job = :job AND d.queue = :queue));
+  AND (
+    d.id = d.event_id
+    OR (
+      {current}
+      AND (d.route = '@enqueue' OR d.route = :route OR (d.job = :job AND d.queue = :queue))));
 
 -- name: replay_jobs_waiting
 -- The number and the first seq of the route's jobs that only wait for a worker. Those behind a
@@ -207,6 +211,13 @@ LIMIT 1;
 SELECT first_seq, last_seq
 FROM {schema}{prefix}outbox_route_gaps
 WHERE route = :route;
+
+-- name: replay_route_renames
+-- Each new name with 'was' and the former one, the latest first. Reads the audit.
+SELECT a.object, a.detail
+FROM {schema}{prefix}postrider_audit AS a
+WHERE a.action = 'route_rename'
+ORDER BY a.id DESC;
 
 -- name: replay_history_span
 -- When the routes of a time came into force, and when the next ones did. Primary key.

@@ -87,6 +87,8 @@ class Replays(Missed):
 
         refusal = self.cli("replay", "--route=invoice", "--yes", code=65)
         self.assertIn("the jobs of 2 events have been purged or deleted", refusal)
+        self.assertIn("also with `inbox`", refusal)
+        self.assertIn("Repeated: 2 events", self.cli("replay", "--route=invoice", "--include-purged", "--dry-run"))
         self.assertEqual(self.sql.count("outbox_replays"), 0)
         self.assertEqual(self.replay("invoice", "--yes", "--include-purged", "--wait")["sent"], 3)
         self.await_booked("invoice", 0)
@@ -94,6 +96,48 @@ class Replays(Missed):
         self.stop(worker)
         eventually(lambda: self.cli("purge", "--events", "--older-than", "1s") and not self.sql.count("outbox_events"))
         self.assertIn("purged with their jobs", self.cli("replay", "--route=invoice", "--yes"))
+
+    def test_the_copy_that_a_rerun_makes_is_no_missed_event(self) -> None:
+        version = {"invoice": ALL, "mail": ALL}
+        old = self.worker(version)
+        self.write(0, 1, 2)
+        self.await_booked("mail", 0, 1, 2)
+        self.await_all_jobs()
+        (self.folder / "mail.refuses.1").touch()
+        self.cli("job", "rerun", "--job=mail", "--status=completed", "--yes")
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.1)
+        (self.folder / "mail.refuses.1").unlink()
+        self.cli("dead", "retry", "--route=mail", "--yes")  # Its next generation has another id.
+        eventually(lambda: len(self.booked("mail")) == 6, 0.1)
+        self.assertEqual(self.replay("invoice", "--dry-run")["total"], 0)
+
+        self.stop(old)
+        self.worker(version | {"stock": ALL})
+        self.assertEqual(self.replay("stock", "--yes", "--wait")["sent"], 3)
+
+    def test_jobs_under_a_forgotten_name_are_repeated_only_on_request(self) -> None:
+        old = self.worker({"invoice": ALL})
+        self.write(0, 1)
+        self.await_booked("invoice", 0, 1)
+        self.await_all_jobs()
+        for options in BILL, ALL | {"name": "Bill"}:
+            self.stop(old)
+            old = self.worker({"invoice": options})
+            eventually(lambda: "Bill" in self.stored(), 0.1)
+        self.cli("route", "forget", "invoice", "--yes")
+
+        self.assertIn("name that has been forgotten", self.cli("replay", "--route=Bill", "--yes", code=65))
+        self.assertEqual(self.replay("Bill", "--dry-run", "--include-purged")["purged_jobs"], 2)
+        self.register({"stock": ALL})
+        plan = self.replay("stock", "--dry-run")
+        self.assertEqual([plan["total"], plan["purged_jobs"]], [2, 0])
+
+    def test_a_route_that_publishes_everything_is_still_sent_the_events_of_jobs(self) -> None:
+        everything = route("audit", events="*")
+        self.write(0)
+        self.cli("job", "enqueue", "mail", "--payload=1")
+        self.drain(everything)
+        self.assertEqual(self.replay("audit", "--since=1h", "--dry-run", self.config(everything))["total"], 2)
 
     def test_a_relay_makes_the_jobs_of_a_job_route(self) -> None:
         self.write_missed(0, 1, 2)
