@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "core/routes/places.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "values/stored_routes.hpp"
 
 namespace postrider::runtime {
@@ -53,6 +57,34 @@ bool takes_same_events(const Route& one, const Route& other) {
          (!one.job || one.job->job == other.job->job);
 }
 
+/// An absent route that returns as the successor of one that has outlasted it drops its backlog,
+/// because its predecessor has worked on those events, under the name that goes.
+bool may_supersede(const RouteRecord& route, const RouteRecord& gone) {
+  return route.is_absent() && have_same_filter(route.route(), gone.route()) &&
+         (!gone.is_absent() || gone.absent_after_seq > route.absent_after_seq);
+}
+
+/// Any other successor has a new name, and so no age, or has got all its events itself.
+Result<void> forget_ages_of_successors(Tables& tables, const StoredRoutes& stored,
+                                       const StoredRoutes& before, AgedRoutes& ages) {
+  std::vector<std::string> gone_names;
+  for (const auto& [owner, group] : before) {
+    for (const auto& route : group.routes) {
+      if (!is_stored_route(stored, route.name)) gone_names.push_back(route.name);
+    }
+  }
+  if (gone_names.empty()) return {};
+  const auto registry = POSTRIDER_TRY(read_registry(tables));  // The change is not written yet.
+  for (const auto& name : gone_names) {
+    const auto* const gone = core::find_in_force(registry, name);
+    if (gone == nullptr) continue;
+    for (const auto& [other, record] : registry.routes) {
+      if (may_supersede(record, *gone)) ages.erase(other);
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::string> with_route_ages(Tables& tables, const std::string& text) {
@@ -62,12 +94,7 @@ Result<std::string> with_route_ages(Tables& tables, const std::string& text) {
   const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
   const auto before = POSTRIDER_TRY(decode_stored_routes(former_text));
   auto former = aged_routes_in(former_text);
-  // A name that has gone may have been renamed, and its completed jobs stay under that name.
-  for (const auto& [owner, group] : before) {
-    for (const auto& route : group.routes) {
-      if (!is_stored_route(stored, route.name)) former.clear();
-    }
-  }
+  POSTRIDER_TRY(forget_ages_of_successors(tables, stored, before, former));
   auto document = nlohmann::json::parse(text);
   for (const auto& group : document.items()) {
     for (auto& entry : group.value().at("routes")) {
