@@ -114,11 +114,41 @@ class Losses(Damaged):
         self.purge()
         advice = self.violations()["route_jobs_missing"]
         self.assertIn("route fee are missing from outbox_deliveries: 3 among the events 8 to 10", advice)
+        self.assertIn("run again, also with `inbox`", advice)
         self.follow_advice(advice, FEE)
         relay = self.relay(FEE)
         eventually(lambda: len(self.jobs()) == 10)
         self.stop(relay)
         self.assert_sound()
+
+    def test_a_rename_or_a_removal_hides_no_loss_of_another_route(self) -> None:
+        tax = job_route("tax").replace("charge", "tax")
+        self.write(1, 2)
+        self.drain(FEE + tax)
+        self.sql.run("DELETE FROM outbox_deliveries")
+        self.assertNotIn("--route NAME", self.violations()["deliveries_missing"])
+        self.drain(job_route("toll", more=renamed_from("fee")) + tax)
+        self.assertIn("route tax are missing", self.violations()["route_jobs_missing"])
+        self.drain(tax)
+        self.cli("route", "forget", "toll", "--discard", "--yes")
+        self.assertIn("route tax are missing", self.violations()["route_jobs_missing"])
+
+    def test_no_alarm_when_a_name_returns_as_the_successor_of_the_route_that_did_its_work(self) -> None:
+        toll = job_route("toll").replace("charge", "levy")
+        for number, routes in enumerate([FEE, toll, FEE, FEE, toll + renamed_from("fee")]):
+            self.write(number)
+            self.drain(routes)
+            self.assert_sound()
+
+    def test_check_passes_after_a_script_has_deleted_the_oldest_finished_jobs(self) -> None:
+        self.enqueue(3)
+        self.write(1, 2, 3)
+        self.drain(FEE)
+        worker = self.start("worker", "--queue=default", "--queue=fees", "--exec", "true")
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'completed'") == 6)
+        self.stop(worker)
+        self.sql.run("DELETE FROM outbox_deliveries WHERE event_seq < 6")
+        self.assertFalse(self.check_notices())
 
     def test_a_backlog_that_is_lost_in_a_crash_is_reported_by_the_next_relay_and_replayed(self) -> None:
         self.LEASE_TIME = "1s"

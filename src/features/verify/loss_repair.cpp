@@ -19,7 +19,9 @@ Result<std::string> requeue_jobs(const VerifyOptions& chosen, const std::string&
                                  const Session& session, const Operator& who) {
   const auto jobs = POSTRIDER_TRY(integrity::requeue_lost_jobs(session, queue, who));
   if (chosen.json) return printed({{"requeued", jobs}});
-  return fmt::format("Enqueued {} in the queue {}.\n", counted(jobs, "job"), queue);
+  return fmt::format(
+      "Enqueued {} in the queue {}.{}\n", counted(jobs, "job"), queue,
+      jobs > 0 ? " They run now, even those that had run, were cancelled or were due later." : "");
 }
 
 Result<std::string> accept_loss(const VerifyOptions& chosen, const Session& session,

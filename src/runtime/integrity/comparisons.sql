@@ -56,6 +56,13 @@ FROM (
   ORDER BY e.seq DESC
   LIMIT :rows) AS s;
 
+-- name: integrity_may_be_tidied
+-- 1 if deliveries remain, and a worker may have finished others. The index on (event_seq, route,
+-- generation), and one row of the workers.
+SELECT CASE
+  WHEN (SELECT max(d.event_seq) FROM {schema}{prefix}outbox_deliveries AS d) IS NOT NULL
+    AND EXISTS (SELECT 1 FROM {schema}{prefix}outbox_workers) THEN 1 ELSE 0 END;
+
 -- name: integrity_bare_events
 -- Events that were stored as routed, as those of enqueued jobs are, and have no delivery. One that
 -- has been erased was finished. The same indexes.

@@ -146,14 +146,18 @@ Losses EventScan::losses() const {
                     was_enqueued ? "named" : "of the route", name, tally.count, tally.first_seq,
                     tally.last_seq);
     if (!was_enqueued) {
-      loss.fix =
-          fmt::format("Run {} to make them again.", replay_command(name, tally.oldest, true));
+      loss.fix = fmt::format(
+          "Run {} to make them again. Jobs that had finished then run again, also with `inbox`. To "
+          "repeat fewer, choose a later --since, or add --until, --type or --aggregate.",
+          replay_command(name, tally.oldest, true));
       loss.route = name;
       loss.route_since = job_routes_->at(name).since;
     } else if (is_job_of_saga(name)) {
       loss.fix = "Run `postrider saga resume` for each unfinished saga of that name.";
     } else {
-      loss.fix = "Run `postrider verify --requeue QUEUE` to run them now, even those that had run.";
+      loss.fix =
+          "Run `postrider verify --requeue QUEUE` to run them now, even those that had run or were "
+          "cancelled.";
     }
   }
   return all;

@@ -8,10 +8,28 @@
 
 #include <postrider/relay_values.hpp>
 
+#include "runtime/routes/stored_routes.hpp"
+
 namespace postrider::integrity {
 namespace {
 
-Loss describe_lost(const Witness& witness, Timestamp since) {
+/// Returns false if it cannot tell.
+bool has_only_job_routes(Evidence& evidence) {
+  if (!evidence.may_read_routes) return false;
+  const auto stored = runtime::read_stored_routes(evidence.tables);
+  if (!stored || stored->empty()) return false;
+  return std::ranges::all_of(definitions_in_force(*stored),
+                             [](const Route& each) { return each.job.has_value(); });
+}
+
+std::string repair_of_deliveries(Evidence& evidence, const std::string& route, Timestamp since) {
+  std::string text = "`postrider verify` lists the jobs that can be made again.";
+  if (route.empty() && has_only_job_routes(evidence)) return text;
+  return fmt::format("{} For each route that sends events, run {}, which can repeat events.", text,
+                     replay_command(route.empty() ? "NAME" : route, since, false));
+}
+
+Loss describe_lost(Evidence& evidence, const Witness& witness, Timestamp since) {
   const auto& name = witness.name;
   if (witness.subject == subject::owed) {
     return {"owed_events_missing",
@@ -35,9 +53,7 @@ Loss describe_lost(const Witness& witness, Timestamp since) {
                     "outbox_deliveries, among them {}.",
                     witness.first_seq, witness.last_seq,
                     witness.detail.empty() ? "a job" : "one of the route " + witness.detail),
-        fmt::format("`postrider verify` lists the jobs that can be made again. For each route "
-                    "that sends events, run {}, which can repeat events.",
-                    replay_command(route.empty() ? "NAME" : route, since, false)),
+        repair_of_deliveries(evidence, route, since),
         witness.first_seq,
         witness.last_seq,
         route,
@@ -119,7 +135,7 @@ Result<Losses> judge_witnesses(const runtime::Session& session, Evidence& eviden
   for (auto& witness : evidence.witnesses) {
     const auto since = POSTRIDER_TRY(judge_witness(session, evidence, witness));
     Losses found;
-    if (since) found.push_back(describe_lost(witness, *since));
+    if (since) found.push_back(describe_lost(evidence, witness, *since));
     // Only a role that can confirm a route's loss may replace its witness.
     const bool is_undecided = since && !found.front().route.empty() && !evidence.may_read_routes;
     POSTRIDER_TRY(evidence.confirm(found));
