@@ -35,7 +35,7 @@ struct RouteCase {
   std::function<std::unique_ptr<RouteHarness>()> make;
 };
 
-inline void PrintTo(const RouteCase& route_case, std::ostream* out) {
+inline void PrintTo(const RouteCase& route_case, std::ostream* out) {  // NOLINT: GoogleTest's name
   *out << route_case.name;
 }
 

@@ -97,7 +97,7 @@ std::shared_ptr<service::Service> retiring_service(const Session& session,
       if (core::holders_of(registry, name).empty() || !warned->insert(name).second) continue;
       const auto [fault, advice] = conflict_text({core::NameConflict::Kind::retired_in_use, name});
       log.write(Severity::warning, "route_name_disputed",
-                {{"route", name}, {"detail", fault + " " + advice}});
+                {{"route", name}, {"detail", fmt::format("{} {}", fault, advice)}});
     }
     const auto is_left = [&](const auto& name) { return registry.routes.contains(name); };
     if (registry.transfers.empty() && std::ranges::none_of(declared.retired, is_left))

@@ -561,7 +561,7 @@ class OwnConnection(unittest.TestCase):
             with db:
                 db.execute("BEGIN")
                 id = client.start_saga(db, flow, 1)
-            for table in ("outbox_events", "saga_history", "saga_instances"):
+            for table in ("outbox_events", "outbox_deliveries", "saga_history", "saga_instances"):
                 self.addCleanup(database.sql, f"DELETE FROM @{table}")
             run_handler(worker, turn_of("nested", id))
             self.assertEqual((client.get_saga(db, flow, 1).stuck_reason, len(errors)), ("handler_failed", 1))
