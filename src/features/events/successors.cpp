@@ -104,7 +104,6 @@ class SuccessorSearch {
   using ReadSlice = std::function<Result<void>(std::int64_t after, std::int64_t last)>;
 
   Result<void> search(std::span<const RetriedLetter> letters) {
-    read_former_names();
     const bool is_narrow = letters.size() <= max_letters_in_narrow_ranges;
     while (!letters.empty() && may_go_on(retried_ids_.size() < max_keyed_letters)) {
       const auto count =
@@ -139,6 +138,7 @@ class SuccessorSearch {
         keyed_columns));
     for (auto& row : rows) {
       if (!ids.contains(row.id)) continue;
+      if (row.route.starts_with(subscriber_prefix)) read_former_names();
       follow_subscriber(row);
       retried_ids_.insert(row.id);
       auto& retried = row.queue.empty() ? routes_[row.route] : queues_[row.queue];
@@ -149,6 +149,7 @@ class SuccessorSearch {
   }
 
   void read_former_names() {
+    if (std::exchange(has_read_names_, true)) return;
     // Without the privilege to read them, the jobs of a former name are merely not counted.
     const auto registry = runtime::read_registry(inspection_.tables());
     if (!registry) return;
@@ -264,6 +265,7 @@ class SuccessorSearch {
   int slices_ = 0;
   std::set<std::string> retried_ids_;
   std::map<std::string, std::string> current_names_;  // of routes, by their former names
+  bool has_read_names_ = false;
   std::map<std::string, RetriedKeys> queues_;
   std::map<std::string, RetriedKeys> routes_;
   Successors found_;

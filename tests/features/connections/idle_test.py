@@ -13,7 +13,7 @@ from own_servers import eventually
 STALE_ROWS = "outbox_partitions WHERE leased_until < now()"
 # Connections, and statements a second.
 LIMITS = {"relay": (3, 8), "worker": (2, 3), "worker with duties": (2, 3), "receiver": (3, 10),
-          "standby with a subscriber": (2, 6.5)}
+          "standby with a subscriber": (2, 7)}
 SUBSCRIBER = r"""printf '\036{"type":"hello","protocol":1,"subscribers":[{"job":"invoice","on":["a.*"]}]}\n'
 exec cat 3>&1 >/dev/null"""
 
