@@ -122,12 +122,8 @@ WHERE d.status = 'pending' AND d.transport = 'database' AND d.queue = a.queue
   AND d.priority = a.priority AND d.available_at <= a.now
 ORDER BY d.available_at, d.id
 
--- name: jobs_take_simple_postgres
--- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
--- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
--- once, and returns to them by their addresses. These include the table, which may be a partition;
--- comparing it with `=` would offer the planner a join. The caller sorts the wide rows by `place`.
--- Only here: no other database updates and reads in one statement.
+-- piece: before_lanes_in_turn
+-- This piece and the next enclose a query for the lanes of the queue `a`, in the order of their turns.
 WITH RECURSIVE {{lanes}},
 clock AS MATERIALIZED (SELECT {fetch_time} AS now),
 asked AS MATERIALIZED (
@@ -140,14 +136,8 @@ picked AS MATERIALIZED (
     FROM asked AS a, LATERAL (
       SELECT j.*
       FROM (
-        SELECT l.*
-        FROM lanes AS l LEFT JOIN LATERAL (
-          SELECT d.available_at AS due_at {{pending_in_lane}} AND d.available_at <= a.now
-            AND :ageing_ms > 0 AND a.lanes > 1
-            {{from_start_of_lane}} LIMIT 1) AS h ON true
-        WHERE l.name = a.queue AND l.priority <= 100
-        ORDER BY l.priority - coalesce(
-          floor(date_part('epoch', a.now - h.due_at) * 1000 / :ageing_ms), 0), h.due_at, l.priority
+
+-- piece: after_lanes_in_turn
       ) AS l, LATERAL (
         SELECT d.tableoid AS job_table, d.ctid AS job_row, d.event_seq, d.event_id,
           coalesce(octet_length(d.checkpoint), 0) AS bytes
@@ -166,7 +156,32 @@ SELECT {{task_columns}},
 FROM (
   SELECT coalesce(bool_and(a.simple), true) AS simple, min(a.now) AS now, min(a.next_at) AS next_at
   FROM asked AS a) AS a
-  {{taken_with_events}};
+  {{taken_with_events}}
+
+-- name: jobs_take_simple_postgres
+-- A whole fetch, unless a queue has a rate or a key: then it takes nothing, and `simple` is false.
+-- If it takes no job, it returns one row without an id. The lanes' index. It finds a job and its event
+-- once, and returns to them by their addresses. These include the table, which may be a partition;
+-- comparing it with `=` would offer the planner a join. The caller sorts the wide rows by `place`.
+-- Only here: no other database updates and reads in one statement.
+{{before_lanes_in_turn}}
+  SELECT l.*
+  FROM lanes AS l LEFT JOIN LATERAL (
+    SELECT d.available_at AS due_at {{pending_in_lane}} AND d.available_at <= a.now
+      AND :ageing_ms > 0 AND a.lanes > 1
+      {{from_start_of_lane}} LIMIT 1) AS h ON true
+  WHERE l.name = a.queue AND l.priority <= 100
+  ORDER BY l.priority - coalesce(
+    floor(date_part('epoch', a.now - h.due_at) * 1000 / :ageing_ms), 0), h.due_at, l.priority
+{{after_lanes_in_turn}};
+
+-- name: jobs_take_by_priority_postgres
+-- jobs_take_simple without ageing. The server would set up its probes for each fetch, even if they
+-- never run.
+-- Only here: no other database updates and reads in one statement.
+{{before_lanes_in_turn}}
+  SELECT l.* FROM lanes AS l WHERE l.name = a.queue AND l.priority <= 100 ORDER BY l.priority
+{{after_lanes_in_turn}};
 
 -- name: jobs_take_ordered_postgres
 -- Like jobs_take_simple, but it also takes the first jobs of serial keys, among the `front` of each

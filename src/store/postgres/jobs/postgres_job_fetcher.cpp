@@ -39,6 +39,7 @@ std::string_view fetch_text(std::string_view name, jobs::FetchForm form) {
   namespace own = sql::store_postgres;
   static constexpr auto all =
       std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
+                                     {"jobs_take_by_priority", own::jobs_take_by_priority_postgres},
                                      {"jobs_take_ordered", own::jobs_take_ordered_postgres},
                                      {"jobs_peek", own::jobs_peek_postgres},
                                      {"jobs_dispatch", own::jobs_dispatch_postgres}});
@@ -253,11 +254,13 @@ Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
 
 Result<std::optional<TaskBatch>> JobFetcher::take_at_once(const Fetch& fetch, bool has_keys) {
   const auto& request = fetch.request;
-  FetchStatement statement(has_keys ? "jobs_take_ordered" : "jobs_take_simple", form_of(fetch),
-                           request,
+  const bool ages = request.ageing.count() > 0;
+  const char* const without_keys = ages ? "jobs_take_simple" : "jobs_take_by_priority";
+  FetchStatement statement(has_keys ? "jobs_take_ordered" : without_keys, form_of(fetch), request,
                            [&](const Call& call) { return write_and_measure(fetch, call); });
   auto& query = statement.query();
-  if (!has_keys) fetch.bind_finds_keys(query.bind(":ageing_ms", request.ageing.count()));
+  if (!has_keys && ages) query.bind(":ageing_ms", request.ageing.count());
+  if (!has_keys) fetch.bind_finds_keys(query);
   fetch.bind_lanes(query);
   fetch.bind_limits(query, request.sources);
   const auto rows = POSTRIDER_TRY(statement.run());
