@@ -62,3 +62,26 @@ class SubscriberPages(Browser):
         self.see("The subscriber invoice has no worker", f"The subscriber {CONFIRM} is paused.")
         self.assertEqual([each for each in self.problems() if "relay" in each], [])
         self.photograph("subscribers-absent")
+
+    def test_a_new_subscriber_is_given_the_events_that_it_has_missed(self) -> None:
+        def await_jobs(count: int) -> None:
+            eventually(lambda: self.sql("SELECT status FROM outbox_deliveries") == [("completed",)] * count)
+
+        self.configure_only_jobs()
+        first = stuck_shop.start_worker(self, "search")
+        self.emit(aggregate_type="order", aggregate_id="1")
+        await_jobs(1)
+        stuck_shop.stop(first)
+        stuck_shop.start_worker(self)
+        eventually(lambda: len(self.cli_json("route", "list")) == 3, 0.2)
+        self.emit(type="order.paid", aggregate_type="order", aggregate_id="1")
+        await_jobs(4)
+
+        self.open(self.start("serve"))
+        self.go("Routes")
+        self.click("invoice")
+        self.click("Replay events to subscriber.invoice")
+        self.see("1 event of all types", "Left out: 1 with a job.", "1 event would follow a newer event")
+        self.photograph("subscriber-replay")
+        self.click("Start replay")
+        await_jobs(5)
