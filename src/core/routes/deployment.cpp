@@ -141,8 +141,13 @@ std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
                 [&](const auto& each) { return each.at < registry.now - turns_remembered_for; });
   if (turns.empty() || turns.back().at < registry.now - turns_reported_for) return std::nullopt;
   std::set<std::string> targets{target_of(record)};
-  for (const auto& each : turns)
-    targets.insert(each.target);
+  auto next = target_of(record);
+  for (auto each = turns.rbegin(); each != turns.rend(); ++each) {
+    // A series of new secrets at one address is no return to an earlier target.
+    const auto address = without_variant(each->target);
+    targets.insert(address == next ? each->target : address);
+    next = address;
+  }
   const auto returns = turns.size() + 1 - targets.size();
   return returns > most_returns ? std::optional(turns.front().at) : std::nullopt;
 }

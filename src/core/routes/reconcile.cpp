@@ -189,7 +189,7 @@ class Reconciler {
       return without_variant(each.target) == target;
     };
     for (auto& [other_name, other] : registry_.routes) {
-      if (std::ranges::any_of(other.turns, is_own)) other.turns.clear();
+      if (std::ranges::any_of(other.turns, is_own)) forget_turns(registry_, other);
     }
     auto& record = store_route(registry_, holder.owner, holder.route, holder.destination);
     record.is_from_flag = holder.is_from_flag;
@@ -208,7 +208,7 @@ class Reconciler {
       record.definitions.at(record.owner).route = version_of(record, record.route());
       return;
     }
-    const auto target = target_of(record);
+    const auto target = whole_target_of(record);
     const auto known = std::ssize(changes_);
     Succession(registry_, record.name(), holders, changes_).follow_holders(policy_.term);
     for (auto each = changes_.begin() + known; each != changes_.end(); ++each) {
@@ -322,8 +322,17 @@ class Reconciler {
            (had_it(record.name()) || std::ranges::any_of(record.former_names, had_it_formerly));
   }
 
+  /// Tells whether what the route has got may have gone to another target than its present one.
+  [[nodiscard]] bool has_sent_elsewhere(const RouteRecord& record) const {
+    return std::ranges::any_of(record.turns, [&](const DestinationTurn& each) {
+      return without_variant(each.target) != target_of(record) ||
+             left_targets_.contains(record.name());
+    });
+  }
+
   // The backlog follows its route, but the former target has asked for it too, and may still run.
-  void offer_to_former_target(const std::string& name, const std::string& target) {
+  void offer_to_former_target(const std::string& name, const std::string& whole_target) {
+    const auto target = without_variant(whole_target);
     const auto* const own = find_in_force(registry_, name);
     if (own == nullptr || is_subscriber(own->route()) || target == subscribers_target ||
         (!registry_.owed.contains(name) && !is_in_transfer(registry_, name)))
@@ -333,10 +342,10 @@ class Reconciler {
     std::vector<std::string> takers;
     for (const auto& [other_name, other] : registry_.routes) {
       if (other_name == name || other.presence != Presence::present || other.is_from_flag ||
-          target_of(other) != target)
+          target_of(other) != target || are_other_variants(digest_of(other), whole_target))
         continue;
       takers.push_back(other_name);
-      if (!other.turns.empty()) continue;  // What it has got may have gone to another target.
+      if (has_sent_elsewhere(other)) continue;
       for (const auto& filter : other.filters)
         offer.former_filters.emplace_back(filter).route.name = other_name;
     }

@@ -20,11 +20,14 @@ bool has_alike(const std::vector<Route>& routes, const Route& route) {
 /// Tells whether the holder's target gets the same events under another name.
 bool has_own_route(const RouteRegistry& registry, const RouteHolder& holder) {
   if (is_subscriber(holder.route)) return false;  // Another subscriber is another consumer.
+  const auto has_its_variant = [&](const RouteHolder* each) {
+    return !are_other_variants(each->destination, holder.destination);
+  };
   return std::ranges::any_of(registry.routes, [&](const auto& each) {
     const auto& other = each.second;
     return other.presence != Presence::of_handlers && target_of(other) == target_of(holder) &&
            have_same_filter(other.route(), holder.route) &&
-           !holders_of(registry, each.first).empty();
+           std::ranges::any_of(holders_of(registry, each.first), has_its_variant);
   });
 }
 
@@ -39,6 +42,61 @@ bool stands_for(const RouteRecord& record, const std::string& name) {
   const auto in_code = is_subscriber(record.route()) ? subscriber_route_name(name) : name;
   return name == record.name() || record.former_names.contains(name) ||
          (in_code != name && (in_code == record.name() || in_code == record.route().renamed_from));
+}
+
+/// Returns the places that have work, or are about to get some.
+std::set<std::string> places_with_work(const RouteRegistry& registry) {
+  auto places = registry.sides_with_deliveries;
+  for (const auto& [place, last_seq] : registry.owed)
+    places.insert(place);
+  for (const auto& each : registry.transfers) {
+    if (each.is<transfer::SetAside>()) places.insert(each.to.front());
+  }
+  return places;
+}
+
+/// Whom the work of a place is known to wait for. The name of a place has no variant.
+struct Claimants {
+  std::vector<std::string> digests;
+  std::vector<const Route*> filters;
+};
+
+void add_claimants(const RouteRegistry& registry, const RouteRecord& record, const Place& place,
+                   Claimants& claimants) {
+  const auto add = [&](const std::string& digest) {
+    if (place.is_kept_for(without_variant(digest))) claimants.digests.push_back(digest);
+  };
+  if (place.kind == Place::Kind::suspended) {
+    for (const auto* const each : holders_of(registry, record.name())) {
+      if (has_target_of(*each, record)) continue;
+      add(each->destination);
+      claimants.filters.push_back(&each->route);
+    }
+    return;
+  }
+  add(digest_of(record));
+  for (const auto& each : record.turns)
+    add(each.target);
+  for (const auto& each : record.filters)
+    claimants.filters.push_back(&each.route);
+}
+
+// The same filter makes another variant a rotation, unless the one that left the work still runs.
+bool is_kept_for_other_variant(const RouteRegistry& registry, const Place& place,
+                               const RouteRecord& taker) {
+  Claimants claimants;
+  for (const auto& [name, record] : registry.routes) {
+    if (stands_for(record, place.route)) add_claimants(registry, record, place, claimants);
+  }
+  const auto differs = [&](const auto& each) { return are_other_variants(each, digest_of(taker)); };
+  if (claimants.digests.empty() || !std::ranges::all_of(claimants.digests, differs)) return false;
+  const auto agrees = [&](const Route* each) { return have_same_filter(*each, taker.route()); };
+  const auto claims_it = [&](const RouteHolder& each) {
+    return std::ranges::count(claimants.digests, each.destination) > 0 && agrees(&each.route) &&
+           is_running(registry, each);
+  };
+  return std::ranges::none_of(claimants.filters, agrees) ||
+         std::ranges::any_of(registry.holders, claims_it);
 }
 
 }  // namespace
@@ -126,18 +184,30 @@ void remember_filter(RouteRecord& record, const Route& route) {
   filters.push_back({route});
 }
 
-void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target) {
-  auto places = registry.sides_with_deliveries;
-  for (const auto& [place, last_seq] : registry.owed)
-    places.insert(place);
-  for (const auto& each : registry.transfers) {
-    if (each.is<transfer::SetAside>()) places.insert(each.to.front());
+std::string whole_target_of(const RouteRecord& record) {
+  return record.route().job ? target_of(record) : digest_of(record);
+}
+
+void forget_turns(const RouteRegistry& registry, RouteRecord& record) {
+  const auto places = places_with_work(registry);
+  for (const auto& turn : std::exchange(record.turns, {})) {
+    const auto target = without_variant(turn.target);
+    const auto is_its_place = [&](const Place& each) {
+      return each.is_kept_for(target) && stands_for(record, each.route);
+    };
+    if (target != turn.target && std::ranges::any_of(places, is_its_place, &Place::parse) &&
+        std::ranges::count(record.turns, turn.target, &DestinationTurn::target) == 0)
+      record.turns.push_back(turn);
   }
+}
+
+void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target) {
   const bool takes_from_others = has_new_target && !is_subscriber(record.route());
-  for (const auto& name : places) {
+  for (const auto& name : places_with_work(registry)) {
     const auto place = Place::parse(name);
-    if (place.is_kept_for(target_of(record)) &&
-        (takes_from_others || stands_for(record, place.route)))
+    if (!place.is_kept_for(target_of(record))) continue;
+    if (stands_for(record, place.route) ||
+        (takes_from_others && !is_kept_for_other_variant(registry, place, record)))
       registry.transfers.push_back({transfer::Collect{}, name, {record.name()}});
   }
 }
@@ -185,7 +255,7 @@ const RouteHolder* Succession::successor() const {
 void Succession::succeed(const RouteHolder& next) {
   const auto former_target = target_of(*record_);
   const bool is_redirected = !has_target_of(next, *record_);
-  if (is_redirected) note_turn(next);
+  if (is_redirected) note_turn();
   if (next.route.name != name()) rename_to(next.route);
   if (is_redirected) redirect_to(next, former_target);
 }
@@ -227,17 +297,15 @@ void Succession::rename_to(const Route& successor_route) {
   changes_.push_back({RouteChange::Kind::renamed, next, former});
 }
 
-void Succession::note_turn(const RouteHolder& next) {
+void Succession::note_turn() {
   const auto has_former = [&](const RouteHolder* each) { return has_target_of(*each, *record_); };
   if (std::ranges::any_of(holders_, has_former)) return;
   auto& turns = record_->turns;
   if (turns.size() >= max_remembered_turns) turns.erase(turns.begin() + 1);
   // A replay starts at the first turn, which has taken the events since the last process.
   const bool is_dated_back = turns.empty() && record_->unheld_since != Timestamp();
-  // A series of new secrets is no return to an earlier target.
-  const bool keeps_address = target_of(next) == target_of(*record_);
-  turns.push_back({keeps_address ? digest_of(*record_) : target_of(*record_),
-                   is_dated_back ? record_->unheld_since : registry_.now});
+  turns.push_back(
+      {whole_target_of(*record_), is_dated_back ? record_->unheld_since : registry_.now});
 }
 
 void Succession::redirect_to(const RouteHolder& next, const std::string& former_target) {

@@ -38,7 +38,7 @@ class Succession {
   void succeed(const RouteHolder& next);
   void move_subscriber();
   void rename_to(const Route& successor_route);
-  void note_turn(const RouteHolder& next);
+  void note_turn();
   void redirect_to(const RouteHolder& next, const std::string& former_target);
   void sort_backlog(const std::string& former_target);
   void unite_filters(milliseconds term);
@@ -69,9 +69,14 @@ void announce_types(RouteRecord& record, const std::set<std::string>& types);
 void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteRecord& record, const Route& route);
+/// Returns the route's target with its variant.
+[[nodiscard]] std::string whole_target_of(const RouteRecord& record);
+/// Drops the route's turns, except one for each variant whose backlog still waits beside it.
+void forget_turns(const RouteRegistry& registry, RouteRecord& record);
 /// Lets the route collect what waits for its target. A route that has had that target before takes
 /// nothing from other routes' side places, because it may have sent those events itself. Nor does a
-/// subscriber, because all subscribers have the same target.
+/// subscriber, because all subscribers have the same target. What another route keeps for another
+/// variant stays.
 void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target);
 
 }  // namespace postrider::core

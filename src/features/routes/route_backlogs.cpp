@@ -1,6 +1,7 @@
 // Reports the routes that are owed events, or that no process has any more.
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -55,13 +56,17 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
                                            "events, or a version with other secrets or headers.",
                                            place.route));
     backlog.advice =
-        "Let the route match them again, give that version a route with a name of its own, or " +
+        "Let the route match them again, give that version a route with a name of its own and "
+        "the same secrets and headers or the same filter, or " +
         discard;
   } else if (place.is_beside_route()) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",
                                            place.route));
-    backlog.advice = "Give that destination a route with a name of its own, or " + discard;
+    backlog.advice =
+        "Give that destination a route with a name of its own. A webhook needs the "
+        "same secrets and headers as before, or the same filter. Otherwise " +
+        discard;
   } else if (registry.routes.contains(name) || registry.routes.empty()) {
     add_route_trouble(backlog, "No running process has this route. It is absent.");
     backlog.advice = runtime::absence_advice(name);
@@ -74,8 +79,19 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   }
 }
 
-observe::Backlog owed_backlog(const std::string& route, std::int64_t events, milliseconds age,
-                              milliseconds retention) {
+/// Tells whether this is a suspended place whose process is running, or may be about to start.
+bool awaits_deployment(const RouteRegistry& registry, const Place& place, milliseconds age) {
+  if (place.kind != Place::Kind::suspended) return false;
+  if (age <= std::chrono::minutes(1)) return true;
+  const auto* const record = core::find_in_force(registry, place.route);
+  return record != nullptr &&
+         std::ranges::any_of(core::holders_of(registry, place.route), [&](const RouteHolder* each) {
+           return place.is_kept_for(core::target_of(*each)) && !core::has_target_of(*each, *record);
+         });
+}
+
+observe::Backlog owed_backlog(const RouteRegistry& registry, const std::string& route,
+                              std::int64_t events, milliseconds age, milliseconds retention) {
   observe::Backlog backlog{
       .feature = "route",
       .name = route,
@@ -87,7 +103,7 @@ observe::Backlog owed_backlog(const std::string& route, std::int64_t events, mil
   if (retention.count() > 0 && age > retention) {
     add_route_trouble(backlog,
                       "It holds back retention, which keeps the events that a route is owed.");
-  } else if (Place::parse(route).kind == Place::Kind::suspended) {
+  } else if (awaits_deployment(registry, Place::parse(route), age)) {
     backlog.oldest_age.reset();  // While its process runs, the shared name is reported.
   }
   return backlog;
@@ -161,8 +177,8 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   core::reconcile(*registry, {});  // No relay may have noticed a crash yet.
   Backlogs backlogs;
   for (const auto& [route, events, oldest] : *owed) {
-    auto& backlog = backlogs.emplace_back(
-        owed_backlog(route, events, source.age_of(oldest), settings.relay.retention.events));
+    auto& backlog = backlogs.emplace_back(owed_backlog(
+        *registry, route, events, source.age_of(oldest), settings.relay.retention.events));
     backlog.paused = std::ranges::count(*paused, route) > 0;
     if (lacks_process(*registry, route)) note_absence(backlog, *registry);
   }

@@ -290,6 +290,14 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.worker(version)
         self.await_booked("invoice", 0, 1, 2)
 
+    def test_check_fails_if_the_registered_successor_of_a_job_route_never_starts(self):
+        self.relay(RELAY + job_route("fee", events="a.b"))
+        self.register({"invoice": ALL | {"renamed_from": "fee"}})
+        self.sql.run("INSERT INTO outbox_events (type, payload, created_at) "
+                     "VALUES ('a.other', '1', strftime('%Y-%m-%dT%H:%M:%S.000000Z', 'now', '-2 minutes'))")
+        eventually(lambda: self.sql.count("outbox_owed WHERE route LIKE 'fee@suspended@%'"))
+        self.assertIn("route forget fee --type", self.cli("check", code=1))
+
     def test_the_history_can_be_declined(self):
         self.worker({"invoice": ALL})
         self.write(0)

@@ -504,6 +504,73 @@ TEST_F(RouteRules, A_former_target_under_a_new_name_is_offered_the_backlog_that_
   EXPECT_EQ(goes_to(0), "all");
 }
 
+TEST_F(RouteRules, Another_variant_of_the_former_target_is_not_offered_the_backlog) {
+  run_only({holder("all", "x.~1")});
+  registry.last_seq = registry.owed["all"] = 1;
+  run_only({holder("all", "y.~2"), holder("other", "x.~3"), holder("legacy", "x.~1")});
+  EXPECT_EQ(registry.transfers.at(0).to, Names{"legacy"});
+}
+
+TEST_F(RouteRules, An_earlier_rotation_does_not_make_a_former_target_get_an_event_again) {
+  run_only({holder("all", "x.~1"), holder("legacy", "x.~1")});
+  const auto legacy = holder("legacy", "x.~2", {"a", "b"});
+  run_only({holder("all", "x.~2"), legacy});
+  registry.transfers.clear();
+  registry.last_seq = registry.owed["all"] = 1;
+  run_only({holder("all", "y.~3"), legacy});
+  EXPECT_EQ(move_event("all", "a"), "all");
+}
+
+TEST_F(RouteRules, Another_variant_with_the_same_filter_does_not_stand_in_for_a_waiting_one) {
+  const auto sides_beside = [&](const std::string& target) {
+    registry = {};
+    const auto other = holder("other", target, {"a", "b"});
+    run_only({holder("hook", "x.~1"), other});
+    run_only({holder("hook", "x.~1"), holder("hook", "x.~2", {"a", "b"}), other});
+    return registry.routes.at("hook").side_routes.size();
+  };
+  EXPECT_EQ(sides_beside("x.~3"), 1U);
+  EXPECT_EQ(sides_beside("x.~2"), 0U);
+}
+
+TEST_F(RouteRules, A_backlog_that_is_set_aside_waits_for_its_own_variant) {
+  for (const auto* const target : {"x.~2", "y.~2"}) {
+    registry = {};
+    const auto next = holder("hook", target, {"b"});
+    const auto other = holder("other", "x.~3", {"a", "c"});
+    run_only({holder("hook", "x.~1")});
+    run_only({next});
+    EXPECT_EQ(move_event("hook", "a"), "hook@x");
+    registry.sides_with_deliveries.insert("hook@x");
+    run_only({next, other});
+    EXPECT_TRUE(registry.transfers.empty());
+    run_only({next, other, holder("twin", "x.~4"), holder("wide", "x.~1", {"a", "d"}),
+              holder("own", "x.~1")});
+    EXPECT_EQ(registry.transfers.size(), 2U);
+    EXPECT_EQ(move_event("hook@x", "a", true), "wide");
+  }
+}
+
+TEST_F(RouteRules, A_route_that_is_split_during_a_rotation_strands_no_backlog) {
+  run_only({holder("hook", "x.~1", {"a", "b"})});
+  run_only({holder("hook", "x.~2"), holder("rest", "x.~2", {"b"})});
+  EXPECT_EQ(move_event("hook", "b"), "rest");
+}
+
+TEST_F(RouteRules, Another_variant_does_not_collect_what_waits_for_a_suspended_one) {
+  const auto next = holder("hook", "x.~2", {"a", "b"});
+  run_only({holder("hook", "x.~1")});
+  registry.sides_with_deliveries.insert("hook@suspended@x");
+  run_only({holder("hook", "x.~1"), next, holder("other", "x.~3", {"a", "b"})});
+  EXPECT_TRUE(registry.transfers.empty());
+}
+
+TEST_F(RouteRules, Two_webhooks_that_take_turns_are_a_conflict) {
+  for (const auto* const target : {"x.~1", "y.~2", "x.~3", "y.~2", "x.~1"})
+    run_only({holder("all", target)});
+  EXPECT_EQ(disagreements(registry).at(0).kind, NameConflict::Kind::taking_turns);
+}
+
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
   for (std::size_t number = 0; number < max_stored_routes; ++number)
     store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
