@@ -1,11 +1,13 @@
 #include "runtime/assembly/runtime.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <future>
 #include <iterator>
 #include <utility>
 #include <vector>
 #include "base/shared_in_process.hpp"
+#include "core/routes/places.hpp"
 #include "engine/worker_engine.hpp"
 #include "runtime/adoption/adopted_rows.hpp"
 #include "runtime/assembly/copy_check.hpp"
@@ -34,6 +36,26 @@ std::shared_ptr<service::StepLimit> step_limit_of(const Session& session) {
   if (!session.settings().pool.serves_many_stores || !session.backend().pool) return nullptr;
   return shared_in_process<service::StepLimit>(
       server_of(session), [] { return std::make_shared<service::StepLimit>(); });
+}
+
+constexpr std::chrono::seconds longest_wait_for_look{2};
+
+bool replaces_job_route(const std::vector<Route>& subscribers, const RouteRegistry& registry) {
+  return std::ranges::any_of(subscribers, [&](const Route& each) {
+    const auto name = core::with_stored_predecessor(registry, each).renamed_from;
+    const auto* const former = core::find_in_force(registry, name);
+    return former != nullptr && !is_subscriber(former->route());
+  });
+}
+
+/// Returns a future that is ready once `on_look` has been called.
+std::future<void> await_call(std::function<void(const RouteRegistry&)>& on_look) {
+  const auto called = std::make_shared<std::optional<std::promise<void>>>(std::in_place);
+  on_look = [called, follow = on_look](const RouteRegistry& registry) {
+    follow(registry);
+    if (auto promise = std::exchange(*called, std::nullopt)) promise->set_value();
+  };
+  return called->value().get_future();
 }
 
 }  // namespace
@@ -140,6 +162,8 @@ Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) 
   routes.on_look =
       std::bind_front(&SubscriberJobs::follow, &subscriber_jobs_, declared.subscribers);
   routes.on_look(registry ? *registry : RouteRegistry());
+  if (registry && replaces_job_route(declared.subscribers, *registry))
+    first_look_ = await_call(routes.on_look);
   auto store =
       reads_for_subscribers_ ? open_relay_store(own) : RelayStore{own.backend().store(), nullptr};
   add_service(replay_service(own, monitoring_.log));
@@ -253,7 +277,9 @@ Result<void> Runtime::run_subscribers() {
   return ran ? Result<void>() : ran.error();
 }
 
+// The first look hands over a job route's jobs. Before it, this worker would only put them off.
 Result<void> Runtime::run_worker() {
+  if (first_look_.valid()) static_cast<void>(first_look_.wait_for(longest_wait_for_look));
   report_.worker = POSTRIDER_TRY(worker_->run());
   return {};
 }

@@ -4,6 +4,7 @@
 /// with the services that each needs. `App` and the daemons of the program are built on it.
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <optional>
 #include <postrider/receiver.hpp>
@@ -121,6 +122,7 @@ class Runtime {
   const std::shared_ptr<engine::JobScheduler> scheduler_;
   bool keeps_house_ = true;
   bool reads_for_subscribers_ = false;
+  std::future<void> first_look_;  ///< It is valid if a subscriber is to replace a job route.
   std::vector<QueueShare> queues_;
   SubscriberJobs subscriber_jobs_{session_};
   std::shared_ptr<service::Service> diverted_jobs_;

@@ -40,7 +40,9 @@ class JobMover {
     if (job.fails) return fail(seq, own_key);
     auto row = names_of(seq);
     row.push_back(own_key);
-    return tables_.execute_queued("places_move_job", row);
+    POSTRIDER_TRY(tables_.execute_queued("places_move_job", row));
+    if (key.empty() && !new_key.empty()) POSTRIDER_TRY(add_key(seq, new_key));
+    return tables_.execute_queued("places_wake_job", {{":seq", seq}, {":route", route_.name}});
   }
 
   Result<void> cancel(std::int64_t seq) {
@@ -49,13 +51,23 @@ class JobMover {
 
  private:
   // A subscriber and a job route spell their keys differently, so the job gets the key of those
-  // that will follow it. One that had no key was promised no order.
+  // that will follow it.
   [[nodiscard]] std::string key_of(const core::WaitingEvent& job, const std::string& key) const {
     if (former_.starts_with(subscriber_prefix) && is_subscriber(route_))
-      return renamed_key(key, former_, route_.name);
+      return key.empty() ? key : renamed_key(key, former_, route_.name);
     if (!job.event) return key;
     const auto made = jobs_.delivery_of(*job.event, DeliveryId()).job.value().policy.serial_key;
     return made.empty() ? key : made;
+  }
+
+  Result<void> add_key(std::int64_t seq, const std::string& key) {
+    SqlParameters row{{":seq", seq},
+                      {":route", route_.name},
+                      {":key", key},
+                      {":serial_limit", std::int64_t{route_.job->serial_limit}}};
+    POSTRIDER_TRY(tables_.execute_queued("places_add_key", row));
+    row.push_back({":queue", route_.job->queue});
+    return tables_.execute_queued("places_add_key_and_slot", row);
   }
 
   // It keeps its job's name, so that no retry hands it to the job route's handler.

@@ -159,6 +159,44 @@ SET route = :route, job = :job, queue = :queue, serial_key = :key
 WHERE event_seq = :seq
   AND route = :former;
 
+-- name: places_add_key
+-- The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET serial_key = :key, serial_limit = CAST(:serial_limit AS {integer})
+WHERE event_seq = :seq
+  AND route = :route
+  AND status <> 'dispatched';
+
+-- name: places_add_key_and_slot
+-- A running job can have a key only with a slot. MySQL needs the derived table. The same index, and
+-- outbox_jobs_serial_slot.
+UPDATE {schema}{prefix}outbox_deliveries
+SET serial_key = :key, serial_limit = CAST(:serial_limit AS {integer}), serial_slot = 0
+WHERE event_seq = :seq
+  AND route = :route
+  AND status = 'dispatched'
+  AND serial_key IS NULL
+  AND NOT EXISTS (
+    SELECT 1
+    FROM (
+      SELECT o.id
+      FROM {schema}{prefix}outbox_deliveries AS o
+      WHERE o.queue = :queue
+        AND o.serial_key = :key
+        AND o.serial_slot = 0
+      LIMIT 1) AS running);
+
+-- name: places_wake_job
+-- A worker has put the job off because it did not know its former name. The index on (event_seq,
+-- route, generation).
+UPDATE {schema}{prefix}outbox_deliveries
+SET available_at = {now}
+WHERE event_seq = :seq
+  AND route = :route
+  AND status = 'pending'
+  AND failure_code = 'no_handler'
+  AND available_at > {now};
+
 -- name: places_fail_job
 -- The same index.
 UPDATE {schema}{prefix}outbox_deliveries

@@ -232,6 +232,29 @@ class Moves(Subscribed):
         failed = "SELECT route, job, failure_code FROM outbox_deliveries WHERE status = 'failed'"
         self.assertEqual(self.sql.run(failed), [("fee", "invoice", "handler_retired")])
 
+    def test_jobs_without_a_key_that_were_put_off_run_first_under_their_subscriber(self):
+        old = self.relay(RELAY + job_route("fee"))
+        self.write(0, 3)
+        eventually(lambda: self.jobs() == [0, 3], 0.1)
+        later = "2037-01-01T00:00:00.000000Z" if "sqlite" in self.database.url() else "2037-01-01 00:00:00"
+        self.sql.run(f"UPDATE outbox_deliveries SET failure_code = 'no_handler', available_at = '{later}'")
+        self.worker({"invoice": ALL | {"renamed_from": "fee"}})
+        self.stop(old)
+        self.write(6)
+        eventually(lambda: len(self.booked("invoice")) == 3, 0.1)
+        self.assertEqual(self.booked("invoice"), [0, 3, 6])
+        self.assertEqual(self.sql.run("SELECT DISTINCT serial_key FROM outbox_deliveries"),
+                         [("subscriber.invoice/k/0",)])
+
+    def test_a_worker_that_replaces_a_stopped_job_route_puts_off_none_of_its_jobs(self):
+        self.write(0, 3)
+        self.drain(RELAY + job_route("fee"))
+        self.write(6)
+        worker = self.worker({"invoice": ALL | {"queue": "fees", "renamed_from": "fee"}})
+        eventually(lambda: len(self.booked("invoice")) == 3, 0.1)
+        self.assertEqual(self.booked("invoice"), [0, 3, 6])
+        self.assertNotIn("handler_missing", worker.log())
+
     def test_the_first_route_says_how_much_history_it_gets(self):
         self.worker({"invoice": ALL, "mail": ALL})
         self.write(0, 1)
