@@ -289,8 +289,10 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
       return console.fail("migrate", held.error());
   }
   if (*applied && schema_of(steps) > 0) shut_out_older_daemons(session, console);
-  console.print(!*applied ? "The tables are up to date.\n"
-                          : "The tables are ready. Next: write events, then postrider relay\n");
+  console.print(
+      !*applied
+          ? "The tables are up to date.\n"
+          : "The tables are ready. Next: start your workers, or postrider relay for routes\n");
   return ExitCode::ok;
 }
 
