@@ -149,6 +149,22 @@ class Losses(Damaged):
         self.stop(worker)
         self.sql.run("DELETE FROM outbox_deliveries WHERE event_seq < 6")
         self.assertFalse(self.check_notices())
+        doubts = [each for each in self.answer("doctor")["findings"] if each["code"].endswith("jobs_missing")]
+        self.assertEqual([each["severity"] for each in doubts], ["warning"] * 2)
+        self.assertIn("Run `postrider verify`", doubts[0]["fix"])
+
+    def test_check_keeps_failing_after_the_first_jobs_of_a_store_are_lost(self) -> None:
+        worker = self.start("worker", "--queue=default", "--exec", "true")
+        eventually(lambda: self.sql.count("outbox_workers"))
+        self.enqueue(3, "--delay=1h")
+        self.enqueue(1)
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'completed'"))
+        time.sleep(1)  # This is well before the first regular renewal of the witnesses.
+        self.sql.run("DELETE FROM outbox_deliveries")
+        self.enqueue(1)
+        self.assertTrue(self.check_notices())
+        self.stop(worker)
+        self.assertTrue(self.check_notices())
 
     def test_a_backlog_that_is_lost_in_a_crash_is_reported_by_the_next_relay_and_replayed(self) -> None:
         self.LEASE_TIME = "1s"

@@ -170,7 +170,7 @@ Result<std::string> add_halting(const Session& session, std::vector<Threshold>& 
 
 /// Adds rows and returns advice if a table has been emptied or replaced.
 Result<std::string> add_losses(const Session& session, std::vector<Threshold>& findings) {
-  const auto losses = POSTRIDER_TRY(integrity::find_losses(session, integrity::Depth::sample));
+  const auto losses = POSTRIDER_TRY(integrity::find_certain_losses(session));
   if (losses.empty()) return std::string();
   findings.push_back(count_finding("tables_disagree", std::ssize(losses), 0));
   std::string advice;

@@ -120,8 +120,10 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
     slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
     return made;
   };
-  diverted_jobs_ = divert_jobs(noting_slots, "subscriber_jobs",
-                               std::bind_front(&SubscriberJobs::fit, &subscriber_jobs_));
+  diverted_jobs_ = divert_jobs(noting_slots, "subscriber_jobs", [this](Task& task) {
+    witness_first_job();
+    return subscriber_jobs_.fit(task);
+  });
   queues_ = options.queues;
   worker_ = std::make_unique<engine::WorkerEngine>(
       observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health,
@@ -258,10 +260,17 @@ void Runtime::add_housekeeping() {
                                            discount_workers),
                     std::back_inserter(services_));
   add_service(failure_recorder(session_, process_name()));
-  add_service(integrity::loss_watch_service(
-      session_, {worker_ != nullptr, receiver_.has_value(), relay_.has_value()}, log));
+  loss_watch_ = integrity::loss_watch_service(
+      session_, {worker_ != nullptr, receiver_.has_value(), relay_.has_value()}, log);
+  add_service(loss_watch_);
   add_service(pool_service(session_, log));
   if (relay_ || worker_) add_service(pooler_warning_service(session_, log));
+}
+
+// A table that was empty at the start has no witness, and would get one only within five minutes.
+void Runtime::witness_first_job() {
+  if (has_had_job_.load() || has_had_job_.exchange(true)) return;
+  if (loss_watch_ && !session_.settings().pool.serves_many_stores) loss_watch_->wake();
 }
 
 Result<void> Runtime::run_relay() {

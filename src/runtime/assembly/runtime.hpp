@@ -107,6 +107,7 @@ class Runtime {
   /// Returns the name under which operators see this process's failures.
   [[nodiscard]] std::string process_name() const;
   void add_housekeeping();
+  void witness_first_job();
   Result<void> run_relay();
   Result<void> run_subscribers();
   Result<void> run_worker();
@@ -126,6 +127,8 @@ class Runtime {
   std::vector<QueueShare> queues_;
   SubscriberJobs subscriber_jobs_{session_};
   std::shared_ptr<service::Service> diverted_jobs_;
+  std::shared_ptr<service::Service> loss_watch_;
+  std::atomic<bool> has_had_job_{false};
   std::optional<Session> subscriber_session_;
   std::stop_source stop_;
   RunReport report_;

@@ -42,7 +42,7 @@ class LossWatch final : public service::Service {
     const auto now = context.now();
     const bool compares = now >= compare_at_;
     if (compares) {
-      const auto losses = find_losses(session_, Depth::sample);
+      const auto losses = find_certain_losses(session_);
       if (losses) report(*losses);
       compare_at_ = now + (losses && losses->empty() ? comparison_interval : repair_interval);
     }

@@ -138,14 +138,15 @@ Result<Losses> compare_tables(Evidence& evidence, Depth depth) {
 
 /// A user's script may delete the oldest jobs once they have finished. The rows that it leaves tell
 /// that from an emptied table, unless a witness says that they have come since.
-Result<void> drop_single_jobs(Evidence& evidence, const Losses& witnessed, Losses& losses) {
+Result<void> doubt_single_jobs(Evidence& evidence, const Losses& witnessed, Losses& losses) {
   const auto is_of_jobs = [](const Loss& loss) { return loss.code.ends_with("jobs_missing"); };
   const auto is_emptied = [](const Loss& loss) { return loss.code == "deliveries_missing"; };
   if (std::ranges::none_of(losses, is_of_jobs) || std::ranges::any_of(witnessed, is_emptied))
     return {};
   const auto may_be_tidied = POSTRIDER_TRY(
       unless_unavailable(evidence.tables.first<std::int64_t>("integrity_may_be_tidied")));
-  if (may_be_tidied.value_or(0) > 0) std::erase_if(losses, is_of_jobs);
+  for (auto& loss : losses)
+    loss.is_doubtful = is_of_jobs(loss) && may_be_tidied.value_or(0) > 0;
   return {};
 }
 
@@ -161,6 +162,16 @@ Result<Evidence> read_evidence_for_change(const runtime::Session& session) {
 }  // namespace
 
 Finding Loss::finding() const {
+  if (is_doubtful) {
+    return {std::string(code),
+            FindingSeverity::warning,
+            name,
+            what,
+            "If they were deleted before they had finished, their work is not being done.",
+            fmt::format("Run `postrider verify`, which names the repair. If all had finished, run "
+                        "{}, and delete old jobs with `postrider purge` in future.",
+                        how_to_accept)};
+  }
   return {std::string(code),
           FindingSeverity::error,
           name.empty() ? "tables" : name,
@@ -193,12 +204,18 @@ Result<Losses> find_losses(const runtime::Session& session, Depth depth) {
   auto evidence = POSTRIDER_TRY(read_evidence(session, session.settings().relay.store_timeout));
   auto losses = POSTRIDER_TRY(compare_tables(evidence, depth));
   auto witnessed = POSTRIDER_TRY(judge_witnesses(session, evidence, false));
-  if (depth == Depth::sample) POSTRIDER_TRY(drop_single_jobs(evidence, witnessed, losses));
+  if (depth == Depth::sample) POSTRIDER_TRY(doubt_single_jobs(evidence, witnessed, losses));
   std::ranges::move(witnessed, std::back_inserter(losses));
   for (auto& loss : losses)
     loss.fix += fmt::format(" If this is still reported, accept the loss with {}.", how_to_accept);
   auto faults = POSTRIDER_TRY(find_schema_faults(evidence.tables));
   std::ranges::move(faults, std::back_inserter(losses));
+  return losses;
+}
+
+Result<Losses> find_certain_losses(const runtime::Session& session) {
+  auto losses = POSTRIDER_TRY(find_losses(session, Depth::sample));
+  std::erase_if(losses, std::mem_fn(&Loss::is_doubtful));
   return losses;
 }
 

@@ -22,6 +22,8 @@ struct Loss {
   std::int64_t last_seq = 0;
   std::string route = {};      ///< It counts only if this route has been unchanged
   Timestamp route_since = {};  ///< since this time.
+  /// A script that deletes finished jobs leaves the same traces, so it is only worth a warning.
+  bool is_doubtful = false;
 
   [[nodiscard]] Finding finding() const;
 };
@@ -35,6 +37,8 @@ enum class Depth : std::uint8_t {
 
 /// Only reads. It leaves out the tables that the role may not read.
 [[nodiscard]] Result<Losses> find_losses(const runtime::Session& session, Depth depth);
+/// Returns those of `Depth::sample` that are not doubtful.
+[[nodiscard]] Result<Losses> find_certain_losses(const runtime::Session& session);
 
 /// Returns where the tables differ from what the migrations have made. Cost: one statement.
 [[nodiscard]] Result<Losses> find_schema_faults(Tables& tables);
