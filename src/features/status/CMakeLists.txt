@@ -20,4 +20,4 @@ postrider_feature(status
     store_health.hpp store_health.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/halting.sql sql/lock_waits.sql sql/read_only.sql sql/queue_history.sql)
+  SQL sql/advice.sql sql/halting.sql sql/lock_waits.sql sql/read_only.sql sql/queue_history.sql)

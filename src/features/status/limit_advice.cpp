@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/timestamp_text.hpp"
 #include "cli/table.hpp"
 #include "features/common/route_lookup.hpp"
 #include "features/events/held_events.hpp"
@@ -169,27 +170,27 @@ std::string LimitAdvice::of_dead_letters() const {
   return text;
 }
 
-// A retry cannot help a job whose type has gone to another subscriber.
+// A retry cannot help a job whose type has gone to another subscriber. A replay knows only that
+// subscriber's own jobs, so without a range it would repeat all that the former one has done.
 std::string LimitAdvice::of_moved_types(const std::string& route) const {
   if (!route.starts_with(subscriber_prefix)) return {};
-  DeadFilter filter;
-  filter.route = route;
-  filter.failure_code = "handler_retired";
-  const auto letters = session_.backend().operations()->dead_letters(filter, session_.deadline());
-  if (!letters || letters->empty()) return {};
-  std::set<std::string> types;
-  for (const auto& letter : *letters)
-    types.insert(letter.event_type);
+  auto tables = tables_of(session_);
+  const auto types = tables.select<std::string, std::int64_t, Timestamp, Timestamp>(
+      "advice_retired_types", {{":route", route}});
+  if (!types || types->empty()) return {};
   std::set<std::string> lines;
   for (const auto& other : definitions_in_force(stored())) {
     if (other.name == route || !is_subscriber(other)) continue;
-    for (const auto& type : types) {
+    for (const auto& [type, count, first, last] : *types) {
       if (!matches(other, type) || lines.size() >= max_advised_items) continue;
       const auto taker = named(other.name);
       lines.insert(fmt::format(
           "{} takes the type {}. If it is to do this work now, run `postrider replay --route {} "
-          "--type {}`, and then discard these dead letters.\n",
-          taker.subject, harmless(type), taker.word, shell_word(type)));
+          "--type {} --since {} --until {}`, and then discard these dead letters.\n"
+          "That range is meant for {}. Any other event in it is handled again, even if it was done "
+          "before, so first count them with --dry-run. --aggregate narrows the replay.\n",
+          taker.subject, harmless(type), taker.word, shell_word(type), timestamp_text(first),
+          timestamp_text(last), counted(count, "event")));
     }
   }
   return fmt::format("{}", fmt::join(lines, ""));

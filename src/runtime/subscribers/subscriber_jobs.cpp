@@ -17,7 +17,7 @@ JobOutcome type_is_retired() {
   return JobOutcome::fail("handler_retired",
                           "no version of this app handles the event's type any more. Discard the "
                           "job, or restore the handler and retry it. If another subscriber has the "
-                          "type now, run `postrider replay --route NAME` too.");
+                          "type now, first run `postrider check`, which says how to hand it over.");
 }
 
 /// While a retired subscriber is stored, a worker of the former version may still take the job.

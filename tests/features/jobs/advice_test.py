@@ -201,21 +201,6 @@ class Findings(Advised):
         self.await_booked("mail", 0)
         self.await_pass()
 
-    def test_a_type_has_gone_to_another_subscriber(self) -> None:
-        self.cli("queue", "pause", "default")
-        old = self.worker(INVOICE)
-        self.write(0)
-        eventually(lambda: self.sql.count("outbox_deliveries"), 0.1)
-        self.stop(old)
-        self.worker({"invoice": ALL | {"on": "b.*"}, "mail": ALL})
-        self.cli("queue", "resume", "default")
-        eventually(lambda: self.skip_waits() or self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.2)
-        text = self.finding("failed")
-        self.follow(text, "replay --route mail --type a.b")
-        self.await_booked("mail", 0)
-        self.follow(text, "dead discard")
-        self.await_pass()
-
     def test_an_enqueued_job_has_no_handler_and_another_fails(self) -> None:
         (self.folder / "invoice.refuses.1").touch()
         self.worker(INVOICE)
@@ -228,11 +213,38 @@ class Findings(Advised):
         self.await_pass()
 
 
-class OnSqlite(HeldEvents, Findings, administered.OnSqlite):
+class MovedTypes(Advised):
+    def test_a_type_has_gone_to_another_subscriber(self) -> None:
+        old = self.worker(INVOICE)
+        self.write(0, 1)
+        self.await_booked("invoice", 0, 1)
+        self.stop(old)
+        self.cli("queue", "pause", "default")
+        old = self.worker(INVOICE)
+        self.write(2)
+        self.sql.run(f"INSERT INTO outbox_events (type, payload, created_at) VALUES ('a.c', '4', {self.long_ago()})")
+        self.write(3)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 5, 0.1)
+        self.stop(old)
+        self.worker({"invoice": ALL | {"on": "b.*"}, "mail": ALL})
+        self.cli("queue", "resume", "default")
+        eventually(lambda: self.skip_waits() or self.sql.count("outbox_deliveries WHERE status = 'failed'") == 3, 0.2)
+        text = self.finding("failed")
+        self.assertIn("meant for 2 events. Any other event in it is handled again", text)
+        self.follow(text, "replay --route mail --type a.b")
+        self.await_booked("mail", 2, 3)
+        self.follow(text, "replay --route mail --type a.c")
+        self.await_booked("mail", 4)
+        self.assertCountEqual(self.booked("mail"), [2, 3, 4])
+        self.follow(text, "dead discard")
+        self.await_pass()
+
+
+class OnSqlite(HeldEvents, MovedTypes, Findings, administered.OnSqlite):
     pass
 
 
-class OnPostgres(HeldEvents, administered.OnPostgres):
+class OnPostgres(HeldEvents, MovedTypes, administered.OnPostgres):
     pass
 
 
@@ -240,9 +252,9 @@ class OnPostgresFindings(Findings, administered.OnPostgres):
     pass
 
 
-class OnMysql(HeldEvents, administered.OnMysql):
+class OnMysql(HeldEvents, MovedTypes, administered.OnMysql):
     pass
 
 
-class OnMariadb(HeldEvents, administered.OnMariadb):
+class OnMariadb(HeldEvents, MovedTypes, administered.OnMariadb):
     pass

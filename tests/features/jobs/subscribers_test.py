@@ -382,7 +382,7 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.cli("queue", "resume", "default")
         self.await_booked("invoice", 1)
         eventually(lambda: "handler_retired" in self.cli("dead", "list"), 0.2)
-        self.assertIn("replay --route NAME", self.sql.run("SELECT max(failure_detail) FROM outbox_deliveries")[0][0])
+        self.assertIn("postrider check", self.sql.run("SELECT max(failure_detail) FROM outbox_deliveries")[0][0])
         self.assertEqual(self.booked("invoice"), [1])
         self.stop(last)
 
