@@ -46,6 +46,7 @@ postrider_library(values
     route.cpp
     saga.cpp
     saga_json.hpp saga_json.cpp
+    saga_reply.hpp
     schedule.cpp
     server_full.hpp
     stderr_observer.cpp

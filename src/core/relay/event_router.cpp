@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/prefetch.hpp"
+#include "values/saga_reply.hpp"
 
 namespace postrider::core {
 namespace {
@@ -124,7 +125,8 @@ void EventRouter::add_row(RelayEntry& entry, NewDelivery row, const ClaimedEvent
 
 void EventRouter::add_unrouted(RelayEntry& entry) {
   auto notice = entry_notice(NoticeKind::event_held, entry);
-  if (pass_.options().unrouted == Unrouted::discard) {
+  // Without its reply, a saga would wait for ever, and nothing would show why.
+  if (pass_.options().unrouted == Unrouted::discard && !is_saga_reply(entry.event->type)) {
     ++pass_.report().discarded;
     notice.kind = NoticeKind::event_discarded;
     notice.detail = "no route matches this type";

@@ -76,7 +76,8 @@ Reason dead_letter_reason(const Delivery& delivery, const std::optional<JobDetai
 
 Reason no_route_reason() {
   return {"no_route",
-          "No subscriber and no route matches the event. Deploy one for it, or discard it.",
+          "No subscriber and no route matches the event. Deploy one for it, or discard it unless "
+          "it is a saga's reply.",
           {"postrider route list", "postrider events discard --type TYPE"}};
 }
 

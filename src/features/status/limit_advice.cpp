@@ -15,6 +15,8 @@
 #include "features/events/inspection.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "values/job_check.hpp"
+#include "values/saga_reply.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::cli {
@@ -22,6 +24,26 @@ namespace {
 
 constexpr std::int64_t max_held_events_read = 10'000;
 constexpr std::size_t max_advised_items = 10;
+
+std::string remedy_of_reply(const std::string& type) {
+  const auto job = harmless(std::string(job_awaiting_reply(type)));
+  return fmt::format(
+      "A saga waits for {0}, so do not discard it. If the saga is code that runs on this database, "
+      "add [[routes]] to postrider.toml with name = \"{2}\", events = [\"{0}\"], job = \"{1}\", "
+      "on_worker_death = \"retry\", max_deaths = 5 and the saga's queue, as in queue = "
+      "\"default\". Otherwise, add a route that takes it to the saga. Then run or reload "
+      "`postrider relay --loop`.",
+      harmless(type), job, is_plain_name(type) ? type : "replies");
+}
+
+std::string remedy_of_events(const std::string& type_flags, bool has_routes) {
+  return fmt::format(
+      "Deploy a subscriber{} for them, or drop them with `postrider events discard{}`. Setting {} "
+      "drops only the events that come later.",
+      has_routes ? " or a route" : "", type_flags,
+      has_routes ? "unrouted = \"discard\" under [relay]"
+                 : "the worker's option unrouted to \"discard\"");
+}
 
 }  // namespace
 
@@ -122,15 +144,17 @@ LimitAdvice::Held LimitAdvice::held() const {
   std::string flags = types.total() == 0 ? " --type TYPE" : "";
   auto frequent = types.by_count();
   frequent.resize(std::min(frequent.size(), max_advised_items));
-  for (const auto& [type, count] : frequent)
-    flags += " --type " + shell_word(type);
-  const bool has_routes = readers() == Readers::relay;
-  return {std::move(problem),
-          fmt::format("Deploy a subscriber{} for them, or drop them with `postrider events "
-                      "discard{}`. Setting {} drops only the events that come later.",
-                      has_routes ? " or a route" : "", flags,
-                      has_routes ? "unrouted = \"discard\" under [relay]"
-                                 : "the worker's option unrouted to \"discard\"")};
+  std::vector<std::string> remedies;
+  for (const auto& [type, count] : frequent) {
+    if (is_saga_reply(type)) {
+      remedies.push_back(remedy_of_reply(type));
+    } else {
+      flags += " --type " + shell_word(type);
+    }
+  }
+  if (!flags.empty())
+    remedies.insert(remedies.begin(), remedy_of_events(flags, readers() == Readers::relay));
+  return {std::move(problem), fmt::format("{}", fmt::join(remedies, " "))};
 }
 
 // The reasons for which the oldest item waits are usually those of the others.

@@ -54,6 +54,7 @@ void RelayWorld::start(Process& relay) {
     if (!new_type_deployed_) route.events = {std::string(known_type)};
     route.job ? mutant_.job(*route.job) : mutant_.route(route);
   }
+  if (setup_.has_new_type && starts_ % 2 == 1) options.unrouted = Unrouted::discard;
   relay.core =
       std::make_unique<core::RelayCore>(relay.name, options, std::move(routes), ids_, random_);
   relay.next_pass = host_clock_.steady();

@@ -18,7 +18,8 @@ namespace postrider::simulation {
 
 inline constexpr std::string_view known_type = "known";
 /// No route matches it until relays are restarted with a newer configuration.
-inline constexpr std::string_view new_type = "new";
+/// It is a saga's reply, so it must be held even by a relay that discards what has no route.
+inline constexpr std::string_view new_type = "saga.new.reply";
 /// With `Setup::has_filters`, each route takes only some of these.
 inline constexpr auto filtered_types =
     std::to_array<std::string_view>({known_type, "second", "third"});

@@ -2,9 +2,11 @@
 
 import datetime
 import json
+import os
 import re
 import shlex
 import subprocess
+import unittest.mock
 from typing import Any
 
 import administered
@@ -86,6 +88,18 @@ class HeldEvents(Advised):
         self.worker({"views": {"on": "b.*"}})
         self.cli("replay", "--route=views", "--yes", "--wait")
         eventually(lambda: self.skip_waits() or self.booked("views") == [0, 0], 0.1)
+
+    def test_the_reply_to_a_saga_is_never_discarded_and_its_route_is_named(self) -> None:
+        self.enterContext(unittest.mock.patch.dict(os.environ, POSTRIDER_RELAY_UNROUTED="discard"))
+        self.worker(INVOICE)
+        self.write_old("saga.trip.reply", "b.viewed")
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'held'"), 0.1)
+        text = self.run_program("check").stdout
+        self.assertIn("1 held event: saga.trip.reply (1)", text)
+        self.assertNotIn("events discard", text)
+        fields = dict(re.findall(r"(\w+) = (\[.*?]|\".*?\"|\d+)", text))
+        self.relay("[[routes]]\n" + "".join(f"{key} = {value}\n" for key, value in fields.items()))
+        eventually(lambda: self.sql.count("outbox_deliveries WHERE job = 'saga.trip' AND queue = 'default'"), 0.1)
 
     def test_the_events_of_a_subscriber_that_is_gone_are_given_up(self) -> None:
         self.worker(INVOICE)
