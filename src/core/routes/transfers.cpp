@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/routes/places.hpp"
+#include "values/saga_reply.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::core {
@@ -122,9 +123,8 @@ class EventRule {
 
   /// An event that is about to lose its last place follows `relay.unrouted`.
   void keep_if_untaken(Unrouted unrouted) {
-    if (!waiting_.event || waiting_.owed_to.size() > 1 || unrouted == Unrouted::discard ||
-        got_by(any_route) == Got::yes)
-      return;
+    if (!waiting_.event || waiting_.owed_to.size() > 1 || got_by(any_route) == Got::yes) return;
+    if (unrouted == Unrouted::discard && !is_saga_reply(waiting_.event->type)) return;
     move_.leaves = true;
     move_.fails = unrouted == Unrouted::fail;
     if (!move_.fails) move_.to = {held_place};

@@ -463,6 +463,15 @@ TEST_F(RouteRules, A_job_route_takes_back_only_those_jobs_of_its_subscriber_that
   EXPECT_TRUE(step.moves.at(1).fails);
 }
 
+TEST_F(RouteRules, A_retirement_that_discards_holds_the_reply_to_a_saga) {
+  const auto place_after_retirement = [&](const std::string& type) {
+    registry.transfers = {{transfer::Retire{0, Unrouted::discard}, "old", {}, 0}};
+    return move_event("old", type);
+  };
+  EXPECT_NE(place_after_retirement("order.paid"), held_place);
+  EXPECT_EQ(place_after_retirement("saga.order.reply"), held_place);
+}
+
 TEST_F(RouteRules, Another_secret_is_the_same_target_only_while_it_asks_for_the_same_events) {
   const auto first = holder("hook", "x.~1");
   run_only({first});
