@@ -342,11 +342,17 @@ class TransactionsTest {
 
   @Test
   void aStaleEntityFailsTheWriteAsItWouldFailTheCommit() {
-    assertThatThrownBy(() -> in(JPA, REQUIRED, () -> {
+    Throwable failure = catchThrowable(() -> in(JPA, REQUIRED, () -> {
       pay();
       database.sql.update("UPDATE account SET version = 5");
       emit("paid");
-    })).isInstanceOf(OptimisticLockingFailureException.class);
+    }));
+    if ("11.8".equals(System.getenv("POSTRIDER_TEST_MARIADB"))) {
+      // The application's own statement keeps snapshot isolation, so the server refuses it first.
+      assertThat(failure).hasMessageContaining("Record has changed since last read in table 'account'");
+    } else {
+      assertThat(failure).isInstanceOf(OptimisticLockingFailureException.class);
+    }
   }
 
   @Test
