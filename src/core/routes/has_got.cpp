@@ -11,6 +11,8 @@ namespace {
 /// What a route has been while the backlog of a place came about.
 struct RoutePast {
   std::vector<const KnownFilter*> filters;
+  /// A new route's name had these before it was forgotten. Nothing tells until when.
+  std::vector<const KnownFilter*> forgotten_filters;
   std::int64_t missed_up_to = 0;  ///< The route may be younger than the events up to this one.
   bool awaits_transfer = false;
 };
@@ -36,7 +38,11 @@ RoutePast past_of(const RouteRegistry& registry, const RouteRecord& record,
     past.missed_up_to = open->as<transfer::LateHandOver>()->missed_up_to;
   }
   for (const auto& each : *filters) {
-    if (offer == nullptr || each.route.name == record.name()) past.filters.push_back(&each);
+    if (offer == nullptr || each.route.name == record.name()) {
+      past.filters.push_back(&each);
+    } else if (Place::parse(each.route.name).route == record.name()) {
+      past.forgotten_filters.push_back(&each);
+    }
   }
   return past;
 }
@@ -53,7 +59,12 @@ bool has_set_aside(const RouteRecord& record, const WaitingEvent& waiting) {
 Got route_has_got(const RouteRegistry& registry, const RouteRecord& record, const RoutePast& past,
                   const WaitingEvent& waiting) {
   const bool is_owed = waiting.owed_to.contains(record.name());
-  if (is_owed && record.is_absent()) return Got::no;
+  if (is_owed && record.is_absent()) {
+    // A late rename gives a route what it may have got before, but nothing from its absence.
+    const bool may_be_repeat =
+        !record.former_names.empty() && waiting.seq <= record.absent_after_seq;
+    return may_be_repeat ? Got::unknown : Got::no;
+  }
   if (is_owed) return asks_for(registry, record.name(), waiting) ? Got::yes : Got::unknown;
   if (record.presence == Presence::of_handlers || record.presence == Presence::unknown)
     return asks_for(registry, record.name(), waiting) ? Got::unknown : Got::no;
@@ -61,7 +72,8 @@ Got route_has_got(const RouteRegistry& registry, const RouteRecord& record, cons
   const auto may_have_taken = [&](const KnownFilter* each) {
     return waiting.seq <= each->last_seq && asks(each);
   };
-  if (std::ranges::none_of(past.filters, may_have_taken)) return Got::no;
+  if (std::ranges::none_of(past.filters, may_have_taken))
+    return std::ranges::any_of(past.forgotten_filters, asks) ? Got::unknown : Got::no;
   if (has_set_aside(record, waiting)) return Got::unknown;
   // The event may have been routed while its offer was open, and so by the present filter.
   const bool has_always_asked =
@@ -90,7 +102,8 @@ Got any_route_has_got(const RouteRegistry& registry, const std::string& place,
     const auto past = past_of(registry, record, place);
     const auto got = route_has_got(registry, record, past, waiting);
     const bool gets_offers = !record.filters.empty() && !record.is_from_flag;
-    if (got == Got::yes || (got == Got::unknown && has_been_offered && gets_offers &&
+    const bool is_owed = record.is_absent() && waiting.owed_to.contains(name);
+    if (got == Got::yes || (got == Got::unknown && has_been_offered && gets_offers && !is_owed &&
                             !past.awaits_transfer && asks_for(registry, name, waiting)))
       return Got::yes;
     best = std::max(best, got);

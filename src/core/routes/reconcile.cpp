@@ -266,7 +266,16 @@ class Reconciler {
     return is_subscriber(record.route()) &&
            (has_just_stopped || record.presence == Presence::restarting) &&
            std::chrono::abs(registry_.now - record.unheld_since) < policy_.term &&
-           std::ranges::count(policy_.retired, name) == 0 && !is_wanted(name);
+           std::ranges::count(policy_.retired, name) == 0 && !is_wanted(name) &&
+           !is_rolled_back(record);
+  }
+
+  /// Tells whether the job route runs which the subscriber was to replace, but had never met.
+  [[nodiscard]] bool is_rolled_back(const RouteRecord& subscriber) const {
+    return std::ranges::any_of(registry_.holders, [&](const RouteHolder& each) {
+      return each.route.job && !is_subscriber(each.route) && is_running(registry_, each) &&
+             subscriber.former_names.contains(subscriber_route_name(each.route.name));
+    });
   }
 
   /// Tells whether a running process has the name, or is to take over from it.
@@ -361,11 +370,12 @@ class Reconciler {
       const auto is_known = [&](const Route* each) { return was_in_force(record, *each); };
       if (!record.is_from_flag && !std::ranges::all_of(routes, is_known)) {
         takers.push_back(name);
-        if (!added_.contains(name)) {
-          for (const auto& filter : record.filters)
-            offer.former_filters.emplace_back(filter).route.name = name;
-          collect_side_places(registry_, record, false);
-        }
+        // The filters that a new route has inherited are named as when they were forgotten.
+        const bool is_new = added_.contains(name);
+        const auto named = is_new ? side_place(name, target_of(record)) : name;
+        for (const auto& filter : record.filters)
+          offer.former_filters.emplace_back(filter).route.name = named;
+        if (!is_new) collect_side_places(registry_, record, false);
       }
       for (const auto* const each : routes)
         remember_filter(record, *each);

@@ -44,6 +44,13 @@ bool stands_for(const RouteRecord& record, const std::string& name) {
          (in_code != name && (in_code == record.name() || in_code == record.route().renamed_from));
 }
 
+/// A subscriber does the work of the job route that it has replaced.
+bool is_kept_for_replaced_job(const Place& place, const RouteRecord& record) {
+  return is_subscriber(record.route()) &&
+         std::ranges::any_of(record.former_names,
+                             [&](const auto& former) { return place.is_kept_for(former.second); });
+}
+
 /// Returns the places that have work, or are about to get some.
 std::set<std::string> places_with_work(const RouteRegistry& registry) {
   auto places = registry.sides_with_deliveries;
@@ -205,7 +212,7 @@ void collect_side_places(RouteRegistry& registry, const RouteRecord& record, boo
   const bool takes_from_others = has_new_target && !is_subscriber(record.route());
   for (const auto& name : places_with_work(registry)) {
     const auto place = Place::parse(name);
-    if (!place.is_kept_for(target_of(record))) continue;
+    if (!place.is_kept_for(target_of(record)) && !is_kept_for_replaced_job(place, record)) continue;
     if (stands_for(record, place.route) ||
         (takes_from_others && !is_kept_for_other_variant(registry, place, record)))
       registry.transfers.push_back({transfer::Collect{}, name, {record.name()}});
@@ -414,7 +421,9 @@ void Succession::take_former_places(Unrouted unrouted) {
     if (known != record_->former_names.end() && (old == nullptr || known->second != target))
       continue;
     if (!is_absent(registry_, former) || is_in_transfer(registry_, former)) continue;
-    if (is_in_transfer(registry_, name())) return;
+    // A name that has left nothing is taken at once, or its next process would add a second route.
+    const bool has_left_work = old != nullptr || registry_.owed.contains(former);
+    if (has_left_work && is_in_transfer(registry_, name())) return;
 
     record_->former_names[former] = target;
     const auto missed = record_->missed_up_to.extract(former);
@@ -423,8 +432,7 @@ void Succession::take_former_places(Unrouted unrouted) {
                                       unrouted, record_->filters};
     registry_.transfers.push_back({late, former, {name()}});
     inherit_backlog(registry_, *record_, former);
-    if (old != nullptr || registry_.owed.contains(former))
-      changes_.push_back({RouteChange::Kind::renamed, name(), former});
+    if (has_left_work) changes_.push_back({RouteChange::Kind::renamed, name(), former});
     if (old == nullptr) continue;
     for (const auto& filter : old->filters)
       remember_filter(*record_, filter.route);

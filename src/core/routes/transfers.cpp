@@ -23,6 +23,13 @@ std::optional<Route> job_route_of(const RouteRegistry& registry, const Transfer&
   return next->route();
 }
 
+/// Tells whether the route is new, but has inherited the filters of an earlier one with its name.
+bool has_forgotten_name(const transfer::Offer& offer, const std::string& name) {
+  return std::ranges::any_of(offer.former_filters, [&](const KnownFilter& each) {
+    return each.route.name != name && Place::parse(each.route.name).route == name;
+  });
+}
+
 /// An offer finds out how much of a backlog each new route has really missed.
 std::int64_t* missed_by_new_route(RouteRegistry& registry, const Transfer& offer,
                                   const std::string& name) {
@@ -34,10 +41,11 @@ std::int64_t* missed_by_new_route(RouteRegistry& registry, const Transfer& offer
   return &record->second.missed_up_to[offer.from];
 }
 
-/// Such an offer has a filter that is named as the target's side place.
-bool is_to_former_target(const transfer::Offer& offer) {
-  return !offer.former_filters.empty() &&
-         Place::parse(offer.former_filters.front().route.name).is_beside_route();
+/// Such an offer has a filter that is named as a side place of the route that it reads.
+bool is_to_former_target(const transfer::Offer& offer, const std::string& from) {
+  if (offer.former_filters.empty()) return false;
+  const auto place = Place::parse(offer.former_filters.front().route.name);
+  return place.is_beside_route() && place.route == from;
 }
 
 /// Decides where one event goes. There is one rule for each kind of transfer.
@@ -76,14 +84,17 @@ class EventRule {
   }
 
   // The event stays where it is, so a route that may have got it loses nothing by being left out.
-  // A former target was owed the event, so it is left out only if it has certainly got it.
+  // A former target was owed the event, so it is left out only if it has certainly got it. The same
+  // holds for a new route, which later counts as having had its offer.
   void operator()(const transfer::Offer& kind) {
     if (waiting_.seq > kind.last_seq) return;
     const bool is_held = transfer_.from == held_place;
-    const bool is_debt = is_to_former_target(kind);
+    const bool is_debt = is_to_former_target(kind, transfer_.from);
     const bool is_untaken = is_held || is_debt || got_by(any_route) != Got::yes;
     const auto lacks_it = [&](const std::string& name) {
-      return is_held || (is_debt ? got_by(name) != Got::yes : got_by(name) == Got::no);
+      if (is_held) return true;
+      const auto got = got_by(name);
+      return is_debt || has_forgotten_name(kind, name) ? got != Got::yes : got == Got::no;
     };
     for (const auto& name : transfer_.to) {
       if (is_untaken && is_asked_for_by(name) && lacks_it(name)) {
