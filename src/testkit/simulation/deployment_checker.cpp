@@ -320,6 +320,13 @@ std::string_view DeploymentChecker::reason_to_repeat(const Fate& fate, const Arr
   const auto is_another = [&](const std::string& name) { return name != again.name; };
   if (declared_.may_be_retired(again.name) && std::ranges::any_of(fate.waited_under, is_another))
     return "exempt_repeat_after_a_retirement";
+  // So is a route that has a former name, but another destination. That has not got the event.
+  const auto leaves_name = [&](const Declaration& each) {
+    return each.route.renamed_from == again.name && each.route.target == first.destination;
+  };
+  if (first.destination != again.destination && declared_.any(leaves_name) &&
+      std::ranges::any_of(fate.waited_under, is_another))
+    return "exempt_offer_to_the_next_user_of_a_name";
   return {};
 }
 
@@ -453,7 +460,19 @@ std::string_view DeploymentChecker::reason_to_miss(const Fate& fate, char lineag
   const auto is_retired = [&](const Declaration* each) {
     return declared_.may_be_retired(each->route.name);
   };
+  // It came after the last process of a name whose declared successor does not ask for it.
+  const auto is_given_up = [&](const Declaration* asker) {
+    const auto& name = asker->route.name;
+    const auto has_run = [&](const Declaration& each) {
+      return each.route.name == name && each.last_seq >= fate.event->seq.value();
+    };
+    return !declared_.any(has_run) && declared_.any([&](const Declaration& each) {
+      return each.route.renamed_from == name && !each.route.asks_for(*fate.event);
+    });
+  };
   if (debt != fate.debts.end()) {
+    if (std::ranges::any_of(debt->second.askers, is_given_up))
+      return "exempt_loss_of_a_type_given_up_in_a_rename";
     const bool is_dropped =
         !debt->second.had_process && std::ranges::any_of(debt->second.askers, is_retired);
     return is_dropped ? "exempt_loss_of_a_retired_route" : "";

@@ -167,7 +167,10 @@ class DeploymentWorld {
       return processes_.registry().has_transfers() ||
              processes_.checker().first_waiting_for(operator_.current().routes);
     };
-    for (int passes = 0; passes < 200 && (passes == 0 || has_work()); ++passes) {
+    // A pass may end a transfer as it leaves, and so leave a rename to the next one.
+    bool had_work = true;
+    for (int passes = 0; passes < 200 && (had_work || has_work()); ++passes) {
+      had_work = processes_.registry().has_transfers();
       operator_.retry_dead_letters();
       processes_.start(operator_.current(), DeploymentProcesses::Kind::pass);
       processes_.run_for(deployed_lease_time);
