@@ -177,10 +177,10 @@ class DeploymentWorld {
     }
   }
 
-  // Transfers make a page in each transaction.
+  // Transfers make a page in each transaction, so many offers of long backlogs take minutes.
   void come_to_rest() {
     const auto& registry = processes_.registry();
-    for (int rounds = 0, before = -1; rounds < 20 && before != registry.transactions(); ++rounds) {
+    for (int rounds = 0, before = -1; rounds < 60 && before != registry.transactions(); ++rounds) {
       before = registry.transactions();
       operator_.retry_dead_letters();
       processes_.run_for(2 * deployed_lease_time);
