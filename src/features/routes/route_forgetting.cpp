@@ -239,7 +239,9 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
     if (flags.dry_run) {
       console.print(fmt::format(
           "{} It would be forgotten, and its events would {}.\n", fact,
-          flags.discard ? "be discarded, unless no route has taken them" : "keep waiting"));
+          flags.discard ? "be discarded. Those from after its last process that match no other "
+                          "route would follow relay.unrouted"
+                        : "keep waiting"));
       return ExitCode::ok;
     }
     // Scripts have run this command without --yes, so only a terminal is asked.

@@ -113,7 +113,7 @@ std::string change_text(const core::RouteChange& change) {
       return "It has another filter, or other options. A filter applies to the events that no "
              "relay has read, so an earlier backlog is still sent.";
     case redirected:
-      return "It has another destination or job, which also gets the backlog that it asks for.";
+      return "It has another destination or job, which also gets the waiting events that match.";
     case renamed:
       return fmt::format("It takes over the place of \"{}\".", change.former_name);
     case absent:
@@ -125,7 +125,7 @@ std::string change_text(const core::RouteChange& change) {
     case lapsed:
       break;
   }
-  return "It gets no more events, and drops those that came after its last process.";
+  return "It is deleted, and is not sent the events written since its last process stopped.";
 }
 
 Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,
