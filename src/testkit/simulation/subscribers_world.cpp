@@ -298,6 +298,11 @@ class SubscribersWorld {
     core::worker_input::Taken taken{worker.store->take(take.request, no_wait_).value(), run_.now()};
     if (take.needs_pauses(taken.batch) && !run_.planted("first_fetch_reads_no_pauses"))
       taken.paused_routes = paused_routes();
+    // The fetch decides the order. An operator may retry an earlier job before this one starts.
+    for (const auto& task : taken.batch.tasks) {
+      if (has_to_wait(work_of(task)))
+        run_.history.violate("G5", "job {} passes an earlier event", task.job.event_seq.value());
+    }
     answer(worker, std::move(taken));
   }
 
@@ -315,9 +320,7 @@ class SubscribersWorld {
 
   void perform(Process& worker, core::worker_action::Start& start) {
     const auto& task = start.task;
-    const auto work = std::ranges::find(work_, task.job.delivery_id,
-                                        [](const Work& each) { return each.row->id; });
-    auto& subscriber = *work->subscriber;
+    auto& subscriber = *work_of(task).subscriber;
     if (!has(worker, subscriber)) {
       auto refusal = JobOutcome::snooze(refusal_delay);
       refusal.code = job_code::no_handler;
@@ -328,8 +331,6 @@ class SubscribersWorld {
       run_.history.violate("G6", "{} starts a job although it is paused", subscriber.job);
     subscriber.unserved_since.reset();
     worker.running.emplace(task.dispatch_id, &subscriber);
-    if (has_to_wait(*work))
-      run_.history.violate("G5", "job {} passes an earlier event", task.job.event_seq.value());
     const auto held = std::ranges::count_if(
         worker.running, [&](const auto& each) { return each.second == &subscriber; });
     if (!worker.declares_none && 5 * static_cast<std::size_t>(held) > 4 * slots())
@@ -346,6 +347,11 @@ class SubscribersWorld {
   [[nodiscard]] std::size_t slots() const {
     const auto of_queue = options_.queues.front().concurrency;
     return of_queue > 0 ? of_queue : options_.concurrency;
+  }
+
+  [[nodiscard]] const Work& work_of(const Task& task) const {
+    return *std::ranges::find(work_, task.job.delivery_id,
+                              [](const Work& each) { return each.row->id; });
   }
 
   [[nodiscard]] static bool is_done(const Work& work) {
