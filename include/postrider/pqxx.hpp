@@ -80,6 +80,12 @@ template <class T, class Call>
 Result<T> guarded(std::string_view doing, Call call) {
   try {
     return call();
+  } catch (const pqxx::deadlock_detected&) {  // In libpqxx 6, these three are no `sql_error`.
+    return postgres_error("40P01", "", "", doing);
+  } catch (const pqxx::serialization_failure&) {
+    return postgres_error("40001", "", "", doing);
+  } catch (const pqxx::statement_completion_unknown&) {
+    return postgres_error("40003", "", "", doing);
   } catch (const pqxx::sql_error& error) {
     return postgres_error(error.sqlstate(), "", "", doing);
   } catch (const pqxx::broken_connection&) {

@@ -73,6 +73,7 @@ class PqxxAppConnection final : public AppConnection {
   }
 
   void transact(const Work& work) override {
+    const int backend = connection_.get().backendpid();
     try {
       pqxx::work open(connection_.get());
       if (!work(&open, Transaction(open, options_))) return;
@@ -84,6 +85,8 @@ class PqxxAppConnection final : public AppConnection {
       }
       open.commit();
     } catch (const pqxx::broken_connection&) {
+      // The loss of a connection that the work has opened itself is the work's own failure.
+      if (backend != 0 && connection_.get().backendpid() == backend) throw;
       // Version 6 reconnects by itself, so the app could not find out afterwards.
       throw Exception(postgres_error("", "", "", "the handler's transaction"));
     }

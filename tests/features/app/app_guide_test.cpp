@@ -238,6 +238,22 @@ TEST_F(AppGuide, A_transaction_may_set_its_isolation_but_not_roll_back) {
   EXPECT_THROW(run("ROLLBACK; BEGIN"), postrider::Exception);
 }
 
+TEST_F(AppGuide, Only_the_loss_of_the_lent_connection_is_an_outage) {
+  postrider::App app({.store = url});
+  const auto other = "host=127.0.0.1 port=" + std::to_string(postrider::testing::free_port());
+  app.job(build_report, [&](pqxx::work& /*tx*/) { const pqxx::connection unreachable(other); });
+  app.transact([](pqxx::work& tx) { postrider::enqueue(tx, build_report); });
+  postrider::testing::run_jobs(app);
+  EXPECT_EQ(sql->run("SELECT status || attempts FROM outbox_deliveries"), "pending1");
+  EXPECT_THROW(app.transact([&](pqxx::work& /*tx*/) { const pqxx::connection unreachable(other); }),
+               pqxx::broken_connection);
+  const auto lose_own = [&](pqxx::work& tx) {
+    sql->run("SELECT pg_terminate_backend(" + std::to_string(tx.conn().backendpid()) + ", 10000)");
+    tx.exec("SELECT 1");
+  };
+  EXPECT_THROW(app.transact(lose_own), postrider::Exception);
+}
+
 TEST_F(AppGuide, A_stop_cancels_the_query_of_a_handler) {
   postrider::App app({.store = url, .settings = {{"worker.grace", "1ms"}, {"log.level", "error"}}});
   std::stop_source stop;

@@ -72,6 +72,21 @@ TEST_F(PqxxOutboxTest, What_the_server_refuses_is_an_error_and_no_exception) {
   expect_refused(outbox_.add(transaction, order_placed()), ErrorCode::no_transaction);
 }
 
+TEST_F(PqxxOutboxTest, A_deadlock_and_a_serialization_failure_are_conflicts) {
+  for (const std::string state : {"40P01", "40001"}) {
+    pqxx::work transaction(*connection_);
+    transaction.exec(
+        "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE SQLSTATE '" +
+        state +
+        "'; END $$; CREATE TRIGGER refuse BEFORE INSERT ON outbox_events EXECUTE FUNCTION "
+        "refuse()");
+    const auto added = outbox_.add(transaction, order_placed());
+    ASSERT_FALSE(added.ok());
+    EXPECT_EQ(added.error().code, ErrorCode::conflict) << state;
+    EXPECT_EQ(added.error().disposition, Disposition::retry) << state;
+  }
+}
+
 TEST_F(PqxxOutboxTest, What_the_connection_does_is_an_error_and_no_exception) {
   connection_->set_client_encoding("LATIN1");
   {
