@@ -130,7 +130,7 @@ class App {
   template <class Payload, handler_parts::HasSignature Function>
   App& on(const JobType<Payload>& type, Function handler, SubscriberOptions options = {}) {
     if constexpr (IntegrationEvent<Payload>) {
-      if (options.events.empty()) options.events.emplace_back(event_name<Payload>());
+      choose_events(type.name(), event_name<Payload>(), options.events);
     }
     return add_subscriber(type, options).job(type, std::move(handler));
   }
@@ -292,6 +292,8 @@ class App {
   }
 
   Handlers& handlers_for(const JobDefinition& type, const std::optional<AppConnector>& transaction);
+  void choose_events(const std::string& job, std::string_view type,
+                     std::vector<std::string>& events);
   App& add_subscriber(const JobDefinition& type, const SubscriberOptions& options);
   void add_set_up(const AppConnector& connector, AppConnection::Work work);
   App& add_saga(app_parts::SagaBinding saga);

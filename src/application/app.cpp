@@ -63,6 +63,13 @@ App& App::schedule(ScheduledJob definition) {
   return *this;
 }
 
+void App::choose_events(const std::string& job, std::string_view type,
+                        std::vector<std::string>& events) {
+  if (events.empty()) events.emplace_back(type);
+  if (events.size() > 1 || events.front() != type)
+    State::to_register(*this).widened_subscribers[job] = type;
+}
+
 App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& options) {
   auto& state = State::to_register(*this);
   auto defaults = type.defaults();

@@ -80,6 +80,17 @@ std::optional<std::size_t> prepare_run(app_parts::State& state) {
   return max_transactions;
 }
 
+void warn_of_widened_subscribers(const app_parts::State& state, observe::Log& log) {
+  for (const auto& [job, type] : state.widened_subscribers) {
+    log.write(Severity::warning, "subscriber_types_differ",
+              {{"job", job},
+               {"event_type", type},
+               {"detail",
+                "this subscriber asks for other types than that of its payload, and reads them all "
+                "as that type. Give it a POSTRIDER_STRUCT, or let it take the Event."}});
+  }
+}
+
 /// The function warns once for each job's name. A runner calls it from one thread at a time.
 std::function<void(const Job&)> extra_attempts_warning(const app_parts::State& state) {
   return [&log = *state.log, limits = state.max_attempts](const Job& job) mutable {
@@ -285,6 +296,7 @@ void App::run(const std::stop_token& stop) {
   state.log = std::make_unique<observe::Log>(app_log_options(state), system_clock());
   auto& log = *state.log;
   runtime::log_configuration_warnings(state.session, log);
+  warn_of_widened_subscribers(state, log);
   if (state.stores) return run_stores(state);
   check_tables(state.session);
   const auto max_transactions = prepare_run(state);

@@ -806,6 +806,20 @@ TEST_F(AppOnSqlite, A_renamed_app_shares_its_work_with_replicas_of_its_first_nam
   EXPECT_THAT(notes_of(old), ElementsAre(1, 2, 3));
 }
 
+TEST_F(AppOnSqlite, It_warns_of_a_typed_subscriber_that_asks_for_other_types) {
+  std::atomic<int> warnings = 0;
+  std::stop_source stop;
+  App app({.store = url, .log = [&](Severity, std::string_view line) {
+             if (line.find("subscriber_types_differ") != std::string_view::npos) ++warnings;
+             if (line.find("app_started") != std::string_view::npos) stop.request_stop();
+           }});
+  app.on<Placed>("plain", note);
+  app.on<Placed>("named", note, {.events = {std::string(event_name<Placed>())}});
+  app.on<Placed>("wide", note, {.events = {"*"}}).migrate();
+  app.run(stop.get_token());
+  EXPECT_EQ(warnings, 1);
+}
+
 TEST_F(AppOnSqlite, It_warns_once_of_jobs_with_more_attempts_than_their_definition) {
   std::atomic<int> warnings = 0;
   App app({.store = url, .log = [&](Severity, std::string_view line) {
