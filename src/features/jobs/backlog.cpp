@@ -66,6 +66,21 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
                                 job)};
 }
 
+/// Returns the type or pattern by which a route takes `type`, which is what can be forgotten.
+std::string pattern_that_takes(Tables& tables, const std::string& route, const std::string& type) {
+  const auto stored = runtime::read_stored_routes(tables);
+  if (!stored) return type;
+  for (const auto& definition : definitions_in_force(*stored)) {
+    if (definition.name != route) continue;
+    for (const auto& pattern : definition.events) {
+      Route single;
+      single.events = {pattern};
+      if (matches(single, type)) return pattern;
+    }
+  }
+  return type;
+}
+
 /// A subscriber's workers also refuse the types that only another version of it has registered.
 /// Returns whether that is the reason.
 bool name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
@@ -83,7 +98,7 @@ bool name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
   backlog.advice = fmt::format(
       "Start the version that takes it, or if that is withdrawn, run `postrider route forget {} "
       "--type {}`.",
-      route, shell_word(type));
+      route, shell_word(pattern_that_takes(source.tables, route, type)));
   return true;
 }
 

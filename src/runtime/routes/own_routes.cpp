@@ -166,9 +166,10 @@ ConflictText conflict_text(const core::NameConflict& conflict) {
     return {
         "One process retires this name while another has it, so it loses events whenever that "
         "one stops.",
-        fmt::format("If the name is still needed, remove the retirement from the one program. "
-                    "Otherwise stop the other, and run `postrider route forget {}`.",
-                    conflict.route)};
+        fmt::format(
+            "Finish the deployment. If the name is still needed, remove the retirement "
+            "from the one program. Otherwise stop the other, and run `postrider route forget {}`.",
+            conflict.route)};
   }
   return {fmt::format("A rename links \"{}\" and \"{}\", so processes with either name share the "
                       "events of one route.",

@@ -53,8 +53,8 @@ std::vector<Finding> diagnose_removed_routes(const Session& session, const Statu
          fmt::format("the route is not configured, but deliveries are waiting for it: {}.",
                      waiting),
          "Workers still run its jobs, but other deliveries are neither sent nor purged.",
-         "Configure a route with this name until they are delivered. To drop them, point it at a "
-         "file."});
+         "Configure a route with this name until they are delivered. To drop them, use "
+         "`postrider deliveries discard`, or `postrider job cancel` for jobs."});
   }
   return findings;
 }

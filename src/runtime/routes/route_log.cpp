@@ -105,8 +105,9 @@ void RouteLog::warn_of_other_definitions(const RouteRecord& record, const RouteH
          fmt::format(
              "a version that has not started yet has registered the type {0}. Its jobs wait, "
              "and hold up their aggregates. If that version is withdrawn, run `postrider route "
-             "forget {1} --type {0}`.",
-             *awaited, name));
+             "forget {1} --type {2}`.",
+             *awaited, name,
+             awaited->find('*') == std::string::npos ? *awaited : "'" + *awaited + "'"));
   } else if (std::ranges::any_of(holders, differs) ||
              std::ranges::any_of(core::definitions_of(record), has_other_filter)) {
     warn("route_redefined", name,

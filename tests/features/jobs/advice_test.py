@@ -198,6 +198,15 @@ class Findings(Advised):
         self.follow(self.finding("failed"), "dead discard")
         self.await_pass()
 
+    def test_a_withdrawn_version_has_registered_a_pattern(self) -> None:
+        self.worker(INVOICE)
+        self.register({"invoice": ALL | {"on": ["a.*", "b.*"]}})
+        self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('k', '0', 'b.new')")
+        self.write(0)
+        self.await_refusals()
+        self.follow(self.finding("unknown_jobs_blocked"), "route forget subscriber.invoice --type 'b.*'")
+        self.await_booked("invoice", 0)
+
     def test_the_only_worker_lacks_a_subscriber(self) -> None:
         self.register({"mail": ALL})
         self.worker(INVOICE)
