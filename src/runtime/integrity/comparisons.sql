@@ -102,10 +102,12 @@ WHERE e.seq > :after
 
 -- name: integrity_taken_events
 -- The events that a relay has routed, with the routes that have a row for them or are owed them. That
--- leaves out the copies that `job rerun` makes for one route. Long headers are not read. The same
--- indexes, and the index on first_seq.
+-- leaves out the copies that `job rerun` makes for one route. Those of version 0.6.0 are known by
+-- their job, which has the event's id. Long headers are not read. The same indexes, and the index on
+-- first_seq.
 SELECT e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.type,
-  CASE WHEN {headers_size} <= 1024 THEN e.headers END, e.created_at, {routed_at}, d.route, o.route
+  CASE WHEN {headers_size} <= 1024 THEN e.headers END, e.created_at, {routed_at},
+  CASE WHEN d.id = d.event_id THEN '@enqueue' ELSE d.route END, o.route
 FROM {schema}{prefix}outbox_events AS e {by_seq}
   LEFT JOIN {schema}{prefix}outbox_deliveries AS d
     ON d.event_seq = e.seq AND d.event_seq > :after AND d.event_seq <= :last AND d.generation = 1

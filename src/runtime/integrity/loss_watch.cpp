@@ -96,18 +96,23 @@ class LossWatch final : public service::Service {
     const auto losses = POSTRIDER_TRY(judge_witnesses(session_, evidence, true));
     if (!losses.empty() && !has_losses) compare_at_ = Instant::min();
     POSTRIDER_TRY(store_witnesses(session_, evidence, chosen));
-    if (std::ranges::count(subjects_, subject::messages) > 0)
-      POSTRIDER_TRY(withdraw_messages(evidence, chosen, timeout));
+    POSTRIDER_TRY(withdraw_others(evidence, chosen, timeout));
     noted_ = has_losses ? std::nullopt : std::optional(std::move(chosen));
     return {};
   }
 
-  /// The receipt of a message that has been processed is not kept for ever.
-  Result<void> withdraw_messages(const Evidence& evidence, const std::vector<Witness>& chosen,
-                                 milliseconds timeout) const {
+  /// The receipt of a message that has been processed is not kept for ever, and an operator may
+  /// delete a delivery that has become a dead letter.
+  Result<void> withdraw_others(const Evidence& evidence, const std::vector<Witness>& chosen,
+                               milliseconds timeout) const {
     for (const auto& each : evidence.witnesses) {
-      if (each.subject != subject::messages || each.is_lost ||
-          std::ranges::count(chosen, each.name, &Witness::name) > 0)
+      const bool may_vanish = each.subject == subject::messages ||
+                              (each.subject == subject::deliveries && each.name == "publish");
+      const auto is_renewed = [&](const Witness& other) {
+        return other.subject == each.subject && other.name == each.name;
+      };
+      if (!may_vanish || each.is_lost || std::ranges::count(subjects_, each.subject) == 0 ||
+          std::ranges::any_of(chosen, is_renewed))
         continue;
       POSTRIDER_TRY(
           transact(*session_.backend().saga_store(), Deadline::after(timeout),

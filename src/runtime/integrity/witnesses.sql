@@ -61,7 +61,8 @@ FROM {schema}{prefix}outbox_witnesses AS w
 
 -- name: witness_choose_deliveries
 -- The newest jobs and unsent deliveries, whose rows go only with their events. That is not so for a
--- route's job that turns out to be a duplicate. The index on (event_seq, route, generation).
+-- route's job that turns out to be a duplicate, or for a dead letter, which an operator may delete.
+-- The index on (event_seq, route, generation).
 SELECT n.kind, (SELECT min(a.event_seq) FROM {schema}{prefix}outbox_deliveries AS a), n.event_seq,
   CAST(n.event_id AS CHAR(36)), CASE WHEN n.kind = 'publish' THEN n.route ELSE '' END
 FROM (
@@ -70,7 +71,7 @@ FROM (
   ORDER BY d.event_seq DESC
   LIMIT 50) AS n
 WHERE (n.kind = 'job' AND (n.unique_key IS NULL OR n.route = '@enqueue'))
-  OR (n.kind = 'publish' AND n.status IN ('pending', 'dispatched', 'failed'))
+  OR (n.kind = 'publish' AND n.status IN ('pending', 'dispatched'))
 ORDER BY n.event_seq DESC;
 
 -- name: witness_lost_deliveries
