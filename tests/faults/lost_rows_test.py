@@ -152,6 +152,9 @@ class Losses(Damaged):
         doubts = [each for each in self.answer("doctor")["findings"] if each["code"].endswith("jobs_missing")]
         self.assertEqual([each["severity"] for each in doubts], ["warning"] * 2)
         self.assertIn("Run `postrider verify`", doubts[0]["fix"])
+        purge = subprocess.run([PROGRAM, "purge", "--events", "--older-than=0s"], cwd=self.folder,
+                               capture_output=True, text=True, check=True)
+        self.assertIn("Some old events are kept", purge.stderr)
 
     def test_check_keeps_failing_after_the_first_jobs_of_a_store_are_lost(self) -> None:
         worker = self.start("worker", "--queue=default", "--exec", "true")

@@ -37,7 +37,10 @@ class PurgeRun {
       : options_(options),
         session_(session),
         console_(console),
-        purger_(runtime::purger_of(session)) {
+        purger_(runtime::purger_of(session, [&console](std::string_view advice) {
+          console.end_progress();
+          console.note(fmt::format("{}\n", advice));
+        })) {
     if (!options.dry_run) who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 

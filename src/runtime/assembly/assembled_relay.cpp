@@ -146,8 +146,9 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
   if (context.loops && !is_of_worker) {
-    purger = reporting_failures(with_saga_retention(purger_of(session), backend.saga_store),
-                                session.failures());
+    purger =
+        reporting_failures(with_saga_retention(purger_of(session, context.log), backend.saga_store),
+                           session.failures());
   }
   auto jobs = recovers_jobs && !is_of_worker
                   ? housekeeping::patient_job_store(session, context.dead_after)

@@ -199,7 +199,7 @@ class RetentionSweeps final : public service::Service {
 
   void purge_slice(const Context& context) {
     const auto& session = host_.session;
-    if (!purger_) purger_ = runtime::purger_of(session);
+    if (!purger_) purger_ = runtime::purger_of(session, host_.log);
     if (!with_sagas_) {
       with_sagas_ = with_saga_retention(std::make_unique<CurrentPurger>(purger_),
                                         session.backend().saga_store, context.clock);

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "runtime/integrity/event_scan.hpp"
@@ -14,10 +15,14 @@ namespace {
 /// The slices of a sweep share what they know of the store for this long.
 constexpr std::chrono::seconds evidence_lifetime{5};
 
+constexpr std::string_view kept_advice =
+    "Some old events are kept, because their jobs or deliveries are missing. `postrider verify` "
+    "names the repair. If that work had finished, run `postrider verify --accept-loss`.";
+
 class GuardedPurger final : public Purger {
  public:
-  GuardedPurger(std::unique_ptr<Purger> inner, const runtime::Session& session)
-      : inner_(std::move(inner)), session_(session) {}
+  GuardedPurger(std::unique_ptr<Purger> inner, const runtime::Session& session, OnKept on_kept)
+      : inner_(std::move(inner)), session_(session), on_kept_(std::move(on_kept)) {}
 
   Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
                            Deadline deadline) override {
@@ -34,6 +39,7 @@ class GuardedPurger final : public Purger {
     const bool has_expired = count > 0 && oldest <= request.now.value_or(now) - request.older_than;
     const auto kept = POSTRIDER_TRY(has_expired ? find_kept(after, last) : std::optional<Range>());
     if (!kept) return inner_->purge(request, who, deadline);
+    if (const auto report = std::exchange(on_kept_, nullptr)) report(kept_advice);
 
     const auto pages = POSTRIDER_TRY(tables.select<std::int64_t, std::int64_t>(
         "integrity_page", {{":after", after}, {":last", kept->first - 1}, {":rows", rows}}));
@@ -77,6 +83,7 @@ class GuardedPurger final : public Purger {
 
   const std::unique_ptr<Purger> inner_;
   const runtime::Session& session_;
+  OnKept on_kept_;
   std::optional<Evidence> evidence_;
   std::optional<EventScan> scan_;
   Losses witnessed_;
@@ -86,8 +93,8 @@ class GuardedPurger final : public Purger {
 }  // namespace
 
 std::unique_ptr<Purger> keeping_evidence(std::unique_ptr<Purger> purger,
-                                         const runtime::Session& session) {
-  return std::make_unique<GuardedPurger>(std::move(purger), session);
+                                         const runtime::Session& session, OnKept on_kept) {
+  return std::make_unique<GuardedPurger>(std::move(purger), session, std::move(on_kept));
 }
 
 }  // namespace postrider::integrity

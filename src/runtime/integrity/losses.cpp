@@ -167,7 +167,8 @@ Finding Loss::finding() const {
             FindingSeverity::warning,
             name,
             what,
-            "If they were deleted before they had finished, their work is not being done.",
+            "If they were deleted before they had finished, their work is not being done. The "
+            "purge keeps their events.",
             fmt::format("Run `postrider verify`, which names the repair. If all had finished, run "
                         "{}, and delete old jobs with `postrider purge` in future.",
                         how_to_accept)};

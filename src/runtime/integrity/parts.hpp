@@ -2,7 +2,9 @@
 /// \file
 /// What a daemon runs to notice losses. Ownership: each part borrows its session and its log.
 
+#include <functional>
 #include <memory>
+#include <string_view>
 
 #include <postrider/purger.hpp>
 #include <postrider/store.hpp>
@@ -29,8 +31,12 @@ struct Engines {
 [[nodiscard]] std::unique_ptr<Store> witnessing_backlogs(std::unique_ptr<Store> store,
                                                          const runtime::Session& session);
 
-/// Passes over the events that show a loss, or that its repair needs.
+using OnKept = std::function<void(std::string_view advice)>;
+
+/// Passes over the events that show a loss, or that its repair needs. It calls `on_kept` the first
+/// time that it does so.
 [[nodiscard]] std::unique_ptr<Purger> keeping_evidence(std::unique_ptr<Purger> purger,
-                                                       const runtime::Session& session);
+                                                       const runtime::Session& session,
+                                                       OnKept on_kept);
 
 }  // namespace postrider::integrity

@@ -56,8 +56,14 @@ std::unique_ptr<Purger> unguarded_purger_of(const Session& session) {
 
 }  // namespace
 
-std::unique_ptr<Purger> purger_of(const Session& session) {
-  return integrity::keeping_evidence(unguarded_purger_of(session), session);
+std::unique_ptr<Purger> purger_of(const Session& session, integrity::OnKept on_kept) {
+  return integrity::keeping_evidence(unguarded_purger_of(session), session, std::move(on_kept));
+}
+
+std::unique_ptr<Purger> purger_of(const Session& session, observe::Log& log) {
+  return purger_of(session, [&log](std::string_view advice) {
+    log.write(Severity::warning, "purge_keeps_events", {{"detail", std::string(advice)}});
+  });
 }
 
 std::unique_ptr<Purger> reporting_failures(std::unique_ptr<Purger> purger,
