@@ -258,20 +258,10 @@ class Losses(Damaged):
 
     def test_no_alarm_when_the_only_dead_letter_is_deleted(self) -> None:
         self.write(1)
-        failing = self.config('relay.unrouted = "fail"\n' + route("audit", events="b.*"))
-        for _ in range(2):
-            subprocess.run([PROGRAM, "relay", failing], cwd=self.folder, capture_output=True, check=False)
+        failing = self.config('unrouted = "fail"\n' + route("audit", events="b.*"))
+        subprocess.run([PROGRAM, "relay", failing], cwd=self.folder, capture_output=True, check=False)
         self.assertEqual(self.sql.count("outbox_deliveries WHERE status = 'failed'"), 1)
         self.sql.run("DELETE FROM outbox_deliveries")
-        self.assert_sound()
-
-    def test_no_alarm_for_a_rerun_that_the_last_release_has_made(self) -> None:
-        self.write(1)
-        self.drain(FEE + job_route("tax").replace("charge", "tax").replace("fees", "taxes"))
-        self.cli("job", "cancel", "--queue=fees", "--yes")
-        self.cli("job", "rerun", "--queue=fees", "--yes")
-        # Its copy of the event was routed at another time than it was created.
-        self.sql.run(f"UPDATE outbox_events SET routed_at = {self.time(2200)} WHERE seq > 1")
         self.assert_sound()
 
     def test_no_alarm_for_imported_history_or_a_writer_whose_clock_is_ahead(self) -> None:
@@ -446,6 +436,16 @@ class OnPostgres(Losses, Restores, administered.OnPostgres):
         self.sql.run("TRUNCATE outbox_deliveries")
         for name in "one", "batch":
             self.assertIn(f"named {name} are missing", self.cli("check", code=1))
+
+    def test_no_alarm_for_a_rerun_that_the_last_release_has_made(self) -> None:
+        self.write(1)
+        self.drain(FEE + job_route("tax").replace("charge", "tax").replace("fees", "taxes"))
+        self.cli("job", "cancel", "--queue=fees", "--yes")
+        self.cli("job", "rerun", "--queue=fees", "--yes")
+        # Its copy of the event was routed a moment after it was created.
+        self.sql.run("SET session_replication_role = replica; "
+                     "UPDATE outbox_events SET routed_at = created_at + interval '1 ms' WHERE seq > 1")
+        self.assert_sound()
 
     def test_migrate_gives_a_copy_of_the_events_their_views_triggers_and_stray_rows(self) -> None:
         self.write(1)

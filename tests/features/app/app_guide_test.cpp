@@ -243,7 +243,7 @@ TEST_F(AppGuide, Only_the_loss_of_the_lent_connection_is_an_outage) {
   const auto other = "host=127.0.0.1 port=" + std::to_string(postrider::testing::free_port());
   app.job(build_report, [&](pqxx::work& /*tx*/) { const pqxx::connection unreachable(other); });
   app.transact([](pqxx::work& tx) { postrider::enqueue(tx, build_report); });
-  postrider::testing::run_jobs(app);
+  EXPECT_THROW(postrider::testing::run_jobs(app), std::exception);
   EXPECT_EQ(sql->run("SELECT status || attempts FROM outbox_deliveries"), "pending1");
   EXPECT_THROW(app.transact([&](pqxx::work& /*tx*/) { const pqxx::connection unreachable(other); }),
                pqxx::broken_connection);
