@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "core/routes/places.hpp"
 #include "core/routes/succession.hpp"
@@ -53,17 +54,45 @@ bool was_retired(const RouteRegistry& registry, const Route& route) {
   });
 }
 
+using FormerNames = std::map<std::string, std::string>;
+
+// A version that has a former name beside its successor is no rollback, so that name is new. Takes
+// such names out of the records, unless something still depends on them, and returns them by route.
+std::map<std::string, FormerNames> set_aside_reused_names(RouteRegistry& registry,
+                                                          const std::vector<Route>& subscribers) {
+  std::map<std::string, FormerNames> aside;
+  for (const auto& route : subscribers) {
+    const auto names_it = [&](const Route& each) { return each.renamed_from == route.name; };
+    const auto needs_it = [&](const RouteHolder& each) {
+      return is_running(registry, each) && (each.route.name == route.name || names_it(each.route));
+    };
+    if (!is_name_taken(registry, subscribers, route) || is_in_transfer(registry, route.name) ||
+        std::ranges::any_of(subscribers, names_it) ||
+        std::ranges::any_of(registry.holders, needs_it))
+      continue;
+    const auto successor = registry.routes.find(place_of_subscriber(registry, route));
+    if (successor != registry.routes.end())
+      aside[successor->first].insert(successor->second.former_names.extract(route.name));
+  }
+  return aside;
+}
+
 }  // namespace
+
+bool is_name_taken(const RouteRegistry& registry, const std::vector<Route>& subscribers,
+                   const Route& route) {
+  const auto place = place_of_subscriber(registry, route);
+  return place != route.name && has_route(subscribers, place);
+}
 
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
                                   const RoutePolicy& policy, RegisteredUntil until) {
   auto changes = reconcile(registry, policy);
   std::vector<Route> restored;
+  auto aside = set_aside_reused_names(registry, subscribers);
   for (const auto& route : subscribers) {
+    if (is_name_taken(registry, subscribers, route)) continue;
     const auto place = place_of_subscriber(registry, route);
-    // The same version has the name that succeeded this one, so this is no rollback.
-    const bool is_reused = place != route.name && has_route(subscribers, place);
-    if (is_reused) continue;
     if (const auto* const record = find_in_force(registry, place)) {
       if (is_subscriber(record->route())) {
         register_types(registry, registry.routes.at(place), route, policy, until);
@@ -76,6 +105,10 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
     }
   }
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  for (auto& [name, former_names] : aside) {
+    if (const auto found = registry.routes.find(name); found != registry.routes.end())
+      found->second.former_names.merge(former_names);
+  }
   for (const auto& route : restored) {
     if (const auto found = registry.routes.find(route.name); found != registry.routes.end())
       found->second.registered_types.insert(route.events.begin(), route.events.end());

@@ -23,6 +23,10 @@ enum class RegisteredUntil : std::uint8_t {
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
                                   const RoutePolicy& policy,
                                   RegisteredUntil until = RegisteredUntil::deployed);
+/// Tells whether `route` would share the place of another of the `subscribers` of its version, to
+/// which a rename links it. A registration leaves such a subscriber out.
+[[nodiscard]] bool is_name_taken(const RouteRegistry& registry,
+                                 const std::vector<Route>& subscribers, const Route& route);
 /// A subscriber names its predecessor as in the code, where that can be a job route's name too.
 /// Returns the subscriber with the name that is stored in `renamed_from`.
 [[nodiscard]] Route with_stored_predecessor(const RouteRegistry& registry, Route subscriber);

@@ -125,7 +125,8 @@ void add_route(Command app) {
   change("resume", "Resume a paused or stopped route, or a subscriber")
       .runs(run_route_resume)
       .post("/api/v1/routes/{name}/resume", Role::operate, {"reason"});
-  auto forget = change("forget", "Remove a stored route or subscriber that no process has any more");
+  auto forget =
+      change("forget", "Remove a stored route or subscriber that no process has any more");
   forget.runs(run_route_forget);
   auto type = forget.option("--type", "TYPE", chosen.event.type,
                             "Remove only this event type from the route");

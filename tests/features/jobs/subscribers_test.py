@@ -362,6 +362,25 @@ class OnSqlite(Moves, administered.OnSqlite):
             self.await_booked(account, 0, 1, 2)
         self.cli("check")
 
+    def test_subscribe_registers_a_former_name_beside_its_successor(self):
+        self.register({"invoice": ALL})
+        renaming = self.worker({"invoice": BILL})
+        eventually(lambda: list(self.stored()) == ["Bill"])
+        both = {"shop": ALL | {"name": "Bill"}, "crm": ALL | {"name": "invoice"}}
+        early = self.app(both, "subscribe")
+        self.assertEqual(early.wait(PATIENCE), 0)
+        self.assertIn("it is not registered", early.log())
+        self.stop(renaming)
+        old = self.worker({"shop": both["shop"]})
+        self.register(both)
+        self.write(0, 1)
+        self.await_booked("shop", 0, 1)
+        self.stop(old)
+        self.worker(both)
+        self.write(2)
+        for account in "shop", "crm":
+            self.await_booked(account, 0, 1, 2)
+
     def test_subscribe_warns_of_a_route_that_makes_the_same_job(self):
         self.drain(job_route("fee"))
         process = self.app({"charge": ALL}, "subscribe")
