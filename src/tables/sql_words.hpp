@@ -90,6 +90,7 @@ inline constexpr std::string_view job_conditions = R"(d.event_seq >= :low
         AND (
           length(:key) = 0 OR d.unique_key = :key OR d.serial_key = :key OR e.aggregate_id = :key
           OR (e.aggregate_type = :key_type AND e.aggregate_id = :key_id))
+        AND (length(:type) = 0 OR e.type = :type)
         AND (length(:header) = 0 OR {find}(e.headers, :header) > 0)
         AND (
           length(:payload) = 0

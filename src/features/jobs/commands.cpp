@@ -83,6 +83,7 @@ void add_job_filters(Command app, JobSearchOptions& chosen) {
       .one_of(
           {"pending", "dispatched", "running", "completed", "failed", "discarded", "cancelled"});
   app.option("--code", "CODE", chosen.code, "Filter by failure code");
+  app.option("--type", "TYPE", chosen.type, "Filter by the type of the job's event");
   app.option("--schedule", "NAME", chosen.schedule, "Filter by the schedule that enqueued the job");
   app.option("--since", "WHEN", chosen.since,
              "Finished, started or due at or after this time, or this long ago");
@@ -105,8 +106,8 @@ void add_cause_filter(Command app, JobSearchOptions& chosen) {
 
 /// A viewer must not learn what a payload or an error contains, not even from a count.
 Command::Parameters search_parameters(Role role, const Command::Parameters& more = {}) {
-  Command::Parameters names{"queue", "job",  "status", "after", "limit",    "since",
-                            "until", "name", "key",    "code",  "schedule", "scan_timeout"};
+  Command::Parameters names{"queue", "job", "status", "after", "limit",    "since",       "until",
+                            "name",  "key", "code",   "type",  "schedule", "scan_timeout"};
   if (role != Role::view) names.insert(names.end(), {"payload_contains", "error_contains"});
   names.insert(names.end(), more.begin(), more.end());
   return names;

@@ -61,6 +61,7 @@ struct JobSearchOptions {
   Filter key;
   Filter status;
   Filter code;
+  Filter type;
   Filter schedule;
   Filter since;
   Filter until;
@@ -92,6 +93,7 @@ struct JobSearchOptions {
             {"key", &key},
             {"status", &status},
             {"code", &code},
+            {"type", &type},
             {"schedule", &schedule},
             {"since", &since},
             {"until", &until},

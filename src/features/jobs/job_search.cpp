@@ -110,6 +110,7 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
   const auto key = options.key.value_or("");
   const auto slash = key.find('/');
   const auto payload = options.payload_contains.value_or("");
+  const auto type = options.type.value_or("");
   const auto status = options.status.value_or("");
   if (needs_causes(options) && !status.empty() && status != "failed")
     return bad_search("only failed jobs have a cause. Leave out --status.");
@@ -125,7 +126,8 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
       {":until", window.until.value_or(now + std::chrono::years(1000))},
       {":action", action_names.at(static_cast<std::size_t>(action))},
       {":now", now},
-      {":by_event", key.empty() && header.empty() && payload.empty() ? "" : "yes"},
+      {":by_event", key.empty() && header.empty() && payload.empty() && type.empty() ? "" : "yes"},
+      {":type", type},
       {":key", key},
       {":key_type", slash == std::string::npos ? std::string() : key.substr(0, slash)},
       {":key_id", key.substr(slash + 1)},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -202,6 +203,9 @@ std::string LimitAdvice::of_moved_types(const std::string& route) const {
   const auto types = tables.select<std::string, std::int64_t, Timestamp, Timestamp>(
       "advice_retired_types", {{":route", route}});
   if (!types || types->empty()) return {};
+  std::vector<std::string> dropped;
+  for (const auto& row : *types)
+    dropped.push_back(std::get<0>(row));
   std::set<std::string> lines;
   for (const auto& other : definitions_in_force(stored())) {
     if (other.name == route || !is_subscriber(other)) continue;
@@ -217,7 +221,23 @@ std::string LimitAdvice::of_moved_types(const std::string& route) const {
           timestamp_text(last), counted(count, "event")));
     }
   }
-  return fmt::format("{}", fmt::join(lines, ""));
+  return fmt::format("{}", fmt::join(lines, "")) + of_jobs_behind(route, dropped);
+}
+
+// With `halt`, each further job of such a type would fail in its turn, and halt its key again.
+std::string LimitAdvice::of_jobs_behind(const std::string& route,
+                                        const std::vector<std::string>& types) const {
+  const auto definitions = definitions_in_force(stored());
+  const auto own = std::ranges::find(definitions, route, &Route::name);
+  if (own == definitions.end() || !own->job || own->on_failed != OnFailed::halt) return {};
+  std::string text;
+  for (const auto& type : std::span(types).first(std::min(types.size(), max_advised_items))) {
+    text += fmt::format(
+        "If nobody needs the waiting jobs of the type {}, first run `postrider job cancel --job {} "
+        "--type {} --status pending`. Otherwise each of them halts its key again.\n",
+        harmless(type), shell_word(own->job->job), shell_word(type));
+  }
+  return text;
 }
 
 }  // namespace postrider::cli

@@ -50,6 +50,8 @@ class LimitAdvice {
   [[nodiscard]] std::string of_due_work() const;
   [[nodiscard]] std::string of_dead_letters() const;
   [[nodiscard]] std::string of_moved_types(const std::string& route) const;
+  [[nodiscard]] std::string of_jobs_behind(const std::string& route,
+                                           const std::vector<std::string>& types) const;
 
   const Session& session_;
   const Status& status_;

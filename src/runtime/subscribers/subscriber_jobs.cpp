@@ -14,10 +14,10 @@ namespace postrider::runtime {
 namespace {
 
 JobOutcome type_is_retired() {
-  return JobOutcome::fail("handler_retired",
-                          "no version of this app handles the event's type any more. Discard the "
-                          "job, or restore the handler and retry it. If another subscriber has the "
-                          "type now, first run `postrider check`, which says how to hand it over.");
+  return JobOutcome::fail(
+      "handler_retired",
+      "no version of this app handles the event's type any more. Restore the handler and retry the "
+      "job, or run `postrider check`, which names the other repairs.");
 }
 
 /// While a retired subscriber is stored, a worker of the former version may still take the job.

@@ -262,6 +262,22 @@ class MovedTypes(Advised):
         self.follow(text, "dead discard")
         self.await_pass()
 
+    def test_a_halting_subscriber_has_many_jobs_of_a_dropped_type(self) -> None:
+        halting = {"invoice": ALL | {"on_failed": "halt"}}
+        self.worker(halting)
+        self.register({"invoice": halting["invoice"] | {"on": ["a.*", "b.new"]}})
+        for _ in range(3):
+            self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('k', '0', 'b.new')")
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries") == 4, 0.1)
+        self.cli("route", "forget", "invoice", "--type=b.new")
+        eventually(lambda: self.skip_waits() or self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.2)
+        text = self.finding("failed")
+        self.follow(text, "job cancel --job invoice --type b.new")
+        self.follow(text, "dead discard")
+        self.await_booked("invoice", 0)
+        self.await_pass()
+
 
 class OnSqlite(HeldEvents, MovedTypes, Findings, administered.OnSqlite):
     pass
