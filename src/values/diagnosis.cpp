@@ -57,7 +57,8 @@ void add_dead(const std::vector<DeadLetter>& letters, std::vector<Finding>& find
     const auto& route = letters.front().delivery.route;
     findings.push_back(
         {"dead_letters", FindingSeverity::note, route == enqueue_route ? "jobs" : "route " + route,
-         fmt::format("there are {} dead letters, which block no other events.", letters.size()),
+         fmt::format("there are {} dead letters in all, which block no other events.",
+                     letters.size()),
          "They have not been delivered, and are not retried automatically.",
          "See `postrider dead list`, then retry or discard."});
   }

@@ -25,16 +25,24 @@ constexpr milliseconds refusal_window = std::chrono::minutes(1);
 /// A worker that has been silent for longer does not count, even before it is declared dead.
 constexpr milliseconds max_heartbeat_age = std::chrono::minutes(1);
 
-std::string advice_for_unknown_job(const std::string& job, const JobStatus* status) {
+std::string advice_for_unknown_job(const std::string& job, const std::string& queue,
+                                   const JobStatus* status) {
+  if (job.starts_with("saga.")) {
+    return "Deploy the code of this saga. If nobody needs it, end each instance that `postrider "
+           "saga "
+           "list` shows with `postrider saga abandon`.";
+  }
   std::vector<std::string> known;
   for (const auto& counts : status != nullptr ? status->jobs : std::vector<JobCounts>()) {
     if (counts.completed > 0 && counts.job != job) known.push_back(counts.job);
   }
   const auto near = config::nearest(job, known);
+  // Only the first job of a serial key has been refused, so its code would not find the others.
   return fmt::format(
-      "{}Deploy its handler. If nobody needs these jobs, run `postrider job cancel --job {} --code "
-      "no_handler`.",
-      near ? "Did you mean " + *near + "? " : "", job);
+      "{}Deploy its handler. If nobody needs these jobs, run `postrider job cancel --job {} "
+      "--queue "
+      "{} --status pending`.",
+      near ? "Did you mean " + *near + "? " : "", job, queue);
 }
 
 observe::Backlog refused_backlog(const std::string& job, std::string_view code,
@@ -44,7 +52,18 @@ observe::Backlog refused_backlog(const std::string& job, std::string_view code,
             .name = job,
             .last_failure =
                 fmt::format("The workers of the queue {} have no handler for this job.", queue),
-            .advice = advice_for_unknown_job(job, status)};
+            .advice = advice_for_unknown_job(job, queue, status)};
+  }
+  if (code == "newer_saga") {
+    return {.feature = "refused_jobs",
+            .name = job,
+            .last_failure = fmt::format(
+                "The workers of the queue {} put this saga off with the code newer_saga, because "
+                "newer code has run it.",
+                queue),
+            .advice =
+                "Deploy that code again, and keep its version and patched steps until these "
+                "sagas have finished."};
   }
   const bool unreadable = code == job_code::invalid_payload;
   if (!unreadable && code != job_code::database_failed) {

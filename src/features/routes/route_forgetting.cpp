@@ -178,6 +178,9 @@ class RouteForgetting {
     const auto& name = flags_.name;
     if (const auto& type = flags_.event.type; !type.empty()) {
       if (!core::forget_type(registry, name, type)) return not_stored();
+      progress_.comes_back =
+          std::ranges::any_of(core::holders_of(registry, name),
+                              [&](const RouteHolder* each) { return matches(each->route, type); });
       return tables.audit(who_, "route_forget", name, type);
     }
     progress_.has_freed_name = POSTRIDER_TRY(free_name(registry));

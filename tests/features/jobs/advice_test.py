@@ -227,7 +227,8 @@ class Findings(Advised):
     def test_an_enqueued_job_has_no_handler_and_another_fails(self) -> None:
         (self.folder / "invoice.refuses.1").touch()
         self.worker(INVOICE)
-        self.cli("job", "enqueue", "invoise")
+        for _ in range(3):
+            self.cli("job", "enqueue", "invoise", "--serial-key=one")
         self.await_refusals()
         self.follow(self.finding("unknown_jobs_blocked"), "job cancel")
         self.await_pass()

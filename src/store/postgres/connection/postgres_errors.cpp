@@ -159,7 +159,10 @@ Error login_refused(std::string_view state, std::string_view server_message) {
     }
   }
   return make(row.code, row.disposition,
-              fmt::format("the login was refused: {}. {}", said, row.advice), state);
+              fmt::format("{}: {}. {}",
+                          state == "57P03" ? "the server is not ready" : "the login was refused",
+                          said, row.advice),
+              state);
 }
 
 Error connection_lost(std::string_view client_message, std::string_view doing, Stage stage) {
