@@ -93,6 +93,8 @@ class Results:
         self.cli("check")
         self.sql("UPDATE outbox_deliveries SET snoozes = 4")
         self.assertRegex(self.cli("check", code=1), "(?s)refused_jobs_blocked +1 .*--job refused --code new_reason")
+        self.sql("UPDATE outbox_deliveries SET failure_code = 'newer_saga' WHERE job = 'refused'")
+        self.assertRegex(self.cli("check", code=1), "(?s)refused_jobs_blocked +1 .*Deploy that code again")
 
 
 class Roles:
