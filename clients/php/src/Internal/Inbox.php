@@ -48,7 +48,12 @@ final class Inbox
         $outer = self::$trace;
         self::$trace = array_intersect_key($message['event']['headers'] ?? [], ['traceparent' => 0, 'tracestate' => 0]);
         try {
-            $this->guard($work, $key);
+            // Postrider repeats only what it has delivered. The caller who has built a message decides for itself.
+            $this->guard($work, function () use ($message, $key): void {
+                if (isset($message['event'])) {
+                    $this->preventRepetition($key);
+                }
+            });
         } finally {
             self::$trace = $outer;
         }
@@ -71,12 +76,8 @@ final class Inbox
         }
     }
 
-    /**
-     * Throws if the transaction has ended during $work, because PDO's commit() could then succeed in vain.
-     *
-     * @param list<string> $key
-     */
-    private function guard(callable $work, array $key): void
+    /** Throws if the transaction has ended during $work, because PDO's commit() could then succeed in vain. */
+    private function guard(callable $work, callable $onEnded): void
     {
         $name = 'postrider_inbox_' . ++self::$guards;
         // PostgreSQL runs the query of a held cursor at COMMIT, and this query fails.
@@ -87,7 +88,7 @@ final class Inbox
         } catch (NoTransaction $refusal) {
             $probe = $this->sql->isPostgres ? "MOVE 0 IN $name" : "RELEASE SAVEPOINT $name";
             if (str_contains($this->errorOf($probe), $name)) {
-                $this->preventRepetition($key);
+                $onEnded();
             }
             throw $refusal;
         }
@@ -99,7 +100,7 @@ final class Inbox
             if (!str_contains($error->getMessage(), $name)) {
                 throw $error;
             }
-            $this->preventRepetition($key);
+            $onEnded();
             throw new NoTransaction($advice, 0, $error);
         }
     }
