@@ -134,7 +134,7 @@ func (a *Attempt) IsFailure(err error) bool {
 // hasStoppedWith returns true if the attempt's context has ended, and err says so.
 func (a *Attempt) hasStoppedWith(err error) bool {
 	return a.context != nil && a.context.Err() != nil &&
-		(errors.Is(err, context.Canceled) || errors.Is(err, a.context.Err()))
+		(errors.Is(err, context.Canceled) || errors.Is(err, a.context.Err()) || followsCancellation(err))
 }
 
 func (a *Attempt) hasTimedOut() bool {

@@ -47,6 +47,27 @@ func TestTheContextHasTheDeadlineAndSaysWhyItHasEnded(t *testing.T) {
 	equal(t, []string{db.waitForEnd(late).ErrorCode, receive(t, reported)}, []string{"timed_out", late})
 }
 
+func TestATransactionThatEndsWithTheContextIsNoFailure(t *testing.T) {
+	db, worker := open(t), quietWorker()
+	started := make(chan bool, 1)
+	worker.OnError = func(_ context.Context, _ *postrider.Attempt, err error) { t.Error(err) }
+	worker.Job("wait", func(own context.Context, _ *postrider.Attempt) error {
+		started <- true
+		<-own.Done()
+		// database/sql rolls back when a transaction's context ends, and Commit then reports only that.
+		return db.client.InTransaction(ctx, (*sql.Tx).Rollback)
+	})
+	t.Setenv("POSTRIDER_WORKER_HEARTBEAT", "200ms")
+	db.work(worker)
+	id := db.commit(postrider.NewJob{Name: "wait", MaxAttempts: 1})
+	receive(t, started)
+	is(t, db.client.InTransaction(ctx, func(tx *sql.Tx) error {
+		_, err := db.client.CancelJob(ctx, tx, id)
+		return err
+	}), nil)
+	equal(t, db.waitForEnd(id).Status, postrider.JobCancelled)
+}
+
 func (db *database) waitForEnd(id string) *postrider.JobInfo {
 	db.t.Helper()
 	waiting, cancel := context.WithTimeout(ctx, patience)
