@@ -86,7 +86,7 @@ void AttemptJudge::decide_by_cause(AttemptFacts&& attempt, const AttemptEnd& end
       // An endpoint is often stopped together with its worker.
       if (phase_.shuts_down()) return decide(job, attempt.about, Interrupted{});
       if (circuit_.blames_job(job.delivery_id, has_company)) break;
-      return blame_handler(attempt, end, HandlerCircuit::suspect_delay(job));
+      return blame_handler(attempt, end, circuit_.suspect_delay(job));
     case EndCause::stop_signal:
       return signalled_.push_back({std::move(attempt), end, step_.now() + stop_signal_window});
     case EndCause::job:

@@ -16,7 +16,7 @@ constexpr std::size_t max_suspect_jobs = 10'000;
 }  // namespace
 
 HandlerCircuit::HandlerCircuit(Random& random)
-    : backoff_(min_handler_pause, max_handler_pause, random) {}
+    : random_(&random), backoff_(min_handler_pause, max_handler_pause, random) {}
 
 bool HandlerCircuit::blames_job(const DeliveryId& job, bool has_company) {
   if (!first_failed_) first_failed_ = job;
@@ -65,7 +65,10 @@ std::optional<Instant> HandlerCircuit::paused_until(Instant now) const {
 }
 
 milliseconds HandlerCircuit::suspect_delay(const Job& job) {
-  return handler_probe_time * (1 << std::clamp(job.interruptions, 0, max_suspect_doublings));
+  const auto longest =
+      handler_probe_time * (1 << std::clamp(job.interruptions, 0, max_suspect_doublings));
+  const auto spread = static_cast<std::uint64_t>((longest - handler_probe_time).count());
+  return longest - milliseconds(static_cast<std::int64_t>(random_->next() % (spread + 1)));
 }
 
 }  // namespace postrider::core

@@ -43,10 +43,12 @@ class HandlerCircuit {
   /// When the current pause ends; nothing if there is none.
   [[nodiscard]] std::optional<Instant> paused_until(Instant now) const;
 
-  /// How long a suspect job waits, so that the next probes are other jobs.
-  [[nodiscard]] static milliseconds suspect_delay(const Job& job);
+  /// How long a suspect job waits, so that the next probes are other jobs. It is random, or a job
+  /// would keep returning together with the one that crashes its endpoint.
+  [[nodiscard]] milliseconds suspect_delay(const Job& job);
 
  private:
+  Random* random_;
   Backoff backoff_;
   Instant paused_until_{};
   bool probing_ = false;

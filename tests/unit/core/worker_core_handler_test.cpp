@@ -1,4 +1,7 @@
 // What a worker does when its handler is broken, is signalled, or gets large events.
+#include <algorithm>
+#include <vector>
+
 #include <gtest/gtest.h>
 
 #include "unit/core/worker_script.hpp"
@@ -61,6 +64,20 @@ TEST(WorkerHandler, A_suspect_job_is_blamed_only_once_another_job_has_passed) {
   script.record();
   answer_next_take(script, {task_numbered(1)});
   EXPECT_EQ(end_with_cause(script, 1, EndCause::handler_suspect).attempts, 1);
+}
+
+TEST(WorkerHandler, Suspects_that_fail_together_return_at_different_times) {
+  WorkerScript script;
+  script.begin();
+  std::vector tasks{task_numbered(1), task_numbered(2)};
+  for (auto& task : tasks)
+    task.job.interruptions = 4;
+  answer_next_take(script, tasks);
+  const auto first = end_with_cause(script, 1, EndCause::handler_suspect).available_in;
+  const auto second = end_with_cause(script, 2, EndCause::handler_suspect).available_in;
+  EXPECT_NE(first, second);
+  EXPECT_GE(std::min(first, second), milliseconds(1000));
+  EXPECT_LE(std::max(first, second), milliseconds(16'000));
 }
 
 TEST(WorkerHandler, A_stop_signal_is_a_crash_only_if_the_worker_is_not_stopped_too) {
