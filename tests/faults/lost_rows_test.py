@@ -107,6 +107,13 @@ class Losses(Damaged):
         self.sql.run(f"DELETE FROM outbox_deliveries WHERE id = '{jobs[2]}'")
         self.assertEqual(list(self.violations()), ["jobs_missing"])
 
+    def test_the_purge_sees_a_lost_job_beside_one_whose_event_does_not_look_enqueued(self) -> None:
+        jobs = self.enqueue(20)
+        self.sql.run(f"UPDATE outbox_events SET created_at = {self.time(2020)} WHERE id = '{jobs[0]}'")
+        self.sql.run(f"DELETE FROM outbox_deliveries WHERE id = '{jobs[1]}'")
+        self.purge()
+        self.assertEqual(self.sql.count("outbox_events"), 20)
+
     def test_the_jobs_that_a_dump_without_locks_has_missed_are_replayed(self) -> None:
         self.write(*range(10))
         self.drain(FEE)

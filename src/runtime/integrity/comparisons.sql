@@ -35,14 +35,26 @@ FROM (
   LIMIT :rows) AS s;
 
 -- name: integrity_slice
--- The same for a purge, with a time that no event of the slice was routed before. Primary key.
-SELECT count(*), max(s.seq), min(coalesce(s.routed_at, s.created_at)), {now}
+-- The same for a purge, with a time that no event of the slice was routed before, and a checksum of
+-- the events that look like those of enqueued jobs. Primary key.
+SELECT count(*), max(s.seq), min(s.routed_at), {now}, CAST(sum(s.checksum) AS {integer})
 FROM (
-  SELECT e.seq, e.created_at, e.routed_at
+  SELECT e.seq, coalesce(e.routed_at, e.created_at) AS routed_at,
+    CASE WHEN e.aggregate_id IS NULL AND {stored_as_routed}
+      THEN e.seq % 1000000007 + 1000000007 ELSE 0 END AS checksum
   FROM {schema}{prefix}outbox_events AS e {by_seq}
   WHERE e.seq > :after
   ORDER BY e.seq
   LIMIT :rows) AS s;
+
+-- name: integrity_enqueued_checksum
+-- That checksum for the enqueued jobs themselves. If both agree, a purge needs no integrity_bare_events,
+-- which costs five times as much. The index on (event_seq, route, generation).
+SELECT CAST(sum(d.event_seq % 1000000007 + 1000000007) AS {integer})
+FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+WHERE d.event_seq > :after
+  AND d.event_seq <= :last
+  AND d.route = '@enqueue';
 
 -- name: integrity_sample
 -- The events before the first that has a delivery. If that table was emptied, they are the last that

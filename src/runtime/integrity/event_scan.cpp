@@ -52,11 +52,12 @@ bool is_job_of_saga(const std::string& name) {
   return name.starts_with("saga.");
 }
 
-Result<std::vector<LostJob>> EventScan::examine(std::int64_t after, std::int64_t last) {
+Result<std::vector<LostJob>> EventScan::examine(std::int64_t after, std::int64_t last, Jobs jobs) {
   std::vector<LostJob> lost;
   if (!evidence_.may_read_events) return lost;
   const SqlParameters range{{":after", after}, {":last", last}};
   for (const auto find : {&EventScan::find_enqueued, &EventScan::find_routed}) {
+    if (jobs == Jobs::of_routes && find != &EventScan::find_routed) continue;
     const auto done = (this->*find)(range, lost);
     if (!done && !is_table_unavailable(done.error())) return done.error();
   }

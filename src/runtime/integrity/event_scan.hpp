@@ -22,11 +22,14 @@ struct LostJob {
 /// Ownership: borrows `evidence`.
 class EventScan {
  public:
+  enum class Jobs : std::uint8_t { all, of_routes };
+
   explicit EventScan(Evidence& evidence) : evidence_(evidence) {}
 
   /// Examines the events above `after` and up to `last`, which must be few enough for one result.
   /// Returns the jobs that they have lost, by seq.
-  [[nodiscard]] Result<std::vector<LostJob>> examine(std::int64_t after, std::int64_t last);
+  [[nodiscard]] Result<std::vector<LostJob>> examine(std::int64_t after, std::int64_t last,
+                                                     Jobs jobs = Jobs::all);
   /// Sums up all calls of `examine`. The caller has yet to `confirm` them.
   [[nodiscard]] Losses losses() const;
 

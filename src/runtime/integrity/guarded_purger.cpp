@@ -31,13 +31,14 @@ class GuardedPurger final : public Purger {
     Tables tables(session_.backend().table_reader(), deadline.remaining());
     const auto after = request.after.value();
     const auto rows = static_cast<std::int64_t>(request.rows);
-    const auto slices = POSTRIDER_TRY(
-        unless_unavailable(tables.select<std::int64_t, std::int64_t, Timestamp, Timestamp>(
+    const auto slices = POSTRIDER_TRY(unless_unavailable(
+        tables.select<std::int64_t, std::int64_t, Timestamp, Timestamp, std::int64_t>(
             "integrity_slice", {{":after", after}, {":rows", rows}})));
     if (slices.empty()) return inner_->purge(request, who, deadline);
-    const auto [count, last, oldest, now] = slices.front();
+    const auto [count, last, oldest, now, checksum] = slices.front();
     const bool has_expired = count > 0 && oldest <= request.now.value_or(now) - request.older_than;
-    const auto kept = POSTRIDER_TRY(has_expired ? find_kept(after, last) : std::optional<Range>());
+    const auto kept =
+        POSTRIDER_TRY(has_expired ? find_kept(after, last, checksum) : std::optional<Range>());
     if (!kept) return inner_->purge(request, who, deadline);
     if (const auto report = std::exchange(on_kept_, nullptr)) report(kept_advice);
 
@@ -60,7 +61,8 @@ class GuardedPurger final : public Purger {
   };
 
   /// Returns the part of a slice that covers all its events that have to stay.
-  Result<std::optional<Range>> find_kept(std::int64_t after, std::int64_t last) {
+  Result<std::optional<Range>> find_kept(std::int64_t after, std::int64_t last,
+                                         std::int64_t checksum) {
     if (const auto now = system_clock().steady(); !scan_ || now >= expires_at_) {
       scan_.reset();
       evidence_ = POSTRIDER_TRY(read_evidence(session_, session_.settings().relay.store_timeout));
@@ -75,10 +77,21 @@ class GuardedPurger final : public Purger {
     };
     for (const auto& loss : witnessed_)
       keep(loss.first_seq, loss.last_seq);
-    const auto lost = POSTRIDER_TRY(scan_->examine(after, last));
+    const auto jobs = POSTRIDER_TRY(choose_jobs_to_examine(after, last, checksum));
+    const auto lost = POSTRIDER_TRY(scan_->examine(after, last, jobs));
     for (const auto& job : lost)
       keep(job.seq, job.seq);
     return kept.last > after ? std::optional(kept) : std::nullopt;
+  }
+
+  /// `checksum` is that of the events that look like those of enqueued jobs.
+  Result<EventScan::Jobs> choose_jobs_to_examine(std::int64_t after, std::int64_t last,
+                                                 std::int64_t checksum) {
+    if (checksum == 0) return EventScan::Jobs::of_routes;
+    const auto stored = POSTRIDER_TRY(unless_unavailable(evidence_->tables.select<std::int64_t>(
+        "integrity_enqueued_checksum", {{":after", after}, {":last", last}})));
+    const bool agree = !stored.empty() && std::get<0>(stored.front()) == checksum;
+    return agree ? EventScan::Jobs::of_routes : EventScan::Jobs::all;
   }
 
   const std::unique_ptr<Purger> inner_;
