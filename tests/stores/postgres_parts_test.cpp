@@ -168,6 +168,12 @@ TEST(PostgresErrors, The_state_of_a_failed_connect_stands_in_its_message) {
   EXPECT_EQ(state_in(""), "");
 }
 
+TEST(PostgresErrors, A_server_that_is_starting_has_refused_no_login) {
+  const auto error = login_refused("57P03", "the database system is starting up");
+  EXPECT_THAT(error.message, HasSubstr("the server is not ready"));
+  EXPECT_EQ(error.disposition, retry);
+}
+
 ReadPosition position_at(std::int64_t seq, std::vector<XidRange> in_flight = {},
                          std::int64_t floor = 0) {
   return {seq, floor, std::move(in_flight), ServerIdentity{"77", 1}};

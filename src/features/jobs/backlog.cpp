@@ -28,9 +28,8 @@ constexpr milliseconds max_heartbeat_age = std::chrono::minutes(1);
 std::string advice_for_unknown_job(const std::string& job, const std::string& queue,
                                    const JobStatus* status) {
   if (job.starts_with("saga.")) {
-    return "Deploy the code of this saga. If nobody needs it, end each instance that `postrider "
-           "saga "
-           "list` shows with `postrider saga abandon`.";
+    return "Deploy the code of this saga. If nobody needs it, end each instance that "
+           "`postrider saga list` shows with `postrider saga abandon`.";
   }
   std::vector<std::string> known;
   for (const auto& counts : status != nullptr ? status->jobs : std::vector<JobCounts>()) {
@@ -40,8 +39,7 @@ std::string advice_for_unknown_job(const std::string& job, const std::string& qu
   // Only the first job of a serial key has been refused, so its code would not find the others.
   return fmt::format(
       "{}Deploy its handler. If nobody needs these jobs, run `postrider job cancel --job {} "
-      "--queue "
-      "{} --status pending`.",
+      "--queue {} --status pending`.",
       near ? "Did you mean " + *near + "? " : "", job, queue);
 }
 

@@ -236,6 +236,18 @@ class Findings(Advised):
         self.follow(self.finding("failed"), "dead discard")
         self.await_pass()
 
+    def test_a_saga_has_no_code(self) -> None:
+        self.worker(INVOICE)
+        self.cli("job", "enqueue", "saga.trip")
+        self.await_refusals()
+        text = self.finding("unknown_jobs_blocked")
+        self.assertIn("`postrider saga abandon`", text)
+        self.assertNotIn("job cancel", text)
+
+    def test_a_forgotten_type_is_still_declared(self) -> None:
+        self.worker({"invoice": ALL | {"on": ["a.*", "b.new"]}})
+        self.assertIn("stores it again", self.cli("route", "forget", "invoice", "--type=b.new"))
+
 
 class MovedTypes(Advised):
     def test_a_type_has_gone_to_another_subscriber(self) -> None:
@@ -271,7 +283,7 @@ class MovedTypes(Advised):
             self.sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('k', '0', 'b.new')")
         self.write(0)
         eventually(lambda: self.sql.count("outbox_deliveries") == 4, 0.1)
-        self.cli("route", "forget", "invoice", "--type=b.new")
+        self.assertNotIn("stores it again", self.cli("route", "forget", "invoice", "--type=b.new"))
         eventually(lambda: self.skip_waits() or self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0.2)
         text = self.finding("failed")
         self.follow(text, "job cancel --job invoice --type b.new")
