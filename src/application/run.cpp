@@ -245,7 +245,7 @@ JobRunnerFactory app_runner(State& state, Watchdog& watchdog, const WorkerOption
       };
 }
 
-Result<void> migrate_store(const State& state) {
+Result<void> migrate_store(const State& state, observe::Log& log) {
   const auto migrator = state.session.backend().migrator();
   const auto apply = [&]() -> Result<void> {
     const auto steps =
@@ -258,8 +258,13 @@ Result<void> migrate_store(const State& state) {
   const auto reached = tables_of(state.session).now();
   if (!reached && runtime::may_come_back(reached.error())) return reached.error();
   POSTRIDER_TRY(store::retry_schema_change(apply, {}));
-  POSTRIDER_TRY(runtime::register_subscribers(state.session, state.declared,
-                                              core::RegisteredUntil::deployed));
+  const auto registry = POSTRIDER_TRY(runtime::register_subscribers(
+      state.session, state.declared, core::RegisteredUntil::deployed));
+  for (const auto& each : state.declared.subscribers) {
+    if (!core::is_name_taken(registry, state.declared.subscribers, each)) continue;
+    log.write(Severity::warning, "subscriber_not_registered",
+              {{"route", each.name}, {"detail", runtime::taken_name_text()}});
+  }
   return {};
 }
 
@@ -275,7 +280,7 @@ void App::migrate_until(const std::stop_token& stop) {
   if (state.stores) return migrate_stores(state, log, stop);
   Result<void> last;
   const auto attempt = [&] {
-    last = migrate_store(state);
+    last = migrate_store(state, log);
     const bool is_locked =
         !last && (last.error().code == ErrorCode::busy || last.error().code == ErrorCode::conflict);
     if (is_locked) last.value();  // It has been retried for long enough, and is no outage.

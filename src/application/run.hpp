@@ -25,7 +25,7 @@ void add_app_subscribers(State& state, runtime::Runtime& work);
                                           const WorkerOptions& options,
                                           std::size_t max_transactions);
 /// Makes one attempt.
-[[nodiscard]] Result<void> migrate_store(const State& state);
+[[nodiscard]] Result<void> migrate_store(const State& state, observe::Log& log);
 
 /// Requires for these two: `all.stores` is set.
 void run_stores(State& all);

@@ -62,7 +62,7 @@ class AppOfStores final : public runtime::StoreHost {
 
  private:
   void work(State& store, const runtime::SupervisedRun& run) {
-    if (all_.migrates_stores && !store.is_migrated) migrate_store(store).value();
+    if (all_.migrates_stores && !store.is_migrated) migrate_store(store, run.log).value();
     store.session.backend().job_store()->check_schema(store.session.deadline()).value();
     run.identities.pass(store.session, run.log, run.stop).value();
     warn_of_subscriptions(store, store.subscribe(core::RegisteredUntil::started).value(), run.log);
@@ -131,7 +131,7 @@ void migrate_stores(State& all, observe::Log& log, const std::stop_token& stop) 
     if (stop.stop_requested()) return;
     try {
       const auto store = all.stores->open(name);
-      migrate_store(*store).value();
+      migrate_store(*store, log).value();
       store->is_migrated = true;
       is_hopeless = false;
     } catch (const Exception& failure) {

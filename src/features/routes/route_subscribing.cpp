@@ -28,11 +28,8 @@ ExitCode run_route_subscribe(const Call<RouteOptions>& options, Console& console
     for (const auto& each : declared->subscribers) {
       if (twins.contains(each.name))
         own.complain(each.name, runtime::twin_text(twins.at(each.name)));
-      if (core::is_name_taken(*registry, declared->subscribers, each)) {
-        own.complain(each.name,
-                     "it is not registered, because a rename still links it to another subscriber. "
-                     "Finish that deployment and subscribe again, or replay its events later.");
-      }
+      if (core::is_name_taken(*registry, declared->subscribers, each))
+        own.complain(each.name, runtime::taken_name_text());
     }
     own.print(
         fmt::format("Registered {}.\n", counted(std::ssize(declared->subscribers), "subscriber")));

@@ -189,6 +189,11 @@ std::string twin_text(const std::string& twin) {
       twin);
 }
 
+std::string taken_name_text() {
+  return "it is not registered, because a rename still links it to another subscriber. Finish that "
+         "deployment and subscribe again, or replay its events later.";
+}
+
 std::string absence_advice(const std::string& route) {
   if (route.starts_with(subscriber_prefix)) {
     return fmt::format(

@@ -34,6 +34,8 @@ struct ConflictText {
 /// Requires: the conflict is of one of the last four kinds.
 [[nodiscard]] ConflictText conflict_text(const core::NameConflict& conflict);
 [[nodiscard]] std::string twin_text(const std::string& twin);
+/// For a subscriber of which `core::is_name_taken` is true.
+[[nodiscard]] std::string taken_name_text();
 
 /// Counts the routed events that `own` would get if it started now, as the routes of a first relay.
 [[nodiscard]] Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,

@@ -820,6 +820,19 @@ TEST_F(AppOnSqlite, It_warns_of_a_typed_subscriber_that_asks_for_other_types) {
   EXPECT_EQ(warnings, 1);
 }
 
+TEST_F(AppOnSqlite, It_warns_if_a_rename_keeps_it_from_registering_a_subscriber) {
+  open().on<Placed>("old", note).migrate();
+  auto renaming = open();
+  const auto running = in_background(renaming.on<Placed>("new", note, {.renamed_from = "old"}));
+  place(renaming, 1);
+  ASSERT_TRUE(comes_true([&] { return !notes_of(renaming).empty(); }));
+  std::vector<std::string> lines;
+  App both(
+      {.store = url, .log = [&](Severity, std::string_view line) { lines.emplace_back(line); }});
+  both.on<Placed>("new", note).on<Placed>("old", note).migrate();
+  EXPECT_THAT(lines, ElementsAre(HasSubstr("subscriber_not_registered")));
+}
+
 TEST_F(AppOnSqlite, It_warns_once_of_jobs_with_more_attempts_than_their_definition) {
   std::atomic<int> warnings = 0;
   App app({.store = url, .log = [&](Severity, std::string_view line) {
