@@ -48,7 +48,7 @@ FROM (
   LIMIT :rows) AS s;
 
 -- name: integrity_enqueued_checksum
--- That checksum for the enqueued jobs themselves. If both agree, a purge needs no integrity_bare_events,
+-- That checksum for the enqueued jobs. If both agree, a purge needs no integrity_bare_events,
 -- which costs five times as much. The index on (event_seq, route, generation).
 SELECT CAST(sum(d.event_seq % 1000000007 + 1000000007) AS {integer})
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
