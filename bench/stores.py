@@ -96,7 +96,7 @@ def main() -> None:
         stack.callback(worker.terminate)
         writer, holder = connect(options.store, database), connect(options.store, database)
         stack.callback(holder.connection.close)
-        sample(writer, stores[-1:], folder / "started")  # The last store has started.
+        sample(writer, stores, folder / "started")  # The stores start one by one, so this waits for all.
         figures = {"idle": sample(writer, random.choices(others, k=options.samples), folder / "started")}
         writer.execute(f"SELECT count({busy}.postrider_enqueue('default', 'import', '{{}}'))"
                        f" FROM generate_series(1, {options.waiting})")
