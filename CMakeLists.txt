@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 set(postrider_parent_version "${CMAKE_PROJECT_VERSION}")
-project(postrider VERSION 0.7.0
+project(postrider VERSION 0.8.0
         DESCRIPTION "Reliable events and jobs out of a SQL database"
         LANGUAGES CXX C)
 

@@ -16,12 +16,13 @@ const FIELDS = [
 const FLAGS = [
   ['archive', 'Include archived events'],
   ['include_discarded', 'Include discarded events'],
-  ['include_empty', 'Include erased and empty events'],
+  ['include_empty', 'Include erased events'],
   ['include_purged', 'Include events whose jobs were deleted'],
   ['skip_failed', 'Skip events that fail'],
 ];
 const LEFT_OUT = {
-  has_job: 'with a job', undelivered: 'not delivered yet', discarded: 'discarded', empty: 'erased or empty', unreadable: 'damaged',
+  has_job: 'with a job', undelivered: 'not delivered yet', discarded: 'discarded', empty: 'erased', unreadable: 'damaged',
+  possible_jobs: 'from an old archive that may be jobs',
 };
 const TYPING_PAUSE_MS = 400;
 const SHOWN_REPLAYS = 10;

@@ -21,15 +21,17 @@ const (
 // On MySQL and SQLite it uses a savepoint, so no other goroutine may use tx meanwhile.
 func (c *Client[Tx]) EnqueueMany(ctx context.Context, tx Tx, jobs []NewJob) ([]Enqueued, error) {
 	batch, prepared := c.newBatch(ctx), make([]preparedJob, len(jobs))
+	cause := inheritedCause(ctx)
 	for i := range jobs {
 		job, err := jobs[i].prepare()
 		if err == nil {
+			job.event.Headers = job.withJitter(withCause(job.event.Headers, cause))
 			err = batch.add(job.event, job.IdempotencyKey)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%w (in the job at index %d)", err, i)
 		}
-		job.event.Headers, prepared[i] = job.withJitter(job.event.Headers), job
+		prepared[i] = job
 	}
 	sql := c.statements(ctx, tx)
 	var enqueued []Enqueued
@@ -95,7 +97,7 @@ func (b *batch) add(event *Event, idempotencyKey string) error {
 	} else if idempotencyKey != "" {
 		return invalid("a batch cannot have an IdempotencyKey; write that row alone")
 	}
-	return nil
+	return checkHeaders(event.Headers)
 }
 
 func (e *Event) size() int {

@@ -16,6 +16,7 @@ import (
 const (
 	maxDelay        = 10 * 365 * 24 * time.Hour
 	maxPayloadBytes = 64 << 20
+	maxHeaderBytes  = 4 << 20
 )
 
 var (
@@ -101,6 +102,9 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 	key := sql.keyOf(given.IdempotencyScope, given.IdempotencyKey, event)
 	// The trace context is not part of the key's hash, because a repeated request has another one.
 	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
+	if err := checkHeaders(event.Headers); err != nil {
+		return "", err
+	}
 	return sql.result(sql.emit(event, given.Version, when, key))
 }
 
@@ -229,6 +233,23 @@ func checkNames(pairs ...string) error {
 		if name == "" || len(name) > 255 || !utf8.ValidString(name) || strings.IndexFunc(name, isControl) >= 0 {
 			return invalid(pairs[i] + " must have 1 to 255 bytes of UTF-8 and no control characters")
 		}
+	}
+	return nil
+}
+
+// checkHeaders refuses what a relay could not read, and what encoding/json would silently change.
+func checkHeaders(headers map[string]string) error {
+	size := 0
+	for name, value := range headers {
+		if !utf8.ValidString(name) || !utf8.ValidString(value) {
+			return invalid("the names and values of Headers must be UTF-8; put bytes into the payload")
+		}
+		size += len(name) + len(value) + 1
+	}
+	if 6*size < maxHeaderBytes { // An escape has at most six bytes.
+		return nil
+	} else if encoded, _ := encodeJSON(headers); len(encoded) > maxHeaderBytes {
+		return invalid("Headers can have at most 4 MiB as JSON; move some into the payload")
 	}
 	return nil
 }

@@ -37,7 +37,10 @@ func (c *Client[Tx]) enqueue(ctx context.Context, tx Tx, given *NewJob, needsSki
 	}
 	sql := c.statements(ctx, tx)
 	key := sql.keyOf(job.IdempotencyScope, job.IdempotencyKey, job.event)
-	job.event.Headers = job.withJitter(c.traced(ctx, causeOf(ctx), job.Headers))
+	job.event.Headers = job.withJitter(withCause(c.traced(ctx, causeOf(ctx), job.Headers), inheritedCause(ctx)))
+	if err := checkHeaders(job.event.Headers); err != nil {
+		return Enqueued{}, err
+	}
 	enqueued := sql.enqueue(job, key, needsSkipped)
 	if sql.err != nil {
 		return Enqueued{}, sql.err

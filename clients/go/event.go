@@ -97,6 +97,28 @@ func newID() string {
 	return digits[:8] + "-" + digits[8:12] + "-" + digits[12:16] + "-" + digits[16:20] + "-" + digits[20:]
 }
 
+const causeHeader = "postrider-cause"
+
+// inheritedCause returns the aggregate that the running handler's jobs and sagas inherit, so that
+// `postrider erase` finds them. It is empty if there is none.
+func inheritedCause(ctx context.Context) string {
+	event := causeOf(ctx)
+	if event == nil {
+		return ""
+	} else if event.Aggregate != (Aggregate{}) {
+		return event.Aggregate.Type + "/" + event.Aggregate.ID
+	}
+	return event.Headers[causeHeader]
+}
+
+// withCause returns the headers of a job with its cause added, unless they have one.
+func withCause(headers map[string]string, cause string) map[string]string {
+	if cause == "" || headers[causeHeader] != "" {
+		return headers
+	}
+	return withEntry(headers, causeHeader, cause)
+}
+
 // causeOf returns the event of the running handler. Whatever the handler writes inherits the trace
 // context of that event.
 func causeOf(ctx context.Context) *Event {

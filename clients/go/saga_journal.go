@@ -34,6 +34,7 @@ type journal struct {
 	*statements
 	tx     any
 	traced func(headers map[string]string) map[string]string
+	cause  string
 	// owesFence is true while the transaction has left its fence to writeFenced.
 	owesFence bool
 	// merged says what the driver sends together. If it has begun, the fence and the guard have run.
@@ -46,17 +47,17 @@ type journal struct {
 const isCancelled = "EXISTS (SELECT 1 FROM @saga_barrier WHERE saga_id = i.id AND step IN ('" + cancelRow + "', '" + undoRow + "'))"
 
 func (c *Client[Tx]) journal(ctx context.Context, tx Tx) *journal {
-	return &journal{statements: c.statements(ctx, tx), tx: tx, traced: func(headers map[string]string) map[string]string {
-		return c.traced(ctx, causeOf(ctx), headers)
-	}}
+	traced := func(headers map[string]string) map[string]string { return c.traced(ctx, causeOf(ctx), headers) }
+	return &journal{statements: c.statements(ctx, tx), tx: tx, traced: traced, cause: inheritedCause(ctx)}
 }
 
 func (j *journal) start(name, key, input, queue string, version int, parentID string) string {
 	id, now := sagaID(name, key), j.now()
+	progress := sagaProgress{Queue: queue, Cause: j.cause, stored: initialProgress}
 	if j.insertIfAbsent("saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"+
 		" failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"+
 		" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, "+repeated(now, 3)+")",
-		id, name, version, key, orNull(parentID), input, j.encodeProgress(sagaProgress{Queue: queue, stored: initialProgress})) {
+		id, name, version, key, orNull(parentID), input, j.encodeProgress(progress)) {
 		j.enqueueTurn(name, id, queue)
 	}
 	return id
@@ -127,7 +128,7 @@ func (j *journal) enqueueJob(given NewJob) {
 	given.RetryDelays, given.MaxDeaths = sagaJobDelays, len(sagaJobDelays)
 	job, err := given.prepare()
 	if j.fail(err); j.err == nil {
-		job.event.Headers = j.traced(nil)
+		job.event.Headers = withCause(j.traced(nil), j.cause)
 		j.enqueue(job, nil, false)
 	}
 }

@@ -105,6 +105,7 @@ type sagaProgress struct {
 	Overdue     bool       `json:"overdue"`
 	Announce    bool       `json:"announce,omitempty"`
 	Erased      bool       `json:"erased,omitempty"`
+	Cause       string     `json:"cause,omitempty"`
 	Wait        *sagaWait  `json:"wait,omitempty"`
 	Stuck       *stuckMark `json:"stuck,omitempty"`
 	// UnknownFields counts what the function did not know at its first reading of a value, by the step's position.

@@ -197,8 +197,14 @@ final class Postrider // phpcs:ignore PSR1.Classes.ClassDeclaration -- The relea
         if (!isset($headers['traceparent'])) {
             $headers += array_filter($this->trace ? ($this->trace)() : [], 'is_string') ?: Inbox::$trace;
         }
+        if ($given instanceof Job && Inbox::$cause !== null) {
+            $headers += ['postrider-cause' => Inbox::$cause];
+        }
+        $json = $headers ? Values::json((object) $headers) : null;
+        $fits = strlen($json ?? '') <= 4 << 20;
+        Values::check($fits, 'The headers can have at most 4 MiB as JSON. Move some into the payload.');
         return ['id' => $event->fields['id'] ?? Values::newId(), 'body' => $event->body, 'options' => $options,
-            'headers' => $headers ? Values::json((object) $headers) : null] + $event->fields;
+            'headers' => $json] + $event->fields;
     }
 
     /**

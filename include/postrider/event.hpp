@@ -38,6 +38,9 @@ struct NewEvent {
   std::string content_type = "application/json";
   Headers headers;
   std::optional<Timestamp> available_at;  ///< not to be delivered before this time
+  /// The original time of an imported event; by default the time of the insert. Also set
+  /// `available_at` to the present, because lag and a job's expiry count from the later of the two.
+  std::optional<Timestamp> created_at = {};
 };
 
 /// What a client calls its own request, so that a repeated request writes no second event.
@@ -79,7 +82,8 @@ struct EventLimits {
 /// Tells whether `event` may be written.
 ///
 /// Names must be valid UTF-8 without control characters, `type` and both parts of an aggregate not
-/// empty. Errors: `invalid_argument` with field and position, `limit_exceeded` with both numbers.
+/// empty. Whatever the limits, the headers must not exceed 4 MiB as JSON, which is what a relay
+/// reads. Errors: `invalid_argument` with field and position, `limit_exceeded` with both numbers.
 [[nodiscard]] Result<void> check(const NewEvent& event, const EventLimits& limits = {});
 
 /// The first 14 bits of md5(type '/' id), the same in every language; 0 to 16383. An event without

@@ -128,12 +128,17 @@ struct JobPolicy {
 /// the job by a random part of up to this size.
 inline constexpr std::string_view retry_jitter_header = "postrider-retry-jitter";
 
+/// A job that a handler enqueues has the aggregate of that handler's event in this header, as
+/// TYPE/ID. Erasing the aggregate then erases the job too.
+inline constexpr std::string_view cause_header = "postrider-cause";
+
 /// A job's hooks, with what their events take from the job's own event.
 struct HookContext {
   JobHooks hooks;
   std::string event_type;
   std::optional<Aggregate> aggregate;
-  int depth = 0;  ///< of the job's own event; 0 when no hook wrote it
+  int depth = 0;           ///< of the job's own event; 0 when no hook wrote it
+  std::string cause = {};  ///< the job's `cause_header`, which the event of a hook inherits
 };
 
 /// A job's row as an attempt sees it: what is needed to judge how the attempt ended.

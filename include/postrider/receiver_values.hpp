@@ -114,6 +114,8 @@ inline constexpr std::string_view contention = "contention";    ///< deadlocks o
 inline constexpr std::string_view version_gap = "version_gap";
 inline constexpr std::string_view version_stale = "version_stale";
 inline constexpr std::string_view content_conflict = "content_conflict";
+/// It is so old that the purge may have deleted its receipt.
+inline constexpr std::string_view older_than_receipts = "older_than_receipts";
 inline constexpr std::string_view undecodable = "undecodable";
 inline constexpr std::string_view receiver_crashed = "receiver_crashed";
 }  // namespace inbox_code
@@ -168,6 +170,14 @@ struct StoredMessage {
   IncomingMessage message;      ///< key, headers and body as they were delivered
   bool version_waived = false;  ///< a person has overruled the version check
   ErrorText error = {};         ///< of the latest failure
+  std::string former_key = {};  ///< its ordering key, if it has left its line
+};
+
+/// The newest of the receipts of one consumer and source that the purge has deleted, in
+/// milliseconds since 1970. Both are 0 until the purge deletes one.
+struct ReceiptHorizon {
+  std::int64_t id_time_ms = 0;   ///< the time in the id, among the ids that are a UUIDv7
+  std::int64_t received_ms = 0;  ///< the time of processing, among the others
 };
 
 /// What is stored of a message and of its line.
@@ -176,6 +186,7 @@ struct InboxLine {
   std::optional<std::int64_t> head_id;
   std::int64_t head_version = InboxPlace::unchecked;
   bool head_parked = false;  ///< the head waited behind another, and is not due until it is woken
+  ReceiptHorizon horizon = {};
 };
 
 /// A search for the stored messages that a receiver should process now.

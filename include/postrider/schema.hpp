@@ -28,6 +28,7 @@ struct MigrationStep {
   int number = 0;
   std::string name;
   std::string up;
+  /// Empty for the steps 2 to 39, which cannot be rolled back. That of step 1 removes everything.
   std::string down;
   bool applied = false;
 };
@@ -45,9 +46,15 @@ class Migrator {
   /// do.
   virtual Result<std::vector<int>> up(std::optional<int> target, Deadline deadline) = 0;
 
-  /// Takes steps back until `target` is the highest one applied; 0 removes everything.
+  /// Describes the data that `down` would delete, as in "idempotency keys: 3". It changes nothing.
   ///
-  /// Errors: `conflict` when rows would be lost and `even_with_rows` is false.
+  /// Cost: it counts the rows of whole tables.
+  virtual Result<std::vector<std::string>> data_at_risk(int target, Deadline deadline) = 0;
+
+  /// Rolls steps back until `target` is the highest one applied. The lowest target is 39, the
+  /// schema of 0.7.0. The target 0 removes all of Postrider's tables, from any schema.
+  ///
+  /// Errors: `conflict` when there is `data_at_risk` and `even_with_rows` is false.
   virtual Result<std::vector<int>> down(int target, bool even_with_rows, Deadline deadline) = 0;
 };
 

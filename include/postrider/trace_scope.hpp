@@ -1,6 +1,9 @@
 #pragma once
 /// \file
-/// `TraceScope` passes a W3C trace context on to events and jobs.
+/// `TraceScope` passes a W3C trace context on to events and jobs, and an aggregate on to jobs.
+
+#include <optional>
+#include <string>
 
 #include <postrider/event.hpp>
 
@@ -14,15 +17,21 @@ namespace postrider {
 class TraceScope {
  public:
   explicit TraceScope(const Headers& headers);
+  /// For the handler of an event. The jobs and sagas that it starts also get `aggregate` as their
+  /// cause, or else the cause in `headers`.
+  TraceScope(const Headers& headers, const std::optional<Aggregate>& aggregate);
   ~TraceScope();
   TraceScope(const TraceScope&) = delete;
   TraceScope& operator=(const TraceScope&) = delete;
 
   /// Adds the context of the thread's innermost scope, if there is one.
   static void inject(Headers& headers);
+  /// Returns the cause of the thread's innermost scope as TYPE/ID, or an empty string.
+  [[nodiscard]] static std::string cause();
 
  private:
   Headers context_;
+  std::string cause_;
   const TraceScope* outer_;
 };
 

@@ -6,6 +6,14 @@ SET foreign_key_checks = 0;
 
 CREATE SEQUENCE `outbox_events_seq` start with 1 minvalue 1 maxvalue 9223372036854775806 increment by 1 cache 1000 nocycle ENGINE=InnoDB;
 
+CREATE TABLE `inbox_horizons` (
+  `consumer` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `source` varchar(255) COLLATE utf8mb4_nopad_bin NOT NULL,
+  `id_time_ms` bigint(20) NOT NULL,
+  `received_ms` bigint(20) NOT NULL,
+  PRIMARY KEY (`consumer`,`source`)
+) ENGINE=InnoDB DEFAULT CHARSET=latin1 COLLATE=latin1_swedish_ci;
+
 CREATE TABLE `inbox_messages` (
   `id` bigint(20) NOT NULL AUTO_INCREMENT,
   `consumer` varbinary(255) NOT NULL,
@@ -207,6 +215,7 @@ CREATE TABLE `outbox_events` (
   `headers` mediumtext COLLATE utf8mb4_bin DEFAULT NULL,
   `payload` longblob DEFAULT NULL,
   `payload_bytes` longblob DEFAULT NULL,
+  `erased_at` datetime(6) DEFAULT NULL,
   PRIMARY KEY (`seq`),
   UNIQUE KEY `outbox_events_id_key` (`id`),
   UNIQUE KEY `outbox_events_version_key` (`aggregate_type`,`aggregate_id`,`aggregate_version`),
@@ -711,6 +720,17 @@ BEGIN
   DECLARE hash BINARY(32);
   DECLARE supplied_slot BIGINT DEFAULT NEW.slot;
   DECLARE drawn, period BIGINT;
+  IF NEW.headers IS NOT NULL AND coalesce(NEW.seq, 0) < 1 THEN
+    IF octet_length(NEW.headers) > 4194304 THEN
+      SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025,
+        MESSAGE_TEXT = 'this event could not be delivered: headers_have_at_most_4_mib';
+    ELSEIF NEW.headers REGEXP replace(concat(
+      '"([^"~~]++|~~["~~/bfnrtu])*+"(*SKIP)(*FAIL)|"|[-.][^0-9]|[^.0-9][0-9]{309}',
+      '|[eE][+]*0*(30[89]|3[1-9][0-9]|[4-9][0-9]{2}|[1-9][0-9]{3})'), '~', char(92 USING ascii)) THEN
+      SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025, MESSAGE_TEXT =
+        'this event could not be delivered: its headers have an invalid string or number';
+    END IF;
+  END IF;
   IF NEW.aggregate_type IS NOT NULL AND NEW.aggregate_id IS NOT NULL THEN
     SET name = concat(cast(NEW.aggregate_type AS BINARY), '/', cast(NEW.aggregate_id AS BINARY));
     IF NOT @postrider_ordering <=> 'off' THEN

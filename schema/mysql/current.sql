@@ -4,6 +4,14 @@
 
 SET foreign_key_checks = 0;
 
+CREATE TABLE `inbox_horizons` (
+  `consumer` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `source` varchar(255) COLLATE utf8mb4_0900_bin NOT NULL,
+  `id_time_ms` bigint NOT NULL,
+  `received_ms` bigint NOT NULL,
+  PRIMARY KEY (`consumer`,`source`)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3;
+
 CREATE TABLE `inbox_messages` (
   `id` bigint NOT NULL AUTO_INCREMENT,
   `consumer` varbinary(255) NOT NULL,
@@ -205,6 +213,7 @@ CREATE TABLE `outbox_events` (
   `headers` mediumtext COLLATE utf8mb4_bin,
   `payload` longblob,
   `payload_bytes` longblob,
+  `erased_at` datetime(6) DEFAULT NULL,
   PRIMARY KEY (`seq`),
   UNIQUE KEY `outbox_events_id_key` (`id`),
   UNIQUE KEY `outbox_events_version_key` (`aggregate_type`,`aggregate_id`,`aggregate_version`),
@@ -224,7 +233,7 @@ CREATE TABLE `outbox_events` (
   CONSTRAINT `slot_has_14_bits_6c927db9` CHECK ((`slot` between 0 and 16383)),
   CONSTRAINT `type_has_1_to_255_bytes_6c927db9` CHECK ((length(`type`) between 1 and 255)),
   CONSTRAINT `type_has_no_control_characters_6c927db9` CHECK ((not(regexp_like(convert(hex(`type`) using ascii),_ascii'^(..)*([01].|7F)'))))
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb3 ROW_FORMAT=DYNAMIC;
+) /*!50100 TABLESPACE `innodb_system` */ ENGINE=InnoDB DEFAULT CHARSET=utf8mb3 ROW_FORMAT=DYNAMIC;
 
 CREATE TABLE `outbox_excerpts` (
   `event_seq` bigint NOT NULL,

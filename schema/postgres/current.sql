@@ -309,6 +309,34 @@ DECLARE
   entry text;
   done boolean;
 BEGIN
+  IF NEW.headers IS NOT NULL THEN
+    IF pg_catalog.starts_with(NEW.headers, '\x7b') THEN
+      NEW.headers := pg_catalog.convert_from(NEW.headers::bytea, 'UTF8');
+    END IF;
+    -- The text itself is kept, never what a cast would make of it.
+    IF pg_catalog.json_typeof(NEW.headers::json) <> 'object' THEN
+      broken_rule := 'headers_are_a_json_object';
+    -- Short headers without a number need no more, and neither does a restored row.
+    ELSIF (pg_catalog.octet_length(NEW.headers) > 4194304
+        OR NEW.headers COLLATE "C" ~ '[,:[][[:space:]-]*[0-9]')
+      AND (NEW.seq IS NULL OR pg_catalog.current_setting('search_path') <> '') THEN
+      IF pg_catalog.octet_length(NEW.headers) > 4194304 THEN
+        broken_rule := 'headers_have_at_most_4_mib';
+      ELSIF EXISTS (
+        SELECT
+        FROM pg_catalog.regexp_matches(
+          pg_catalog.regexp_replace(NEW.headers COLLATE "C", '"[^"\\]*(?:\\.[^"\\]*)*"', '', 'g'),
+          '[0-9][0-9.eE+-]*', 'g') AS n (digits)
+        WHERE n.digits[1]::numeric > 1.7976931348623158e308) THEN
+        broken_rule := 'numbers_in_headers_fit_a_double';
+      END IF;
+    END IF;
+    IF broken_rule IS NOT NULL THEN
+      RAISE EXCEPTION 'this event could not be delivered: %', broken_rule
+      USING ERRCODE = 'check_violation', CONSTRAINT = broken_rule, TABLE = TG_TABLE_NAME;
+    END IF;
+  END IF;
+
   -- A null anywhere makes this test unknown, which leads to the full check.
   IF (NEW.content_type = 'application/json'
     AND least(NEW.type, NEW.aggregate_type, NEW.aggregate_id COLLATE "C") <> ''
@@ -380,18 +408,6 @@ BEGIN
           HINT = 'Insert the payload itself. With JPA, remove @Lob from the field. For an adopted '
             'table, repeat the adoption with --map payload=lob:COLUMN.';
       END IF;
-    END IF;
-  END IF;
-
-  IF NEW.headers IS NOT NULL THEN
-    IF pg_catalog.starts_with(NEW.headers, '\x7b') THEN
-      NEW.headers := pg_catalog.convert_from(NEW.headers::bytea, 'UTF8');
-    END IF;
-    -- The text itself is kept, never what a cast would make of it.
-    IF pg_catalog.json_typeof(NEW.headers::json) <> 'object' THEN
-      RAISE EXCEPTION 'this event could not be delivered: headers_are_a_json_object'
-      USING ERRCODE = 'check_violation', CONSTRAINT = 'headers_are_a_json_object',
-        TABLE = TG_TABLE_NAME;
     END IF;
   END IF;
 
@@ -799,6 +815,15 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_refuse_worker() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  RAISE EXCEPTION 'this store was upgraded, and needs Postrider 0.8.0 or later. Install it'
+    USING ERRCODE = 'PR003';
+END
+$$;
+
 CREATE FUNCTION public.outbox_relay_listens() RETURNS boolean
     LANGUAGE plpgsql
     AS $$
@@ -967,6 +992,25 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.postrider_api_roles() RETURNS TABLE(id oid, name text, has_all_tables boolean)
+    LANGUAGE sql STABLE
+    AS $_$
+  SELECT r.oid, r.rolname::text,
+    r.oid IN (SELECT g.grantee FROM pg_catalog.aclexplode(audit.relacl) AS g)
+  FROM pg_catalog.pg_class AS audit, (
+    SELECT 0::oid AS oid, 'public' AS rolname
+    UNION ALL
+    SELECT r.oid, r.rolname
+    FROM pg_catalog.pg_roles AS r
+    WHERE NOT r.rolsuper AND NOT r.rolbypassrls AND r.rolname <> 'service_role'
+      AND (r.rolname ~ '(^|_)(anon|anonymous|authenticated)$' OR (NOT r.rolcanlogin AND r.oid IN (
+        SELECT m.roleid
+        FROM pg_catalog.pg_auth_members AS m
+        WHERE pg_catalog.pg_get_userbyid(m.member) ~ '(^|_)authenticator$')))) AS r
+  WHERE audit.oid = pg_catalog.to_regclass('"public".postrider_audit')
+    AND r.oid <> audit.relowner
+$_$;
+
 CREATE FUNCTION public.postrider_emit(id uuid, type text, aggregate_type text, aggregate_id text, aggregate_version bigint, payload text, headers text, by_search_path boolean) RETURNS void
     LANGUAGE plpgsql
     AS $_$
@@ -1010,16 +1054,17 @@ BEGIN
     ORDER BY 1) AS a;
   INSERT INTO "public".outbox_events (
     id, type, aggregate_type, aggregate_id, aggregate_version, content_type, headers, payload,
-    payload_bytes, available_at)
+    payload_bytes, available_at, created_at)
   SELECT coalesce(e.id, "public".outbox_uuidv7()), e.type, e.aggregate_type, e.aggregate_id,
     e.aggregate_version, coalesce(e.content_type, 'application/json'), e.headers, e.payload,
     pg_catalog.decode(e.payload_base64, 'base64'),
-    coalesce(e.available_at, pg_catalog.clock_timestamp() + e.delay_ms * interval '1 ms')
+    coalesce(e.available_at, pg_catalog.clock_timestamp() + e.delay_ms * interval '1 ms'),
+    coalesce(e.created_at, pg_catalog.clock_timestamp())
   FROM pg_catalog.jsonb_array_elements(events) WITH ORDINALITY AS j (fields, place),
     pg_catalog.jsonb_to_record(j.fields) AS e (
       id uuid, type text, aggregate_type text, aggregate_id text, aggregate_version bigint,
       content_type text, headers text, payload text, payload_base64 text, available_at timestamptz,
-      delay_ms bigint)
+      delay_ms bigint, created_at timestamptz)
   ORDER BY j.place;
   GET DIAGNOSTICS written = ROW_COUNT;
   RETURN written;
@@ -1245,6 +1290,60 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.postrider_revoke_api_privileges(names text[]) RETURNS SETOF text
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+  held record;
+BEGIN
+  FOR held IN
+    SELECT 'TABLE ' || c.oid::regclass::text AS object, r.name
+    FROM pg_catalog.unnest(names) AS n (name)
+      INNER JOIN pg_catalog.pg_class AS c
+        ON c.oid = pg_catalog.to_regclass('"public".' || n.name)
+      CROSS JOIN "public".postrider_api_roles() AS r
+    WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
+      -- The name `outbox` may be the application's.
+      AND (n.name <> 'outbox' OR pg_catalog.pg_get_viewdef(c.oid) LIKE '%outbox_events%')
+      AND r.id IN (SELECT g.grantee FROM pg_catalog.aclexplode(c.relacl) AS g)
+      AND (r.has_all_tables OR EXISTS (
+        SELECT
+        FROM pg_catalog.pg_default_acl AS d, pg_catalog.unnest(d.defaclacl) AS a (item),
+          pg_catalog.aclexplode(ARRAY[a.item]) AS g
+        WHERE d.defaclrole = c.relowner
+          AND d.defaclnamespace IN (0, c.relnamespace)
+          AND d.defaclobjtype::text = CASE c.relkind WHEN 'S' THEN 'S' ELSE 'r' END
+          AND g.grantee = r.id
+          AND c.relacl @> a.item))
+    UNION ALL
+    SELECT 'FUNCTION ' || p.oid::regprocedure::text, r.name
+    FROM pg_catalog.pg_proc AS p
+      CROSS JOIN "public".postrider_api_roles() AS r
+    WHERE p.prosecdef
+      AND p.prorettype = 'pg_catalog.trigger'::regtype
+      AND p.proname ~ '^(outbox|postrider)_'
+      AND p.pronamespace = (
+        SELECT c.relnamespace
+        FROM pg_catalog.pg_class AS c
+        WHERE c.oid = pg_catalog.to_regclass('"public".postrider_audit'))
+      AND pg_catalog.pg_has_role(p.proowner, 'USAGE')
+      AND r.id IN (SELECT g.grantee FROM pg_catalog.aclexplode(p.proacl) AS g)
+  LOOP
+    EXECUTE pg_catalog.format('REVOKE ALL ON %s FROM %I CASCADE', held.object, held.name);
+    RETURN NEXT held.name;
+  END LOOP;
+END
+$$;
+
+CREATE TABLE public.inbox_horizons (
+    consumer text NOT NULL,
+    source text NOT NULL,
+    id_time_ms bigint NOT NULL,
+    received_ms bigint NOT NULL
+);
+ALTER TABLE ONLY public.inbox_horizons
+    ADD CONSTRAINT inbox_horizons_pkey PRIMARY KEY (consumer, source);
+
 CREATE TABLE public.inbox_messages (
     id bigint NOT NULL,
     consumer text NOT NULL,
@@ -1342,7 +1441,8 @@ CREATE TABLE public.outbox_events (
     slot smallint NOT NULL,
     available_at timestamp with time zone,
     created_at timestamp with time zone DEFAULT clock_timestamp() NOT NULL,
-    routed_at timestamp with time zone
+    routed_at timestamp with time zone,
+    erased_at timestamp with time zone
 )
 WITH (fillfactor='48', autovacuum_vacuum_scale_factor='0.02');
 ALTER TABLE ONLY public.outbox_events
@@ -1889,6 +1989,7 @@ ALTER TABLE ONLY public.outbox_workers
 CREATE INDEX outbox_workers_alive_idx ON public.outbox_workers USING btree (last_seen_at) WHERE (state = ANY (ARRAY['running'::text, 'quiet'::text, 'stopping'::text]));
 CREATE INDEX outbox_workers_ended_idx ON public.outbox_workers USING btree (last_seen_at) WHERE (state = ANY (ARRAY['stopped'::text, 'dead'::text]));
 CREATE TRIGGER outbox_workers_end_once AFTER UPDATE OF state ON public.outbox_workers FOR EACH ROW WHEN (((old.state = ANY (ARRAY['stopped'::text, 'dead'::text])) AND (new.state <> old.state))) EXECUTE FUNCTION public.outbox_refuse_change('a worker that has ended does not come back: start it anew');
+CREATE TRIGGER outbox_workers_refuse_older BEFORE UPDATE OF last_seen_at ON public.outbox_workers FOR EACH ROW WHEN (((new.state = 'running'::text) AND (new.version ~ '^0[.][4-7][.]'::text))) EXECUTE FUNCTION public.outbox_refuse_worker();
 
 CREATE TABLE public.postrider_audit (
     id bigint NOT NULL,

@@ -2,6 +2,14 @@
 -- This file is for reading. Use `postrider migrate` to create the tables and their first rows.
 -- docs/reference/tables.md says what each table is for.
 
+CREATE TABLE inbox_horizons (
+  consumer TEXT NOT NULL,
+  source TEXT NOT NULL,
+  id_time_ms INTEGER NOT NULL,
+  received_ms INTEGER NOT NULL,
+  PRIMARY KEY (consumer, source)
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE inbox_messages (
   id INTEGER PRIMARY KEY AUTOINCREMENT,
   consumer TEXT NOT NULL,
@@ -342,7 +350,7 @@ CREATE TABLE outbox_events (
       payload IS NULL OR length(CAST(payload AS BLOB)) <= 67108864),
   payload_bytes BLOB
     CONSTRAINT payload_bytes_has_at_most_64_mib CHECK (
-      payload_bytes IS NULL OR length(payload_bytes) <= 67108864),
+      payload_bytes IS NULL OR length(payload_bytes) <= 67108864), erased_at TEXT,
   CONSTRAINT aggregate_has_type_and_id_or_neither CHECK (
     (aggregate_type IS NULL) = (aggregate_id IS NULL)),
   CONSTRAINT payload_stands_in_one_column CHECK (
@@ -382,7 +390,18 @@ CREATE TRIGGER outbox_events_hold_json
 AFTER INSERT ON outbox_events
 WHEN NEW.headers IS NOT NULL
 BEGIN
-  SELECT count(*) FROM json_each(NEW.headers);
+  SELECT RAISE(ABORT, 'this event could not be delivered: headers_have_at_most_4_mib')
+  WHERE length(CAST(NEW.headers AS BLOB)) > 4194304;
+  SELECT RAISE(ABORT, 'this event could not be delivered: numbers_in_headers_fit_a_double')
+  FROM json_tree(NEW.headers) AS j
+  WHERE j.atom IN (9e999, -9e999);
+  SELECT RAISE(ABORT, 'this event could not be delivered: headers_are_a_json_object')
+  WHERE rtrim(NEW.headers, '}' || char(9, 10, 13, 32)) GLOB '*,';
+  SELECT RAISE(ABORT, 'this event could not be delivered: headers_are_utf8')
+  WHERE NEW.headers GLOB '*[^' || char(9, 45, 127) || ']*'
+    AND ((NEW.headers GLOB '*' || char(65533) || '*' AND instr(CAST(NEW.headers AS BLOB), x'efbf') = 0)
+      OR (NEW.headers GLOB '*[' || char(128, 45, 191) || ']*'
+        AND instr(CAST(NEW.headers AS BLOB), x'c2') = 0));
 END;
 
 CREATE TRIGGER outbox_events_keep_open

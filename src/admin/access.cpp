@@ -68,7 +68,6 @@ std::variant<Principal, Response> AccessControl::authorize(const Request& reques
 std::optional<Principal> AccessControl::authenticate(const Request& request, Timestamp now) const {
   constexpr std::string_view scheme = "bearer ";
   const auto credentials = request.header("authorization");
-  if (tokens_.empty() && credentials.empty()) return Principal{"anonymous", Role::view};
   if (lower_case(credentials.substr(0, scheme.size())) != scheme) return std::nullopt;
   const auto hash = hash_of_token(credentials.substr(scheme.size()));
   std::optional<Principal> found;

@@ -17,8 +17,10 @@ namespace postrider::admin {
 /// Thread safety: one thread at a time.
 class AccessControl {
  public:
-  /// `hosts` are names beside localhost. Without `tokens`, everybody is an anonymous viewer.
+  /// `hosts` are names beside localhost.
   AccessControl(const std::vector<std::string>& hosts, std::vector<TokenEntry> tokens);
+
+  [[nodiscard]] bool has_tokens() const { return !tokens_.empty(); }
 
   /// The refusal of a request under a foreign host name, as DNS rebinding makes them.
   [[nodiscard]] std::optional<Response> check_host(const Request& request) const;

@@ -290,7 +290,7 @@ JobOutcome HandlerConnections::apply_together(std::span<const Message> messages)
       last = &message;
       const auto handler = [&] {
         if (HandlerScope::current->stop.stop_requested()) return JobOutcome::cancelled();
-        const TraceScope trace(message.event->headers);
+        const TraceScope trace(message.event->headers, message.event->aggregate);
         auto own = message.effect->apply(handle, tx, *message.event);
         if (own.kind == JobOutcome::Kind::done && &message != &messages.back())
           client::check_guard(tx);

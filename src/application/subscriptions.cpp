@@ -107,7 +107,7 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery,
   const auto* const for_saga = saga_handler(event.type);
   const auto* const for_message = message_handler(event.type);
   if (for_saga == nullptr && for_message == nullptr) return JobOutcome::fail(job_code::no_handler);
-  const TraceScope trace(event.headers);
+  const TraceScope trace(event.headers, event.aggregate);
   auto outcome = for_saga != nullptr ? connections_.apply(*for_saga, event) : JobOutcome::done();
   if (for_saga == nullptr) {
     outcome = POSTRIDER_TRY(apply_with_receipt(*for_message, event, delivery, shared));

@@ -21,6 +21,7 @@ postrider_library(cli
     given_event.hpp given_event.cpp
     guesses.hpp guesses.cpp
     identity_holder.hpp
+    input_lines.hpp input_lines.cpp
     json_text.hpp json_text.cpp
     openapi.cpp
     options.hpp

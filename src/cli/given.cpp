@@ -34,20 +34,9 @@ Result<milliseconds> duration_of(const std::string& given, std::string_view opti
       fmt::format("{} is not a duration. Write it like {}.", option, config::duration_examples));
 }
 
-bool confirm_age(const std::string& given, bool ask, Console& console) {
-  if (!config::lacks_unit(given)) return true;
-  const auto number = config::trimmed(given);
-  console.note(
-      fmt::format("postrider: warning: --older-than {0} has no unit, so it means {0} seconds. "
-                  "Write {0}d for days, or {0}s for seconds.\n",
-                  number));
-  if (!ask ||
-      console.confirm(fmt::format("Delete everything that is older than {} seconds?", number))
-          .value_or(true)) {
-    return true;
-  }
-  console.note("Nothing was changed.\n");
-  return false;
+Result<milliseconds> older_than_of(const std::string& given) {
+  if (config::lacks_unit(given)) return wrong(config::missing_unit_text("--older-than", given));
+  return duration_of(given, "--older-than");
 }
 
 }  // namespace postrider::cli

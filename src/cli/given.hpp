@@ -19,10 +19,8 @@ namespace postrider::cli {
 /// `of` says whose: "an event", "a delivery".
 [[nodiscard]] Result<Uuid> id_of(const std::string& given, std::string_view of);
 [[nodiscard]] Result<milliseconds> duration_of(const std::string& given, std::string_view option);
-
-/// Warns when the --older-than of a command that deletes data is a number without a unit. With
-/// `ask`, it also asks on a terminal. Returns false when the answer is no.
-[[nodiscard]] bool confirm_age(const std::string& given, bool ask, Console& console);
+/// Reads the --older-than of a command that deletes data, and refuses a number without a unit.
+[[nodiscard]] Result<milliseconds> older_than_of(const std::string& given);
 
 /// Nothing for an option that was not given.
 [[nodiscard]] inline std::optional<std::string> if_given(const std::string& text) {

@@ -2,13 +2,16 @@
 
 #include <fstream>
 #include <iostream>
+#include <sstream>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
+#include "base/try.hpp"
 #include "cli/given.hpp"
+#include "cli/input_lines.hpp"
 #include "config/duration.hpp"
 #include "config/time_text.hpp"
+#include "values/json_check.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -48,15 +51,6 @@ Result<std::string> read_all(std::istream& stream, const std::string& name) {
   return content;
 }
 
-/// Plain text has always been accepted under the default content type, so only a payload that
-/// begins like an object or an array is checked.
-bool is_broken_json(const NewEvent& event) {
-  const auto start = event.payload.find_first_not_of(" \t\r\n");
-  return event.content_type == "application/json" && start != std::string::npos &&
-         (event.payload[start] == '{' || event.payload[start] == '[') &&
-         !nlohmann::json::accept(event.payload);
-}
-
 }  // namespace
 
 Error too_large(std::string_view what) {
@@ -67,11 +61,25 @@ Error too_large(std::string_view what) {
           "cli", ""};
 }
 
+std::unique_ptr<std::istream> input_of(const std::string& given) {
+  if (given == "-") return std::make_unique<std::istream>(std::cin.rdbuf());
+  if (!given.starts_with('@')) return std::make_unique<std::istringstream>(given);
+  return std::make_unique<std::ifstream>(given.substr(1), std::ios::binary);
+}
+
 Result<std::string> payload_of(const std::string& given) {
-  if (given == "-") return read_all(std::cin, "standard input");
-  if (!given.starts_with('@')) return given;
-  std::ifstream file(given.substr(1), std::ios::binary);
-  return read_all(file, given.substr(1));
+  if (given != "-" && !given.starts_with('@')) return given;
+  return read_all(*input_of(given), given == "-" ? "standard input" : given.substr(1));
+}
+
+Result<void> validate_payload(std::string_view what, NewEvent& event) {
+  if (!declares_json(event.content_type)) return {};
+  event.payload = std::string(without_byte_order_mark(event.payload));
+  auto checked = check_json(what, event.payload);
+  if (checked) return checked;
+  auto error = std::move(checked).error();
+  error.message += " A payload that is not JSON needs another content type, such as text/plain.";
+  return error;
 }
 
 Result<DueTime> due_of(const std::optional<std::string>& at,
@@ -122,11 +130,7 @@ Result<NewEvent> event_of(const EventOptions& options) {
   if (!payload) return payload.error();
   event.payload = std::move(payload).value();
   if (auto checked = check(event); !checked) return checked.error();
-  if (is_broken_json(event)) {
-    return unusable_option(
-        "--payload is not valid JSON. Put names and strings in double quotes, and the whole "
-        "payload in single quotes for the shell, or give another --content-type.");
-  }
+  if (!options.payload.empty()) POSTRIDER_TRY(validate_payload("--payload", event));
   return event;
 }
 

@@ -10,6 +10,7 @@
 #include "store/sql/jobs/job_writer.hpp"
 #include "store/sql/outbox/writing.hpp"
 #include "store/sql/rows.hpp"
+#include "values/cause.hpp"
 #include "values/job_replacing.hpp"
 
 namespace postrider {
@@ -138,6 +139,7 @@ Enqueued client_parts::enqueue(const Transaction& tx, const JobDefinition& job, 
   const auto key =
       client::key_of(event, chosen.idempotency_scope.value_or("default"), chosen.idempotency_key);
   event.headers.insert(std::move(jitter));
+  add_cause(event.headers, TraceScope::cause());
   client::complete(event, tx.limits());
 
   auto& session = client::session_of(tx);
@@ -167,6 +169,7 @@ std::vector<JobId> client_parts::enqueue_all(const Transaction& tx, const JobDef
         "a batch cannot share a unique key or an idempotency key. Call enqueue for each job.");
   auto request = client::request_of(job.name(), chosen);
   TraceScope::inject(request.event.headers);
+  add_cause(request.event.headers, TraceScope::cause());
   std::vector<NewEvent> events;
   std::vector<JobId> ids;
   for (auto& payload : payloads) {

@@ -33,6 +33,7 @@ FieldValue fields_of(const NewEvent& event, std::optional<milliseconds> delay) {
   if (event.aggregate_version) put("aggregate_version", *event.aggregate_version);
   if (!event.headers.empty()) put("headers", store::encode_headers(event.headers).value());
   if (event.available_at) put("available_at", to_field(*event.available_at).content);
+  if (event.created_at) put("created_at", to_field(*event.created_at).content);
   if (delay) put("delay_ms", std::int64_t{delay->count()});
   return {std::move(fields)};
 }

@@ -8,6 +8,7 @@
 
 #include "base/derived_id.hpp"
 #include "client/enqueueing.hpp"
+#include "values/cause.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -76,11 +77,12 @@ std::string saga_id(const std::string& name, const std::string& key) {
   return derived_id("saga", name, key);
 }
 
-std::string initial_progress(const std::string& queue) {
+std::string initial_progress(const std::string& queue, const std::string& cause) {
+  const auto own = cause.empty() ? "" : R"(,"cause":)" + json_codec().encode({cause}).value();
   return R"({"steps":[],"timers":[],"last_generation":0,"history_size":0,"turned_back":false,)"
          R"("cancelled":false,"overdue":false,"parked":"","held":[],"locks":[],)"
          R"("parent_undoes":false,"entries":0,"queue":")" +
-         queue + "\"}";
+         queue + '"' + own + "}";
 }
 
 EnqueueRequest saga_job(const SagaAddress& saga, std::optional<std::int64_t> timer,
@@ -91,6 +93,7 @@ EnqueueRequest saga_job(const SagaAddress& saga, std::optional<std::int64_t> tim
   job.event.payload = timer ? fmt::format(R"({{"id":"{}","timer":{}}})", saga.id, *timer)
                             : fmt::format(R"({{"id":"{}"}})", saga.id);
   TraceScope::inject(job.event.headers);
+  add_cause(job.event.headers, TraceScope::cause());
   job.policy.queue = saga.queue;
   // A delayed job would hold back the later jobs of its serial key.
   if (!timer) job.policy.serial_key = saga.id;
@@ -108,7 +111,7 @@ void insert_saga(store::Session& session, const SagaAddress& saga, std::int64_t 
                  const std::optional<std::string>& parent_id) {
   auto row = statement(session, "saga_add_instance");
   row.bind(":id", saga.id).bind(":saga", saga.name).bind(":version", version).bind(":key", key);
-  row.bind(":input", input).bind(":progress", initial_progress(saga.queue));
+  row.bind(":input", input).bind(":progress", initial_progress(saga.queue, TraceScope::cause()));
   if (session.inserted_by(row.bind_if(":parent_id", parent_id)).value())
     write_job(session, saga_job(saga));
 }

@@ -40,7 +40,7 @@ Result<void> check_saga_value(std::string_view what, const std::string& json);
 [[nodiscard]] std::string saga_id(const std::string& name, const std::string& key);
 
 /// Returns the column `progress` of a new saga.
-[[nodiscard]] std::string initial_progress(const std::string& queue);
+[[nodiscard]] std::string initial_progress(const std::string& queue, const std::string& cause = {});
 
 /// Returns a job whose event has its id: a turn, or with `timer` one that is due after `delay`.
 [[nodiscard]] EnqueueRequest saga_job(const SagaAddress& saga,

@@ -27,6 +27,7 @@ postrider_library(config
     unknown_key.hpp unknown_key.cpp
     warnings.hpp warnings.cpp
     secret_files.hpp secret_files.cpp
+    secret_variables.hpp secret_variables.cpp
     generated_ca.hpp generated_ca.cpp
   DEPENDS base config_spec values
   PRIVATE_DEPENDS registry schedule postrider_dep_fmt postrider_dep_toml)

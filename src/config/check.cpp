@@ -90,6 +90,13 @@ Result<Checked> check_duration(const Key& key, const Value& value) {
 Result<Checked> check_retention(const Key& key, const Value& value) {
   const auto* text = std::get_if<std::string>(&value.content);
   if (text != nullptr && lower_case(trimmed(*text)) == "off") return Checked(std::int64_t{0});
+  const auto* number = std::get_if<std::int64_t>(&value.content);
+  std::string written = text != nullptr ? *text : "";
+  if (number != nullptr) written = std::to_string(*number);
+  if (lacks_unit(written)) {
+    return Error{ErrorCode::config_invalid, Disposition::stop,
+                 missing_unit_text(full_name(key), written), "config", ""};
+  }
   return check_duration(key, value);
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+#include <string>
 #include <string_view>
 
 #include "base/duration.hpp"
@@ -13,5 +14,7 @@ inline constexpr std::string_view duration_examples = "500ms, 5s, 2m, 1h30m or 7
 
 /// Whether `text` is a number without a unit, other than zero. Its author may not mean seconds.
 [[nodiscard]] bool lacks_unit(std::string_view text);
+/// Returns the message that refuses such a `number` for `name`, after which data is deleted.
+[[nodiscard]] std::string missing_unit_text(std::string_view name, std::string_view number);
 
 }  // namespace postrider::config

@@ -264,7 +264,7 @@ std::vector<Key> schedule_keys() {
                    MEMBER(schedule->schedule.type))),
       key(schedules("aggregate", "The aggregate of the event, as TYPE/ID."), K::text, 3, 511,
           MEMBER(schedule->aggregate)),
-      key(schedules("payload", "The payload of the event."), K::text, 1, 1 << 16,
+      key(schedules("payload", "The payload of the event, as JSON."), K::text, 1, 1 << 16,
           MEMBER(schedule->schedule.payload)),
       choice(
           schedules(

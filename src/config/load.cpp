@@ -210,14 +210,16 @@ class Loader {
   void read_store() {
     const auto& key = *find_key("", "store");
     auto reader = WrittenFor::postrider;
-    if (const auto url = own_url())
-      set(key, {*url}, -1, origin_of(*request_, loaded_, "stores", "urls"));
+    if (const auto own = own_url())
+      set(key, {*own}, -1, origin_of(*request_, loaded_, "stores", "urls"));
+    const auto url = request_->environment(application_store_variable).value_or("");
     if (find_value(loaded_, key, -1) == nullptr && loaded_.problems.empty()) {
-      const auto url = request_->environment(application_store_variable).value_or("");
       if (!url.empty()) set(key, value_from_text(key, url), -1, application_store_variable);
       reader = WrittenFor::application;
     }
     auto& settings = loaded_.settings;
+    if (have_same_secret(url, settings.store))
+      loaded_.secret_variables.names.insert(application_store_variable);
     settings.receive.from = tidy_url(settings.receive.from);
     settings.worker_source.url = tidy_url(settings.worker_source.url);
     if (settings.store.empty() || (is_for_all_stores() && varies("store"))) return;
@@ -233,7 +235,8 @@ class Loader {
       set(*find_key("", "schema"), {store->schema}, -1, origin);
       schema_is_in_url_ = store->schema != "public";
     }
-    warn(check_sqlite_path(origin, settings.store));
+    if (auto fault = sqlite_path_fault(settings.store))
+      problem(origin == "--store" ? "store" : origin, std::move(*fault));
     if (store->ignored.empty()) return;
     warn(Finding{"url_parameter_ignored", FindingSeverity::note, origin,
                  fmt::format("these parameters of the URL are ignored: {}.",
@@ -317,13 +320,11 @@ class Loader {
     if (url.empty()) return;
     const std::string origin = by_flag ? flag->origin : to_variable;
     if (!route_origins_.empty()) {
-      const auto what = fmt::format("{} has routes of its own.", *request_->path);
-      const auto* fix = "Set `to` in the file, or remove the routes from it.";
-      if (by_flag) return problem(origin, fmt::format("{} {}", what, fix));
-      if (referenced) return;
-      return warn(Finding{"variable_unused", FindingSeverity::warning, origin,
-                          "this variable is ignored, because " + what,
-                          "Events go to the destinations in the configuration file.", fix});
+      if (!by_flag && (referenced || !request_->destinations)) return;
+      return problem(origin,
+                     fmt::format("{} has routes of its own. Set `to` in the file instead of "
+                                 "{}, or remove the routes from it.",
+                                 *request_->path, origin));
     }
     const auto before = loaded_.problems.size();
     add_route(origin);
@@ -373,12 +374,9 @@ class Loader {
     if (!checked) return problem(origin, checked.error().message);
     const auto shown = is_for_all_stores() ? as_written(key, written, *checked) : *checked;
     remember({&key, element, value_text(key, shown), origin});
-    if (key.type == KeyType::retention) {
-      const auto* number = std::get_if<std::int64_t>(&value.content);
-      const auto text = number ? std::to_string(*number) : std::get<std::string>(value.content);
-      warn(check_retention_unit(origin, full_name(key), trimmed(text)));
-    }
     remember_files(key, *checked, element);
+    for (const auto& text : strings_in(*checked))
+      add_secret_variables(key, text, origin, *request_, loaded_.secret_variables);
     if (key.expands && !expand_in_place(key, *checked, element, origin)) return;
     key.set(target_of(key, element), *checked);
   }
@@ -401,8 +399,7 @@ class Loader {
 
   /// Replaces the references in `value` if this command uses the key. Returns false on a problem.
   bool expand_in_place(const Key& key, Checked& value, int element, const std::string& origin) {
-    auto* const list = std::get_if<std::vector<std::string>>(&value);
-    for (auto& text : list ? std::span(*list) : std::span(&std::get<std::string>(value), 1)) {
+    for (auto& text : strings_in(value)) {
       for (auto& name : references_in(text, "${"))
         known_variables_.push_back(std::move(name));
       if (!is_used(key, element)) continue;

@@ -11,6 +11,7 @@
 
 #include "config/expand.hpp"
 #include "config/keys.hpp"
+#include "config/secret_variables.hpp"
 #include "config/settings.hpp"
 
 namespace postrider::config {
@@ -67,6 +68,7 @@ struct Loaded {
   std::shared_ptr<const LoadRequest> for_each_store = {};
   bool shares_database = false;  ///< with other stores that the process serves
   bool shares_listener = false;  ///< One listener wakes the relays of all those stores.
+  SecretVariables secret_variables = {};
 };
 
 /// The value of a key, if it was set.

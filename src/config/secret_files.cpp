@@ -9,12 +9,6 @@
 namespace postrider::config {
 namespace {
 
-std::span<std::string> strings_in(Checked& value) {
-  if (auto* const list = std::get_if<std::vector<std::string>>(&value)) return *list;
-  if (auto* const text = std::get_if<std::string>(&value)) return {text, 1};
-  return {};
-}
-
 Result<Checked> expanded_now(Checked value, const Environment& environment) {
   for (auto& text : strings_in(value)) {
     auto expansion = expand(text, environment);
@@ -32,6 +26,12 @@ Result<void> set_again(const FileValue& value, const Target& target) {
 }
 
 }  // namespace
+
+std::span<std::string> strings_in(Checked& value) {
+  if (auto* const list = std::get_if<std::vector<std::string>>(&value)) return *list;
+  if (auto* const text = std::get_if<std::string>(&value)) return {text, 1};
+  return {};
+}
 
 std::optional<FileValue> file_value_of(const Key& key, const Checked& written,
                                        const Environment& environment) {

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,9 @@
 #include "config/store_url.hpp"
 
 namespace postrider::config {
+
+/// Returns the strings of a value, of which a number has none.
+[[nodiscard]] std::span<std::string> strings_in(Checked& value);
 
 /// Returns nothing if `written`, the value before its references were replaced, depends on no file.
 /// A pipe does not count, because it can be read only once.

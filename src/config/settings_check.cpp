@@ -27,14 +27,20 @@ void check_against_relay(const Route& route, const std::string& origin, Loaded& 
   }
 }
 
-void check_spelling(const Route& route, Loaded& loaded) {
-  const auto warn = [&](std::optional<Finding> finding) {
-    if (finding) loaded.findings.push_back(std::move(*finding));
-  };
+void check_spelling(const Route& route, const std::string& origin, Loaded& loaded) {
   const auto subject = "route " + route.name;
-  for (const auto& pattern : route.events)
-    warn(check_pattern_spelling(subject, pattern));
-  warn(check_url_placeholders(subject, route.destination));
+  for (const auto& pattern : route.events) {
+    auto found = check_pattern_spelling(subject, pattern);
+    if (!found) continue;
+    if (found->severity == FindingSeverity::error) {
+      loaded.problems.push_back(
+          {origin, fmt::format("{}: {} {}", subject, found->what, found->fix)});
+    } else {
+      loaded.findings.push_back(std::move(*found));
+    }
+  }
+  if (const auto fault = url_placeholder_fault(route.destination))
+    loaded.problems.push_back({origin, fmt::format("{}: {}", subject, *fault)});
 }
 
 // Routes for different events may mean to share a key, as for "placed" and "paid".
@@ -137,7 +143,7 @@ void check_routes(const LoadRequest& request, const std::map<std::size_t, std::s
     for (const auto& fault : validate(route))
       loaded.problems.push_back({origin, fmt::format("route {}: {}", route.name, fault)});
     check_against_relay(route, origin, loaded);
-    if (request.destinations) check_spelling(route, loaded);
+    if (request.destinations) check_spelling(route, origin, loaded);
     if (!names.insert(route.name).second) {
       loaded.problems.push_back(
           {origin,

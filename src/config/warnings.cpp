@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "base/utf8.hpp"
-#include "config/duration.hpp"
 #include "config/suggestion.hpp"
 #include "config/typed_text.hpp"
 
@@ -19,22 +18,38 @@ bool has_any_of(std::string_view text, std::initializer_list<std::string_view> p
   return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
 }
 
-/// Returns how to correct `pattern`, or an empty string when it looks intended.
-std::string_view pattern_correction(std::string_view pattern) {
+struct Misspelling {
+  bool is_certain = false;
+  std::string_view correction;
+};
+
+/// .NET names a type together with its assembly, as in "Shop.OrderPlaced, Shop.Contracts".
+bool may_name_assembly(std::string_view pattern) {
+  const auto comma = pattern.find(',');
+  if (comma == std::string_view::npos || pattern.find('.') > comma) return false;
+  const auto assembly = trimmed(pattern.substr(comma + 1));
+  return !assembly.empty() && assembly.front() >= 'A' && assembly.front() <= 'Z';
+}
+
+std::optional<Misspelling> misspelling_of(std::string_view pattern) {
   constexpr std::string_view no_break_space = "\xC2\xA0";
   constexpr std::string_view zero_width_space = "\xE2\x80\x8B";
   if (trimmed(pattern) != pattern || first_control(pattern) ||
       has_any_of(pattern, {no_break_space, zero_width_space, utf8_byte_order_mark})) {
-    return "Remove the spaces or invisible characters.";
+    return Misspelling{true, "Remove the spaces or invisible characters."};
   }
   if (has_any_of(pattern, {",", ";", "|", " "})) {
-    return R"(Give each pattern as a string of its own: ["order.placed", "order.paid"].)";
+    return Misspelling{
+        has_any_of(pattern, {",", ";", "|"}) && !may_name_assembly(pattern),
+        R"(Give each pattern as a string of its own: ["order.placed", "order.paid"].)"};
   }
-  if (has_any_of(fmt::format(".{}.", pattern), {".#.", ".>.", ".+.", "..", "%", "?", ".^", "$."}) ||
-      has_any_of(pattern, {"/#", ".{", ".[", ".("})) {
-    return "The only wildcards are order.* for a prefix and * for all events.";
-  }
-  return {};
+  const auto dotted = fmt::format(".{}.", pattern);
+  const bool is_wildcard =
+      has_any_of(dotted, {".#.", ".>.", ".+.", ".%.", ".?.", ".^", "$.", "/#."}) ||
+      has_any_of(pattern, {".{", ".[", ".("}) || pattern.ends_with('.');
+  if (!is_wildcard && !has_any_of(dotted, {"..", "%", "?", "/#"})) return std::nullopt;
+  return Misspelling{is_wildcard,
+                     "The only wildcards are order.* for a prefix and * for all events."};
 }
 
 /// Kubernetes describes each service to every pod, and a service's name may begin with "postrider".
@@ -71,32 +86,28 @@ std::string variable_advice(std::string_view name, const std::vector<std::string
 
 std::optional<Finding> check_pattern_spelling(const std::string& subject,
                                               std::string_view pattern) {
-  const auto correction = pattern_correction(pattern);
-  if (correction.empty()) return std::nullopt;
+  const auto found = misspelling_of(pattern);
+  if (!found) return std::nullopt;
   return Finding{"pattern_misspelt",
-                 FindingSeverity::warning,
+                 found->is_certain ? FindingSeverity::error : FindingSeverity::warning,
                  subject,
                  fmt::format("the event pattern '{}' is compared literally, so it probably matches "
                              "no event.",
                              clean_text(pattern, 255)),
                  "Events that another route matches are marked as routed and never reach this one.",
-                 std::string(correction)};
+                 std::string(found->correction)};
 }
 
-std::optional<Finding> check_url_placeholders(const std::string& subject, std::string_view url) {
+std::optional<std::string> url_placeholder_fault(std::string_view url) {
   if (!has_any_of(url, {"{type}", "{aggregate_type}", "{aggregate_id}", "{header:"})) {
     return std::nullopt;
   }
-  return Finding{"url_placeholder",
-                 FindingSeverity::warning,
-                 subject,
-                 "placeholders such as {type} are not replaced in the URL of a destination.",
-                 "All events go to one address or file, with the braces in its name.",
-                 "Write one route for each destination, or put the placeholder into the topic, "
-                 "subject, stream or routing_key."};
+  return "placeholders such as {type} are not replaced in the URL of a destination. Write one "
+         "route for each destination, or put the placeholder into the topic, subject, stream or "
+         "routing_key.";
 }
 
-std::optional<Finding> check_sqlite_path(const std::string& subject, std::string_view url) {
+std::optional<std::string> sqlite_path_fault(std::string_view url) {
   constexpr std::string_view prefix = "sqlite:///";
   if (!url.starts_with(prefix) || url.substr(prefix.size()).starts_with('/')) return std::nullopt;
   const std::string path(url.substr(prefix.size()));
@@ -105,23 +116,10 @@ std::optional<Finding> check_sqlite_path(const std::string& subject, std::string
   if (path.find('/') != std::string::npos && !std::filesystem::exists(path, unreadable)) {
     return std::nullopt;
   }
-  return Finding{"sqlite_path_absolute",
-                 FindingSeverity::warning,
-                 subject,
-                 fmt::format("{} means the absolute path /{}.", url, path),
-                 "SQLAlchemy and Django read the same URL as a relative path.",
-                 fmt::format("Write sqlite:{0} for the relative path, or sqlite:/{0}.", path)};
-}
-
-std::optional<Finding> check_retention_unit(const std::string& subject, std::string_view key,
-                                            std::string_view value) {
-  if (!lacks_unit(value)) return std::nullopt;
-  return Finding{"retention_without_unit",
-                 FindingSeverity::warning,
-                 subject,
-                 fmt::format("{0} is {1} without a unit, which means {1} seconds.", key, value),
-                 "If days were meant, rows are deleted far too early.",
-                 fmt::format(R"(Write "{0}d" for days, or "{0}s" for seconds.)", value)};
+  return fmt::format(
+      "{0} means the absolute path /{1}, which does not exist. Write sqlite:{1} for the relative "
+      "path, or sqlite:/{1}.",
+      url, path);
 }
 
 std::vector<Finding> check_variable_names(const std::vector<std::string>& names,

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Settings that are valid, but probably do not mean what their author intended.
+/// Settings that are well-formed, but do not mean what their author intended, or probably not.
 
 #include <optional>
 #include <string>
@@ -13,24 +13,17 @@
 
 namespace postrider::config {
 
-// Each function returns a finding about `subject`, which is the origin of the value.
-
-/// An event pattern in the syntax of a broker, of SQL or of a list, or with stray spaces.
+/// An event pattern in the syntax of a broker, of SQL or of a list, or with stray spaces. The
+/// finding is an error, unless real event types look like that.
 [[nodiscard]] std::optional<Finding> check_pattern_spelling(const std::string& subject,
                                                             std::string_view pattern);
 
-/// A placeholder such as {type} in the URL of a destination, where nothing replaces it.
-[[nodiscard]] std::optional<Finding> check_url_placeholders(const std::string& subject,
-                                                            std::string_view url);
+/// Refuses a placeholder such as {type} in the URL of a destination, where nothing replaces it.
+[[nodiscard]] std::optional<std::string> url_placeholder_fault(std::string_view url);
 
-/// sqlite:///app.db, which SQLAlchemy and Django read as a relative path and Postrider does not.
-[[nodiscard]] std::optional<Finding> check_sqlite_path(const std::string& subject,
-                                                       std::string_view url);
-
-/// A retention period that is a number without a unit.
-[[nodiscard]] std::optional<Finding> check_retention_unit(const std::string& subject,
-                                                          std::string_view key,
-                                                          std::string_view value);
+/// Refuses sqlite:///app.db, which SQLAlchemy and Django read as a relative path and Postrider does
+/// not, unless the absolute path is plausible.
+[[nodiscard]] std::optional<std::string> sqlite_path_fault(std::string_view url);
 
 /// The POSTRIDER_ variables among `names` that are not `known`, and that neither a worker nor
 /// Kubernetes nor a test has set.

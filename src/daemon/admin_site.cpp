@@ -39,6 +39,14 @@ std::optional<std::string> take_store_name(std::string& path) {
 admin::Reply AdminSite::reply(const admin::Request& request) {
   if (auto response = monitor_.probe(request)) return *std::move(response);
   if (auto refusal = access_.check_host(request)) return *std::move(refusal);
+  if (!access_.has_tokens()) {
+    if (request.method == "GET" && request.path == "/metrics") return monitor_.scrape();
+    return admin::problem(
+        403,
+        "This process has no admin.tokens, so it serves only /metrics, /healthz and /readyz. Run "
+        "`postrider dashboard`, or create a token with `postrider token NAME` and add it to "
+        "admin.tokens.");
+  }
   if (auto response = asset_for(request)) return *std::move(response);
   auto routed = request;
   const auto name = monitor_.only_store() ? std::nullopt : take_store_name(routed.path);

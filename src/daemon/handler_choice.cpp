@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "daemon/hardening.hpp"
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "registry/credential_variables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -23,6 +26,27 @@ std::map<std::string, std::string> handler_environment(const Session& session,
     variables["POSTRIDER_STORE_NAME"] = name;
   if (!attempts.address().empty()) variables[attempt_socket_variable] = attempts.address();
   return variables;
+}
+
+/// Returns the variables that are set and have supplied a secret, unless they are to be passed on.
+std::vector<std::string> withheld_variables(const config::Loaded& loaded, bool has_relay) {
+  const auto& secrets = loaded.secret_variables;
+  auto names = registry::database_password_variables();
+  names.insert(secrets.names.begin(), secrets.names.end());
+  if (has_relay) names.insert(secrets.of_relay.begin(), secrets.of_relay.end());
+  for (const auto& passed : loaded.settings.security.pass_env)
+    names.erase(passed);
+  std::erase_if(names, [](const std::string& name) { return !environment(name); });
+  return {names.begin(), names.end()};
+}
+
+void log_withheld(const std::vector<std::string>& names, observe::Log& log) {
+  if (names.empty()) return;
+  log.write(Severity::info, "variables_withheld",
+            {{"variables", fmt::to_string(fmt::join(names, ", "))},
+             {"detail",
+              "handlers do not inherit these variables, because they hold this process's secrets. "
+              "To pass one on, name it in security.pass_env or POSTRIDER_SECURITY_PASS_ENV."}});
 }
 
 /// Adds a line "Name: value". No error repeats the line, because it may hold a secret.
@@ -88,7 +112,7 @@ Result<registry::RunnerChoice> choose_handler(const HandlerOptions& command, con
   registry::RunnerChoice choice;
   choice.exec = command.exec;
   choice.exec_environment = handler_environment(session, attempts);
-  choice.exec_withheld = secret_variables(session.loaded());
+  choice.exec_withheld = withheld_variables(session.loaded(), command.relay);
   for (const auto output : {ExecOutput::discard, ExecOutput::tail, ExecOutput::inherit}) {
     if (to_string(output) == command.exec_output) choice.exec_output = output;
   }
@@ -109,6 +133,9 @@ Result<registry::RunnerChoice> choose_handler(const HandlerOptions& command, con
   choice.stdio_options.keep_errors = session.settings().worker.keep_errors;
   choice.stdio_options.environment = choice.exec_environment;
   choice.stdio_options.environment.erase(attempt_socket_variable);
+  // A handler that needs one of them may fail as soon as it starts, so this is said first.
+  if (!choice.exec.empty() || !choice.stdio_options.command.empty())
+    log_withheld(choice.exec_withheld, log);
   return choice;
 }
 

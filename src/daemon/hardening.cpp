@@ -57,16 +57,4 @@ void log_exposure(const Session& session, observe::Log& log) {
     log.write(Severity::warning, finding.code, {{"detail", runtime::one_line_of(finding)}});
 }
 
-std::vector<std::string> secret_variables(const config::Loaded& loaded) {
-  std::vector<std::string> names{"PGPASSWORD", "MYSQL_PWD"};  // Client libraries read these.
-  for (const auto& value : loaded.values) {
-    if (!value.key->expands) continue;
-    for (auto& name : config::references_in(value.text, "${"))
-      names.push_back(std::move(name));
-  }
-  for (const auto& passed : loaded.settings.security.pass_env)
-    std::erase(names, passed);
-  return names;
-}
-
 }  // namespace postrider::cli

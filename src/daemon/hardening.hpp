@@ -1,10 +1,8 @@
 #pragma once
 /// \file
-/// Keeps this process's secrets from other users of the host, from core dumps and from its jobs.
+/// Keeps this process's secrets from other users of the host and from core dumps.
 
 #include <span>
-#include <string>
-#include <vector>
 
 #include "cli/session.hpp"
 #include "observe/log.hpp"
@@ -22,8 +20,5 @@ void conceal_passwords(std::span<char*> arguments);
 
 /// Warns of running as root, and of secret files that everybody may read.
 void log_exposure(const Session& session, observe::Log& log);
-
-/// The environment variables that a job must not inherit.
-[[nodiscard]] std::vector<std::string> secret_variables(const config::Loaded& loaded);
 
 }  // namespace postrider::cli

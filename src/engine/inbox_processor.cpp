@@ -1,5 +1,6 @@
 #include "engine/inbox_processor.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <exception>
 #include <map>
@@ -123,7 +124,8 @@ bool add_to_lookup(std::map<std::string, InboxLookup>& lookups, const core::Arri
 bool has_trace(const InboxTraces& traces, const core::Arrival& arrival) {
   return traces.ids.contains(arrival.identity.message_id) ||
          traces.keys.contains(arrival.place.ordering_key) ||
-         (arrival.former_receipt && traces.ids.contains(arrival.former_receipt->message_id));
+         (arrival.former_receipt && traces.ids.contains(arrival.former_receipt->message_id)) ||
+         arrival.predates({traces.horizon_ms, traces.horizon_ms});
 }
 
 }  // namespace
@@ -196,6 +198,7 @@ Result<WorkReport> InboxProcessor::process(const core::Lookup& lookup) {
     auto found = POSTRIDER_TRY(store->find_traces(each.second));
     traces.ids.merge(found.ids);
     traces.keys.merge(found.keys);
+    traces.horizon_ms = std::max(traces.horizon_ms, found.horizon_ms);
   }
   WorkReport report;
   for (const auto* arrival : asked) {
@@ -299,6 +302,11 @@ Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
   if (*claimed == InboxResult::duplicate) return InboxOutcome{Kind::duplicate};
   const auto obstacle = find_obstacle(subject);
   if (!obstacle) return obstacle.error();
+  if (*obstacle == Kind::older_than_receipts) {
+    return explained(Kind::older_than_receipts,
+                     "The message is older than receipts that were purged, so it may have been "
+                     "processed before. Discard it if it has, and otherwise retry it.");
+  }
   if (*obstacle) return InboxOutcome{**obstacle};
   if (arrival.place.version != InboxPlace::unchecked) {
     const auto advanced = store_->advance_version(arrival.identity, arrival.place);
@@ -314,8 +322,8 @@ Result<core::Obstacle> InboxProcessor::find_obstacle(Subject& subject) {
   const auto line = line_of(subject);
   if (!line) return line.error();
   subject.has_line = line->head_id.has_value();
-  const auto in_line = stored != nullptr ? core::check_line(*line, stored->entry)
-                                         : core::check_line(*line, arrival.place, arrival.message);
+  const auto in_line =
+      stored != nullptr ? core::check_line(*line, stored->entry) : core::check_line(*line, arrival);
   const bool waived =
       options_->versions == VersionPolicy::accept || (stored != nullptr && stored->version_waived);
   if (in_line || waived || arrival.place.version == InboxPlace::unchecked) return in_line;

@@ -26,6 +26,7 @@ configure_file(declarations.cpp.in declarations.cpp @ONLY)
 postrider_library(registry
   OPTIMIZE -Og
   SOURCES
+    credential_variables.hpp credential_variables.cpp
     declaration.hpp declaration.cpp
     key_binder.hpp key_binder.cpp
     linked.hpp

@@ -40,6 +40,7 @@ struct Declaration {
   Factory<Destination, DestinationOptions> destination;  ///< for a route's `to`
   Factory<ConsumerSource, ConsumerOptions> consumer;     ///< for `postrider receive`; optional
   Factory<Source, SourceOptions> task_source;            ///< for `postrider worker`; optional
+  bool uses_aws_credentials = false;
 };
 
 /// All declarations. CMake generates this function from the list in src/registry/CMakeLists.txt.

@@ -3,7 +3,7 @@
 postrider_library(runtime
   OPTIMIZE -Og
   SUBJECTS
-    session monitoring excerpts upgrade routes integrity retention housekeeping replay adoption
+    session monitoring excerpts routes integrity retention housekeeping replay adoption
     receiver subscribers assembly stores
   DEPENDS base config core engine observe registry service store_adoption tables
   PRIVATE_DEPENDS saga store_common values postrider_dep_fmt postrider_dep_json Threads::Threads)
@@ -22,5 +22,4 @@ postrider_embed_sql(tables
     routes/registry.sql
     routes/route_places.sql
     routes/routes.sql
-    stores/open_work.sql
-    upgrade/upgrade.sql)
+    stores/open_work.sql)

@@ -270,6 +270,8 @@ Result<Erasure> CodeJournal::erase(const std::string& id, bool dry_run) {
   const auto outcome = progress["erased"] == true ? Erasure::done_before : Erasure::done;
   if (dry_run) return outcome;
   progress["erased"] = true;
+  progress["held"] = nlohmann::json::array();  // Such messages have payloads.
+  if (progress.contains("process")) progress["process"]["deferred"] = nlohmann::json::array();
   // A signal can still arrive after an erasure, so the rows are cleared each time.
   auto done = execute(tables_.session(), "journal_erase_rows", {{":id", id}});
   if (done && outcome == Erasure::done) {

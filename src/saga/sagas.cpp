@@ -17,6 +17,7 @@
 #include "saga/code_journal.hpp"
 #include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"
+#include "values/cause.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -80,7 +81,8 @@ std::optional<std::string> trace_header(const Headers& headers, std::string_view
 
 /// `duplicate` when the key is taken.
 Result<SagaResult> create(SagaTables& tables, const Registered& registered,
-                          const core::SagaStart& start, const Headers& cause = {}) {
+                          const core::SagaStart& start, const Headers& headers,
+                          const std::string& cause) {
   const auto& graph = registered.definition.graph;
   if (auto same = tables.check_unchanged(graph, registered.fingerprint); !same) return same.error();
   const auto now = tables.now();
@@ -89,8 +91,9 @@ Result<SagaResult> create(SagaTables& tables, const Registered& registered,
   if (!change) return change.error();
   change->instance.fingerprint = registered.fingerprint;
   auto& progress = change->instance.progress;
-  progress.traceparent = trace_header(cause, "traceparent");
-  if (progress.traceparent) progress.tracestate = trace_header(cause, "tracestate");
+  progress.traceparent = trace_header(headers, "traceparent");
+  if (progress.traceparent) progress.tracestate = trace_header(headers, "tracestate");
+  if (!cause.empty()) progress.cause = cause;
   const auto claimed = tables.claim_key(change->instance, graph.reuse_key);
   if (!claimed) return claimed.error();
   if (!*claimed) return SagaResult::duplicate;
@@ -115,7 +118,7 @@ Result<SagaResult> start_child(SagaTables& tables, const Registered& child, cons
   const auto first = tables.claim_receipt(child.definition.graph.name, id, {});
   if (!first) return first.error();
   if (!*first) return SagaResult::duplicate;
-  auto created = create(tables, child, {id, *saga_data, *parent}, command.headers);
+  auto created = create(tables, child, {id, *saga_data, *parent}, command.headers, {});
   if (!created || *created == SagaResult::applied) return created;
   return answer_parent(tables, *parent, {AnswerKind::refused, "key_taken"});
 }
@@ -179,7 +182,7 @@ class Sagas::Impl {
     auto id = next_id();
     Headers trace;
     TraceScope::inject(trace);
-    const auto created = create(tables, *registered, {id, saga_data}, trace);
+    const auto created = create(tables, *registered, {id, saga_data}, trace, TraceScope::cause());
     if (!created) return created.error();
     if (*created == SagaResult::applied) return id;
     return Error{ErrorCode::already_exists, Disposition::reject,
@@ -272,7 +275,8 @@ class Sagas::Impl {
     const auto first = claim(tables, registered.definition.graph, message);
     if (!first) return first.error();
     if (!*first) return SagaResult::duplicate;
-    return create(tables, registered, {next_id(), *saga_data}, message.headers);
+    return create(tables, registered, {next_id(), *saga_data}, message.headers,
+                  cause_of(message.headers, message.aggregate));
   }
 
   Result<SagaResult> on_signal(SagaTables& tables, const SagaGraph& graph, const SagaKeyOf& key_of,

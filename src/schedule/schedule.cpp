@@ -4,6 +4,7 @@
 
 #include "schedule/slots.hpp"
 #include "values/job_check.hpp"
+#include "values/json_check.hpp"
 #include "values/range_check.hpp"
 
 // What needs no time zone stands in src/values.
@@ -24,6 +25,9 @@ std::vector<std::string> validate(const Schedule& schedule) {
   }
   if (const auto event = check(event_of(schedule, Timestamp())); !event) {
     faults.push_back("its event: " + event.error().message);
+  }
+  if (const auto json = check_json("it", schedule.payload); !json && !schedule.payload.empty()) {
+    faults.push_back("payload: " + json.error().message);
   }
   check_number(faults, "most_missed", schedule.most_missed, 1, Schedule::greatest_most_missed);
   return faults;

@@ -16,3 +16,8 @@ postrider_library(tables
   PRIVATE_DEPENDS core schedule store_common store_sql values postrider_dep_fmt postrider_dep_json)
 
 postrider_embed_sql(tables FILES common.sql job_schedules.sql jobs.sql owed.sql)
+
+file(GLOB migrations CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/schema/sqlite/migrations/*.up.sql")
+list(POP_BACK migrations newest)
+string(REGEX REPLACE "^.*/0*([0-9]+)_[^/]+$" "\\1" newest "${newest}")
+set_property(SOURCE table_check.cpp PROPERTY COMPILE_DEFINITIONS POSTRIDER_NEWEST_SCHEMA=${newest})

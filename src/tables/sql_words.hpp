@@ -47,6 +47,13 @@ inline constexpr std::string_view event_conditions = R"({event_filter}
       FROM {schema}{prefix}outbox_deliveries AS j
       WHERE j.event_seq = e.seq AND j.route = '@enqueue') = 0)))";
 
+// Whether the event `e` only carries the payload of one job, and so goes to no route. Such a job
+// was enqueued, or has its event's id, as the copy that `job rerun` makes for a route.
+inline constexpr std::string_view carries_job = R"(((
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries AS own
+    WHERE own.event_seq = e.seq AND (own.route = '@enqueue' OR own.id = own.event_id)) > 0))";
+
 // The ways in which a header's value may be written; see `value_patterns`.
 inline constexpr std::string_view has_value = R"((
     {find}(e.headers, :quoted) > 0
@@ -132,6 +139,9 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{queue_and_key}", "(@.queue || ' ' || @.serial_key)", "(@.queue || ' ' || @.serial_key)",
      "CAST(sha2(concat(@.queue, ' ', @.serial_key), 224) AS BINARY(56))"},
     {"{find}", "instr", "strpos", "instr"},
+    {"{find_in_bytes}", "instr(e.payload_bytes, CAST(@ AS BLOB))",
+     "position(convert_to(@, 'UTF8') IN e.payload_bytes)", "instr(e.payload_bytes, @)"},
+    {"{carries_job}", carries_job, carries_job, carries_job},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
     {"{unix_seconds}", "CAST(strftime('%s', @) AS INTEGER)",
      "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},

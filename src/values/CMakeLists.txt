@@ -2,6 +2,7 @@
 postrider_library(values
   SOURCES
     attempt.cpp
+    cause.hpp
     content_hash.cpp
     delivery.cpp
     diagnosis.cpp seconds_text.hpp
@@ -16,6 +17,7 @@ postrider_library(values
     handler_receipts.hpp
     handlers.cpp
     host_finding.hpp
+    id_time.hpp
     idempotency_key.cpp
     inbox_lookup.hpp
     inbox_message.cpp
@@ -27,6 +29,7 @@ postrider_library(values
     job_hooks.hpp job_hooks.cpp
     job_operations.cpp
     job_replacing.hpp
+    json_check.hpp json_check.cpp
     json_codec.cpp
     listing.cpp
     message_decoding.hpp message_decoding.cpp

@@ -1,8 +1,11 @@
 #include <postrider/event.hpp>
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "base/digest.hpp"
+#include "values/event_bytes.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -19,6 +22,12 @@ Result<void> check_header(const std::string& name, const std::string& value,
   return check_text(fmt::format("the value of header '{}'", name), value);
 }
 
+/// Returns the size of a string without control characters in JSON, with the separator after it.
+std::size_t json_field_bytes(std::string_view text) {
+  const auto escapes = std::ranges::count_if(text, [](char c) { return c == '"' || c == '\\'; });
+  return text.size() + static_cast<std::size_t>(escapes) + 3;
+}
+
 Result<void> check_headers(const Headers& headers, const EventLimits& limits) {
   if (headers.size() > limits.headers) {
     return Error{ErrorCode::limit_exceeded, Disposition::reject,
@@ -26,8 +35,14 @@ Result<void> check_headers(const Headers& headers, const EventLimits& limits) {
                              headers.size(), limits.headers),
                  "event", ""};
   }
+  std::size_t json_bytes = 1;
   for (const auto& [name, value] : headers) {
     if (auto checked = check_header(name, value, limits); !checked) return checked;
+    json_bytes += json_field_bytes(name) + json_field_bytes(value);
+  }
+  if (json_bytes > most_header_text_bytes) {
+    return over_limit("the JSON object of the headers", json_bytes, most_header_text_bytes,
+                      "Move some into the payload.");
   }
   return {};
 }

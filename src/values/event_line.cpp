@@ -58,7 +58,8 @@ void write_aggregate(RecordWriter& record, const std::optional<Aggregate>& aggre
 void write_headers(std::string& out, const Headers& headers, bool received) {
   RecordWriter object(out);
   for (const auto& [name, value] : headers) {
-    if (!received || !is_pseudo_header(name)) object.text(name, value);
+    const bool is_pseudo = received ? is_pseudo_header(name) : name == erased_at_pseudo_header;
+    if (!is_pseudo) object.text(name, value);
   }
   object.end();
 }
@@ -72,6 +73,16 @@ void write_origin(RecordWriter& record, const Headers& headers) {
       properties.text(std::string_view(name).substr(property_pseudo_header.size()), value);
   }
   properties.end();
+}
+
+void write_erasure(RecordWriter& record, const Headers& headers) {
+  const auto erased_at = headers.find(erased_at_pseudo_header);
+  if (erased_at == headers.end()) return;
+  if (erased_at->second.empty()) {
+    record.null("erased_at");
+  } else {
+    record.text("erased_at", erased_at->second);
+  }
 }
 
 /// A received message has no creation time, and may have no `seq`.
@@ -101,6 +112,7 @@ Result<std::string> line_with_id(const Event& event, std::string_view id, bool r
     record.null("created_at");
   } else {
     record.text("created_at", timestamp_text(event.created_at));
+    write_erasure(record, event.headers);
   }
   if (first_invalid_utf8(event.payload)) {
     record.text("payload_base64", encode_base64(event.payload));

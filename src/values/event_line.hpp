@@ -1,11 +1,16 @@
 #pragma once
 #include <string>
+#include <string_view>
 
 #include <postrider/event.hpp>
 #include <postrider/job.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
+
+/// Marks an event for the archive, whose lines have the field `erased_at`. The value is that time,
+/// or empty. It is not written as a header.
+inline constexpr std::string_view erased_at_pseudo_header = "\nerased_at";
 
 /// One event as one line of JSON with its newline, in the format of docs/integrations/file.md.
 ///

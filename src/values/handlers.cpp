@@ -251,7 +251,7 @@ JobOutcome Handlers::invoke(const Task& task, Attempt& attempt,
   if (bound == bindings_.end()) return no_handler_here();
   if (!task.event || !task.malformed.empty()) return unreadable(task);
   try {
-    const TraceScope trace(task.event->headers);
+    const TraceScope trace(task.event->headers, task.event->aggregate);
     const RenameWarnings warnings(warn_of_rename_);
     return bound->second.call({task, attempt, services_, *codec_, completion});
   } catch (...) {

@@ -5,6 +5,7 @@
 /// The public interfaces of the inbox do not have these calls. An implementation that supports them
 /// also derives from a class of this file.
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,8 +27,9 @@ struct InboxLookup {
 
 /// The part of a lookup that the inbox knows.
 struct InboxTraces {
-  std::set<std::string> ids;   ///< these have a receipt or a stored message, with any content
-  std::set<std::string> keys;  ///< these have a stored message, in any state
+  std::set<std::string> ids;    ///< these have a receipt or a stored message, with any content
+  std::set<std::string> keys;   ///< these have a stored message, in any state
+  std::int64_t horizon_ms = 0;  ///< the later of the two times of the `ReceiptHorizon`
 };
 
 /// An addition to `InboxOperations`.

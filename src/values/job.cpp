@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include <nlohmann/json.hpp>
-
 #include <postrider/job_store_values.hpp>
 
 #include "base/utf8.hpp"
+#include "values/json_check.hpp"
 #include "values/parse_word.hpp"
 
 namespace postrider {
@@ -23,12 +22,6 @@ JobOutcome make_job_outcome(JobOutcome::Kind kind, std::string_view code, std::s
 
 milliseconds within_bounds(milliseconds delay) {
   return std::clamp(delay, milliseconds(1), JobOutcome::most_delay);
-}
-
-/// The parser skips a byte order mark and stops at a zero byte, which other parsers refuse.
-bool is_json_text(std::string_view text) {
-  return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
-         nlohmann::json::accept(text);
 }
 
 }  // namespace

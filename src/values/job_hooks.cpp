@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "values/cause.hpp"
+
 namespace postrider {
 
 int hook_depth(const Headers& headers) {
@@ -25,6 +27,7 @@ std::shared_ptr<const HookContext> hook_context(JobHooks hooks, const Event& eve
   context.event_type = event.type;
   context.aggregate = event.aggregate;
   context.depth = hook_depth(event.headers);
+  context.cause = cause_of(event.headers, std::nullopt);
   return std::make_shared<const HookContext>(std::move(context));
 }
 

@@ -1,5 +1,6 @@
 #include <postrider/trace_scope.hpp>
 
+#include "values/cause.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -12,7 +13,7 @@ thread_local const TraceScope* innermost_scope = nullptr;
 
 }  // namespace
 
-TraceScope::TraceScope(const Headers& headers) : outer_(innermost_scope) {
+TraceScope::TraceScope(const Headers& headers) : cause_(cause()), outer_(innermost_scope) {
   for (const auto* name : {"traceparent", "tracestate"}) {
     const auto found = headers.find(name);
     if (found == headers.end() || !check_name(name, found->second, max_trace_header_bytes)) break;
@@ -21,8 +22,17 @@ TraceScope::TraceScope(const Headers& headers) : outer_(innermost_scope) {
   innermost_scope = this;
 }
 
+TraceScope::TraceScope(const Headers& headers, const std::optional<Aggregate>& aggregate)
+    : TraceScope(headers) {
+  cause_ = cause_of(headers, aggregate);
+}
+
 TraceScope::~TraceScope() {
   innermost_scope = outer_;
+}
+
+std::string TraceScope::cause() {
+  return innermost_scope == nullptr ? std::string() : innermost_scope->cause_;
 }
 
 void TraceScope::inject(Headers& headers) {

@@ -62,6 +62,8 @@ JOB_COLUMNS = """d.available_at, retry_delays, type, payload, content_type, rout
     max_deaths, unique_key IS NULL, hooks
     FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq ORDER BY e.seq"""
 AWKWARD = {"text": "c4n4ry '\"\\ %s ? $1 :p0 @ <é😀>"}
+# They exceed 4 MiB only if bytes are counted, and after the quotes have been escaped.
+TOO_LONG_HEADERS = {"a": 'é"' * 2**20}
 # The codes of a job whose handler has thrown, or has committed a part of its work. Java's handlers answer over HTTP.
 THROWN, PARTLY_COMMITTED = ("http_500", "http_422") if LANGUAGE == "java" else ("exception", "partly_committed")
 if LANGUAGE == "cpp":
@@ -312,6 +314,14 @@ class Contract(Fixture):
             self.actor("emit", "valid")
         self.assertEqual(self.events("type"), [("valid",)])
 
+    def test_headers_that_a_relay_could_not_read_are_refused_before_any_statement(self):
+        with self.actor.transaction():
+            for op in ("emit", "enqueue"):
+                with self.subTest(op), self.refused("invalid"):
+                    self.actor(op, "a", headers=TOO_LONG_HEADERS, idempotency_key="k")
+            self.actor("emit", "valid", idempotency_key="k")
+        self.assertEqual(self.events("type"), [("valid",)])
+
     def test_a_writer_waits_for_an_open_transaction_of_the_same_aggregate(self):
         written = self.race("emit", "a", aggregate=["order", "é"])
         if KIND == "postgres":
@@ -400,6 +410,16 @@ class Contract(Fixture):
         if LANGUAGE == "php":  # A command's output is stored with its job, and is not logged.
             self.log = str(db.sql("SELECT stack FROM @outbox_job_errors"))
         self.assertIn("thrown on purpose", self.log)
+
+    def test_a_job_inherits_the_aggregate_of_the_handler_that_enqueues_it(self):
+        for origin in "--aggregate=order/7", "--header=postrider-cause=order/8", "--header=other=order/9":
+            db.cli("job", "enqueue", "effect", "--queue=default", origin, '--payload={"name":"a","then":"enqueue"}')
+        with self.handlers("work"):
+            eventually(lambda: len(self.effects()) == 3)
+        jobs = self.events("aggregate_id, headers", "type = 'follow_up'")
+        self.assertCountEqual([(aggregate, json.loads(headers or "{}").get("postrider-cause")) for aggregate, headers in jobs],
+                              [(None, "order/7"), (None, "order/8"), (None, None)])
+        self.assertEqual(self.events("headers", "type = 'effect.done'"), [(None,)] * 3)
 
     @except_in_java
     def test_the_barrier_makes_every_order_of_commands_safe(self):

@@ -98,11 +98,14 @@ class Postgres(unittest.TestCase):
         self.url = self.url.replace("///postgres", f"///{name}")
         self.cli("migrate")
         self.db, self.writers = self.connect(), [self.connect() for _ in range(WRITERS)]
+        self.listen()
+        self.heard = []
+        self.db.add_notify_handler(lambda notification: self.heard.append(notification.payload))
+
+    def listen(self):
         for channel in self.db.execute("SELECT 'postrider_events_' || 'outbox_events'::regclass::oid,"
                                        " 'postrider_jobs_' || md5('public.outbox_deliveries')").fetchone():
             self.db.execute(f"LISTEN {channel}")
-        self.heard = []
-        self.db.add_notify_handler(lambda notification: self.heard.append(notification.payload))
 
     def connect(self):
         return self.enterContext(contextlib.closing(psycopg.connect(self.url, autocommit=True)))
@@ -173,7 +176,9 @@ class Postgres(unittest.TestCase):
             lambda tx, key: tx.execute("UPDATE outbox_deliveries SET available_at = now() WHERE queue = %s", [key]))
 
     def test_the_migration_replaces_what_earlier_versions_have_set_up(self):
-        self.cli("migrate", "--down-to=13")
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=13")
+        self.listen()
         self.db.execute("SELECT outbox_set_insert_mode('direct')")
         self.db.execute("""
             CREATE FUNCTION outbox_notify_relays() RETURNS trigger LANGUAGE plpgsql
@@ -241,8 +246,7 @@ class Postgres(unittest.TestCase):
         self.assertEqual(self.db.execute("SELECT count(*) FROM pg_locks WHERE classid = 1349743988").fetchone(), (1,))
 
     def test_emit_follows_a_search_path_that_changes_after_its_first_call(self):
-        self.cli("migrate", "--schema=tenant")
-        self.cli("migrate", "--schema=tenant", "--down-to=23")
+        self.cli("migrate", "--schema=tenant", "--to-step=23")
         tx, emit = self.writers[0], ways_of(postrider.Client())["emit"]
         tx.execute("BEGIN")
         for path in "public", "public", "tenant", "pg_catalog, public":

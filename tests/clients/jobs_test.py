@@ -280,6 +280,9 @@ class FirstDriver(EveryDriver):
             for name in ("a b", "a" * 256):
                 with self.subTest(name), self.refused("invalid"):
                     self.actor("enqueue_many", name, payloads=[{}])
+            for op in ("enqueue_many", "emit_many"):
+                with self.subTest(op), self.refused("invalid"):
+                    self.actor(op, "a", payloads=[{}], headers=contract_test.TOO_LONG_HEADERS)
             self.actor("enqueue", "kept")
         self.assertEqual(self.events("type"), [("kept",)])
 

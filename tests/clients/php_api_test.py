@@ -101,8 +101,7 @@ class Api(Fixture, unittest.TestCase):
         db.sql("CREATE TABLE own_outbox_events (id integer)")
         self.assertIn("give Postrider a prefix",
                       self.php(MIGRATE, 255, ACTOR_STORE=db.url, ACTOR_SCHEMA="", ACTOR_PREFIX="own_"))
-        db.cli("migrate")
-        db.cli("migrate", "--down-to=23")
+        db.cli("migrate", "--to-step=23")
         self.assertEqual(self.php(MIGRATE + "echo count($postrider->migrationSql());", ACTOR_STORE=db.url), "0")
         db.cli("job", "enqueue", "a")
         db.sql("UPDATE @postrider_schema SET number = 999, name = 'future >=99.0.0' WHERE number = 30")
@@ -112,7 +111,8 @@ class Api(Fixture, unittest.TestCase):
         def test_the_migration_runs_a_step_that_rebuilds_a_table_and_those_before_it(self) -> None:
             db, objects = Database("rebuilt"), "SELECT type, name FROM sqlite_master ORDER BY name"
             expected = db.sql(objects)
-            db.cli("migrate", "--down-to=36")
+            db.cli("migrate", "--down-to=0", "--yes")
+            db.cli("migrate", "--to-step=36")
             self.assertNotEqual(db.sql(objects), expected)
             self.php(MIGRATE, ACTOR_STORE=db.url)
             self.assertEqual(db.sql(objects), expected)
@@ -128,7 +128,8 @@ class Api(Fixture, unittest.TestCase):
         for schema, tables in (None, both), (None, both[:1]), (34, both):
             with self.subTest(schema=schema, tables=tables):
                 if schema:
-                    db.cli("migrate", f"--down-to={schema}")
+                    db.cli("migrate", "--down-to=0", "--yes")
+                    db.cli("migrate", f"--to-step={schema}")
                 for table in (*tables, "outbox_store_names"):
                     db.sql(f"TRUNCATE @{table} CASCADE" if DIALECT == "postgres" else f"DELETE FROM @{table}")
                 self.assertEqual(self.php(MIGRATE + "echo count($postrider->migrationSql());", ACTOR_STORE=db.url), "0")

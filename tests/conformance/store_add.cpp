@@ -44,6 +44,20 @@ TEST_P(StoreConformance, An_event_without_an_id_is_given_one_of_its_own) {
   EXPECT_THAT(ids_of(relay.claim()), ElementsAreArray(ids));
 }
 
+TEST_P(StoreConformance, An_event_keeps_the_time_of_creation_that_it_brings) {
+  auto imported = order_event("1");
+  imported.created_at = Timestamp(std::chrono::microseconds(1'000'000'000'123'456));
+
+  add(*store_, {imported, order_event("1")});
+
+  Claimant relay(*store_, clock_);
+  relay.lease();
+  const auto batch = relay.claim();
+  ASSERT_THAT(batch.events, SizeIs(2));
+  EXPECT_EQ(batch.events[0].event->created_at, imported.created_at);
+  EXPECT_GT(batch.events[1].event->created_at, imported.created_at);
+}
+
 TEST_P(StoreConformance, The_order_of_writing_is_the_order_of_seq) {
   const auto earlier = add(*store_, {order_event("2"), order_event("1"), lone_event()});
   const auto later = add(*store_, {order_event("1"), order_event("3")});

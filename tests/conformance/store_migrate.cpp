@@ -50,7 +50,7 @@ TEST_P(StoreConformance, Every_step_of_a_migrated_database_is_applied) {
     EXPECT_GT(step.number, before) << step.name;
     EXPECT_NE(step.name, "");
     EXPECT_NE(step.up, "") << step.name;
-    EXPECT_NE(step.down, "") << step.name;
+    EXPECT_EQ(step.down.empty(), step.number > 1 && step.number <= 39) << step.name;
     before = step.number;
   }
 }
@@ -104,9 +104,7 @@ TEST_P(StoreConformance, A_schema_that_is_not_there_is_named_with_the_command_to
 TEST_P(StoreConformance, A_schema_that_is_behind_is_named_with_both_versions) {
   POSTRIDER_REQUIRE_MIGRATOR();
   const auto all = numbers(steps(*harness_));
-  if (all.size() < 2) GTEST_SKIP() << "there is one step only";
-  // From step 7 on, later steps are optional.
-  const auto behind = std::min(all[all.size() - 2], 6);
+  const auto behind = all.at(all.size() - 2);
   value_of(down(*harness_, behind));
 
   const auto checked = harness_->open_store()->check_schema(soon());
@@ -116,6 +114,16 @@ TEST_P(StoreConformance, A_schema_that_is_behind_is_named_with_both_versions) {
   EXPECT_THAT(checked.error().message, HasSubstr(std::to_string(behind)));
   EXPECT_THAT(checked.error().message, HasSubstr(std::to_string(all.back())));
   EXPECT_THAT(checked.error().message, HasSubstr("postrider migrate"));
+}
+
+TEST_P(StoreConformance, No_rollback_ends_before_the_last_release) {
+  POSTRIDER_REQUIRE_MIGRATOR();
+
+  const auto refused = down(*harness_, 38, true);
+
+  ASSERT_FALSE(refused.ok());
+  EXPECT_EQ(refused.error().code, ErrorCode::invalid_argument);
+  expect_ok(store_->check_schema(soon()));
 }
 
 TEST_P(StoreConformance, Checking_the_schema_does_not_make_it) {

@@ -74,7 +74,8 @@ class OnSentinel(PlannedFailover):
     SERVERS, SENTINELS = (6381, 6382, 6383), (26381, 26382, 26383)
 
     def serve(self, port, settings, *words):
-        (self.folder / f"{port}.conf").write_text(f"bind 127.0.0.1\nport {port}\n{settings}")
+        (self.folder / f"{port}.conf").write_text(
+            f"bind 127.0.0.1\nport {port}\n{settings}\n" + ("" if words else f"appendonly yes\nappenddirname {port}"))
         self.enterContext(running(need("redis-server"), f"{port}.conf", *words, cwd=self.folder,
                                   stdout=subprocess.DEVNULL))
         client = self.enterContext(redis.Redis("127.0.0.1", port, decode_responses=True))

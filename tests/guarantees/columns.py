@@ -135,7 +135,7 @@ class Message(Column):
         super().__init__(cell)
         self.port = cell.enter_context(free_port())
         cell.enter_context(running(need("redis-server"), "--bind", "127.0.0.1", "--port", str(self.port), "--save", "",
-                                   cwd=cell.folder, stdout=subprocess.DEVNULL))
+                                   "--appendonly", "yes", cwd=cell.folder, stdout=subprocess.DEVNULL))
         eventually(lambda: self.redis("XGROUP CREATE items suite 0 MKSTREAM") == "OK\n")
 
     def redis(self, commands: str) -> str:

@@ -8,7 +8,7 @@ import subprocess
 
 import machine
 from browser import Browser
-from harness import BUILD, DIST, Client, eventually, need
+from harness import DIST, Client, eventually, need
 from pages import shown
 
 CONFIG = "/etc/postrider/postrider.toml"
@@ -36,11 +36,10 @@ class FreshDebian(Browser):
         self.start_broker()
 
     def build_packages(self):
-        """/current.deb, and /previous.deb with the previous version of the program."""
+        """/current.deb, and /previous.deb with the same files and a lower version."""
         [package] = DIST.glob("postrider_*.deb")
         shutil.copy(package, self.machine.root / "current.deb")
         self.run_program("dpkg-deb", "--raw-extract", package, "previous")
-        shutil.copy(BUILD / "tests/features/schema/postrider-previous", self.folder / "previous/usr/lib/postrider/postrider")
         self.run_program("sed", "-i", "/^Version:/s/$/~previous/", "previous/DEBIAN/control")
         self.run_program("dpkg-deb", "-Znone", "--build", "previous", self.machine.root / "previous.deb")
 
@@ -116,8 +115,8 @@ class FreshDebian(Browser):
     def upgrade(self):
         old_relay = self.relay_pid()
         self.assertIn("~previous", self.inside("apt-get install --yes /current.deb"))
-        self.assertRegex(self.inside(f"{AS_SERVICE} postrider migrate"), "applied|up to date")
-        self.deliver("by the old relay on the new schema")
+        self.assertIn("up to date", self.inside(f"{AS_SERVICE} postrider migrate"))
+        self.deliver("by the old relay")
         self.assertEqual(self.relay_pid(), old_relay)
         self.inside("systemctl restart postrider-relay")
         self.deliver("by the new relay")

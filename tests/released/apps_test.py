@@ -10,12 +10,11 @@ from harness import SOURCE, Deployment, need
 
 
 class RecordedApps:
-    def go_on(self, schema, migrates):
+    def go_on(self, schema):
         files = release.read_recording(schema)
         self.run_program(*self.loader(), stdin=files[f"stores.{self.STORE}.sql"])
         tenants = release.Tenants(self, files["stores.toml"])
-        if migrates:
-            self.cli("migrate")
+        self.cli("migrate")
         recorded = json.loads(files[f"stores.{self.STORE}.json"])
         for store, identity in tenants.identities().items():
             self.assertEqual(identity | recorded[store], identity)
@@ -51,19 +50,25 @@ class RecordedApps:
         self.cli("verify")
 
     def test_those_of_schema_28_go_on_after_the_migration(self):
-        self.go_on(28, migrates=True)
+        self.go_on(28)
 
     def test_those_of_schema_34_go_on_after_the_migration(self):
-        self.go_on(34, migrates=True)
+        self.go_on(34)
 
-    def test_those_of_schema_36_go_on_before_the_migration(self):
-        self.go_on(36, migrates=False)
+    def test_those_of_schema_36_go_on_after_the_migration(self):
+        self.go_on(36)
+
+    def test_those_of_schema_39_go_on_after_the_migration(self):
+        self.go_on(39)
 
     def test_owed_events_a_redefined_route_and_the_sagas_of_a_named_app_go_on(self):
         self.go_on_in_the_depot(34, versions=2)
 
     def test_the_same_with_the_holders_of_schema_36(self):
         self.go_on_in_the_depot(36)
+
+    def test_the_same_with_schema_39(self):
+        self.go_on_in_the_depot(39)
 
 
 class Sqlite(RecordedApps, empty_databases.Sqlite):
@@ -83,17 +88,8 @@ class Mysql(Mariadb):
 
 
 class Examples(Deployment):
-    def test_the_apps_of_0_4_0_compile_with_the_current_headers(self):
-        self.compile("2621a7e2")
-
-    def test_the_apps_of_0_5_0_compile_with_the_current_headers(self):
-        self.compile("2883c26d")
-
-    def test_the_apps_of_0_6_0_compile_with_the_current_headers(self):
-        self.compile("8dbc377f")
-
-    def compile(self, commit):
-        archive = subprocess.check_output(["git", "archive", commit, "examples/cpp"], cwd=SOURCE)
+    def test_the_apps_of_0_7_0_compile_with_the_current_headers(self):
+        archive = subprocess.check_output(["git", "archive", "b3de753b", "examples/cpp"], cwd=SOURCE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
         for source in "orders/main.cpp", "delivery/main.cpp", "demo/demo.cpp":
             self.run_program(need("g++"), "-std=c++20", "-fsyntax-only", f"-I{SOURCE}/include", "-Iexamples/cpp",

@@ -1,12 +1,8 @@
-"""A database of d68ef79, with jobs in every state, is migrated while jobs are enqueued.
-
-From schema 36 on, workers run too. They are today's program, unless POSTRIDER_TEST_RELEASED names that of 0.6.0.
-"""
+"""A database of d68ef79, with jobs in every state, is migrated while jobs are enqueued."""
 
 import collections
 import contextlib
 import itertools
-import os
 import sys
 import threading
 import time
@@ -14,7 +10,7 @@ import time
 import empty_databases
 import psycopg2
 import release
-from harness import BUILD, PATIENCE, eventually
+from harness import PATIENCE, eventually
 
 # Notes each attempt before it answers. The job `long` runs until the file `gate` exists.
 HANDLER = r"""
@@ -136,7 +132,6 @@ class Small(empty_databases.Postgres):
         self.rows("SELECT postrider_enqueue('busy', 'long', '{}', priority => -2)")
         expected = [str(row[0]) for row in self.rows(f"SELECT id FROM outbox_deliveries WHERE {TO_RUN}")]
 
-        program = os.environ.get("POSTRIDER_TEST_RELEASED", BUILD / "bin/postrider")
         (self.folder / "postrider.toml").write_text("""
             [metrics]
             listen = "127.0.0.1:0"
@@ -149,11 +144,8 @@ class Small(empty_databases.Postgres):
         with self.application() as enqueued:
             eventually(lambda: enqueued)
             self.cli("migrate")
-            self.cli("migrate", "--down-to=36")
             worker = ("worker", "--queue", "busy", "--stdio", sys.executable, "-c", HANDLER)
-            daemons = [self.start(*words, program=program) for words in (worker, worker, ("relay", "--loop"))]
-            self.await_new_job(enqueued)
-            self.cli("migrate")
+            daemons = [self.start(*words) for words in (worker, worker, ("relay", "--loop"))]
             self.await_new_job(enqueued)
         self.assertEqual(self.rows("SELECT status FROM outbox_deliveries WHERE job = 'long'"), [("dispatched",)])
         (self.folder / "gate").touch()

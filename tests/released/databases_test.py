@@ -17,6 +17,10 @@ CHANGING = {("status", "version"), ("worker list", "state"), ("saga list", "reas
 # `migrate` adds a row to each of these tables.
 OLD_ROWS = {"postrider_audit": " WHERE action <> 'migrate'", "outbox_housekeeping": " WHERE process <> 'upgrade'"}
 
+# Step 040 ends the leases of older relays, and shuts them out.
+CHANGED_COLUMNS = {"outbox_partitions": {"owner", "leased_until", "session_lock", "owner_version", "signed_token",
+                                         "oldest_version"}}
+
 
 def differences(old, new, command, path=""):
     """New fields are allowed."""
@@ -60,7 +64,8 @@ class Rows:
 
     def migrate_and_compare_rows(self, tables):
         self.assertGreater(len(tables), 20)
-        columns = {table: self.query(self.COLUMNS.format(table)) for table in tables - {"postrider_schema"}}
+        columns = {table: sorted(set(self.query(self.COLUMNS.format(table))) - CHANGED_COLUMNS.get(table, set()))
+                   for table in tables - {"postrider_schema"}}
         before = {table: self.rows(table, names) for table, names in columns.items()}
         self.cli("migrate")
         for table, names in columns.items():
@@ -315,10 +320,10 @@ class StoredData:
         self.finish_the_work_of_schema_23()
         self.assertTrue(self.cli_json("identity")["enabled"])
 
-    def test_the_database_of_schema_36_works_before_it_is_migrated(self):
-        self.restore_schema_23(36)
+    def test_the_database_of_schema_39(self):
+        self.migrate_and_compare_every_row(self.restore_schema_23(39))
         self.finish_the_work_of_schema_23()
-        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["36"])
+        self.assertTrue(self.cli_json("identity")["enabled"])
 
 
 class Sqlite(StoredData, SqliteRows):

@@ -26,7 +26,7 @@ class LaterSteps:
         self.add_step(version)
 
         self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")
-        self.assertIn("Use the newer", self.cli("migrate", "--down-to=18", code=78))
+        self.assertIn("Use the newer", self.cli("migrate", "--down-to=39", code=78))
         self.cli("emit", "--type=order.placed", "--payload=1")
         self.cli("relay")
         self.assertEqual(self.receiver.accepted, ["1"])
@@ -73,7 +73,8 @@ class Postgres(LaterSteps, empty_databases.Postgres):
         self.cli("migrate")
         index = "outbox_deliveries_line_idx"
         [definition] = self.query(f"SELECT pg_get_indexdef('{index}'::regclass)")
-        self.cli("migrate", "--down-to=18")
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=18")
         self.query(f"{definition}; UPDATE pg_index SET indisvalid = false WHERE indexrelid = '{index}'::regclass")
         advice = f"REINDEX INDEX CONCURRENTLY {index}"
 

@@ -34,8 +34,7 @@ def main(version: str) -> None:
         worker.job("invoice", on="sale.*")(handler_of("invoice"))
     else:
         worker.job("bill", on="sale.*", renamed_from="invoice", queue="bills")(handler_of("invoice"))
-    if version != "second":
-        worker.job("mail", on="sale.made")(handler_of("mail"))
+    worker.job("mail", on="sale.made")(handler_of("mail"))
     worker.work(STORE)
 
 

@@ -12,14 +12,14 @@ def by_customer(numbers: list[int]) -> list[int]:
 
 
 class RecordedLedger:
-    def restore(self) -> set[str]:
+    def restore(self, schema: int) -> set[str]:
         self.ledger = release.Ledger(self)
         self.ledger.configure(self.ledger.ACCOUNTS + self.ledger.FEE)
-        return self.load(release.read_recording(36)[f"ledger.{self.STORE}.sql"])
+        return self.load(release.read_recording(schema)[f"ledger.{self.STORE}.sql"])
 
     def finish_the_subscribers(self, sales: list[int]) -> None:
         """Three invoices have receipts from before the rename, and must not be booked again."""
-        worker = self.ledger.start("third")
+        worker = self.ledger.start("second")
         invoiced = [sale for sale in sales if sale != 3]
         eventually(lambda: set(self.ledger.booked("invoice")) >= set(invoiced)
                    and set(self.ledger.booked("mail")) >= set(sales), 0.2)
@@ -34,9 +34,9 @@ class RecordedLedger:
         self.ledger.stop(worker)
         self.assertEqual(sorted(self.ledger.booked("invoice")), sales)
 
-    def go_on(self) -> None:
+    def go_on(self, schema: int) -> None:
         ledger = self.ledger
-        ledger.check_recorded_state()
+        ledger.check_recorded_state(schema)
         events = ledger.SALES + ledger.READINGS
         ledger.write("sale.made", [events])
         sales = [*range(ledger.SALES), events]
@@ -54,14 +54,13 @@ class RecordedLedger:
         self.assertEqual((ledger.states()["transfers"], self.query("SELECT route FROM outbox_owed")), ([], []))
         self.cli("verify")
 
-    def test_they_go_on_after_the_migration(self) -> None:
-        self.migrate_and_compare_rows(self.restore())
-        self.go_on()
+    def test_those_of_schema_36_go_on(self) -> None:
+        self.migrate_and_compare_rows(self.restore(36))
+        self.go_on(36)
 
-    def test_they_go_on_before_the_migration(self) -> None:
-        self.restore()
-        self.go_on()
-        self.assertEqual(self.query("SELECT max(abs(number)) FROM postrider_schema"), ["36"])
+    def test_those_of_schema_39_go_on(self) -> None:
+        self.migrate_and_compare_rows(self.restore(39))
+        self.go_on(39)
 
 
 class Sqlite(RecordedLedger, databases_test.SqliteRows):

@@ -1,14 +1,12 @@
 """Programs that were written for a release run unchanged with today's clients.
 
-The variable RELEASE has the release's commit. Its examples and its table of values are taken from git. 0.2.0 had no
-such table, so programs/ and tests/clients/go/api/accepted_values_test.go hold the values that it accepted.
+The variable RELEASE has the release's commit. Its examples and its table of values are taken from git.
 """
 
 import json
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -32,11 +30,10 @@ class Release(unittest.TestCase):
         self.passes("tar", "--extract", "--file=all.tar", cwd=self.root)
         (self.root / "clients").symlink_to(SOURCE / "clients")
         (self.root / "node_modules").symlink_to(WORK / "node_modules")
-        self.has_table = (file := self.tests / "tables/values.json").exists()
-        if self.has_table:
-            table = json.loads(file.read_text())
-            accepted = {part: [row for row in table[part] if "refused" not in row] for part in ("untyped", "typed")}
-            file.write_text(json.dumps(table | accepted))
+        file = self.tests / "tables/values.json"
+        table = json.loads(file.read_text())
+        accepted = {part: [row for row in table[part] if "refused" not in row] for part in ("untyped", "typed")}
+        file.write_text(json.dumps(table | accepted))
 
     def passes(self, *words, cwd=None, **variables):
         done = subprocess.run(words, cwd=cwd or tempfile.mkdtemp(dir=self.root), env=os.environ | variables, text=True,
@@ -56,10 +53,7 @@ class Python(Release):
             self.assertRegex(self.passes(sys.executable, file, "test", cwd=file.parent), "Found [1-9]")
 
     def test_values(self):
-        if self.has_table:
-            self.passes(sys.executable, "-m", "unittest", "python_values_test.Table", cwd=self.tests)
-        else:
-            self.passes(sys.executable, HERE / "programs/accepted_values.py")
+        self.passes(sys.executable, "-m", "unittest", "python_values_test.Table", cwd=self.tests)
 
 
 class Typescript(Release):
@@ -72,12 +66,9 @@ class Typescript(Release):
             self.assertRegex(self.passes("node", file), "pass [1-9]")
 
     def test_values(self):
-        if self.has_table:
-            self.passes(WORK / "node_modules/esbuild/bin/esbuild", "typescript/values_test.mts", "--outfile=values.mjs",
-                        cwd=self.tests)
-            words = ["--test-name-pattern=^(with a type|without a type|stored):", self.tests / "values.mjs"]
-        else:
-            words = [shutil.copy(HERE / "programs/accepted_values.mjs", self.root)]
+        self.passes(WORK / "node_modules/esbuild/bin/esbuild", "typescript/values_test.mts", "--outfile=values.mjs",
+                    cwd=self.tests)
+        words = ["--test-name-pattern=^(with a type|without a type|stored):", self.tests / "values.mjs"]
         self.assertRegex(self.passes("node", *words, TABLES=str(self.tests / "tables")), r"pass [1-9]\d")
 
 
@@ -96,13 +87,10 @@ class Go(Release):
 
     def test_values(self):
         store = f"sqlite:{self.root}/app.db"
-        if self.has_table:
-            self.passes(os.environ["POSTRIDER"], "migrate", "--store", store)
-            self.passes("sqlite3", self.root / "app.db", "CREATE TABLE effects (name TEXT)")
-            output = self.go("test", "-v", "-vet=off", "-run=TestTheTableOfValues", "./api", cwd=self.tests / "go",
-                             ACTOR_STORE=store)
-        else:
-            output = self.passes(WORK / "api.test", "-test.v", "-test.run=ReadsItsJSONForm")
+        self.passes(os.environ["POSTRIDER"], "migrate", "--store", store)
+        self.passes("sqlite3", self.root / "app.db", "CREATE TABLE effects (name TEXT)")
+        output = self.go("test", "-v", "-vet=off", "-run=TestTheTableOfValues", "./api", cwd=self.tests / "go",
+                         ACTOR_STORE=store)
         self.assertIn("--- PASS", output)
 
 
@@ -110,7 +98,7 @@ class Java(Release):
     def test_the_example_compiles(self):
         for name in ("scripts", "LICENSE"):
             self.passes("cp", "--recursive", SOURCE / name, self.root)
-        example = "examples/java" if (self.examples / "java").exists() else "examples/spring"
+        example = "examples/java"
         pom, version = f"{example}/pom.xml", r"postrider-spring-boot-starter</artifactId>\s*<version>[^<]+"
         current = re.search(version, (SOURCE / "examples/java/pom.xml").read_text())[0]
         (self.root / pom).write_text(re.sub(version, current, (self.root / pom).read_text()))

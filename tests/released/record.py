@@ -3,9 +3,11 @@
 Run it once for each release, and never change the result. It needs pg_dump and mariadb-dump, and the
 tree and a build of that release, with its servers running:
 
-    cmake --build --preset release --target record-inbox released-app released-named-app
-    ctest --test-dir build/release -R '^(postgres|mariadb|mysql)_up$'
-    PYTHONPATH=tests/support/python python3 tests/released/record.py
+    cmake --build TREE/build/dev --target postrider record-inbox released-app released-named-app \\
+        postgres-supervisor mariadb-supervisor
+    TREE/build/dev/tests/postgres-supervisor start TREE/build/dev/tests/servers/postgres
+    TREE/build/dev/tests/mariadb-supervisor start TREE/build/dev/tests/servers/mariadb   # and likewise mysql
+    POSTRIDER_TEST_BUILD_DIR=TREE/build/dev PYTHONPATH=TREE/tests/support/python python3 tests/released/record.py
 """
 
 import json
@@ -370,14 +372,58 @@ class Recording:
         ledger.configure(ledger.ACCOUNTS)
         relay = self.start("relay", "--loop")
         eventually(lambda: ledger.renames().get("billing"), 0.2)
-        worker = ledger.start("second")
-        eventually(lambda: "subscriber.invoice" in ledger.renames(), 0.2)
-        ledger.stop(worker)
         relay.process.kill()
         relay.process.wait()
         self.query(self.UNBLOCK)
-        ledger.check_recorded_state()
+        ledger.check_recorded_state(SCHEMA)
         FILES[f"ledger.{self.STORE}.sql"] = self.dump()
+
+    def archive_a_payment_and_a_job(self, bank):
+        """Returns the text of the archive."""
+        with bank.working():
+            self.await_rows("SELECT route FROM outbox_route_holders", {"subscriber.post", "subscriber.notify"})
+            bank.pay(0)
+            self.cli("job", "enqueue", "report", "--queue", "default", "--payload", '{"month": 1, "to": "the board"}')
+            bank.await_postings(post=[0], notify=[0], report=[1])
+            eventually(lambda: len(bank.sent()) == 1)
+        self.environment["POSTRIDER_RETENTION_ARCHIVE_FILE"] = "archive.jsonl"
+        self.cli("purge", "--events", "--older-than", "0s", "--operator", "ops")
+        del self.environment["POSTRIDER_RETENTION_ARCHIVE_FILE"]
+        archive = (self.folder / "archive.jsonl").read_text()
+        self.assertCountEqual([json.loads(line)["type"] for line in archive.splitlines()], ["payment.made", "report"])
+        return archive
+
+    def test_record_a_halted_key_a_pause_a_rerun_an_erasure_and_a_replay(self):
+        """The event `account.touched` never had a payload, and `account.closed` is erased."""
+        bank = release.Bank(self)
+        self.cli("migrate")
+        self.query(f"CREATE TABLE postings (id {self.SERIAL} PRIMARY KEY, handler text, payment integer)")
+        relay = self.start("relay", "--loop")
+        relay.await_record("lease_gained")
+        FILES[f"bank.{self.STORE}.archive.jsonl"] = self.archive_a_payment_and_a_job(bank)
+
+        (self.folder / "post.broken").touch()
+        with bank.working():
+            bank.pay(1, 2, 3, 4)
+            bank.await_postings(post=[0, 1, 2, 4], notify=[0, 1, 2, 3, 4])
+            self.cli("route", "pause", "subscriber.notify", "--operator", "ops")
+            time.sleep(12)  # A worker learns of a pause within one heartbeat.
+            bank.pay(*range(5, bank.PAYMENTS))
+            job = self.cli("job", "enqueue", "report", "--queue", "default", "--payload", '{"month": 2}').strip()
+            bank.await_postings(post=[0, 1, 2, 4, 6], report=[1, 2])
+        self.cli("job", "rerun", job, "--yes", "--operator", "ops")
+        self.query("INSERT INTO outbox_events (type, aggregate_type, aggregate_id, payload) VALUES"
+                   " ('account.touched', 'account', '0', NULL), ('account.closed', 'account', '9', '\"Ada\"')")
+        eventually(lambda: len(bank.sent()) == bank.PAYMENTS + 2)
+        eventually(lambda: not self.query("SELECT 1 FROM outbox_events WHERE routed_at IS NULL"), 0.2)
+        self.cli("erase", "--aggregate", "account/9", "--yes", "--operator", "ops")
+
+        self.cli("replay", "--route", "partner", "--since", "1h", "--rate", "2", "--yes", "--operator", "ops")
+        self.await_rows("SELECT state FROM outbox_replays WHERE sent > 0", {"running"})
+        self.assertEqual(relay.stop(), 0)
+        bank.check_recorded_state()
+        FILES[f"bank.{self.STORE}.sql"] = self.dump()
+        FILES[f"bank.{self.STORE}.replayed.json"] = json.dumps(bank.sent()[bank.PAYMENTS + 2:], indent=1)
 
 
 class Sqlite(Recording, empty_databases.Sqlite):
@@ -445,6 +491,18 @@ class Mysql(Recording, empty_databases.Mysql):
                         *map(self.inserts, tables), self.run_program(*dump, "--no-create-info", *tables)])
 
 
+def shown_to_users(lines):
+    """Keeps the lines of interface.txt whose name is in the user docs or the examples."""
+    paths = [SOURCE / "README.md", *SOURCE.glob("clients/*/README.md"), *SOURCE.glob("examples/**/*"),
+             *(page for page in SOURCE.glob("docs/**/*.md") if "internals" not in page.relative_to(SOURCE).parts)]
+    text = "".join(path.read_text(errors="replace") for path in paths if path.is_file())
+    for line in lines:
+        kind, *words = line.split()
+        name = words[0] if kind == "metric" else words[-1].rpartition(".")[2] if kind == "key" else words[-1]
+        if kind != "migration" and name.removeprefix("/api/v1") in text:
+            yield line
+
+
 class Interface(Deployment):
     def test_record(self):
         lines = release.interface(self, SOURCE)
@@ -453,6 +511,7 @@ class Interface(Deployment):
             prefix = "" if section == "Top level" else f"{section}."
             lines |= {f"key {prefix}{key}" for key in re.findall(r"(?m)^\| `(\w+)` \|", rows)}
         FILES["interface.txt"] = "".join(f"{line}\n" for line in sorted(lines))
+        FILES["shown.txt"] = "".join(f"{line}\n" for line in sorted(shown_to_users(lines)))
         FILES["help.txt"] = "".join(f"$ {' '.join(['postrider', *words])} --help\n{text}"
                                     for words, text in release.help_pages(self))
 

@@ -1,6 +1,7 @@
 """What record.py and the tests of recorded releases have in common."""
 
 import base64
+import contextlib
 import hashlib
 import hmac
 import io
@@ -10,6 +11,8 @@ import re
 import sys
 import tarfile
 import time
+from collections.abc import Iterator
+from typing import Any
 
 from harness import BUILD, PATIENCE, SOURCE, Client, eventually
 
@@ -246,15 +249,67 @@ class Ledger:
         """For each unfinished rename, whether some of its work has moved."""
         return {each["from"]: each["after_seq"] > 0 for each in self.states()["transfers"] if each["kind"] == 0}
 
-    def check_recorded_state(self):
+    def check_recorded_state(self, schema):
+        """Only in schema 36 has a worker begun to rename one subscriber, and dropped the other."""
         equal, query = self.deployment.assertEqual, self.deployment.query
-        equal(self.renames(), {"billing": True, "subscriber.invoice": False})
-        equal([self.states()["routes"][name]["is_absent"] for name in ("fee", "subscriber.mail")], [True, True])
-        equal(set(query("SELECT route FROM outbox_owed")),
-              {"accounts", "billing", "fee", "subscriber.invoice", "subscriber.mail"})
+        equal(self.renames(), {"billing": True} | ({"subscriber.invoice": False} if schema == 36 else {}))
+        equal([self.states()["routes"][name]["is_absent"] for name in ("fee", "subscriber.mail")], [True, schema == 36])
+        absent = {"subscriber.invoice", "subscriber.mail"} if schema == 36 else set()
+        equal(set(query("SELECT route FROM outbox_owed")), {"accounts", "billing", "fee"} | absent)
         equal(sorted(query("SELECT status FROM outbox_deliveries WHERE job = 'invoice'")),
-              ["completed"] * 3 + ["failed"] + ["pending"] * 6)
+              ["completed"] * 3 + ["failed"] + ["pending"] * (6 if absent else self.SALES - 4))
         equal(sorted(self.booked("invoice")), [0, 1, 2, 4, 5, 6])
+
+
+class Bank:
+    """bank.py, beside relays whose route `partner` takes everything. Account 1 has the odd payments."""
+
+    PAYMENTS = 8
+
+    def __init__(self, deployment: Any) -> None:
+        self.deployment = deployment
+        Shop(deployment)  # It sets the environment of the client.
+        (deployment.folder / "postrider.toml").write_text(
+            '[metrics]\nlisten = "127.0.0.1:0"\nworker_listen = "off"\n[worker]\nhousekeeping = false\n'
+            '[relay]\nsleep = "50ms"\n[[routes]]\nname = "partner"\nevents = ["*"]\nto = "file:partner.jsonl"\n')
+
+    def pay(self, *numbers: int) -> None:
+        rows = ", ".join(f"('payment.made', 'account', '{number % 2}', '{number}')" for number in numbers)
+        self.deployment.query(f"INSERT INTO outbox_events (type, aggregate_type, aggregate_id, payload) VALUES {rows}")
+
+    @contextlib.contextmanager
+    def working(self) -> Iterator[None]:
+        worker = self.deployment.spawn(sys.executable, "-B", HERE / "bank.py", stderr=None)
+        yield
+        worker.terminate()
+        self.deployment.assertEqual(worker.wait(PATIENCE), 0)
+
+    def postings(self, handler: str) -> list[int]:
+        rows = self.deployment.query(f"SELECT payment FROM postings WHERE handler = '{handler}' ORDER BY id")
+        return list(map(int, rows))
+
+    def await_postings(self, **expected: list[int]) -> None:
+        eventually(lambda: all(sorted(self.postings(name)) == each for name, each in expected.items()), 0.2)
+
+    def statuses(self, job: str) -> list[str]:
+        statuses: list[str] = self.deployment.query(
+            f"SELECT status FROM outbox_deliveries WHERE job = '{job}' ORDER BY event_seq")
+        return statuses
+
+    def sent(self) -> list[dict[str, Any]]:
+        file = self.deployment.folder / "partner.jsonl"
+        return list(map(json.loads, file.read_text().splitlines())) if file.exists() else []
+
+    def check_recorded_state(self) -> None:
+        """The dead letter of payment 3 halts 5 and 7, and `notify` is paused since payment 5."""
+        equal, query = self.deployment.assertEqual, self.deployment.query
+        equal(self.statuses("post"), ["completed", "completed", "failed", "completed", "pending", "completed", "pending"])
+        equal(sorted(self.postings("notify")), [0, 1, 2, 3, 4])
+        equal(query("SELECT route FROM outbox_routes"), ["subscriber.notify"])
+        equal(self.statuses("report"), ["completed", "pending"])
+        equal(query("SELECT state FROM outbox_replays WHERE sent > 0"), ["running"])
+        equal(query("SELECT type FROM outbox_events WHERE payload IS NULL AND headers IS NULL ORDER BY seq"),
+              ["account.touched", "account.closed"])
 
 
 def endpoint_routes(endpoints):
@@ -342,7 +397,7 @@ def metric_lines(source):
 def file_lines(source):
     for header in source.glob("include/**/*.hpp"):
         yield f"header {header.relative_to(source / 'include')}"
-    for step in source.glob("schema/*/migrations/*.sql"):
+    for step in source.glob("schema/*/migrations/*.up.sql"):
         store = step.parts[-3]
         yield f"migration {store} {step.name} {hashlib.sha256(step.read_bytes()).hexdigest()[:16]}"
 

@@ -122,8 +122,9 @@ void MariadbDatabase::replace_rows(const std::vector<std::string>& inserts) cons
 }
 
 std::string undecodable_headers() {
-  // MySQL itself refuses the number.
-  return runs_on_mysql() ? R"(concat('{"a": "', repeat('x', 4200000), '"}'))" : R"('{"a": 1e999}')";
+  // Each is a case that this server does not check.
+  return runs_on_mysql() ? R"(concat('{"a": "', repeat('x', 4200000), '"}'))"
+                         : R"('{"a": 100e307}')";
 }
 
 bool lacks_mariadb() {

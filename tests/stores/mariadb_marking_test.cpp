@@ -176,6 +176,7 @@ TEST_F(MariadbMarking, An_event_that_another_relay_marks_during_the_settle_gets_
 TEST_F(MariadbMarking, One_statement_releases_all_leases_but_those_with_an_old_token) {
   NEEDS_DATABASE_TO_MARK();
   // The new token of partition 5 is one that the relay holds for another partition.
+  session_->run("UPDATE outbox_partitions SET oldest_version = NULL");  // It allows any lease.
   session_->run("UPDATE outbox_partitions SET token = token + 1 WHERE `partition` = 9");
   const auto grant = relay_->lease();
   session_->run(

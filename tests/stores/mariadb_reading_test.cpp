@@ -103,7 +103,9 @@ TEST_F(MariadbReading, A_claim_after_a_cheap_poll_names_only_the_lease_that_is_l
   request.leases = relay_->leases();
   request.expects_nothing = true;
   a_->run(insert_one("1"));
-  a_->run("UPDATE outbox_partitions SET token = token + 1 WHERE `partition` = 3");
+  a_->run(
+      "UPDATE outbox_partitions SET signed_token = token + 1, token = token + 1 "
+      "WHERE `partition` = 3");
 
   const auto batch = relay_->claim(request);
 

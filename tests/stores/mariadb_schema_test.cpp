@@ -2,6 +2,8 @@
 
 #include <thread>
 
+#include <postrider/store/migration_scripts.hpp>
+
 #include "conformance/store_builders.hpp"
 #include "golden/golden.hpp"
 #include "stores/mariadb_database.hpp"
@@ -322,17 +324,17 @@ TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
   EXPECT_EQ(session->run("SELECT count(note) FROM outbox_deliveries"), "0");
 }
 
-TEST(MariadbMigration, A_way_down_that_was_killed_midway_is_run_again_too) {
+TEST(MariadbMigration, A_removal_that_was_killed_midway_is_run_again_too) {
   POSTRIDER_NEEDS_MARIADB();
   auto database = migrated_step_by_step();
   const auto session = database.open_session();
   const auto before = schema_text(*session);
   const auto migrator = make_mariadb_migrator(database.options());
-  value_of(migrator->down(3, true, soon()));
-  session->run("INSERT INTO postrider_schema (number, name) VALUES (4, 'create_jobs')");
+  session->run("DROP TABLE outbox_witnesses, saga_barrier, outbox_keys");
 
-  EXPECT_THAT(value_of(migrator->down(3, true, soon())), ElementsAre(4));
+  EXPECT_THAT(value_of(migrator->down(0, false, soon())), ::testing::Contains(1));
 
+  EXPECT_THAT(session->rows("SHOW TABLES"), IsEmpty());
   database.migrate();
   EXPECT_EQ(schema_text(*session), before);
 }
@@ -362,16 +364,12 @@ TEST(MariadbMigration, Two_at_once_take_turns) {
 TEST(MariadbMigration, Its_printed_text_can_be_given_to_the_shell) {
   POSTRIDER_NEEDS_MARIADB();
   auto database = migrated_step_by_step();
-  const auto migrator = make_mariadb_migrator(database.options());
-  const auto steps = value_of(migrator->steps(soon()));
-  std::string down;
+  const auto scripts = value_of(mariadb_migration_scripts(database.options(), true, soon()));
   std::string up;
-  for (const auto& step : steps) {
-    up += step.up + "\n";
-    down.insert(0, step.down + "\n");
-  }
+  for (const auto& step : scripts.steps)
+    up += step.sql + "\n";
 
-  const auto removed = database.server().run_shell(database.name(), down);
+  const auto removed = database.server().run_shell(database.name(), scripts.removal);
   EXPECT_EQ(removed.exit_code, 0) << removed.output;
   const auto made = database.server().run_shell(database.name(), up);
   EXPECT_EQ(made.exit_code, 0) << made.output;

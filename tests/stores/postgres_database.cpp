@@ -101,6 +101,13 @@ bool lacks_postgres() {
   return lacks(why_no_postgres());
 }
 
+std::string insert_undecodable_event(PostgresSession& session, const std::string& events_table) {
+  session.run("SET session_replication_role = replica");
+  return session.run("INSERT INTO " + events_table + " (xid, seq, slot, type, payload, headers)" +
+                     " VALUES (pg_current_xact_id(), nextval('" + events_table +
+                     R"(_seq'), 0, 'x', '{}', '{"a": 1e999}') RETURNING id)");
+}
+
 bool lacks(const std::string& why) {
   if (why.empty()) return false;
   if (std::getenv("CI") != nullptr) {

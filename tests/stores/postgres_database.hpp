@@ -49,6 +49,10 @@ class PostgresDatabase {
   PostgresOptions options_;
 };
 
+/// Inserts an event whose headers a relay cannot decode, and returns its id. It turns off the
+/// triggers of `session`, which would refuse the event.
+std::string insert_undecodable_event(PostgresSession& session, const std::string& events_table);
+
 /// What is missing, for the reason `why`, is a failure in CI and a skip elsewhere. True: leave the
 /// test.
 [[nodiscard]] bool lacks(const std::string& why);

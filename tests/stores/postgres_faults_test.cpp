@@ -384,7 +384,9 @@ TEST_F(PostgresFaults, A_stale_token_that_waits_for_its_successor_is_fenced) {
   // The takeover is not committed yet when the old owner begins to settle: a comparison without the
   // lock would still see the old token.
   session_->run("BEGIN");
-  session_->run("UPDATE outbox_partitions SET owner = 'relay-2', token = token + 1");
+  session_->run(
+      "UPDATE outbox_partitions SET owner = 'relay-2', token = token + 1, "
+      "signed_token = token + 1");
   auto taker = commit_when_a_store_waits();
 
   const auto settled = old_owner.settle(request);

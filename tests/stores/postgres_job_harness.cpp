@@ -174,9 +174,8 @@ void PostgresJobStoreHarness::rule_queue(const QueueRule& rule, Timestamp now) {
 }
 
 std::optional<EventId> PostgresJobStoreHarness::plant_malformed_event() {
-  return id_of<EventId>(database_.open_session()->run(
-      "INSERT INTO " + table("outbox_events") +
-      R"( (type, payload, headers) VALUES ('x', '{}', '{"a": 1e999}') RETURNING id)"));
+  return id_of<EventId>(
+      insert_undecodable_event(*database_.open_session(), table("outbox_events")));
 }
 
 std::shared_ptr<void> PostgresJobStoreHarness::lock_database() {

@@ -4,6 +4,7 @@
 
 #include "conformance/store_builders.hpp"
 #include "golden/golden.hpp"
+#include "store/common/dialect_texts.hpp"
 #include "store_postgres_sql.hpp"
 #include "stores/postgres_database.hpp"
 
@@ -60,7 +61,7 @@ TEST(PostgresSchema, The_migrations_make_exactly_this) {
 
 /// A statement on tables without schema and prefix.
 std::string without_names(std::string_view statement) {
-  std::string text(statement);
+  auto text = store::fill_words(statement, store::Dialect::postgres);
   for (const auto* placeholder : {"{schema}", "{prefix}"}) {
     for (auto at = text.find(placeholder); at != std::string::npos; at = text.find(placeholder)) {
       text.erase(at, 8);
@@ -444,30 +445,6 @@ TEST(PostgresSchema, A_retried_job_has_its_whole_policy_and_fresh_counters) {
   EXPECT_EQ(session->run("SELECT checkpoint" + next), "\\x0102");
 }
 
-TEST(PostgresSchema, Taking_jobs_away_again_removes_their_rows_and_keeps_the_others) {
-  POSTRIDER_NEEDS_POSTGRES();
-  PostgresDatabase database;
-  const auto session = database.open_session();
-  const auto before = schema_text(*session);
-  const auto store = database.open_store();
-  ManualClock clock;
-  Claimant relay(*store, clock);
-  relay.lease();
-  store_whole_dead_job(*store, relay);
-  store_delivery(*store, relay, order_event("2"), job());
-  store_delivery(*store, relay, order_event("3"), dead());
-  const auto migrator = make_postgres_migrator(database.options());
-
-  const auto taken = value_of(migrator->down(3, true, soon()));
-  EXPECT_FALSE(taken.empty());
-  EXPECT_EQ(session->run("SELECT string_agg(route, ' ') FROM outbox_deliveries"), "out");
-  EXPECT_THAT(value_of(migrator->up({}, soon())), SizeIs(taken.size()));
-
-  EXPECT_EQ(session->run("SELECT string_agg(route || ' ' || kind, ' ') FROM outbox_deliveries"),
-            "out publish");
-  EXPECT_EQ(schema_text(*session), before);
-}
-
 /// Rows that this transaction has visited in the indexes of `table`, dead ones included.
 int index_entries_read(PostgresSession& session, const std::string& table) {
   return std::stoi(
@@ -543,38 +520,14 @@ TEST(PostgresSchema, A_fence_does_not_visit_the_row_versions_that_an_old_snapsho
   holder->run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
   const auto owner = database.open_session();
   for (int renewal = 0; renewal < 200; ++renewal)
-    owner->run("UPDATE outbox_partitions SET owner = 'a', token = 1, leased_until = now()");
+    owner->run(
+        "UPDATE outbox_partitions SET owner = 'a', token = 1, signed_token = 1, "
+        "leased_until = now()");
   const auto session = database.open_session();
 
   session->run("BEGIN; SET enable_seqscan = off; SELECT outbox_fence('{7, 3}', '{1, 1}', false)");
 
   EXPECT_LE(index_entries_read(*session, "outbox_partitions"), 4);
-}
-
-TEST(PostgresSchema, Taking_schedules_away_again_keeps_their_events) {
-  POSTRIDER_NEEDS_POSTGRES();
-  PostgresDatabase database;
-  const auto session = database.open_session();
-  Schedule yearly;
-  yearly.name = "yearly";
-  yearly.cron = "@yearly";
-  yearly.type = "tick";
-  {
-    const auto schedules = make_postgres_schedule_store(database.options());
-    ASSERT_TRUE(schedules->register_all({{yearly}, std::nullopt}, soon()));
-    const auto state = value_of(schedules->states(std::nullopt, soon())).schedules.at(0);
-    const auto slot = state.decided_until + std::chrono::seconds(1);
-    FireRequest request{yearly.name, definition_hash(yearly), state.decided_until, slot, {}, {}};
-    request.slots.push_back({slot, event_of(yearly, slot)});
-    ASSERT_TRUE(value_of(schedules->fire(request, soon())).fired);
-  }
-  const auto migrator = make_postgres_migrator(database.options());
-
-  const auto taken = value_of(migrator->down(4, true, soon()));
-  EXPECT_EQ(session->run("SELECT count(*) FROM outbox_events"), "1");
-  EXPECT_EQ(session->run("SELECT count(*) FROM pg_class WHERE relname LIKE '%schedule%'"), "0");
-  EXPECT_EQ(value_of(migrator->up({}, soon())).size(), taken.size());
-  EXPECT_EQ(session->run("SELECT count(*) FROM outbox_schedules"), "0");
 }
 
 }  // namespace

@@ -31,9 +31,7 @@ class PostgresStoreHarness final : public StoreHarness {
   }
 
   bool plant_malformed_event() override {
-    database_.open_session()->run(
-        "INSERT INTO " + table("outbox_events") +
-        R"( (type, payload, headers) VALUES ('x', '{}', '{"a": 1e999}'))");
+    insert_undecodable_event(*database_.open_session(), table("outbox_events"));
     return true;
   }
 

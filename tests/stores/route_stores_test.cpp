@@ -8,7 +8,6 @@
 
 #include "conformance/route_conformance.hpp"
 #include "runtime/routes/registry_tables.hpp"
-#include "runtime/upgrade/upgrade.hpp"
 #include "stores/mariadb_database.hpp"
 #include "stores/postgres_database.hpp"
 #include "stores/reused_database.hpp"
@@ -74,7 +73,6 @@ class SqlRoutes final : public RouteHarness {
     request.destinations = false;
     session_.use(config::load(request), std::nullopt);
     session_.open_backend().value();
-    EXPECT_TRUE(value_of(upgrade::complete(session_, soon())));
   }
 
   std::unique_ptr<Store> open_store() override { return session_.backend().store(); }

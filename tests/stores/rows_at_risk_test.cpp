@@ -35,9 +35,9 @@ void expect_guarded(Migrator& migrator, const std::string& bytes,
     const auto done = migrator.down(0, false, patience());
     return done ? "" : done.error().message;
   };
-  EXPECT_THAT(refusal(), HasSubstr("unfinished sagas would be lost: 1."));
+  EXPECT_THAT(refusal(), HasSubstr("unfinished sagas: 1"));
   run("UPDATE saga_instances SET state = 'completed', finished_at = CURRENT_TIMESTAMP");
-  EXPECT_THAT(refusal(), HasSubstr("stored messages of receivers would be lost: 1."));
+  EXPECT_THAT(refusal(), HasSubstr("(stored messages of receivers: 1)"));
   EXPECT_TRUE(migrator.down(0, true, patience()).ok());
 }
 

@@ -330,7 +330,7 @@ TEST(SqlitePartitions, Neither_token_nor_generation_goes_back_and_there_is_one_r
       raw,
       {{"UPDATE outbox_partitions SET token = 4", SQLITE_CONSTRAINT_TRIGGER, "never go back"},
        {"UPDATE outbox_partitions SET generation = 4", SQLITE_CONSTRAINT_TRIGGER, "never go back"},
-       {"UPDATE outbox_partitions SET owner = 'x'", SQLITE_CONSTRAINT_CHECK,
+       {"UPDATE outbox_partitions SET owner = 'x', oldest_version = NULL", SQLITE_CONSTRAINT_CHECK,
         "owner_and_end_of_lease"},
        {"INSERT INTO outbox_partitions (partition) VALUES (1)", SQLITE_CONSTRAINT_CHECK,
         "there_is_one_partition"}});
@@ -398,7 +398,7 @@ TEST(SqliteSchema, Statements_use_the_indexes_that_they_name) {
       {"keys_purgeable", {"COVERING INDEX outbox_keys_age"}},
       {"keys_purge", {"outbox_keys_age"}},
       {"inbox_purgeable", {"COVERING INDEX inbox_receipts_age"}},
-      {"inbox_purge", {"inbox_receipts_age"}},
+      {"receipts_oldest", {"inbox_receipts_age"}},
       {"events_count", {"outbox_events_unrouted"}},
       {"events_find", {"(id=?)"}},
       {"events_bound", {"INTEGER PRIMARY KEY (rowid<?)"}},
@@ -493,8 +493,9 @@ TEST(SqliteMigrator, Down_with_settled_rows_leaves_the_applications_tables_alone
   const auto migrator = make_sqlite_migrator(database.options());
   EXPECT_FALSE(migrator->down(0, false, soon()).ok()) << "a dead letter is unfinished work";
   raw.must("DELETE FROM outbox_deliveries");
+  EXPECT_FALSE(migrator->down(0, false, soon()).ok()) << "a sent event is data too";
 
-  auto taken = value_of(migrator->down(0, false, soon()));
+  auto taken = value_of(migrator->down(0, true, soon()));
 
   std::reverse(taken.begin(), taken.end());
   EXPECT_EQ(taken, numbers_of_all_steps());
@@ -513,7 +514,7 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
   const auto refused = migrator->down(0, false, soon());
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code, ErrorCode::conflict);
-  EXPECT_THAT(refused.error().message, HasSubstr("unsent events would be lost: 1."));
+  EXPECT_THAT(refused.error().message, HasSubstr("unsent events: 1"));
 
   const ManualClock clock;
   Claimant relay(*store, clock);
@@ -523,7 +524,7 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
       routing(relay.settle_request(), batch.events.at(0), {delivery_of(batch.events.at(0))}));
   const auto still = migrator->down(0, false, soon());
   ASSERT_FALSE(still.ok());
-  EXPECT_THAT(still.error().message, HasSubstr("open or failed deliveries would be lost: 1."));
+  EXPECT_THAT(still.error().message, HasSubstr("open or failed deliveries and jobs: 1"));
 
   EXPECT_FALSE(value_of(migrator->down(0, true, soon())).empty());
 }
@@ -668,56 +669,6 @@ TEST(SqliteSchema, A_retried_job_has_its_whole_policy_and_fresh_counters) {
   EXPECT_EQ(raw.value("SELECT coalesce(percent, note, result, worker, dispatch_id) IS NULL" + next),
             "1");
   EXPECT_EQ(raw.value("SELECT hex(checkpoint)" + next), "0102");
-}
-
-TEST(SqliteMigrator, Taking_jobs_away_again_removes_their_rows_and_keeps_the_others) {
-  SqliteDatabase database;
-  RawConnection raw(database.path());
-  const auto schema = [&] {
-    return raw.lines("SELECT sql FROM sqlite_master WHERE type <> 'table' ORDER BY name");
-  };
-  const auto before = schema();
-  const auto store = database.store();
-  const ManualClock clock;
-  Claimant relay(*store, clock);
-  relay.lease();
-  store_whole_dead_job(*store, relay);
-  store_delivery(*store, relay, order_event("2"), job());
-  store_delivery(*store, relay, order_event("3"), dead());
-  const auto migrator = make_sqlite_migrator(database.options());
-
-  const auto taken = value_of(migrator->down(3, true, soon()));
-  EXPECT_FALSE(taken.empty());
-  EXPECT_EQ(raw.lines("SELECT route FROM outbox_deliveries"), "out\n");
-  EXPECT_EQ(value_of(migrator->up({}, soon())).size(), taken.size());
-
-  EXPECT_EQ(raw.lines("SELECT route || ' ' || kind FROM outbox_deliveries"), "out publish\n");
-  EXPECT_EQ(schema(), before);
-}
-
-TEST(SqliteMigrator, Taking_schedules_away_again_keeps_their_events) {
-  SqliteDatabase database;
-  RawConnection raw(database.path());
-  Schedule yearly;
-  yearly.name = "yearly";
-  yearly.cron = "@yearly";
-  yearly.type = "tick";
-  {
-    const auto schedules = make_sqlite_schedule_store(database.options());
-    ASSERT_TRUE(schedules->register_all({{yearly}, std::nullopt}, soon()));
-    const auto state = value_of(schedules->states(std::nullopt, soon())).schedules.at(0);
-    const auto slot = state.decided_until + std::chrono::seconds(1);
-    FireRequest request{yearly.name, definition_hash(yearly), state.decided_until, slot, {}, {}};
-    request.slots.push_back({slot, event_of(yearly, slot)});
-    ASSERT_TRUE(value_of(schedules->fire(request, soon())).fired);
-  }
-  const auto migrator = make_sqlite_migrator(database.options());
-
-  const auto taken = value_of(migrator->down(4, true, soon()));
-  EXPECT_EQ(raw.value("SELECT count(*) FROM outbox_events"), "1");
-  EXPECT_EQ(raw.value("SELECT count(*) FROM sqlite_master WHERE name LIKE '%schedule%'"), "0");
-  EXPECT_EQ(value_of(migrator->up({}, soon())).size(), taken.size());
-  EXPECT_EQ(raw.value("SELECT count(*) FROM outbox_schedules"), "0");
 }
 
 }  // namespace

@@ -98,9 +98,9 @@ TEST_F(ConfigTest, what_references_put_into_a_path_is_masked) {
   }
 }
 
-TEST_F(ConfigTest, patterns_and_urls_that_are_taken_literally_are_warned_about) {
+TEST_F(ConfigTest, patterns_and_urls_that_are_taken_literally_are_refused) {
   const auto with_pattern = [&](const std::string& pattern) {
-    return findings(route_to("stdout:") + "events = ['" + pattern + "']");
+    return route_to("stdout:") + "events = ['" + pattern + "']";
   };
   for (const auto& [pattern, advice] : Pairs{{"order.placed ", "Remove the spaces"},
                                              {" order.*", "Remove the spaces"},
@@ -111,17 +111,37 @@ TEST_F(ConfigTest, patterns_and_urls_that_are_taken_literally_are_warned_about) 
                                              {"#", "* for all"},
                                              {"order.", "order.* for a prefix"},
                                              {"order.%", "order.* for a prefix"}}) {
-    EXPECT_THAT(with_pattern(pattern),
-                ElementsAre(AllOf(StartsWith("pattern_misspelt route r"), HasSubstr(advice))));
+    EXPECT_THAT(problems(with_pattern(pattern)),
+                ElementsAre(AllOf(HasSubstr("route r: the event pattern"), HasSubstr(advice))));
   }
-  for (const auto* sound : {"*", "order.*", "OrderPlaced", "App\\Event\\Paid", "Fault<T>", "a:b/c"})
-    EXPECT_THAT(with_pattern(sound), IsEmpty()) << sound;
-  EXPECT_THAT(findings(route_to("file:{type}.jsonl")), ElementsAre(StartsWith("url_placeholder")));
+  for (const auto* sound :
+       {"*", "order.*", "OrderPlaced", "App\\Event\\Paid", "Fault<T>", "a:b/c"}) {
+    EXPECT_THAT(problems(with_pattern(sound)), IsEmpty()) << sound;
+    EXPECT_THAT(findings(with_pattern(sound)), IsEmpty()) << sound;
+  }
+  for (const auto* unusual : {"Order Placed", "Shop.Paid, Shop.Contracts", ".shop.Paid", "50%"}) {
+    EXPECT_THAT(problems(with_pattern(unusual)), IsEmpty()) << unusual;
+    EXPECT_THAT(findings(with_pattern(unusual)), ElementsAre(StartsWith("pattern_misspelt")));
+  }
+  EXPECT_THAT(problems(route_to("file:{type}.jsonl")), ElementsAre(HasSubstr("not replaced")));
 }
 
-TEST_F(ConfigTest, a_retention_without_a_unit_is_warned_about) {
-  EXPECT_THAT(findings("[retention]\nevents = 30\nkeys = '30d'\n"),
-              ElementsAre(HasSubstr("retention.events is 30 without a unit")));
+TEST_F(ConfigTest, a_retention_without_a_unit_is_refused) {
+  for (const std::string key : {"events", "keys", "receipts", "workers", "removed_routes"}) {
+    for (const auto* value : {" = 30", " = ' 30'"}) {
+      EXPECT_THAT(problems("retention." + key + value),
+                  ElementsAre(HasSubstr(key + R"( is 30 without a unit. Write "30d")")));
+    }
+    EXPECT_THAT(problems("retention." + key + " = '30s'"), IsEmpty());
+  }
+  variables_["POSTRIDER_RETENTION_KEYS"] = "30";
+  EXPECT_THAT(problems(""), ElementsAre(HasSubstr("without a unit")));
+}
+
+TEST_F(ConfigTest, an_absolute_sqlite_path_that_was_meant_to_be_relative_is_refused) {
+  EXPECT_THAT(problems("store = 'sqlite:///no-such.db'"),
+              ElementsAre(HasSubstr("Write sqlite:no-such.db")));
+  EXPECT_THAT(problems("store = 'sqlite:///var/lib/no-such.db'"), IsEmpty());
 }
 
 TEST_F(ConfigTest, a_deep_key_is_refused_but_dots_in_strings_and_comments_are_not_counted) {
@@ -238,7 +258,7 @@ TEST_F(ConfigTest, the_schema_of_a_url_applies_unless_one_is_configured) {
 TEST_F(ConfigTest, database_url_is_used_only_when_no_store_is_named) {
   variables_["DATABASE_URL"] = "sqlite:///db.sqlite3";
   EXPECT_EQ(load_text("").settings.store, "sqlite:db.sqlite3");
-  EXPECT_THAT(findings("store = '${DATABASE_URL}'"), ElementsAre(HasSubstr("/db.sqlite3")));
+  EXPECT_THAT(problems("store = '${DATABASE_URL}'"), ElementsAre(HasSubstr("/db.sqlite3")));
   variables_["DATABASE_URL"] = "u:c4n4ry@tcp(h)/d";
   EXPECT_THAT(problems("store = 'sqlite:a.db'"), IsEmpty());
   EXPECT_THAT(problems(""),
@@ -262,9 +282,9 @@ TEST_F(ConfigTest, postrider_to_makes_a_route_that_variables_configure) {
 
 TEST_F(ConfigTest, the_routes_of_a_file_are_never_replaced) {
   variables_["POSTRIDER_TO"] = "stdout:";
-  EXPECT_THAT(findings(route_to("file:a")), ElementsAre(StartsWith("variable_unused")));
+  EXPECT_THAT(problems(route_to("file:a")), ElementsAre(HasSubstr("instead of POSTRIDER_TO")));
   EXPECT_EQ(load_text(route_to("file:a")).settings.routes.size(), 1U);
-  EXPECT_THAT(findings(route_to("${POSTRIDER_TO}")), IsEmpty());
+  EXPECT_THAT(problems(route_to("${POSTRIDER_TO}")), IsEmpty());
   request_.overrides = {{"to", "stdout:", "--to"}};
   EXPECT_THAT(problems(route_to("file:a")), ElementsAre(HasSubstr("has routes of its own")));
 }

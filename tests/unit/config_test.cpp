@@ -160,7 +160,7 @@ TEST_F(ConfigTest, a_retention_is_a_duration_or_off) {
   EXPECT_EQ(load_text("").settings.relay.retention.events, Retention().events);
 
   const auto loaded = load_text(
-      "[retention]\nevents = \"30d\"\nkeys = 3600\nreceipts = \"off\"\nworkers = \"90d\"\n");
+      "[retention]\nevents = \"30d\"\nkeys = \"1h\"\nreceipts = \"off\"\nworkers = \"90d\"\n");
   ASSERT_THAT(loaded.problems, IsEmpty());
   const auto& retention = loaded.settings.relay.retention;
   EXPECT_EQ(retention.events, std::chrono::hours(24 * 30));

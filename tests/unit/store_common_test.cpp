@@ -12,6 +12,7 @@
 #include "store/common/sql_names.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/common/token_bucket.hpp"
+#include "values/event_bytes.hpp"
 
 namespace postrider::store {
 namespace {

@@ -193,6 +193,20 @@ TEST(EventCheck, A_size_at_its_limit_may_be_written) {
   EXPECT_TRUE(check(event).ok());
 }
 
+TEST(EventCheck, No_limit_allows_more_headers_than_a_relay_reads) {
+  auto event = sound_event();
+  EventLimits limits;
+  limits.header_bytes = 8U << 20U;
+  // As JSON, each quote takes two bytes, and the rest of the object eight.
+  event.headers = {{"a", std::string((2U << 20U) - 4, '"')}};
+  EXPECT_TRUE(check(event, limits).ok());
+
+  event.headers["a"] += 'x';
+  const auto checked = check(event, limits);
+  ASSERT_FALSE(checked.ok());
+  EXPECT_EQ(checked.error().code, ErrorCode::limit_exceeded);
+}
+
 TEST(EventCheck, Limits_can_be_raised_and_lowered) {
   auto event = sound_event();
   event.payload.assign(2U << 20U, 'x');

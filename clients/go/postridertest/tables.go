@@ -19,7 +19,7 @@ import (
 //go:embed schema/*.json
 var schemas embed.FS
 
-const version = "0.7.0"
+const version = "0.8.0"
 
 // step is a migration whose names are filled in.
 type step struct {

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.postrider</groupId>
     <artifactId>postrider-parent</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>postrider</artifactId>
   <description>Postrider's outbox, jobs and inbox on a JDBC connection</description>

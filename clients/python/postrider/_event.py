@@ -13,6 +13,7 @@ from urllib.parse import unquote
 
 JSON = "application/json"
 TRACE_HEADERS = ("traceparent", "tracestate")
+CAUSE_HEADER = "postrider-cause"
 UNSET_HEADER = "pydantic-unset"
 """Some routes drop a header whose name starts with postrider-."""
 
@@ -43,6 +44,19 @@ current_event: ContextVar[Event | None] = ContextVar("postrider_event", default=
 
 def trace_headers(event: Event | None) -> dict[str, str]:
     return {name: event.headers[name] for name in TRACE_HEADERS if event and name in event.headers}
+
+
+def current_cause() -> str | None:
+    """The aggregate that the running handler's jobs and sagas inherit, so that `postrider erase` finds them."""
+    event = current_event.get()
+    if event is None:
+        return None
+    return "/".join(event.aggregate) if event.aggregate else event.headers.get(CAUSE_HEADER)
+
+
+def add_cause(job: Event) -> None:
+    if cause := current_cause():
+        job.headers = {CAUSE_HEADER: cause, **job.headers}
 
 
 def content_hash(event: Event, *, with_headers: bool) -> bytes:

@@ -9,7 +9,7 @@ from typing import Any, TypedDict, TypeVar
 from . import _job_writes
 from ._drivers import Operation
 from ._errors import Duration
-from ._event import JSON, UNSET_HEADER, Event, content_hash, current_event, new_id, trace_headers
+from ._event import JSON, UNSET_HEADER, Event, add_cause, content_hash, current_event, new_id, to_json, trace_headers
 from ._event_types import Aggregate, EventType, type_of
 from ._job_writes import Enqueued
 from ._jobs import Job, event_of, new_job, options_of
@@ -19,6 +19,7 @@ from ._stores import Tables, check_table_names, current_scope
 from ._values import encode
 
 MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
+MAX_HEADER_BYTES = 4 << 20
 
 P = TypeVar("P")
 Written = TypeVar("Written", str, Enqueued)
@@ -74,9 +75,12 @@ class Writer:
         return headers
 
     def _add_trace(self, event: Event) -> None:
-        """Runs after the key's hash was taken, because a repeated request has another trace context."""
+        """Runs after the key's hash was taken, because a repeated request has another trace context.
+        The headers are then complete, so it also checks that a relay can read them."""
         if "traceparent" not in event.headers:
             event.headers = self._trace(current_event.get()) | dict(event.headers)
+        if event.headers:
+            _check_header_text(to_json(dict(event.headers)))
 
     def _emit(self, type: EventType[Any] | str, payload: object, options: EventOptions) -> Operation[str]:
         _check_options(options, EventOptions)
@@ -141,6 +145,7 @@ class Writer:
         if (key := _key_of(new.event, options)) and new.unique_key:
             raise ValueError("Give either an idempotency key or a unique key.")
         new.event.headers = new.headers()
+        add_cause(new.event)
         self._add_trace(new.event)
         return new, key
 
@@ -152,6 +157,7 @@ class Writer:
             raise ValueError("A batch takes no unique_key, because its jobs would share it. Enqueue them one by one.")
         template = new.event
         template.headers = new.headers()
+        add_cause(template)
         self._add_trace(template)
         events = _batch_of(payloads, lambda each: event_of(job, each, template.headers))
         return lambda sql: _job_writes.enqueue_many(sql, new, events)
@@ -183,6 +189,15 @@ def _batch_of(payloads: Iterable[P], make: Callable[[P], Event]) -> list[Event]:
 def _check_options(options: BatchOptions, known: type) -> None:
     check_keywords(options, known)
     check_headers(options.get("headers"))
+
+
+def _check_header_text(text: str) -> None:
+    try:
+        size = len(text.encode())
+    except UnicodeEncodeError:  # Its message would quote the headers.
+        raise ValueError("The names and values of headers must not contain lone surrogates.") from None
+    if size > MAX_HEADER_BYTES:
+        raise ValueError("The headers can have at most 4 MiB as JSON. Move some into the payload.")
 
 
 def _aggregate_of(options: EventOptions) -> tuple[str, str] | None:

@@ -11,7 +11,7 @@ import {
   type Transaction,
 } from "./drivers.js";
 import { PostriderError, Refused } from "./errors.js";
-import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
+import { addCause, contentHash, currentEvent, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
 import type { EventType } from "./event_types.js";
 import { Failure } from "./endings.js";
 import { Inbox } from "./inbox.js";
@@ -187,6 +187,7 @@ export class Client {
       }
       const shared = newJob(job, "{}", options);
       const { type, headers } = shared.event;
+      addCause(shared.event);
       this.#addTrace(shared.event);
       const events = batchOf(payloads, (payload) => new Event(newId(), type, jobPayloadOf(job, payload), headers));
       return enqueueMany(sql, shared, events);
@@ -413,6 +414,7 @@ export class Client {
   *#enqueue(sql: Statements, job: AnyJob, payload: unknown, given: JobOptions, reports: boolean): Steps<unknown> {
     const written = newJob(job, jobPayloadOf(job, payload), withDefaults(job, given));
     const key = keyOf(written.event, given);
+    addCause(written.event);
     this.#addTrace(written.event);
     // Only `postrider_enqueue` gives a job another id than its event.
     if (reports) written.isPlain = false;
@@ -440,6 +442,7 @@ export class Client {
         throw new RangeError("A batch takes no replace or idempotencyKey. Enqueue such jobs one by one.");
       }
       const made = newJob(job, jobPayloadOf(job, payload), withDefaults(job, options));
+      addCause(made.event);
       this.#addTrace(made.event);
       jobs.push(made);
       return made.event;
@@ -552,11 +555,19 @@ export class Client {
     return headers;
   }
 
-  /** Runs after the key's hash was taken, because a repeated request has another trace context. */
+  /**
+   * Runs after the key's hash was taken, because a repeated request has another trace context. The headers are then
+   * complete, so it also checks that a relay can read them.
+   */
   #addTrace({ headers }: Event): void {
-    if (!headers.traceparent) Object.assign(headers, this.#trace(currentTrace.getStore() ?? {}), { ...headers });
+    if (!headers.traceparent) Object.assign(headers, this.#trace(currentEvent.getStore()?.headers ?? {}), { ...headers });
+    if (Buffer.byteLength(JSON.stringify(headers)) > MAX_HEADER_BYTES) {
+      throw new RangeError("The headers can have at most 4 MiB as JSON. Move some into the payload.");
+    }
   }
 }
+
+const MAX_HEADER_BYTES = 4 * 1024 * 1024;
 
 const within = (value: number, low: number, high: number) => Number.isInteger(value) && value >= low && value <= high;
 

@@ -40,8 +40,25 @@ export class Event<Payload = unknown> {
   }
 }
 
-/** The trace context of the running handler, which everything that it writes inherits. */
-export const currentTrace = new AsyncLocalStorage<Record<string, string>>();
+const CAUSE_HEADER = "postrider-cause";
+
+/** The event of the running handler. What the handler writes inherits its trace context. */
+export const currentEvent = new AsyncLocalStorage<Event>();
+
+/** Whether the work that `event` causes inherits anything from it. */
+export const isInherited = ({ headers, aggregate }: Event) =>
+  Boolean(aggregate ?? headers.traceparent ?? headers[CAUSE_HEADER]);
+
+/** The aggregate that the running handler's jobs and sagas inherit, so that `postrider erase` finds them. */
+export function currentCause(): string | undefined {
+  const event = currentEvent.getStore();
+  return event?.aggregate ? `${event.aggregate.type}/${event.aggregate.id}` : event?.headers[CAUSE_HEADER];
+}
+
+export function addCause({ headers }: Event): void {
+  const cause = currentCause();
+  if (cause) headers[CAUSE_HEADER] ??= cause;
+}
 
 export function traceHeaders({ traceparent, tracestate }: Record<string, string>): Record<string, string> {
   return { ...(traceparent && { traceparent }), ...(tracestate && { tracestate }) };

@@ -1,7 +1,7 @@
 /** Attempts for unit tests, which need neither a database nor the program. */
 
 import { Attempt, type RunFrame, type UpdateReceiver } from "./attempt.js";
-import { currentTrace, JSON_TYPE, newId } from "./event.js";
+import { currentEvent, JSON_TYPE, newId } from "./event.js";
 import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkOptions } from "./options.js";
@@ -81,5 +81,5 @@ export async function runHandler(worker: Worker, attempt: Attempt): Promise<unkn
   const handler = worker.handlerOf(attempt);
   const subject = attempt.job ? `the job ${attempt.job}` : `the message type ${attempt.type}`;
   if (!handler) throw new RangeError(`The worker has no handler of ${subject}.`);
-  return finished(await currentTrace.run(attempt.headers, handler, attempt));
+  return finished(await currentEvent.run(attempt, handler, attempt));
 }

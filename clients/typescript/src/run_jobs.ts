@@ -4,7 +4,7 @@ import { Attempt } from "./attempt.js";
 import { deferringCommits } from "./deferral.js";
 import { hasTransaction, type Transaction } from "./drivers.js";
 import { PostriderError } from "./errors.js";
-import { currentTrace } from "./event.js";
+import { currentEvent } from "./event.js";
 import { parse } from "./json.js";
 import { type DueJob, LocalQueue } from "./local_queue.js";
 import { checkOptions, integerIn, numberIn } from "./options.js";
@@ -97,7 +97,7 @@ class Runner {
     if (!handler) throw new PostriderError(`The job ${name} has no handler. Check its name, or leave out its queue.`);
     if (this.isInTransaction) attempt.testTransaction = this.db;
     await this.inQueue((queue) => queue.start(job));
-    const [end] = await this.shielded(async () => finished(await currentTrace.run(attempt.headers, handler, attempt)));
+    const [end] = await this.shielded(async () => finished(await currentEvent.run(attempt, handler, attempt)));
     const error: unknown = end.status === "rejected" ? end.reason : undefined;
     const { logger } = this.worker;
     const outcome = end.status === "rejected" ? resultOf(error, attempt, logger) : doneWith(end.value, attempt, logger);

@@ -7,7 +7,7 @@ import { PostriderError } from "./errors.js";
 import steps from "./schema_steps.js";
 import { textOf } from "./statements.js";
 
-const VERSION = "0.7.0";
+const VERSION = "0.8.0";
 const TABLES = {
   postgres: `SELECT c.relname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace
     WHERE n.nspname = '<schema>'`,

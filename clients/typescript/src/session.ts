@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Attempt, Handler, RunFrame, State } from "./attempt.js";
-import { currentTrace } from "./event.js";
+import { currentEvent, isInherited } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
 import { DONE, doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 import { Starts } from "./starts.js";
@@ -194,9 +194,8 @@ export class Session {
     const began = logger.debug ? performance.now() : 0;
     let end: Outcome;
     try {
-      // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
-      const { headers } = attempt;
-      const running = headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt);
+      // Once it is in use, AsyncLocalStorage slows down every promise, so it is used only if needed.
+      const running = isInherited(attempt) ? currentEvent.run(attempt, handler, attempt) : handler(attempt);
       end = doneWith(finished(await running), attempt, logger);
     } catch (error) {
       const { isUnreadable, ...failure } = resultOf(error, attempt, logger);

@@ -11,7 +11,7 @@ import { deferringCommits } from "./deferral.js";
 import { connectionOf, isIdleInTransaction, perform, type Transaction } from "./drivers.js";
 import { Failure } from "./endings.js";
 import { PostriderError } from "./errors.js";
-import { currentTrace } from "./event.js";
+import { currentEvent, isInherited } from "./event.js";
 import { beginMerged, type MergingClient } from "./merged_inbox.js";
 import { NotStarted } from "./postponed.js";
 import { typeName } from "./reasons.js";
@@ -90,12 +90,12 @@ export function* callAll(tx: Transaction, tables: string, members: Member[], pro
     : perform(connection, claimAll(sql, receipts));
   if (claimed !== receipts.length) throw new PostriderError("One of the messages already has a receipt.");
   for (const member of members) {
-    const { attempt: { headers, isCancelled }, call } = member;
-    if (isCancelled) throw new PostriderError("One of the messages was cancelled.");
-    const isTraced = headers.traceparent ?? currentTrace.getStore();
+    const { attempt, call } = member;
+    if (attempt.isCancelled) throw new PostriderError("One of the messages was cancelled.");
+    const isTraced = isInherited(attempt) || currentEvent.getStore();
     let hasReturned = false;
     try {
-      const traced = (given: Transaction) => (isTraced ? currentTrace.run(headers, call, given) : call(given));
+      const traced = (given: Transaction) => (isTraced ? currentEvent.run(attempt, call, given) : call(given));
       finished(yield* deferringCommits(tx, traced));
       hasReturned = true;
       if (!isIdleInTransaction(tx)) yield* perform(connection, requireOpen(), true);

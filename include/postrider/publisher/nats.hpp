@@ -22,6 +22,9 @@ struct NatsOptions : NatsConnectionOptions {
   bool deduplicate = true;  ///< sends Nats-Msg-Id, so that the stream drops retries
   FormatOptions format;
   std::size_t window = 1000;
+  /// Also sends to a stream with memory storage, which loses confirmed messages when its servers
+  /// stop. Otherwise such a stream is unavailable, if the user may see its settings.
+  bool allow_loss = false;
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.
@@ -30,7 +33,7 @@ struct NatsOptions : NatsConnectionOptions {
 /// Nothing is connected before the first submit, which also reports invalid options.
 ///
 /// Blocking: while the server does not read, any call may take `connect_timeout` beyond its
-///   deadline.
+///   deadline. The first message for a stream also waits while the stream is looked up.
 [[nodiscard]] std::unique_ptr<Publisher> make_nats_publisher(NatsOptions options);
 
 }  // namespace postrider

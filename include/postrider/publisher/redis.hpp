@@ -29,6 +29,9 @@ struct RedisOptions : RedisConnectionOptions {
   std::size_t window = 1000;
   /// Behind Sentinel or in a cluster, an entry is confirmed only when every replica in sync has it.
   bool wait_for_all_replicas = true;
+  /// Also sends to a server that does not report an append-only file, and whose crash can therefore
+  /// lose confirmed entries. Otherwise such a server is unavailable.
+  bool allow_loss = false;
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.

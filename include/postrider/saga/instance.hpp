@@ -113,6 +113,8 @@ struct SagaProgress {
   std::optional<ProcessProgress> process = {};
   std::optional<std::string> traceparent = {};  ///< of the start event; commands carry it
   std::optional<std::string> tracestate = {};
+  /// The aggregate that started the saga, as TYPE/ID. Erasing that aggregate erases the saga too.
+  std::optional<std::string> cause = {};
 };
 
 struct SagaInstance {

@@ -27,6 +27,8 @@ struct MigrationScripts {
   std::vector<MigrationScript> steps;
   /// What had to be assumed because the database could not be read. It is empty otherwise.
   std::string assumption;
+  /// Drops everything that the steps create, with all data and without asking.
+  std::string removal = {};
 };
 
 /// Returns the scripts of all steps. They leave out the optional view `outbox` if `with_view` is

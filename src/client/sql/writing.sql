@@ -21,10 +21,10 @@ WHERE {has_one_set};
 -- For a driver that no store knows. Unique: id, aggregate's version.
 INSERT INTO {schema}{prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
-  headers, available_at)
+  headers, available_at, created_at)
 VALUES (
   :id, :aggregate_type, :aggregate_id, :aggregate_version, :type, :payload, :payload_bytes,
-  :content_type, :headers, :available_at);
+  :content_type, :headers, :available_at, coalesce(:created_at, {now}));
 
 -- name: write_lock_mariadb
 -- Makes the writers of an aggregate, or the replacers of a job, take turns. Primary key.

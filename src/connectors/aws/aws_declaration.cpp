@@ -75,6 +75,7 @@ Declaration declare_aws() {
   aws.destination.schemes = {{"sqs", "sqs://…"}, {"sns", "sns://…"}, {"arn", ""}};
   aws.consumer.schemes = {{"sqs", "sqs://…"}, {"arn", ""}};
   aws.task_source.schemes = aws.consumer.schemes;
+  aws.uses_aws_credentials = true;
 #if POSTRIDER_BUILT_AWS
   aws.destination.make = aws_destination;
   aws.consumer.make = sqs_consumer;

@@ -6,22 +6,9 @@
 #include "base/base64.hpp"
 #include "base/http_fields.hpp"
 #include "base/timestamp_text.hpp"
+#include "values/json_check.hpp"
 
 namespace postrider::publisher {
-namespace {
-
-bool declares_json(std::string_view content_type) {
-  const auto media_type = lower_case(content_type.substr(0, content_type.find_first_of("; ")));
-  return media_type.ends_with("/json") || media_type.ends_with("+json");
-}
-
-bool is_json_value(std::string_view text) {
-  // The parser skips a byte order mark and stops at a NUL; inside a document both are errors.
-  return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
-         nlohmann::json::accept(text);
-}
-
-}  // namespace
 
 Headers cloudevents_attributes(const Event& event, const std::string& source) {
   Headers attributes{
@@ -50,7 +37,7 @@ std::string cloudevents_document(const Event& event, const std::string& source) 
   if (event.payload.empty()) return document;
   // Spliced in as text: parsing and printing it would reorder members and round large numbers.
   document.pop_back();
-  if (declares_json(event.content_type) && is_json_value(event.payload)) {
+  if (declares_json(event.content_type) && is_json_text(event.payload)) {
     return fmt::format(R"({},"data":{}}})", document, event.payload);
   }
   return fmt::format(R"({},"data_base64":"{}"}})", document, encode_base64(event.payload));

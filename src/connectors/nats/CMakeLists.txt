@@ -14,7 +14,7 @@ postrider_library(broker_nats
   PRIVATE_DEPENDS postrider_dep_json)
 
 postrider_library(publisher_nats
-  SOURCES nats_publisher.cpp
+  SOURCES nats_publisher.cpp stream_lookup.hpp stream_lookup.cpp
   DEPENDS base values broker_nats publisher_common)
 
 postrider_library(consumer_nats

@@ -70,10 +70,15 @@ Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
   return outcome_of_failure(failure_of(reply, ack));
 }
 
-bool is_single_copy_in_memory(const Packet& reply) {
+Result<StreamSettings> stream_settings_of(const Packet& reply) {
   const auto document = parse(reply);
   const auto& config = member(document, "config");
-  return text(config, "storage") == "memory" && integer(config, "num_replicas") <= 1;
+  if (!config.is_object()) return failure_of(reply, document).error("nats");
+  StreamSettings settings{text(config, "storage") == "memory", {}};
+  for (const auto& subject : member(config, "subjects")) {
+    if (subject.is_string()) settings.subjects.push_back(subject.get<std::string>());
+  }
+  return settings;
 }
 
 std::string stream_names_request(const std::string& subject) {
@@ -100,6 +105,7 @@ Result<ConsumerState> consumer_state_of(const Packet& reply) {
   const auto& delivered = member(document, "delivered");
   return ConsumerState{.explicit_pull = text(config, "ack_policy") == "explicit" &&
                                         text(config, "deliver_subject").empty(),
+                       .headers_only = member(config, "headers_only") == true,
                        .ack_wait = std::chrono::ceil<milliseconds>(ack_wait),
                        .max_deliver = integer(config, "max_deliver"),
                        .max_ack_pending = integer(config, "max_ack_pending"),

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <postrider/outcome.hpp>
 
@@ -18,8 +19,13 @@ namespace postrider::nats {
 /// `stream`, unless that is empty.
 [[nodiscard]] Outcome outcome_of_ack(const Packet& reply, std::string_view stream);
 
-/// Whether the reply to STREAM.INFO describes a stream that a restart of one server empties.
-[[nodiscard]] bool is_single_copy_in_memory(const Packet& reply);
+struct StreamSettings {
+  bool in_memory = false;
+  std::vector<std::string> subjects;  ///< They may have wildcards.
+};
+
+/// Reads the reply to STREAM.INFO.
+[[nodiscard]] Result<StreamSettings> stream_settings_of(const Packet& reply);
 
 /// The body of STREAM.NAMES that asks for the stream of `subject`.
 [[nodiscard]] std::string stream_names_request(const std::string& subject);
@@ -28,6 +34,7 @@ namespace postrider::nats {
 
 struct ConsumerState {
   bool explicit_pull = false;  ///< a pull consumer that wants each message acknowledged
+  bool headers_only = false;   ///< Its messages come without their bodies.
   milliseconds ack_wait{0};
   std::int64_t max_deliver = 0;  ///< not positive: no limit
   std::int64_t max_ack_pending = 0;

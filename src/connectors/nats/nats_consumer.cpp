@@ -24,6 +24,9 @@ constexpr milliseconds redelivery_slack{500};   // for the server's timer behind
 constexpr int reports_per_ack_wait = 3;
 constexpr std::uint64_t state_request = 0;  // pull requests count from 1
 
+constexpr const char* headers_only_fault =
+    "The consumer delivers messages without their bodies; turn its headers_only off.";
+
 std::string api_subject(const std::string& operation, const NatsConsumerOptions& options) {
   return "$JS.API.CONSUMER." + operation + '.' + options.stream + '.' + options.consumer;
 }
@@ -41,6 +44,13 @@ Headers unescaped_headers(const Packet& packet) {
   if (auto type = headers.extract("Content-Type"))
     headers["content-type"] = std::move(type.mapped());
   return headers;
+}
+
+/// `headers_only` can be turned on while a client reads. A stream that republishes only headers
+/// adds the size too, together with its name.
+bool has_lost_its_body(const IncomingMessage& message) {
+  return message.body.empty() && message.headers.contains("Nats-Msg-Size") &&
+         message.headers.at("Nats-Msg-Size") != "0" && !message.headers.contains("Nats-Stream");
 }
 
 /// What the reply subject of a message says about it.
@@ -190,8 +200,10 @@ class PullSubscription final : public pull::Subscription {
     }
     const auto info = delivery_info_of(std::string(packet.reply()));
     if (!info) return info.error();
+    auto entry = entry_of(packet, *info, options_.stream, consumer_);
+    if (has_lost_its_body(entry.message)) return broker::require_none({headers_only_fault});
     fetched.vanished += gaps_.observe(*info);
-    fetched.entries.push_back(entry_of(packet, *info, options_.stream, consumer_));
+    fetched.entries.push_back(std::move(entry));
     if (awaited_ > 0) --awaited_;
     return {};
   }
@@ -233,6 +245,7 @@ std::vector<std::string> mismatches(const ConsumerState& consumer,
     faults.emplace_back(
         "The consumer could lose messages; create it as a pull consumer with ack_policy explicit.");
   }
+  if (consumer.headers_only) faults.emplace_back(headers_only_fault);
   if (const milliseconds least = reports_per_ack_wait * options.progress_interval;
       consumer.ack_wait < least) {
     faults.push_back("The consumer's ack_wait is too short. Raise it to at least " +

@@ -17,6 +17,9 @@ void bind_nats_keys(KeyBinder& keys, NatsOptions& nats) {
             "The stream that must store the messages. By default any stream may store them.");
   keys.boolean("deduplicate", nats.deduplicate,
                "Whether the Nats-Msg-Id header is sent, so that the stream drops duplicates.");
+  keys.boolean("allow_loss", nats.allow_loss,
+               "Whether events are also sent to a stream with memory storage, although a restart "
+               "can lose them. Otherwise they wait.");
   keys.secret_file("credentials_file", nats.credentials_file,
                    "A NATS credentials file, which holds a user's JWT and seed.");
   keys.file("ca_file", nats.ca_file,
@@ -36,6 +39,7 @@ Result<Destination> nats_destination(const std::string& url, const DestinationOp
     nats.subject = *given.job_queue;
     nats.format = {};
     nats.deduplicate = false;  // The next dispatch of a job is not a duplicate.
+    nats.allow_loss = true;    // The job stays in the database, so a lost task is sent again.
   }
   return validated_destination(url, nats, make_nats_publisher);
 }

@@ -7,14 +7,14 @@
 
 #include <postrider/route.hpp>
 
-#include "base/check_warning.hpp"
+#include "base/try.hpp"
 #include "connectors/common/address_check.hpp"
 #include "connectors/common/envelope.hpp"
 #include "connectors/common/option_checks.hpp"
 #include "connectors/common/pipeline.hpp"
 #include "connectors/nats/jetstream_reply.hpp"
 #include "connectors/nats/nats_connection.hpp"
-#include "connectors/nats/nats_errors.hpp"
+#include "connectors/nats/stream_lookup.hpp"
 #include "values/event_template.hpp"
 
 namespace postrider {
@@ -51,6 +51,7 @@ class NatsPipeline final : public publisher::Pipeline {
     const auto subject = subject_.render(*message.event);
     if (!subject) return subject.error();
     if (auto valid = check_subject(*subject); !valid) return valid;
+    POSTRIDER_TRY(storage_.admit(*subject));
 
     const auto envelope = wrap_body(*message.event, options_.format, publisher::nats_binding);
     Packet packet(*subject, connection_.reply_subject(message.attempt.value()),
@@ -68,48 +69,27 @@ class NatsPipeline final : public publisher::Pipeline {
     for (const auto& reply : replies) {
       if (const auto attempt = connection_.request_of(reply)) {
         answers.push_back({AttemptId(*attempt), outcome_of_ack(reply, options_.stream)});
+        if (answers.back().outcome.code == "stream_missing") storage_.forget();
       }
     }
     return alive;
   }
 
   Result<std::string> check(const Event* event, Deadline deadline) override {
-    auto found = options_.stream;
-    const auto report = publisher::check_address(
-        "subject", subject_, event,
-        [&](const std::string& subject) { return find_stream(subject, found, deadline); });
-    if (!report) return report.error();
-    return with_check_warning(*report, found.empty() ? "" : restart_risk(found, deadline));
+    // A named stream is known even where the subject depends on the event.
+    if (!options_.stream.empty()) POSTRIDER_TRY(storage_.admit({}));
+    return publisher::check_address("subject", subject_, event, [&](const std::string& subject) {
+      return find_stream(subject, deadline);
+    });
   }
 
  private:
-  Result<Packet> ask(const std::string& api, const std::string& request, Deadline deadline) {
-    auto alive =
-        connection_.publish(Packet("$JS.API." + api, connection_.reply_subject(0), request));
-    std::vector<Packet> replies;
-    while (alive && replies.empty() && !deadline.passed())
-      alive = connection_.receive(replies, nullptr, deadline.remaining());
-    if (replies.empty()) return alive ? error_of(NATS_TIMEOUT) : alive.error();
-    return std::move(replies.front());
-  }
-
-  /// Returns an empty string too if the user may not see the stream's settings.
-  std::string restart_risk(const std::string& stream, Deadline deadline) {
-    const auto info = ask("STREAM.INFO." + stream, "{}", deadline);
-    if (!info || !is_single_copy_in_memory(*info)) return {};
-    return "A restart of the server loses confirmed events. Give the stream file storage and three "
-           "replicas.";
-  }
-
-  Result<std::string> find_stream(const std::string& subject, std::string& found,
-                                  Deadline deadline) {
+  Result<std::string> find_stream(const std::string& subject, Deadline deadline) {
     if (auto valid = check_subject(subject); !valid) return valid.error();
-    const auto reply = ask("STREAM.NAMES", stream_names_request(subject), deadline);
-    if (!reply) return reply.error();
-    const auto stream = first_stream_name(*reply);
+    const auto stream = find_stream_name(connection_, subject, deadline);
     if (!stream) return stream.error();
     if (!stream->empty() && (options_.stream.empty() || *stream == options_.stream)) {
-      found = *stream;
+      POSTRIDER_TRY(storage_.admit(subject));
       return "The stream " + *stream + " takes the subject " + subject + ".";
     }
     return Error{ErrorCode::not_found, Disposition::stop,
@@ -134,6 +114,7 @@ class NatsPipeline final : public publisher::Pipeline {
   const NatsOptions options_;
   const EventTemplate subject_;
   Connection connection_;
+  StorageCheck storage_{options_};
 };
 
 Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const NatsOptions& options,

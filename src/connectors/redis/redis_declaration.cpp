@@ -25,6 +25,9 @@ void bind_redis_keys(KeyBinder& keys, RedisOptions& redis) {
   keys.boolean("wait_for_all_replicas", redis.wait_for_all_replicas,
                "With Sentinel or in a cluster, whether an entry counts as delivered only when "
                "every replica that is in sync has it. Without this, a failover can lose events.");
+  keys.boolean("allow_loss", redis.allow_loss,
+               "Whether events are also sent to a server that does not report an append-only "
+               "file, although its crash can lose them. Otherwise they wait.");
   keys.ca_file(redis.ca_file);
   keys.client_certificate(redis.certificate_file, redis.key_file);
   keys.text("sentinel_username", redis.sentinel_username, 1024,
@@ -44,6 +47,7 @@ Result<Destination> redis_destination(const std::string& url, const DestinationO
   if (given.job_queue) {
     redis.stream = *given.job_queue;
     redis.format = {};
+    redis.allow_loss = true;  // The job stays in the database, so a lost task is sent again.
   }
   return validated_destination(url, redis, make_redis_publisher);
 }

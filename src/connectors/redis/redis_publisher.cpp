@@ -56,6 +56,30 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
   return {};
 }
 
+/// Returns the reply to INFO, unless it shows that the server can lose confirmed entries. Hosted
+/// servers often forbid CONFIG, so that is not used.
+Result<std::string> info_of_safe_server(const RedisOptions& options, Connection& connection,
+                                        Deadline deadline) {
+  auto reply = connection.call({"INFO"}, deadline);
+  if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
+  auto info = reply ? std::move(reply->text) : std::string();
+  const auto has = [&](std::string_view text) { return info.find(text) != std::string::npos; };
+  const auto refusal = [](const char* message) {
+    return Error{ErrorCode::config_invalid, Disposition::stop, message, "redis", ""};
+  };
+  if (has("maxmemory_policy:allkeys")) {
+    return refusal(
+        "Redis may evict the stream with all unread events; set its maxmemory-policy to "
+        "noeviction.");
+  }
+  if (options.allow_loss || has("aof_enabled:1")) return info;
+  return refusal(has("aof_enabled:0")
+                     ? "Redis has no append-only file, so a crash would lose events. Set "
+                       "appendonly yes on all its servers, or redis.allow_loss = true on the route."
+                     : "Redis does not report an append-only file, so a crash might lose events. "
+                       "Allow the user INFO, or set redis.allow_loss = true on the route.");
+}
+
 class RedisPipeline final : public NodePipeline {
  public:
   RedisPipeline(const RedisOptions& options, Connection connection, ReplicaGate gate)
@@ -187,6 +211,8 @@ Result<std::string> RedisPipeline::check(const Event* event, Deadline deadline) 
   };
   const auto report = publisher::check_address("stream", stream_, event, look_up);
   if (!report) return report.error();
+  // The connection now leads to the node that has the stream.
+  if (connection_.in_cluster()) POSTRIDER_TRY(info_of_safe_server(options_, connection_, deadline));
   return with_check_warning(*report, failover_risk(deadline));
 }
 
@@ -287,15 +313,6 @@ void RedisPipeline::take_add(AttemptId attempt, const Reply& reply,
   }
 }
 
-/// A cache evicts a whole stream without telling anybody. Where INFO is withheld, nobody can know.
-Result<void> refuse_eviction(std::string_view info) {
-  if (info.find("maxmemory_policy:allkeys") == std::string_view::npos) return {};
-  return Error{ErrorCode::config_invalid, Disposition::stop,
-               "Redis may evict the stream with all unread events; set its maxmemory-policy to "
-               "noeviction.",
-               "redis", ""};
-}
-
 /// A server keeps a backlog while it has replicas, and for an hour after it had one or was one.
 bool may_be_demoted(const RedisOptions& options, std::string_view info) {
   return parse_replication(info).is_primary &&
@@ -327,10 +344,8 @@ Result<std::optional<Replication>> watch_primary(const RedisOptions& options, st
 Result<std::unique_ptr<NodePipeline>> pipeline_on(Result<Connection> connection,
                                                   const RedisOptions& options, std::size_t turn) {
   if (!connection) return connection.error();
-  const auto reply = connection->call({"INFO"}, Deadline::after(options.connect_timeout));
-  if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
-  const auto info = reply ? std::string_view(reply->text) : std::string_view();
-  if (auto safe = refuse_eviction(info); !safe) return safe.error();
+  const auto info = POSTRIDER_TRY(
+      info_of_safe_server(options, *connection, Deadline::after(options.connect_timeout)));
   if (const auto state = parse_replication(info); connection->in_cluster() && state.is_primary &&
                                                   std::cmp_less(state.in_sync, options.replicas)) {
     return too_few_replicas();

@@ -18,6 +18,10 @@ bool is_any_relay(const Registration& registration) {
          registration.kind == ProcessKind::relay_without_routes;
 }
 
+bool is_live_relay(const Registration& registration, Timestamp now) {
+  return registration.kind == ProcessKind::relay && registration.live_until > now;
+}
+
 bool is_long_gone(const Registration& registration, Timestamp now) {
   return now - registration.live_until > registration_yields_after;
 }
@@ -33,7 +37,7 @@ milliseconds shared_period(std::size_t index, const Registration& own,
   for (const auto& other : others) {
     if (stated && is_long_gone(other, now)) continue;
     const auto& theirs = other.periods.at(index);
-    if (theirs || other.kind == ProcessKind::relay)
+    if (theirs || is_live_relay(other, now))
       period = longer_period(period, theirs.value_or(by_default));
     archived_elsewhere |= index == events_period && other.archives && !own.archives;
   }
@@ -44,20 +48,12 @@ milliseconds shared_period(std::size_t index, const Registration& own,
 
 void plan_retention(const Registration& own, const HousekeepingState& state,
                     HousekeepingPlan& plan) {
-  if (state.relay_has_lease) return;
   if (!state.registrations) {
     plan.obstacle = RetentionObstacle::no_registrations;
     return;
   }
-  const auto& others = *state.registrations;
-  const bool unregistered_relay =
-      state.relay_has_run &&
-      std::ranges::find(others, ProcessKind::relay, &Registration::kind) == others.end();
   const auto period = [&](std::size_t index) {
-    if (!unregistered_relay || own.periods.at(index))
-      return shared_period(index, own, others, state.now, plan.obstacle);
-    plan.obstacle = RetentionObstacle::unregistered_relay;
-    return milliseconds(0);
+    return shared_period(index, own, *state.registrations, state.now, plan.obstacle);
   };
   plan.purges = true;
   plan.retention = {period(0), period(1), period(2), period(3)};
@@ -70,7 +66,7 @@ HousekeepingPlan plan_housekeeping(const Registration& own, const HousekeepingSt
   plan.dead_after = own.dead_after;
   bool relay_is_live = false;
   for (const auto& other : state.registrations.value_or(std::vector<Registration>())) {
-    relay_is_live |= other.kind == ProcessKind::relay && other.live_until > state.now;
+    relay_is_live |= is_live_relay(other, state.now);
     // A worker that may still be alive is judged by the timeout that it has itself.
     if (other.live_until + other.dead_after > state.now)
       plan.dead_after = std::max(plan.dead_after, other.dead_after);
@@ -78,10 +74,14 @@ HousekeepingPlan plan_housekeeping(const Registration& own, const HousekeepingSt
         is_any_relay(own) ? other.kind == ProcessKind::relay : is_any_relay(other);
     if (outranks) plan.relay_schedules.insert(other.schedules.begin(), other.schedules.end());
   }
-  // A lease alone proves no job reaper: a single pass and a relay in a library may have none.
-  plan.recovers_jobs = !(state.relay_has_lease && relay_is_live);
+  // A lease alone proves nothing: a single pass and a relay in a library may neither recover jobs
+  // nor purge.
+  const bool relay_keeps_house = state.relay_has_lease && relay_is_live;
+  plan.recovers_jobs = !relay_keeps_house;
   plan.keeps_all_schedules = state.relay_has_lease && !relay_is_live;
-  plan_retention(own, state, plan);
+  // Without the registrations, a relay with a lease is trusted to purge, because nobody else can.
+  if (state.registrations ? !relay_keeps_house : !state.relay_has_lease)
+    plan_retention(own, state, plan);
   return plan;
 }
 

@@ -37,7 +37,6 @@ struct Registration {
 struct HousekeepingState {
   Timestamp now;
   bool relay_has_lease = false;
-  bool relay_has_run = false;  ///< Some relay has held a lease at some time.
   /// It is empty if the table is missing or not granted.
   std::optional<std::vector<Registration>> registrations = {};
 };
@@ -45,9 +44,8 @@ struct HousekeepingState {
 /// Why rows that the process's own settings would purge are left alone.
 enum class RetentionObstacle : std::uint8_t {
   none,
-  no_registrations,    ///< Nothing is purged.
-  unregistered_relay,  ///< Only periods that the process states itself apply.
-  archive_elsewhere,   ///< Events are left to the process that archives them.
+  no_registrations,   ///< Nothing is purged.
+  archive_elsewhere,  ///< Events are left to the process that archives them.
 };
 
 struct HousekeepingPlan {

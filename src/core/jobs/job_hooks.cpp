@@ -9,6 +9,7 @@
 
 #include "base/utf8.hpp"
 #include "core/jobs/job_expiry.hpp"
+#include "values/cause.hpp"
 
 namespace postrider::core {
 namespace {
@@ -63,6 +64,7 @@ class HookWriter {
     event.payload = json_codec().encode({members(transition)}).value();
     event.headers.emplace(JobHooks::causation_header, job_.event_id.value().to_string());
     event.headers.emplace(JobHooks::depth_header, std::to_string(job_.hooks->depth + 1));
+    add_cause(event.headers, job_.hooks->cause);
     // What a row that was damaged by hand holds must not keep the end from being recorded.
     if (!check(event)) event.aggregate.reset();
     events_.push_back(std::move(event));

@@ -1,7 +1,12 @@
 #include "core/receiver/arrival.hpp"
 
+#include <algorithm>
+#include <charconv>
+#include <chrono>
 #include <utility>
 
+#include "base/timestamp_text.hpp"
+#include "values/id_time.hpp"
 #include "values/message_decoding.hpp"
 #include "values/name_check.hpp"
 
@@ -78,7 +83,32 @@ std::optional<InboxMessage> former_receipt_of(const IncomingMessage& message,
                       hash_of(*former, message.body, {})};
 }
 
+/// The property `timestamp` and the id of a Redis entry begin with milliseconds since 1970.
+bool was_sent_by(const IncomingMessage& message, std::int64_t time_ms) {
+  const auto is_early_property = [&](const Headers::value_type& property) {
+    const auto& [name, text] = property;
+    std::int64_t sent_ms = 0;
+    if (name == "timestamp" || name == "entry_id")
+      std::from_chars(text.data(), text.data() + text.size(), sent_ms);
+    return sent_ms > 0 && sent_ms <= time_ms;
+  };
+  const auto is_early_header = [&](const Headers::value_type& header) {
+    const auto& [name, text] = header;
+    if (name != "ce_time" && name != "ce-time" && name != "cloudEvents_time") return false;
+    const auto sent = parse_timestamp(text);
+    return sent && sent->time_since_epoch() <= std::chrono::milliseconds(time_ms);
+  };
+  return std::ranges::any_of(message.properties, is_early_property) ||
+         std::ranges::any_of(message.headers, is_early_header);
+}
+
 }  // namespace
+
+bool Arrival::predates(const ReceiptHorizon& horizon) const {
+  if (horizon.id_time_ms == 0 && horizon.received_ms == 0) return false;
+  if (const auto made = id_time_ms(identity.message_id)) return *made <= horizon.id_time_ms;
+  return was_sent_by(message, horizon.received_ms);
+}
 
 InboxMessage Arrival::receipt() const {
   auto scoped = identity;

@@ -21,6 +21,9 @@ struct Arrival {
 
   /// The same as `identity`, but its source includes the scope of the id.
   [[nodiscard]] InboxMessage receipt() const;
+  /// Whether the message is old enough to have had one of the purged receipts. That is judged by
+  /// the time in its id, or else by the time that the broker or a CloudEvent states.
+  [[nodiscard]] bool predates(const ReceiptHorizon& horizon) const;
 };
 
 /// `event` is what the decoder made of `message`. One whose names could not be stored counts as

@@ -44,11 +44,11 @@ InboxVerdict retried(std::string_view code, std::optional<milliseconds> wish, in
 
 }  // namespace
 
-Obstacle check_line(const InboxLine& line, const InboxPlace& place,
-                    const IncomingMessage& message) {
+Obstacle check_line(const InboxLine& line, const Arrival& arrival) {
   if (line.own_id) return Kind::duplicate;
-  if (line.head_id && line.head_version <= place.version) return Kind::behind;
-  if (message.redelivered || message.last_delivery) return Kind::suspect;
+  if (arrival.predates(line.horizon)) return Kind::older_than_receipts;
+  if (line.head_id && line.head_version <= arrival.place.version) return Kind::behind;
+  if (arrival.message.redelivered || arrival.message.last_delivery) return Kind::suspect;
   return std::nullopt;
 }
 
@@ -84,6 +84,8 @@ InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts, const Receiv
       return set_aside(inbox_code::version_stale, attempts);
     case Kind::content_conflict:
       return set_aside(inbox_code::content_conflict, attempts);
+    case Kind::older_than_receipts:
+      return set_aside(inbox_code::older_than_receipts, attempts);
     case Kind::undecodable:
       return failed(inbox_code::undecodable, attempts);
     case Kind::refused:

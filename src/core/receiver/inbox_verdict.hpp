@@ -10,19 +10,22 @@
 
 #include <postrider/receiver_values.hpp>
 
+#include "core/receiver/arrival.hpp"
+
 namespace postrider::core {
 
 /// What one transaction for a message came to.
 struct InboxOutcome {
   enum class Kind : std::uint8_t {
     processed,
-    duplicate,         ///< it has a receipt, or a copy of it is stored
-    behind,            ///< an earlier message of its aggregate is stored
-    suspect,           ///< its attempt has to be counted before it is made
-    contention,        ///< the database asked for a repetition
-    version_gap,       ///< an earlier version is missing
-    version_stale,     ///< another message had its version
-    content_conflict,  ///< another message had its id
+    duplicate,            ///< it has a receipt, or a copy of it is stored
+    behind,               ///< an earlier message of its aggregate is stored
+    suspect,              ///< its attempt has to be counted before it is made
+    contention,           ///< the database asked for a repetition
+    version_gap,          ///< an earlier version is missing
+    version_stale,        ///< another message had its version
+    content_conflict,     ///< another message had its id
+    older_than_receipts,  ///< the purge may have deleted its receipt
     undecodable,
     refused,   ///< the handler may succeed later
     rejected,  ///< the handler never will
@@ -42,8 +45,7 @@ struct InboxOutcome {
 using Obstacle = std::optional<InboxOutcome::Kind>;
 
 /// For a message that comes from the broker.
-[[nodiscard]] Obstacle check_line(const InboxLine& line, const InboxPlace& place,
-                                  const IncomingMessage& message);
+[[nodiscard]] Obstacle check_line(const InboxLine& line, const Arrival& arrival);
 /// For a stored one.
 [[nodiscard]] Obstacle check_line(const InboxLine& line, const InboxEntry& entry);
 /// `last` is the highest version that was processed. Requires: `version` is not negative.

@@ -186,6 +186,8 @@ bool RelayCore::commit_is_due() const {
   if (next.empty()) return false;
   if (!next.suspicions.empty() || next.size() >= pass_.options().batch) return true;
   if (commits_.due_at().value_or(Instant::max()) <= pass_.now()) return true;
+  // After a crash, the next message leaves only when everything before it is committed.
+  if (leases_.crashes().alone() && in_flight_.empty()) return true;
   if (!nothing_moves()) return false;
   // A relay that finds each event at once would also commit once for each, and the next event would
   // wait for that commit. Nobody waits for a mere mark.

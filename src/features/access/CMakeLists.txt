@@ -1,9 +1,10 @@
 # `token` and `audit`, with the database roles.
 postrider_feature(access
   SOURCES
+    api_roles.hpp api_roles.cpp
     audit.cpp
     commands.hpp commands.cpp
     grants.hpp grants.cpp
     roles.hpp roles.cpp
     token.cpp
-  SQL sql/grants.sql)
+  SQL sql/api_roles.sql sql/grants.sql)

@@ -39,7 +39,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_store_names",      {"",    "SIU",  "S",   "S",    "S",    "S", "S", "S",    "S"}},
   {"outbox_throttles",        {"",    "SIU",  "",    "",     "",     "S", "S", "SD",   ""}},
   {"outbox_targets",          {"",    "SIU",  "",    "",     "",     "",  "S", "SD",   ""}},
-  {"outbox_job_failures",     {"",    "SID",  "SID", "",     "",     "S", "S", "SID",  "SID"}},
+  {"outbox_job_failures",     {"",    "SID",  "SID", "",     "",     "S", "S", "SIUD", "SID"}},
   {"outbox_job_errors",       {"",    "S",    "I",   "",     "",     "",  "S", "SD",   "SI"}},
   {"outbox_job_results",      {"",    "S",    "I",   "",     "",     "",  "S", "SD",   "SI"}},
   {"outbox_job_schedules",    {"",    "s",    "S",   "",     "",     "s", "S", "SIUD", "SIUD"}},
@@ -56,6 +56,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_witnesses",        {"",    "SIUD", "SIUD","SIUD", "",     "S", "S", "SIUD", "SIUD"}},
   {"outbox_wal",              {"",    "SIU",  "",    "",     "",     "S", "S", "S",    ""}},
   {"inbox_receipts",          {"",    "SUD",  "",    "SI",   "SI",   "",  "S", "SIUD", "SI"}},
+  {"inbox_horizons",          {"",    "SIU",  "",    "S",    "",     "",  "S", "SIUD", ""}},
   {"inbox_messages",          {"",    "S",    "",    "SIUD", "",     "s", "S", "SUD",  ""}},
   {"inbox_parts",             {"",    "S",    "",    "SI",   "",     "",  "S", "S",    ""}},
   {"inbox_receivers",         {"",    "S",    "",    "SIUD", "",     "S", "S", "SD",   ""}},
@@ -122,11 +123,6 @@ Rights rights_needed(std::string_view role, SqlDialect dialect) {
       for (const auto& column : columns_of(letter, table))
         rights.insert({std::string(table), privilege_of(letter), column});
     }
-  }
-  // A relay completes an upgrade by raising the oldest version of a step.
-  if (role == "relay") {
-    for (const auto* column : {"number", "name"})
-      rights.insert({"postrider_schema", "UPDATE", column});
   }
   // These servers cannot refuse a handler's commit, so a client marks its receipt as unfinished.
   if ((role == "inbox" || role == "jobs") && dialect == SqlDialect::mariadb)

@@ -43,9 +43,11 @@ Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& option
   auto tables = tables_of(session);
   const auto window = time_window_of(options.since, "", tables);
   if (!window) return window.error();
+  std::optional<bool> with_rows;
+  if (options.with_rows || options.without_rows) with_rows = options.with_rows;
   return adoption::AdoptionRequest{.table = options.adopt.value_or(""),
                                    .mapping = fmt::format("{}", fmt::join(options.map, ",")),
-                                   .with_rows = options.with_rows,
+                                   .with_rows = with_rows,
                                    .delete_rows = options.delete_rows,
                                    .since = window->since,
                                    .renamed_from = options.renamed_from,

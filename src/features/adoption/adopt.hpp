@@ -15,6 +15,7 @@ struct AdoptOptions {
   bool print = false;
   std::optional<std::string> adopt;
   bool with_rows = false;
+  bool without_rows = false;
   std::vector<std::string> map;  ///< FIELD=COLUMN pairs for `adopt`
   bool delete_rows = false;
   std::optional<std::string> release;

@@ -64,7 +64,7 @@ class FrameworkCheck {
     if (types.empty()) return {};
     preview_.concerns.push_back(fmt::format(
         "Existing rows are sent once for each listener, with different ids, and these types have "
-        "several: {}. Leave out --with-rows unless consumers can take such duplicates.",
+        "several: {}. Use --without-rows unless consumers can take such duplicates.",
         fmt::join(types, ", ")));
     return {};
   }

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -35,6 +37,34 @@ bool means_waiting(const std::string& status) {
   return std::ranges::find(words, simplified_name(status)) != words.end();
 }
 
+/// Whether the adoption ignores this column, and its name is safe in a statement and in advice.
+bool is_unused(const AdoptedTable& table, const TableColumn& column) {
+  return !maps_column(table.mapping(), column.name) &&
+         column.name.find_first_of(":{}'`\"\\$") == std::string::npos;
+}
+
+bool is_status(const TableColumn& column) {
+  const auto name = simplified_name(column.name);
+  return name.find("status") != std::string::npos || name.ends_with("state");
+}
+
+/// Returns the most frequent values of `column` in the rows that meet `condition`, with counts.
+Result<std::vector<std::pair<std::string, std::int64_t>>> count_statuses(
+    SqlSession& session, const RowSql& row, const TableColumn& column,
+    const std::string& condition) {
+  const auto found = POSTRIDER_TRY(run_built(
+      session, "adopted_statuses",
+      fmt::format("SELECT substr({}, 1, 40), count(*) FROM {} WHERE {} GROUP BY 1 ORDER BY 2 DESC, "
+                  "1 LIMIT 8",
+                  row.text(column), row.from(), condition),
+      {}, {SqlType::text, SqlType::integer}));
+  std::vector<std::pair<std::string, std::int64_t>> statuses;
+  statuses.reserve(found.rows.size());
+  for (const auto& each : found.rows)
+    statuses.emplace_back(clean_text(string_in(each[0]), 40), std::get<std::int64_t>(each[1]));
+  return statuses;
+}
+
 class HistoryCheck {
  public:
   HistoryCheck(SqlSession& session, const AdoptionPlan& plan, std::int64_t count)
@@ -42,13 +72,8 @@ class HistoryCheck {
 
   /// A column that the adoption does not use may tell the sent rows from the others.
   Sign in_column(const TableColumn& column) {
-    if (maps_column(table_.mapping(), column.name) ||
-        column.name.find_first_of(":{}'`\"\\$") != std::string::npos) {
-      return std::optional<std::string>();
-    }
-    const auto name = simplified_name(column.name);
-    if (name.find("status") != std::string::npos || name.ends_with("state"))
-      return in_status(column);
+    if (!is_unused(table_, column)) return std::optional<std::string>();
+    if (is_status(column)) return in_status(column);
     const bool is_marker = column.kind == ColumnKind::boolean || column.type == "tinyint(1)" ||
                            (column.kind == ColumnKind::time && !column.required);
     if (is_usual_name("sent", column.name) || (is_marker && !table_.has("sent")))
@@ -71,7 +96,7 @@ class HistoryCheck {
       if (count_ <= max_plausible_backlog) return sign;
       return std::optional(fmt::format(
           "Nothing in the table shows which of its {} rows have been sent before, so all would be "
-          "sent. Leave out --with-rows, or delete the old rows first.",
+          "sent. Use --without-rows, or delete the old rows first.",
           count_));
     }
     const auto old =
@@ -80,7 +105,7 @@ class HistoryCheck {
     if (*old == 0) return sign;
     return std::optional(fmt::format(
         "{} of the {} rows are older than a day, and no row is marked as sent, so they may have "
-        "been sent before. Add --since TIME, or leave out --with-rows.",
+        "been sent before. Use --since TIME, or --without-rows.",
         *old, count_));
   }
 
@@ -95,20 +120,12 @@ class HistoryCheck {
     const auto* marker = table_.column("sent");
     if (marker != nullptr && simplified_name(marker->name) == "completiondate")
       return std::optional<std::string>();
-    const auto found = run_built(
-        session_, "adopted_statuses",
-        fmt::format(
-            "SELECT substr({}, 1, 40), count(*) FROM {} WHERE {} GROUP BY 1 ORDER BY 2 DESC, "
-            "1 LIMIT 8",
-            row_.text(column), row_.from(), plan_.rows_to_send),
-        {}, {SqlType::text, SqlType::integer});
-    if (!found) return found.error();
+    const auto found = POSTRIDER_TRY(count_statuses(session_, row_, column, plan_.rows_to_send));
     std::vector<std::string> counts;
     std::string sent;
     std::vector<std::string> waiting;
-    for (const auto& each : found->rows) {
-      const auto status = clean_text(string_in(each[0]), 40);
-      counts.push_back(fmt::format("{} \"{}\"", std::get<std::int64_t>(each[1]), status));
+    for (const auto& [status, count] : found) {
+      counts.push_back(fmt::format("{} \"{}\"", count, status));
       if (means_sent(status) && sent.empty()) sent = status;
       if (means_waiting(status)) waiting.push_back(status);
     }
@@ -163,10 +180,32 @@ Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
   for (const auto& column : plan.table.columns()) {
     if (auto sign = check.in_column(column); !sign || *sign) return sign;
   }
-  // Where rows are deleted once they are sent, an old row is simply late.
-  if (request.since || plan.earlier || plan.record.method == AdoptionMethod::delete_rows)
-    return std::optional<std::string>();
+  // Where rows are deleted once they are sent, an old row is simply late. Only the operator knows
+  // whether the former reader has deleted them too.
+  const bool are_late =
+      plan.record.method == AdoptionMethod::delete_rows && request.with_rows.has_value();
+  if (request.since || plan.earlier || are_late) return std::optional<std::string>();
   return check.in_age();
+}
+
+Sign find_waiting_rows(SqlSession& session, const AdoptionPlan& plan) {
+  const RowSql row(plan.table);
+  for (const auto& column : plan.table.columns()) {
+    if (!is_unused(plan.table, column) || !is_status(column)) continue;
+    const auto found = count_statuses(session, row, column, row.unsent());
+    // A trigger that copies no old row needs no privilege to read the table.
+    if (!found && found.error().code == ErrorCode::permission_denied) break;
+    if (!found) return found.error();
+    for (const auto& [status, count] : *found) {
+      if (!means_waiting(status)) continue;
+      return std::optional(fmt::format(
+          "The column {0} is \"{1}\" in {2} rows, which a trigger would leave behind. To send "
+          "them, add --map sent={0},unsent_value={1},sent_value=VALUE. Otherwise add "
+          "--without-rows.",
+          column.name, status, count));
+    }
+  }
+  return std::optional<std::string>();
 }
 
 }  // namespace postrider::adoption

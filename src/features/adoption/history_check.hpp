@@ -1,6 +1,7 @@
 #pragma once
 /// \file
-/// Looks for signs that an adoption would send rows that have been sent before.
+/// Looks for signs that an adoption would send rows that have been sent before, or leave rows
+/// behind that have not.
 
 #include <cstdint>
 #include <optional>
@@ -15,5 +16,9 @@ namespace postrider::adoption {
                                                                    const AdoptionRequest& request,
                                                                    const AdoptionPlan& plan,
                                                                    std::int64_t count);
+
+/// Returns a sign that a table which gets a trigger has unsent rows, with what to do instead.
+[[nodiscard]] Result<std::optional<std::string>> find_waiting_rows(SqlSession& session,
+                                                                   const AdoptionPlan& plan);
 
 }  // namespace postrider::adoption

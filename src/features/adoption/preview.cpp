@@ -71,7 +71,7 @@ class Previewer {
     POSTRIDER_TRY(check_children());
     POSTRIDER_TRY(check_finishing());
     if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(session_, table_));
-    check_release();
+    POSTRIDER_TRY(check_release());
     check_partitions();
     check_unused_columns();
     check_header_names();
@@ -155,7 +155,13 @@ class Previewer {
   }
 
   Result<void> check_history() {
-    if (!request_.with_rows || preview_.rows_to_send == 0) return {};
+    const auto given = POSTRIDER_TRY(parse_mapping(request_.mapping));
+    const bool has_chosen = request_.with_rows.has_value() || given.contains("sent");
+    if (!plan_.with_rows && !plan_.earlier && !has_chosen) {
+      const auto waiting = POSTRIDER_TRY(find_waiting_rows(session_, plan_));
+      if (waiting) preview_.concerns.push_back(*waiting);
+    }
+    if (!plan_.with_rows || preview_.rows_to_send == 0) return {};
     const auto skipped = count_earlier_skips();
     if (!skipped) return skipped.error();
     if (plan_.earlier && !by_trigger() && *skipped == 0) return {};
@@ -165,23 +171,38 @@ class Previewer {
     return {};
   }
 
-  /// The gap may be intended, and this user may lack the audit log, so nothing is refused.
-  void check_release() {
-    if (!plan_.is_migrated || plan_.earlier || request_.with_rows) return;
+  /// A release forgets which rows were left alone. This user may lack the audit log that shows it.
+  Result<void> check_release() {
+    if (!plan_.is_migrated || plan_.earlier || request_.with_rows.has_value() || request_.since)
+      return {};
     const auto found = run_named(session_, "adoption_last_release",
                                  {{":object", plan_.record.table}}, {SqlType::time});
-    if (!found || found->rows.empty()) return;
-    const auto time = timestamp_text(std::get<Timestamp>(found->rows.front()[0]));
+    if (!found || found->rows.empty()) return {};
+    const auto released_at = std::get<Timestamp>(found->rows.front()[0]);
+    const auto time = timestamp_text(released_at);
+    if (plan_.with_rows) {
+      const bool has_time = table_.has_time("created_at");
+      const auto older = POSTRIDER_TRY(count_where(
+          plan_.rows_to_send + (has_time ? " AND " + row_.created_before(released_at) : "")));
+      if (older == 0) return {};
+      preview_.concerns.push_back(fmt::format(
+          "This table was released at {}, and its earlier adoption may have left {} of the unsent "
+          "rows alone. Add --with-rows to send all, or {}.",
+          time, older, has_time ? "--since " + time : "--without-rows"));
+      return {};
+    }
+    // The gap may be intended, so nothing is refused.
     preview_.notes.push_back(fmt::format(
         "This table was released at {}, and the rows written since then are not sent. To send "
         "them, add --with-rows{}.",
         time,
         table_.has_time("created_at") ? " --since " + time : ", which also sends older rows"));
+    return {};
   }
 
   /// The rows that are left alone are known by key and time, so another column may not find them.
   Result<void> check_lost_skips() {
-    if (request_.with_rows || plan_.earlier == plan_.record) return {};
+    if (plan_.with_rows || plan_.earlier == plan_.record) return {};
     const auto skipped = count_earlier_skips();
     if (!skipped) return skipped.error();
     if (*skipped == 0 || preview_.rows_to_send == 0) return {};

@@ -297,44 +297,26 @@ class TableWatch {
 
   Result<void> examine_skipped_rows(const AdoptedTable& table) {
     const RowSql row(table);
-    const auto skipped = run_built(
-        session_, "adopted_skipped",
-        fmt::format("SELECT min(s.problem), count(*) FROM {} INNER JOIN {} AS s ON "
-                    "s.table_name = {} AND s.row_key = {} WHERE {}{} GROUP BY s.problem IS NULL",
-                    row.from(), skips_table, row.literal(name_), row.skip_key(), row.unsent(),
-                    thorough_ ? "" : " AND s.problem IS NOT NULL"),
-        {}, {SqlType::text, SqlType::integer});
-    if (!skipped) return skipped.error();
-    for (const auto& each : skipped->rows) {
-      const auto count = std::get<std::int64_t>(each[1]);
-      if (string_in(each[0]).empty()) {
-        health_.other_findings.push_back(
-            {"adopted_rows_left", FindingSeverity::note, name_,
-             fmt::format("{} of its unsent rows are from before the adoption.", count),
-             "The relay does not send them.",
-             fmt::format("To send them, run {}.", adopt_command(name_, " --with-rows"))});
-        continue;
-      }
-      health_.set_aside = count;
-      const auto example = run_built(
-          session_, "adopted_problem",
-          fmt::format("SELECT {}, s.problem FROM {} INNER JOIN {} AS s ON s.table_name = {} AND "
-                      "s.row_key = {} WHERE {} AND s.problem IS NOT NULL LIMIT 1",
-                      row.printable("key"), row.from(), skips_table, row.literal(name_),
-                      row.skip_key(), row.unsent()),
-          {}, {SqlType::text, SqlType::text});
-      if (!example) return example.error();
-      if (example->rows.empty()) continue;
-      health_.invalid_rows = {
-          "adopted_rows_invalid",
-          FindingSeverity::error,
-          name_,
-          fmt::format("{} of its rows cannot become events, such as the one with the key {}: {}",
-                      count, clean_text(string_in(example->rows[0][0]), 200),
-                      string_in(example->rows[0][1])),
-          "The relay leaves them unsent.",
-          fmt::format("Delete them, or correct them and run {}.", adopt_command(name_))};
-    }
+    const auto set_aside = fmt::format(
+        "{} INNER JOIN {} AS s ON s.table_name = {} AND s.row_key = {} WHERE {} AND s.problem IS "
+        "NOT NULL",
+        row.from(), skips_table, row.literal(name_), row.skip_key(), row.unsent());
+    health_.set_aside = POSTRIDER_TRY(count_rows(session_, set_aside));
+    if (health_.set_aside == 0) return {};
+    const auto example = POSTRIDER_TRY(run_built(
+        session_, "adopted_problem",
+        fmt::format("SELECT {}, s.problem FROM {} LIMIT 1", row.printable("key"), set_aside), {},
+        {SqlType::text, SqlType::text}));
+    if (example.rows.empty()) return {};
+    health_.invalid_rows = {
+        "adopted_rows_invalid",
+        FindingSeverity::error,
+        name_,
+        fmt::format("{} of its rows cannot become events, such as the one with the key {}: {}",
+                    health_.set_aside, clean_text(string_in(example.rows[0][0]), 200),
+                    string_in(example.rows[0][1])),
+        "The relay leaves them unsent.",
+        fmt::format("Delete them, or correct them and run {}.", adopt_command(name_))};
     return {};
   }
 

@@ -3,11 +3,12 @@
 
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/api_call.hpp"
 #include "cli/given_event.hpp"
+#include "cli/input_lines.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "config/typed_text.hpp"
 #include "features/events/commands.hpp"
 #include "runtime/replay/event_record.hpp"
 
@@ -18,6 +19,8 @@ constexpr std::size_t most_batch = 500;              // events per transaction
 constexpr std::size_t most_batch_bytes = 8U << 20U;  // payload bytes per transaction
 // A payload of 1 MiB in which every byte is escaped as \u00xx, and the other members.
 constexpr std::size_t most_line_bytes = 8U << 20U;
+/// How far the clock of an event's source may be ahead of ours.
+constexpr std::chrono::minutes max_clock_skew{1};
 
 Error wrong_event(std::string message) {
   return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "emit", ""};
@@ -55,6 +58,29 @@ ExitCode emit_one(const EmitOptions& options, Session& session, Console& console
   return ExitCode::ok;
 }
 
+/// Makes an event that brings its own time due now, so that its lag and the expiry of its jobs
+/// count from the import. A time in the future would hold up the purge.
+Result<void> mark_as_imported(NewEvent& event) {
+  const auto now = system_clock().wall();
+  if (event.created_at < Timestamp() || event.created_at > now + max_clock_skew) {
+    return wrong_event(
+        "created_at is before 1970 or in the future. Correct it or omit it. To delay the event, "
+        "use available_at.");
+  }
+  event.available_at = std::max(now, event.available_at.value_or(now));
+  return {};
+}
+
+Result<NewEvent> event_of_line(std::string_view line) {
+  auto event = POSTRIDER_TRY(runtime::parse_event_record(line));
+  if (event.payload.size() > EventLimits{}.payload_bytes) return too_large("the payload");
+  POSTRIDER_TRY(check(event));
+  // Files have an empty string for an event without a payload.
+  if (!event.payload.empty()) POSTRIDER_TRY(validate_payload("the payload", event));
+  if (event.created_at) POSTRIDER_TRY(mark_as_imported(event));
+  return event;
+}
+
 /// Reads lines of standard input, writes events batch by batch, and knows which line is at fault.
 class LineEmitter {
  public:
@@ -62,23 +88,12 @@ class LineEmitter {
       : session_(session), console_(console), store_(session.backend().store()) {}
 
   ExitCode run(std::int64_t from_line) {
-    std::string line;
-    while (read_line(line)) {
-      ++line_;
-      if (line.starts_with(config::utf8_byte_order_mark)) {
-        line.erase(0, config::utf8_byte_order_mark.size());
-      }
-      if (line_ < from_line || config::trimmed(line).empty()) continue;
-      if (const auto failed = take(line)) return *failed;
-    }
-    if (line.size() > most_line_bytes) {
-      ++line_;
-      return at_fault(
-          wrong_event(fmt::format("it is longer than {} bytes. Shorten it.", most_line_bytes)));
-    }
-    if (std::cin.bad()) {
-      return at_fault({ErrorCode::storage_failed, Disposition::reject,
-                       "standard input cannot be read. Try again.", "emit", ""});
+    InputLines input(std::cin, most_line_bytes);
+    for (auto line = input.next(); !line || line->has_value(); line = input.next()) {
+      line_ = input.number();
+      if (!line) return at_fault(line.error());
+      if (line_ < from_line) continue;
+      if (const auto failed = take(line->value_or(""))) return *failed;
     }
     if (const auto failed = flush()) return *failed;
     console_.end_progress();
@@ -87,25 +102,9 @@ class LineEmitter {
   }
 
  private:
-  // False at the end, and for a line that is too long, which then stays in `line`.
-  static bool read_line(std::string& line) {
-    line.clear();
-    auto* buffer = std::cin.rdbuf();
-    for (int c = buffer->sbumpc(); c != EOF; c = buffer->sbumpc()) {
-      if (c == '\n') return true;
-      line.push_back(static_cast<char>(c));
-      if (line.size() > most_line_bytes) return false;
-    }
-    return !line.empty();
-  }
-
-  std::optional<ExitCode> take(const std::string& line) {
-    auto event = runtime::parse_event_record(line);
+  std::optional<ExitCode> take(std::string_view line) {
+    auto event = event_of_line(line);
     if (!event) return at_fault(event.error());
-    if (event->payload.size() > EventLimits{}.payload_bytes) {
-      return at_fault(too_large("the payload"));
-    }
-    if (const auto checked = check(*event); !checked) return at_fault(checked.error());
     bytes_ += event->payload.size();
     events_.push_back(std::move(event).value());
     lines_.push_back(line_);

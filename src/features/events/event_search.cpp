@@ -264,11 +264,11 @@ Result<SearchResult> search_events(Tables& tables, const EventQuery& query,
 
 Result<StoredHeaders> read_headers(Tables& tables, Seq seq) {
   const auto rows =
-      POSTRIDER_TRY(tables.select<std::optional<std::string>, std::optional<std::int64_t>>(
+      POSTRIDER_TRY(tables.select<std::optional<std::string>, std::optional<Timestamp>>(
           "events_headers", {{":seq", seq.value()}}));
   if (rows.empty()) return StoredHeaders{};
-  const auto& [headers, payload_bytes] = rows.front();
-  return StoredHeaders{headers_in(headers.value_or("")), !headers && payload_bytes == 0};
+  const auto& [headers, erased_at] = rows.front();
+  return StoredHeaders{headers_in(headers.value_or("")), erased_at.has_value()};
 }
 
 std::string search_index_sql(SqlDialect dialect, const SchemaNames& names) {

@@ -60,8 +60,8 @@ Result<SearchResult> search_events(Tables& tables, const EventQuery& query,
                                    const std::function<void(int)>& on_progress = {});
 
 struct StoredHeaders {
-  Headers headers;      ///< empty if they are malformed
-  bool erased = false;  ///< the event has neither headers nor a payload, as after `erase`
+  Headers headers;  ///< empty if they are malformed
+  bool erased = false;
 };
 
 Result<StoredHeaders> read_headers(Tables& tables, Seq seq);

@@ -70,7 +70,7 @@ Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all, Table
   if (all.database.inherited != nullptr) {
     query.timeout = std::min(query.timeout.value_or(api_scan_timeout), max_api_scan_timeout);
     const auto& admin = all.database.inherited->settings().admin;
-    query.hide_headers = all.is_viewer && !admin.tokens.empty() && !admin.viewers_search_headers;
+    query.hide_headers = all.is_viewer && !admin.viewers_search_headers;
   }
   if (query.hide_headers && query.header) {
     return Error{ErrorCode::permission_denied, Disposition::reject,

@@ -71,28 +71,8 @@ void add_job_enqueue(Command job) {
   enqueue.add_database();
 }
 
-void add_job_filters(Command app, JobSearchOptions& chosen) {
-  app.option("--queue", "QUEUE", chosen.queue, "Filter by queue");
-  app.option("--job", "JOB", chosen.job, "Filter by job name");
-  app.option("--name", "TEXT", chosen.name, "Filter by a part of the job name, in any case");
-  app.option("--key", "KEY", chosen.key,
-             "Filter by unique key, serial key, aggregate id or aggregate TYPE/ID");
-  app.option("--status", "STATUS", chosen.status,
-             "Filter by status: pending, dispatched (or running), completed, failed, discarded or "
-             "cancelled")
-      .one_of(
-          {"pending", "dispatched", "running", "completed", "failed", "discarded", "cancelled"});
-  app.option("--code", "CODE", chosen.code, "Filter by failure code");
-  app.option("--type", "TYPE", chosen.type, "Filter by the type of the job's event");
-  app.option("--schedule", "NAME", chosen.schedule, "Filter by the schedule that enqueued the job");
-  app.option("--since", "WHEN", chosen.since,
-             "Finished, started or due at or after this time, or this long ago");
-  app.option("--until", "WHEN", chosen.until,
-             "Finished, started or due at or before this time, or this long ago");
-  app.option("--payload-contains", "TEXT", chosen.payload_contains,
-             "Filter by text in the payload");
-  app.option("--error-contains", "TEXT", chosen.error_contains,
-             "Filter by text in an error message, in any case");
+void add_job_search_options(Command app, JobSearchOptions& chosen) {
+  add_job_filters(app, chosen);
   app.option("--after", "ID", chosen.after,
              "Continue after this position, which the previous page printed");
   app.option("--scan-timeout", "DURATION", chosen.scan_timeout,
@@ -124,7 +104,7 @@ void add_job_list(Command job) {
             search_parameters(Role::operate, {"by_cause", "cause"}), run_job_search_for_api,
             "Search jobs by their payloads and errors, with previews; each call is audited");
   auto& chosen = job.flags<JobSearchOptions>();
-  add_job_filters(list, chosen);
+  add_job_search_options(list, chosen);
   add_cause_filter(list, chosen);
   list.flag("--by-cause", chosen.by_cause,
             "Group the newest 10000 failed jobs by their errors, which may be confidential");
@@ -142,7 +122,7 @@ Command add_job_action(Command job, const std::string& name, const std::string& 
   auto& chosen = job.flags<JobSearchOptions>();
   action.option("id", "ID", chosen.id, "A job's id, as shown by `job list`");
   action.option("ids", "ID", chosen.ids, "Further ids");
-  add_job_filters(action, chosen);
+  add_job_search_options(action, chosen);
   if (name == "retry") add_cause_filter(action, chosen);
   action.number("--limit", chosen.limit, {1, 1'000'000},
                 "Maximum number of jobs [default: 1000000]");
@@ -283,6 +263,30 @@ void declare_jobs_commands(Command program) {
 }
 
 }  // namespace
+
+void add_job_filters(Command app, JobSearchOptions& chosen) {
+  app.option("--queue", "QUEUE", chosen.queue, "Filter by queue");
+  app.option("--job", "JOB", chosen.job, "Filter by job name");
+  app.option("--name", "TEXT", chosen.name, "Filter by a part of the job name, in any case");
+  app.option("--key", "KEY", chosen.key,
+             "Filter by unique key, serial key, aggregate id or aggregate TYPE/ID");
+  app.option("--status", "STATUS", chosen.status,
+             "Filter by status: pending, dispatched (or running), completed, failed, discarded or "
+             "cancelled")
+      .one_of(
+          {"pending", "dispatched", "running", "completed", "failed", "discarded", "cancelled"});
+  app.option("--code", "CODE", chosen.code, "Filter by failure code");
+  app.option("--type", "TYPE", chosen.type, "Filter by the type of the job's event");
+  app.option("--schedule", "NAME", chosen.schedule, "Filter by the schedule that enqueued the job");
+  app.option("--since", "WHEN", chosen.since,
+             "Finished, started or due at or after this time, or this long ago");
+  app.option("--until", "WHEN", chosen.until,
+             "Finished, started or due at or before this time, or this long ago");
+  app.option("--payload-contains", "TEXT", chosen.payload_contains,
+             "Filter by text in the payload");
+  app.option("--error-contains", "TEXT", chosen.error_contains,
+             "Filter by text in an error message, in any case");
+}
 
 void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death) {
   app.option("--queue", "QUEUE", chosen.target_queue, "Queue to put the job in [default: default]");

@@ -115,6 +115,8 @@ struct QueueOptions {
 
 /// Adds the options that say how a job runs. `on_worker_death` is the default that the help names.
 void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death);
+/// Adds the options that `JobSearchOptions::filters` lists, apart from --cause.
+void add_job_filters(Command app, JobSearchOptions& chosen);
 /// Returns a checked request. An event without a type is called as its job.
 [[nodiscard]] Result<EnqueueRequest> enqueue_request_of(const JobOptions& options);
 

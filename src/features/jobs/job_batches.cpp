@@ -86,6 +86,7 @@ struct FinishedJob {
   std::string headers;
   std::optional<std::string> text;
   std::optional<std::string> bytes;
+  std::optional<Timestamp> erased_at;
 };
 
 auto finished_job_columns(FinishedJob& row) {
@@ -95,7 +96,7 @@ auto finished_job_columns(FinishedJob& row) {
                   row.request.timeout, row.on_worker_death, row.retry_delays, row.hooks,
                   row.overrides.route, row.overrides.transport, row.overrides.on_failed,
                   row.request.event.type, row.request.event.content_type, row.aggregate.type,
-                  row.aggregate.id, row.headers, row.text, row.bytes);
+                  row.aggregate.id, row.headers, row.text, row.bytes, row.erased_at);
 }
 
 /// The new event keeps the aggregate, so that an erasure of that finds the copy too.
@@ -106,7 +107,7 @@ Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& 
       POSTRIDER_TRY(tables.select("job_to_rerun", {{":id", original}}, finished_job_columns));
   if (found.empty()) return {};
   auto& old = found.front();
-  if (!old.text && !old.bytes) {
+  if (old.erased_at) {
     ++changes.erased;
     return {};
   }

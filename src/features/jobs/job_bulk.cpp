@@ -154,7 +154,7 @@ class JobsChange final : public BulkChange {
             fmt::format(", unknown or not selected. {}", action_.applies_to));
     explain(matches_.of_sagas, " of unfinished sagas. Use `postrider saga cancel` for those.");
     explain(total_.key_taken, ", because an open job has the same unique key.");
-    explain(total_.erased, " without a payload, which was probably erased.");
+    explain(total_.erased, " whose payload was erased.");
     explain(tried_ - total_.changed - total_.key_taken - total_.erased,
             " that changed in the meantime, or had been asked to stop before.");
     return fmt::format("{}", fmt::join(sentences, " "));

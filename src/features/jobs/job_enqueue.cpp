@@ -7,16 +7,19 @@
 
 #include "cli/given.hpp"
 #include "cli/given_event.hpp"
+#include "cli/input_lines.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "features/jobs/commands.hpp"
 #include "tables/job_writing.hpp"
 #include "tables/tables.hpp"
+#include "values/json_check.hpp"
 
 namespace postrider::cli {
 namespace {
 
 constexpr std::size_t max_batch_jobs = 100'000;
+constexpr std::size_t max_batch_mib = 64;
 /// What a batch may take for each job, in addition to the store's timeout.
 constexpr milliseconds batch_time_per_job{20};
 constexpr milliseconds default_max_backoff = std::chrono::hours(1);
@@ -103,33 +106,33 @@ std::string answer_json(const EnqueueAnswer& answer, bool replaces) {
   return printed(json);
 }
 
-/// Returns the lines that are not blank, each checked as the payload of `event`.
-Result<std::vector<std::string>> payload_lines(const std::string& given, NewEvent event) {
-  const auto text = POSTRIDER_TRY(payload_of(given));
+/// Reads the whole batch first, so that its transaction never waits for the input.
+Result<std::vector<std::string>> payload_lines(const std::string& given) {
+  const auto input = input_of(given);
+  InputLines lines(*input, EventLimits{}.payload_bytes);
+  const auto at_line = [&](Error error) {
+    error.message = fmt::format("line {} of --payloads: {}", lines.number(), error.message);
+    return error;
+  };
   std::vector<std::string> payloads;
-  std::string_view rest = text;
-  for (int number = 1; !rest.empty(); ++number) {
-    auto line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    if (line.find_first_not_of(" \t") == std::string_view::npos) continue;
-    event.payload = line;
-    if (!nlohmann::json::accept(line) || !check(event)) {
-      return unusable_job_option(
-          fmt::format("line {} of --payloads is not valid JSON or is too large.", number));
+  std::size_t bytes = 0;
+  for (auto line = lines.next(); !line || line->has_value(); line = lines.next()) {
+    if (!line) return at_line(line.error());
+    const auto& payload = payloads.emplace_back(line->value_or(""));
+    if (const auto json = check_json("it", payload); !json) return at_line(json.error());
+    bytes += payload.size();
+    if (payloads.size() > max_batch_jobs || bytes > max_batch_mib << 20U) {
+      return at_line(unusable_job_option(
+          fmt::format("one transaction takes at most {} jobs and {} MiB. Split the file.",
+                      max_batch_jobs, max_batch_mib)));
     }
-    if (payloads.size() == max_batch_jobs) {
-      return unusable_job_option(
-          fmt::format("--payloads has more than {} lines. Split it.", max_batch_jobs));
-    }
-    payloads.emplace_back(line);
   }
   return payloads;
 }
 
 ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const Session& session,
                        Console& console) {
-  const auto payloads = payload_lines(*options.payloads, request.event);
+  const auto payloads = payload_lines(*options.payloads);
   if (!payloads) return console.fail("job enqueue", payloads.error());
   const auto random = system_random();
   IdGenerator generator(system_clock(), *random);

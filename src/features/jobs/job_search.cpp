@@ -68,21 +68,6 @@ FoundJob found_job_of(const SliceRow& row) {
           parse_delivery_status(row.status).value_or(DeliveryStatus::pending)};
 }
 
-/// Returns `text` as it stands in JSON that is limited to ASCII, or nothing if it is ASCII anyway.
-std::string ascii_escaped(const std::string& text) {
-  std::string escaped;
-  for (std::string_view rest = text; !rest.empty();) {
-    const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
-    const bool plain = is_ascii(rest.front());
-    const auto end = std::ranges::find_if(rest, [&](char c) { return is_ascii(c) != plain; });
-    const auto run = rest.substr(0, static_cast<std::size_t>(end - rest.begin()));
-    const auto quoted = plain ? std::string() : nlohmann::json(run).dump(-1, ' ', true);
-    escaped += plain ? std::string(run) : quoted.substr(1, quoted.size() - 2);
-    rest.remove_prefix(run.size());
-  }
-  return escaped == text ? "" : escaped;
-}
-
 /// The name is checked, because with quotes in it a viewer could probe the values of other headers.
 Result<std::string> schedule_header_text(const std::string& schedule) {
   if (schedule.empty()) return std::string();
@@ -340,6 +325,20 @@ class JobScan {
 };
 
 }  // namespace
+
+std::string ascii_escaped(const std::string& text) {
+  std::string escaped;
+  for (std::string_view rest = text; !rest.empty();) {
+    const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+    const bool plain = is_ascii(rest.front());
+    const auto end = std::ranges::find_if(rest, [&](char c) { return is_ascii(c) != plain; });
+    const auto run = rest.substr(0, static_cast<std::size_t>(end - rest.begin()));
+    const auto quoted = plain ? std::string() : nlohmann::json(run).dump(-1, ' ', true);
+    escaped += plain ? std::string(run) : quoted.substr(1, quoted.size() - 2);
+    rest.remove_prefix(run.size());
+  }
+  return escaped == text ? "" : escaped;
+}
 
 Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction action,
                              std::size_t limit, Tables& tables, Console& console) {

@@ -55,6 +55,9 @@ struct JobMatches {
 [[nodiscard]] Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction action,
                                            std::size_t limit, Tables& tables, Console& console);
 
+/// Returns `text` as it stands in JSON that is limited to ASCII, or nothing if it is ASCII anyway.
+[[nodiscard]] std::string ascii_escaped(const std::string& text);
+
 /// Adds the fields `next` and `search`.
 void add_search_json(const JobMatches& matches, nlohmann::ordered_json& json);
 

@@ -26,6 +26,7 @@
 #include "runtime/adoption/adopted_rows.hpp"
 #include "runtime/assembly/runtime.hpp"
 #include "runtime/excerpts/excerpt_recorder.hpp"
+#include "runtime/housekeeping/housekeeping.hpp"
 #include "runtime/monitoring/logging.hpp"
 #include "runtime/monitoring/service_reporter.hpp"
 #include "runtime/monitoring/telemetry.hpp"
@@ -112,7 +113,8 @@ class RelayRun {
     service::Services services{runtime::removed_routes_service(session_, log_, count_timeout)};
     runtime::AssembledRelay assembled({session_, log_, telemetry, observer, false},
                                       std::move(store), std::move(destinations), services);
-    auto started = telemetry.start();
+    auto started = housekeeping::register_single_pass(session_);
+    if (started) started = telemetry.start();
     if (started) started = runner.start(std::move(services));
     if (!started) return console_.fail("relay", started.error());
     auto& relay = assembled.relay();

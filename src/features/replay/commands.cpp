@@ -18,7 +18,7 @@ void add_replay_start(Command app, ReplayOptions& chosen) {
   app.flag("--include-discarded", chosen.include_discarded,
            "Also send events that were discarded on this route");
   app.flag("--include-empty", chosen.include_empty,
-           "Also send events without payload and headers, such as erased ones");
+           "Also send erased events, which have no payload and no headers");
   app.flag("--include-purged", chosen.include_purged,
            "Also make jobs for events whose jobs have been deleted, and may have run");
   app.number("--rate", chosen.rate, {1, 1'000'000},

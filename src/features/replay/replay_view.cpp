@@ -138,7 +138,10 @@ std::string replay_findings_text(const ReplayFindings& findings) {
                                  : "not yet delivered to this route (the relay sends those; dead "
                                    "letters need `dead retry`)");
   add(left_out.discarded, "discarded on this route (add --include-discarded)");
-  add(left_out.empty, "without payload and headers, as after `erase` (add --include-empty)");
+  add(left_out.empty, "whose content was erased (add --include-empty)");
+  add(left_out.possible_jobs,
+      "that a version before 0.8.0 archived without an aggregate, as it did the payloads of jobs "
+      "(name each type that is no job with --type)");
   add(left_out.unreadable, "whose row is damaged");
   if (left_out.unreadable_lines > 0) {
     text += fmt::format(
@@ -190,6 +193,7 @@ std::string replay_start_json(const replay::Replay& row, const ReplayFindings& f
   json["left_out"] = {{"undelivered", left_out.undelivered},
                       {"discarded", left_out.discarded},
                       {"empty", left_out.empty},
+                      {"possible_jobs", left_out.possible_jobs},
                       {"unreadable", left_out.unreadable + left_out.unreadable_lines}};
   if (!jobs) return printed(json);
   json["left_out"]["has_job"] = left_out.has_job;

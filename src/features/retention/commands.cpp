@@ -38,24 +38,49 @@ void add_purge(Command app) {
 
 void add_erase(Command app) {
   auto erase = app.command(
-      "erase", "Erase the payloads and headers of finished events",
+      "erase", "Erase the data of finished events, jobs and sagas",
       "  postrider erase --aggregate customer/42\n"
+      "  postrider erase --payload-contains ada@example.org --dry-run\n"
+      "  postrider erase --job send_reset --status completed --yes\n"
       "  postrider erase --older-than 30d --discard-dead --yes\n\n"
-      "Without --yes, the events are only counted. The exit code is 75 if some of the selected\n"
-      "events are not finished yet.");
+      "Without --yes, the data is only counted. --type and --payload-contains also select events\n"
+      "and stored messages, and the other filters of `job list` select only jobs. If selected\n"
+      "data is left, the command names it and exits with 75.");
   erase.runs(run_erase).post("/api/v1/erase", Role::administer,
-                             {"aggregate", "saga", "older_than", "discard_dead", "yes", "reason"});
+                             {"aggregate",
+                              "saga",
+                              "older_than",
+                              "ids",
+                              "queue",
+                              "job",
+                              "name",
+                              "key",
+                              "status",
+                              "code",
+                              "type",
+                              "schedule",
+                              "since",
+                              "until",
+                              "payload_contains",
+                              "error_contains",
+                              "discard_dead",
+                              "dry_run",
+                              "yes",
+                              "reason"});
   auto& chosen = app.flags<EraseOptions>();
-  const auto aggregate = erase.option("--aggregate", "TYPE/ID", chosen.aggregate,
-                                      "Select the events of this aggregate");
+  erase.option("ids", "ID", chosen.jobs.ids, "Ids of jobs, as shown by `job list`");
+  const auto aggregate =
+      erase.option("--aggregate", "TYPE/ID", chosen.aggregate,
+                   "Select this aggregate, with the jobs and sagas that it caused");
   const auto age = erase.option("--older-than", "DURATION", chosen.older_than,
-                                "Select the events and sagas that are older than this");
-  erase
-      .option("--saga", "NAME/KEY", chosen.saga,
-              "Select a saga that is written as code, with its children and events")
+                                "Select the data that is older than this");
+  erase.option("--saga", "NAME/KEY", chosen.saga, "Select a saga with its children and events")
       .excludes({aggregate, age});
+  add_job_filters(erase, chosen.jobs);
   erase.flag("--discard-dead", chosen.discard_dead,
-             "Discard the dead letters of these events first");
+             "Discard the selected dead letters first, also those of receivers");
+  erase.flag("--dry-run", chosen.dry_run,
+             "Show the first matches and the total, and change nothing");
   erase.flag("--yes", chosen.yes, "Erase the data; this cannot be undone");
   erase.add_operator(chosen.reason, chosen.operator_name);
   erase.add_database();

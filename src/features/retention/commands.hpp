@@ -8,6 +8,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/jobs/commands.hpp"
 
 namespace postrider::cli {
 
@@ -27,7 +28,9 @@ struct EraseOptions {
   std::optional<std::string> aggregate;
   std::optional<std::string> saga;
   std::optional<std::string> older_than;
+  JobSearchOptions jobs;  ///< Only its ids and its filters are used.
   bool discard_dead = false;
+  bool dry_run = false;
   bool yes = false;
   std::string reason;
   std::string operator_name;

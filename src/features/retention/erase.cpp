@@ -1,75 +1,153 @@
+#include <algorithm>
+
 #include <fmt/format.h>
 
+#include "base/utf8.hpp"
 #include "cli/fair_turns.hpp"
 #include "cli/given.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "features/jobs/job_search.hpp"
 #include "features/retention/commands.hpp"
 #include "features/retention/erasure.hpp"
+#include "features/retention/other_erasure.hpp"
 #include "features/retention/saga_erasure.hpp"
+#include "runtime/excerpts/excerpts.hpp"
 
 namespace postrider::cli {
 namespace {
 
-Result<maintenance::ErasureFilter> erasure_filter(const EraseOptions& options) {
-  maintenance::ErasureFilter filter;
-  if (options.aggregate) {
-    const auto aggregate = aggregate_of(*options.aggregate);
-    if (!aggregate) return aggregate.error();
-    filter.aggregate = *aggregate;
+using maintenance::ErasureCounts;
+using maintenance::ErasureFilter;
+
+constexpr std::size_t erased_jobs_page = 10'000;
+
+Error bad_erasure(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "erase", ""};
+}
+
+/// The type and the payload are filters for all data. The others select only jobs.
+bool selects_only_jobs(const JobSearchOptions& jobs) {
+  return !jobs.all_ids().empty() || std::ranges::any_of(jobs.filters(), [](const auto& filter) {
+    return *filter.second && filter.first != "type" && filter.first != "payload-contains";
+  });
+}
+
+/// An unset shell variable makes an empty value, which must not select everything.
+Result<void> check_selection(const EraseOptions& options) {
+  bool has_filter = options.aggregate || options.older_than || !options.jobs.all_ids().empty();
+  for (const auto& [name, value] : options.jobs.filters()) {
+    if (!*value) continue;
+    if ((*value)->empty() || first_invalid_utf8(**value))
+      return bad_erasure(fmt::format("--{} is empty or not valid UTF-8. Give it a value.", name));
+    has_filter = true;
   }
-  if (options.older_than) {
-    const auto age = duration_of(*options.older_than, "--older-than");
-    if (!age) return age.error();
-    filter.older_than = *age;
-  }
+  if (options.saga && has_filter) return bad_erasure("--saga takes no other filter. Remove one.");
+  if (options.saga || has_filter) return {};
+  return bad_erasure(
+      "no events are selected. Specify --aggregate, --older-than, --payload-contains or a filter "
+      "of jobs.");
+}
+
+/// `before` is left to the run, which has the database's clock.
+Result<ErasureFilter> erasure_filter(const EraseOptions& options) {
+  POSTRIDER_TRY(check_selection(options));
+  ErasureFilter filter;
+  if (options.aggregate) filter.aggregate = POSTRIDER_TRY(aggregate_of(*options.aggregate));
+  filter.type = options.jobs.type.value_or("");
+  filter.text = options.jobs.payload_contains.value_or("");
+  filter.escaped_text = ascii_escaped(filter.text);
   return filter;
 }
 
-/// One sweep over all events.
+Result<std::optional<milliseconds>> erasure_age(const EraseOptions& options) {
+  if (!options.older_than) return std::optional<milliseconds>();
+  return std::optional(POSTRIDER_TRY(older_than_of(*options.older_than)));
+}
+
 class EraseRun {
  public:
   EraseRun(const EraseOptions& options, const Session& session, Console& console)
       : options_(options), session_(session), console_(console) {
-    if (options.yes) who_ = Operator{operator_name(options.operator_name), options.reason};
+    if (options.yes && !options.dry_run)
+      who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 
-  ExitCode run(maintenance::ErasureFilter filter) {
-    auto swept = erase_sagas(filter);
-    if (swept) swept = sweep(filter);
+  ExitCode run(ErasureFilter filter, std::optional<milliseconds> age) {
+    const auto done = erase(std::move(filter), age);
     console_.end_progress();
     console_.print(summary());
-    if (!swept) return console_.fail("erase", swept.error());
+    if (!done) return console_.fail("erase", done.error());
     if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
-    return who_ && unfinished_ + sagas_.unfinished > 0 ? ExitCode::temporary : ExitCode::ok;
+    const auto left =
+        events_.left.count() + sagas_.left.count() + messages_.left.count() + copies_.count();
+    if (!who_ || left == 0) return ExitCode::ok;
+    console_.print(
+        "The erasure is not complete. Let the work finish, or cancel it, and run this again. "
+        "--discard-dead discards dead letters.\n");
+    return ExitCode::temporary;
   }
 
  private:
-  /// For one saga, also narrows `filter` to its events.
-  Result<void> erase_sagas(maintenance::ErasureFilter& filter) {
-    if (filter.aggregate) return {};
-    auto done = filter.older_than ? erase_old_sagas(session_, *filter.older_than, who_)
-                                  : erase_saga(session_, options_.saga.value_or(""), who_);
-    if (!done) return done.error();
-    sagas_ = std::move(done).value();
-    if (options_.saga) filter.saga_ids = sagas_.finished;
+  /// Work is visited before the work that it can cause, so nothing escapes in between.
+  Result<void> erase(ErasureFilter filter, std::optional<milliseconds> age) {
+    if (filter.aggregate && filter.aggregate->id.empty())
+      return bad_erasure("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
+    if (age) filter.before = POSTRIDER_TRY(tables_of(session_).now()) - *age;
+    if (options_.saga)
+      return erase_events_of(POSTRIDER_TRY(erase_saga(session_, *options_.saga, who_)));
+    if (selects_only_jobs(options_.jobs)) {
+      POSTRIDER_TRY(erase_jobs(filter));
+    } else {
+      messages_ = POSTRIDER_TRY(erase_messages(session_, filter, options_.discard_dead, who_));
+      POSTRIDER_TRY(sweep({filter}));
+      if (filter.type.empty())
+        POSTRIDER_TRY(erase_events_of(POSTRIDER_TRY(erase_sagas(session_, filter, who_))));
+      copies_ = POSTRIDER_TRY(find_other_copies(session_, filter));
+    }
+    if (!who_) return {};
+    // Nobody can tell whose event an orphaned excerpt quotes, so all of them go.
+    return maintenance::delete_orphaned_excerpts(*database_, session_.deadline());
+  }
+
+  Result<void> erase_events_of(SagaErasure erasure) {
+    sagas_ = std::move(erasure.sagas);
+    if (erasure.finished.empty()) return {};
+    return sweep({std::nullopt, std::nullopt, std::move(erasure.finished)});
+  }
+
+  Result<void> erase_jobs(const ErasureFilter& filter) {
+    Call<JobSearchOptions> search;
+    search.flags = options_.jobs;
+    auto tables = tables_of(session_);
+    do {
+      const auto matches =
+          POSTRIDER_TRY(find_jobs(search, JobAction::list, erased_jobs_page, tables, console_));
+      std::set<std::int64_t> seqs;
+      for (const auto& job : matches.jobs)
+        seqs.insert(job.event_seq.value());
+      POSTRIDER_TRY(sweep({filter, std::move(seqs)}));
+      search.flags.after = matches.next;
+    } while (!search.flags.after.empty());
     return {};
   }
 
-  Result<void> sweep(const maintenance::ErasureFilter& filter) {
-    const auto database = session_.backend().saga_store();
+  Result<void> sweep(const maintenance::EventSelection& selection) {
     FairTurns turns(system_clock());
     for (std::optional after = Seq(); after; turns.next()) {
-      const auto slice = erase_slice(*database, filter, *after, who_, session_.deadline());
-      if (!slice) return slice.error();
-      erased_ += slice->erased;
-      const auto discarded = discard(slice->dead_letters);
-      if (!discarded) return discarded.error();
-      if (*discarded) continue;  // More of this slice is finished now.
-      unfinished_ += slice->unfinished;
-      dead_letters_ += std::ssize(slice->dead_letters);
-      after = slice->last;
-      console_.progress(counted(erased_, "event"));
+      if (selection.seqs) {
+        const auto next = selection.seqs->upper_bound(after->value());
+        if (next == selection.seqs->end()) break;
+        after = Seq(*next - 1);
+      }
+      const auto slice =
+          POSTRIDER_TRY(erase_slice(*database_, selection, *after, who_, session_.deadline()));
+      events_.erased.add(slice.events.erased);
+      if (POSTRIDER_TRY(discard(slice.dead_letters))) continue;  // More of it is finished now.
+      events_.left.add(slice.events.left);
+      dead_letters_ += std::ssize(slice.dead_letters);
+      after = slice.last;
+      console_.progress(counted(events_.erased.count(), "event"));
     }
     return {};
   }
@@ -85,25 +163,46 @@ class EraseRun {
     return !discarded->empty();
   }
 
+  static std::string names_of(const maintenance::NamedCount& items) {
+    std::string text;
+    for (const auto& name : items.names())
+      text += fmt::format("  {}\n", harmless(name));
+    const auto more = items.count() - std::ssize(items.names());
+    return more > 0 ? fmt::format("{}  and {} more\n", text, more) : text;
+  }
+
   [[nodiscard]] std::string summary() const {
-    auto text = fmt::format("{} {}erased.\n", counted(erased_, "event"), who_ ? "" : "would be ");
-    if (options_.saga || sagas_.erased > 0)
-      text +=
-          fmt::format("{} {}erased.\n", counted(sagas_.erased, "saga"), who_ ? "" : "would be ");
-    if (sagas_.unfinished > 0)
-      text += fmt::format("{} not finished.\n", counted(sagas_.unfinished, "saga"));
-    if (unfinished_ == 0) return text;
-    return text + fmt::format("{} not finished, with {}.\n", counted(unfinished_, "event"),
-                              counted(dead_letters_, "dead letter"));
+    std::string text;
+    const auto add_erased = [&](const ErasureCounts& counts, std::string_view noun) {
+      text += fmt::format("{} {}erased.\n", counted(counts.erased.count(), noun),
+                          who_ ? "" : "would be ");
+      if (options_.dry_run) text += names_of(counts.erased);
+    };
+    const auto add_left = [&](const ErasureCounts& counts, std::string_view noun,
+                              std::string_view more) {
+      if (counts.left.count() == 0) return;
+      text += fmt::format("{} not finished{}.\n", counted(counts.left.count(), noun), more);
+      text += names_of(counts.left);
+    };
+    add_erased(events_, "event");
+    if (options_.saga || sagas_.erased.count() > 0) add_erased(sagas_, "saga");
+    if (messages_.erased.count() > 0) add_erased(messages_, "stored message");
+    add_left(sagas_, "saga", "");
+    add_left(messages_, "stored message", "");
+    add_left(events_, "event", ", with " + counted(dead_letters_, "dead letter"));
+    if (copies_.count() > 0) text += "Not erased:\n" + names_of(copies_);
+    return text;
   }
 
   const EraseOptions& options_;
   const Session& session_;
   Console& console_;
+  std::unique_ptr<Database> database_ = session_.backend().saga_store();
   std::optional<Operator> who_;  // nothing: a dry run
-  SagaErasure sagas_;
-  std::int64_t erased_ = 0;
-  std::int64_t unfinished_ = 0;
+  ErasureCounts events_;
+  ErasureCounts sagas_;
+  ErasureCounts messages_;
+  maintenance::NamedCount copies_;
   std::int64_t dead_letters_ = 0;
 };
 
@@ -111,18 +210,14 @@ class EraseRun {
 
 ExitCode run_erase(const Call<EraseOptions>& options, Console& console) {
   const auto filter = erasure_filter(options.flags);
-  if (!filter || (!filter->aggregate && !filter->older_than && !options.flags.saga)) {
-    console.complain("erase", filter
-                                  ? "no events are selected. Specify --aggregate or --older-than."
-                                  : filter.error().message);
+  const auto age = erasure_age(options.flags);
+  if (!filter || !age) {
+    console.complain("erase", (filter ? age.error() : filter.error()).message);
     return ExitCode::usage;
-  }
-  if (!confirm_age(options.flags.older_than.value_or(""), options.flags.yes, console)) {
-    return ExitCode::ok;
   }
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  return EraseRun(options.flags, session, console).run(*filter);
+  return EraseRun(options.flags, session, console).run(*filter, *age);
 }
 
 }  // namespace postrider::cli

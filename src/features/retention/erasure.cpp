@@ -1,149 +1,125 @@
 #include "features/retention/erasure.hpp"
 
-#include <array>
-#include <set>
+#include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "runtime/excerpts/excerpts.hpp"
+#include <postrider/job.hpp>
 
 namespace postrider::maintenance {
 namespace {
 
 constexpr std::int64_t erasure_slice_rows = 1000;
-// Without an age, also what a writer has dated into the future is selected.
-constexpr milliseconds any_age = -std::chrono::years(200);
 
-struct Candidates {
-  std::set<std::int64_t> finished;
-  std::set<std::int64_t> unfinished;
-  std::vector<DeliveryId> dead_letters;
+/// An event has one such row, or one for each of its unfinished deliveries.
+struct Candidate {
+  std::int64_t seq = 0;
+  std::string id;
+  std::string type;
+  std::optional<Timestamp> routed_at;
+  bool passes_filter = false;  ///< apart from the aggregate
+  bool has_aggregate = false;
+  std::string headers;
+  bool has_content = false;
+  bool has_output = false;  ///< A job or a delivery may have copied something from it.
+  std::string open_status;
+  std::string open_delivery;
+
+  [[nodiscard]] bool is_finished() const { return routed_at && open_status.empty(); }
 };
 
-bool names_one_of(const std::set<std::string>& saga_ids, const std::string& headers) {
+auto candidate_columns(Candidate& row) {
+  return std::tie(row.seq, row.id, row.type, row.routed_at, row.passes_filter, row.has_aggregate,
+                  row.headers, row.has_content, row.has_output, row.open_status, row.open_delivery);
+}
+
+std::string stored_header(const std::string& headers, std::string_view name) {
   const auto parsed = nlohmann::json::parse(headers, nullptr, false);
-  const auto id = parsed.find("saga-id");
-  return id != parsed.end() && id->is_string() && saga_ids.contains(id->get<std::string>());
+  const auto value = parsed.find(name);
+  return value != parsed.end() && value->is_string() ? value->get<std::string>() : std::string();
 }
 
-/// The parameters by which a statement selects the events in (`after`, `last`] that fit `filter`.
-Result<SqlParameters> erasure_selection(Tables& tables, const ErasureFilter& filter, Seq after,
-                                        Seq last) {
-  const auto now = tables.now();
-  if (!now) return now.error();
+bool is_selected(const Candidate& row, const EventSelection& selection) {
+  if (!selection.saga_ids.empty() &&
+      selection.saga_ids.contains(stored_header(row.headers, "saga-id"))) {
+    return true;
+  }
+  if (!row.passes_filter || (selection.seqs && !selection.seqs->contains(row.seq))) return false;
+  const auto cause = selection.filter.value_or(ErasureFilter()).cause();
+  return cause.empty() || row.has_aggregate || stored_header(row.headers, cause_header) == cause;
+}
+
+Result<std::vector<Candidate>> find_candidates(Tables& tables, const EventSelection& selection,
+                                               Seq after, Seq last) {
+  const auto filter = selection.filter.value_or(ErasureFilter());
   const auto aggregate = filter.aggregate.value_or(Aggregate{});
-  return SqlParameters{{":after", after.value()},
-                       {":last", last.value()},
-                       {":before", *now - filter.older_than.value_or(any_age)},
-                       {":aggregate_type", aggregate.type},
-                       {":aggregate_id", aggregate.id}};
+  auto rows = POSTRIDER_TRY(tables.select("erasure_candidates",
+                                          {{":after", after.value()},
+                                           {":last", last.value()},
+                                           {":by_filter", selection.filter ? "yes" : ""},
+                                           {":by_saga", selection.saga_ids.empty() ? "" : "yes"},
+                                           {":by_time", filter.before ? "yes" : ""},
+                                           {":before", filter.before.value_or(Timestamp())},
+                                           {":type", filter.type},
+                                           {":text", filter.text},
+                                           {":escaped_text", filter.escaped_text},
+                                           {":aggregate_type", aggregate.type},
+                                           {":aggregate_id", aggregate.id}},
+                                          candidate_columns));
+  std::erase_if(rows, [&](const Candidate& row) {
+    return !(row.has_content || row.has_output) || !is_selected(row, selection);
+  });
+  return rows;
 }
 
-Result<Candidates> find_candidates(Tables& tables, const ErasureFilter& filter, Seq after,
-                                   Seq last) {
-  auto selection = erasure_selection(tables, filter, after, last);
-  if (!selection) return selection.error();
-  selection->push_back({":with_headers", std::int64_t{filter.saga_ids ? 1 : 0}});
-  const auto found =
-      tables.select<std::int64_t, std::optional<Timestamp>, std::string, std::string, std::string>(
-          "erasure_candidates", std::move(selection).value());
-  if (!found) return found.error();
-
-  Candidates candidates;
-  for (const auto& [seq, routed_at, status, delivery_id, headers] : *found) {
-    if (filter.saga_ids && !names_one_of(*filter.saga_ids, headers)) continue;
-    (routed_at && status.empty() ? candidates.finished : candidates.unfinished).insert(seq);
-    const auto delivery = Uuid::parse(delivery_id);
-    if (delivery && status == "failed") candidates.dead_letters.emplace_back(*delivery);
-  }
-  return candidates;
-}
-
-Result<void> clear_content(Tables& tables, const std::set<std::int64_t>& seqs,
-                           const ErasureFilter& filter, const Operator& who) {
-  for (const auto seq : seqs) {
-    for (const auto* statement : {"erasure_clear_event", "erasure_clear_checkpoints"}) {
-      if (auto done = tables.execute_queued(statement, {{":seq", seq}}); !done) return done.error();
-    }
-  }
-  const auto& aggregate = filter.aggregate;
-  return tables.audit(who, "erase",
-                      aggregate ? fmt::format("{}/{}", aggregate->type, aggregate->id) : "events",
-                      fmt::format("{} events", seqs.size()));
-}
-
-/// Data that handlers have produced.
-struct JobOutput {
-  const char* find;
-  const char* erase;
-};
-constexpr std::array job_outputs{JobOutput{"erasure_results", "erasure_delete_result"},
-                                 JobOutput{"erasure_errors", "erasure_delete_errors"}};
-
-Result<void> delete_job_outputs(Tables& tables, const ErasureFilter& filter, Seq after, Seq last) {
-  auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
-  selection.push_back({":with_headers", std::int64_t{filter.saga_ids ? 1 : 0}});
-  for (const auto& output : job_outputs) {
-    const auto rows =
-        POSTRIDER_TRY((tables.select<std::string, std::string>(output.find, selection)));
-    for (const auto& [id, headers] : rows) {
-      if (filter.saga_ids && !names_one_of(*filter.saga_ids, headers)) continue;
-      POSTRIDER_TRY(tables.execute_queued(output.erase, {{":id", id}}));
-    }
-  }
+/// What an unfinished event no longer needs goes at once, and the rest when it is finished.
+Result<void> clear_event(Tables& tables, const Candidate& event) {
+  std::vector<std::string_view> statements;
+  if (event.has_output)
+    statements = {"erasure_delete_results", "erasure_delete_errors", "erasure_delete_excerpts"};
+  if (event.is_finished() && event.has_content) statements.emplace_back("erasure_clear_event");
+  if (event.is_finished() && event.has_output)
+    statements.insert(statements.end(), {"erasure_clear_deliveries", "erasure_clear_failures"});
+  if (event.is_finished()) statements.emplace_back("erasure_clear_keys");
+  for (const auto statement : statements)
+    POSTRIDER_TRY(tables.execute_queued(statement, {{":seq", event.seq}}));
   return {};
 }
 
-/// Deletes the excerpts of the events in (`after`, `last`] that `filter` selects, finished or not.
-Result<void> erase_excerpts(Database& database, const ErasureFilter& filter, Seq after, Seq last,
-                            Deadline deadline) {
-  return delete_excerpts(database, deadline, [&](Tables& tables) -> Result<void> {
-    const auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
-    POSTRIDER_TRY(tables.execute("excerpts_erase", selection));
-    return {};
-  });
+std::string event_name(const Candidate& event) {
+  const auto name = fmt::format("{} ({}", event.id, event.type);
+  if (event.is_finished()) return name + ")";
+  return fmt::format("{}, {})", name, event.routed_at ? event.open_status : "not routed yet");
 }
 
 }  // namespace
 
-Result<ErasureSlice> erase_slice(Database& database, const ErasureFilter& filter, Seq after,
+Result<ErasureSlice> erase_slice(Database& database, const EventSelection& selection, Seq after,
                                  const std::optional<Operator>& who, Deadline deadline) {
-  // To the statement an empty id means all aggregates, and an unset shell variable makes one.
-  if (filter.aggregate && filter.aggregate->id.empty()) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 "the aggregate's id is empty. Write TYPE/ID, such as order/1.", "erase", ""};
-  }
-  std::set<std::int64_t> cleared;
-  const auto work = [&](Tables& tables) -> Result<ErasureSlice> {
+  return transact(database, deadline, [&](Tables& tables) -> Result<ErasureSlice> {
     const auto last = POSTRIDER_TRY(tables.first<std::int64_t>(
         "erasure_slice_end", {{":after", after.value()}, {":limit", erasure_slice_rows}}));
-    if (!last) return ErasureSlice{};
-    const auto found = find_candidates(tables, filter, after, Seq(*last));
-    if (!found) return found.error();
-    cleared = found->finished;
-    if (who) POSTRIDER_TRY(delete_job_outputs(tables, filter, after, Seq(*last)));
-    if (who && !found->finished.empty()) {
-      if (auto done = clear_content(tables, found->finished, filter, *who); !done)
-        return done.error();
+    ErasureSlice slice;
+    if (!last) return slice;
+    slice.last = Seq(*last);
+    const auto candidates = POSTRIDER_TRY(find_candidates(tables, selection, after, Seq(*last)));
+    std::int64_t previous = 0;
+    for (const auto& row : candidates) {
+      const auto delivery = Uuid::parse(row.open_delivery);
+      if (delivery && row.open_status == "failed") slice.dead_letters.emplace_back(*delivery);
+      if (std::exchange(previous, row.seq) == row.seq) continue;
+      (row.is_finished() ? slice.events.erased : slice.events.left).add(event_name(row));
+      if (who) POSTRIDER_TRY(clear_event(tables, row));
     }
-    return ErasureSlice{std::ssize(found->finished), std::ssize(found->unfinished),
-                        found->dead_letters, Seq(*last)};
-  };
-  auto slice = transact(database, deadline, work);
-  if (!slice || !who) return slice;
-  if (filter.saga_ids && slice->last) {
-    for (const auto seq : cleared) {
-      if (auto done = erase_excerpts(database, filter, Seq(seq - 1), Seq(seq), deadline); !done)
-        return done.error();
-    }
+    const auto erased = slice.events.erased.count();
+    if (!who || erased == 0) return slice;
+    const auto cause = selection.filter.value_or(ErasureFilter()).cause();
+    POSTRIDER_TRY(tables.audit(*who, "erase", cause.empty() ? "events" : cause,
+                               fmt::format("{} events", erased)));
     return slice;
-  }
-  // Nobody can tell whose event an orphaned excerpt quotes, so all of them go at the end.
-  const auto erased = slice->last ? erase_excerpts(database, filter, after, *slice->last, deadline)
-                                  : delete_orphaned_excerpts(database, deadline);
-  if (!erased) return erased.error();
-  return slice;
+  });
 }
 
 }  // namespace postrider::maintenance

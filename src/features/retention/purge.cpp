@@ -89,6 +89,12 @@ class PurgeRun {
     request.older_than = age;
     request.rows = slice_rows;
     request.dry_run = options_.dry_run;
+    // With one time for all slices, no renewed receipt comes up again.
+    if (kept == Kept::receipts) {
+      const auto now = tables_of(session_).now();
+      if (!now) return failed(kept, total, now.error());
+      request.now = *now;
+    }
     FairTurns turns(system_clock());
     for (bool more = true; more;) {
       const auto slice = purger_->purge(request, who_, session_.deadline());
@@ -128,13 +134,10 @@ class PurgeRun {
 ExitCode run_purge(const Call<PurgeOptions>& options, Console& console) {
   std::optional<milliseconds> age;
   if (options.flags.older_than) {
-    const auto given = duration_of(*options.flags.older_than, "--older-than");
+    const auto given = older_than_of(*options.flags.older_than);
     if (!given) {
       console.complain("purge", given.error().message);
       return ExitCode::usage;
-    }
-    if (!confirm_age(*options.flags.older_than, !options.flags.dry_run, console)) {
-      return ExitCode::ok;
     }
     age = *given;
   }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/fair_turns.hpp"
 #include "cli/session.hpp"
@@ -15,29 +16,98 @@ namespace {
 
 constexpr std::int64_t saga_page_rows = 200;
 
+struct SagaPlace {
+  std::string id;
+  Timestamp started_at = {};
+  bool has_text = false;
+  std::string progress;  ///< It is empty unless it may name a cause.
+};
+
+auto saga_place_columns(SagaPlace& row) {
+  return std::tie(row.id, row.started_at, row.has_text, row.progress);
+}
+
+bool selects_saga(const maintenance::ErasureFilter& filter, const SagaPlace& saga) {
+  if (!saga.has_text || saga.started_at > filter.before.value_or(saga.started_at)) return false;
+  if (!filter.aggregate) return true;
+  const auto progress = nlohmann::json::parse(saga.progress, nullptr, false);
+  const auto cause = progress.find("cause");
+  return cause != progress.end() && *cause == filter.cause();
+}
+
 /// Erases each saga in a transaction of its own, because a child locks its parent when it ends.
 class SagaEraser {
  public:
   SagaEraser(const Session& session, const std::optional<Operator>& who)
       : session_(session), who_(who), database_(session.backend().saga_store()) {}
 
-  Result<SagaErasure> erase_family(const std::string& name, const std::string& key) {
-    const auto root = transact(*database_, session_.deadline(), [&](Tables& open) {
-      return saga_sql::SagaTables(open.session(), system_clock())
-          .get(core::derived_id("saga", name, key));
-    });
-    if (!root) return root.error();
+  Result<SagaErasure> erase_named(const std::string& name, const std::string& key) {
+    const auto root = POSTRIDER_TRY(transact(*database_, session_.deadline(), [&](Tables& open) {
+      return find_named(open, name, key);
+    }));
+    return erase_families({root.id}, root.started_at);
+  }
+
+  Result<SagaErasure> erase_matching(const maintenance::ErasureFilter& filter) {
+    std::vector<std::string> roots;
+    std::optional<Timestamp> first_start;
+    for (SagaPlace last;; turns_.next()) {
+      const auto rows = POSTRIDER_TRY(transact(*database_, session_.deadline(), [&](Tables& open) {
+        return open.select(
+            "erasure_sagas",
+            {{":since", last.started_at},
+             {":after", last.id},
+             {":limit", saga_page_rows},
+             {":text", filter.text},
+             {":escaped_text", filter.escaped_text.empty() ? filter.text : filter.escaped_text}},
+            saga_place_columns);
+      }));
+      if (rows.empty()) break;
+      for (const auto& row : rows) {
+        if (!selects_saga(filter, row)) continue;
+        roots.push_back(row.id);
+        if (!first_start) first_start = row.started_at;
+      }
+      last = rows.back();
+    }
+    if (!first_start) return totals_;
+    return erase_families(std::move(roots), *first_start);
+  }
+
+  Result<SagaErasure> erase_finished(Timestamp before) {
+    POSTRIDER_TRY(for_each_row("journal_finished", Timestamp(), before,
+                               {SqlType::text, SqlType::time},
+                               [&](const SqlRow& row) -> Result<void> {
+                                 POSTRIDER_TRY(erase(saga_sql::as_text(row[0])));
+                                 return {};
+                               }));
+    return totals_;
+  }
+
+ private:
+  /// The id of a saga that is written as code follows from its key.
+  static Result<SagaInstance> find_named(Tables& open, const std::string& name,
+                                         const std::string& key) {
+    const auto declared = POSTRIDER_TRY(saga_sql::query(
+        open.session(), "saga_key_lock", {{":saga", name}, {":key", key}}, {SqlType::text}));
+    return saga_sql::SagaTables(open.session(), system_clock())
+        .get(declared.empty() ? core::derived_id("saga", name, key)
+                              : saga_sql::as_text(declared.front().front()));
+  }
+
+  /// `since` is the start of the oldest of them.
+  Result<SagaErasure> erase_families(std::vector<std::string> pending, Timestamp since) {
     std::multimap<std::string, std::string> children;
-    const auto listed = for_each_row(
-        "journal_children", root->started_at, {}, {SqlType::text, SqlType::text, SqlType::time},
-        [&](const SqlRow& row) -> Result<void> {
-          children.emplace(saga_sql::as_text(row[1]), saga_sql::as_text(row[0]));
-          return {};
-        });
-    if (!listed) return listed.error();
-    for (std::vector pending{root->id}; !pending.empty();) {
+    POSTRIDER_TRY(
+        for_each_row("journal_children", since, {}, {SqlType::text, SqlType::text, SqlType::time},
+                     [&](const SqlRow& row) -> Result<void> {
+                       children.emplace(saga_sql::as_text(row[1]), saga_sql::as_text(row[0]));
+                       return {};
+                     }));
+    for (std::set<std::string> seen; !pending.empty();) {
       const auto id = pending.back();
       pending.pop_back();
+      if (!seen.insert(id).second) continue;
       const auto is_erased = POSTRIDER_TRY(erase(id));
       if (!is_erased) continue;
       totals_.finished.insert(id);
@@ -47,21 +117,6 @@ class SagaEraser {
     return totals_;
   }
 
-  Result<SagaErasure> erase_older_than(milliseconds age) {
-    const auto now =
-        transact(*database_, session_.deadline(), [](Tables& open) { return open.now(); });
-    if (!now) return now.error();
-    const auto listed =
-        for_each_row("journal_finished", Timestamp(), *now - age, {SqlType::text, SqlType::time},
-                     [&](const SqlRow& row) -> Result<void> {
-                       const auto done = erase(saga_sql::as_text(row[0]));
-                       return done ? Result<void>() : done.error();
-                     });
-    if (!listed) return listed.error();
-    return totals_;
-  }
-
- private:
   /// Pages through a statement whose first column is an id, and whose last is the time it sorts by.
   template <class Visit>
   Result<void> for_each_row(std::string_view statement, Timestamp since,
@@ -97,8 +152,8 @@ class SagaEraser {
           return done;
         });
     if (!outcome) return outcome.error();
-    if (*outcome == Erasure::done) ++totals_.erased;
-    if (*outcome == Erasure::not_finished) ++totals_.unfinished;
+    if (*outcome == Erasure::done) totals_.sagas.erased.add(id);
+    if (*outcome == Erasure::not_finished) totals_.sagas.left.add(id);
     return *outcome != Erasure::not_finished;
   }
 
@@ -119,12 +174,14 @@ Result<SagaErasure> erase_saga(const Session& session, const std::string& name_a
                  "--saga is not NAME/KEY. Write it like place_order/17.", "erase", ""};
   }
   return SagaEraser(session, who)
-      .erase_family(name_and_key.substr(0, slash), name_and_key.substr(slash + 1));
+      .erase_named(name_and_key.substr(0, slash), name_and_key.substr(slash + 1));
 }
 
-Result<SagaErasure> erase_old_sagas(const Session& session, milliseconds age,
-                                    const std::optional<Operator>& who) {
-  return SagaEraser(session, who).erase_older_than(age);
+Result<SagaErasure> erase_sagas(const Session& session, const maintenance::ErasureFilter& filter,
+                                const std::optional<Operator>& who) {
+  SagaEraser eraser(session, who);
+  if (filter.aggregate || !filter.text.empty()) return eraser.erase_matching(filter);
+  return filter.before ? eraser.erase_finished(*filter.before) : SagaErasure();
 }
 
 }  // namespace postrider::cli

@@ -1,8 +1,7 @@
 #pragma once
 /// \file
-/// Removes the input and the results of finished sagas that are written as code.
+/// Removes the input and the results of finished sagas.
 
-#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,13 +10,13 @@
 #include <postrider/saga/store.hpp>
 
 #include "cli/session.hpp"
+#include "features/retention/erasure_filter.hpp"
 
 namespace postrider::cli {
 
 struct SagaErasure {
-  std::int64_t erased = 0;
-  std::int64_t unfinished = 0;
-  std::set<std::string> finished = {};  ///< the ids, but only from `erase_saga`
+  maintenance::ErasureCounts sagas;
+  std::set<std::string> finished = {};  ///< the ids of those whose events are to be erased too
 };
 
 /// Erases a saga, given as NAME/KEY, with all its descendants. Without `who` it only counts.
@@ -25,8 +24,8 @@ struct SagaErasure {
 Result<SagaErasure> erase_saga(const Session& session, const std::string& name_and_key,
                                const std::optional<Operator>& who);
 
-/// The same for all sagas that finished at least this long ago.
-Result<SagaErasure> erase_old_sagas(const Session& session, milliseconds age,
-                                    const std::optional<Operator>& who);
+/// The same for the sagas that `filter` selects. An age alone counts from a saga's end.
+Result<SagaErasure> erase_sagas(const Session& session, const maintenance::ErasureFilter& filter,
+                                const std::optional<Operator>& who);
 
 }  // namespace postrider::cli

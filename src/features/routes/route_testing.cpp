@@ -68,7 +68,10 @@ Result<std::shared_ptr<const Event>> stored_event(const Session& session,
   if (!found) return unusable_test("there is no such event. `postrider events` lists them.");
   const auto event = POSTRIDER_TRY(maintenance::read_stored_event(
       *session.backend().saga_store(), found->summary.seq, session.deadline()));
-  if (event == nullptr) return unusable_test("the event is malformed. See `events show`.");
+  if (event == nullptr) {
+    return unusable_test(
+        "the event is malformed, or is an enqueued job, which no route gets. See `events show`.");
+  }
   return std::shared_ptr<const Event>(event);
 }
 

@@ -6,10 +6,10 @@
 
 #include "cli/api_call.hpp"
 #include "cli/given.hpp"
+#include "cli/input_lines.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/declared_sagas.hpp"
-#include "config/duration.hpp"
 #include "features/common/time_window.hpp"
 #include "features/sagas/commands.hpp"
 #include "features/sagas/saga_view.hpp"
@@ -127,11 +127,11 @@ class SagaCommand {
   Result<std::string> reply(const SagaTransaction& transaction) const {
     const auto command_id = Uuid::parse(options_.command_id);
     if (!command_id) return command_id.error();
-    if (const auto payload = json_codec().decode(options_.payload); !payload)
-      return payload.error();
+    const std::string payload(without_byte_order_mark(options_.payload));
+    if (const auto decoded = json_codec().decode(payload); !decoded) return decoded.error();
     const auto answer = options_.answer == "ok" ? AnswerKind::ok : AnswerKind::refused;
     const auto written = operations_.submit_reply(transaction, options_.id, *command_id,
-                                                  {answer, options_.code, options_.payload});
+                                                  {answer, options_.code, payload});
     if (!written) return written.error();
     return std::string(options_.format == "json"
                            ? "{\"accepted\": true}\n"
@@ -191,8 +191,9 @@ Result<std::int64_t> purge_participants(SagaStore& store, const Session& session
 
 Result<std::string> purge(SagaStore& store, const Session& session, const SagaOptions& options) {
   constexpr std::chrono::years longest_age{50};
-  const auto age = config::parse_duration(options.older_than);
-  if (!age || *age > longest_age) {
+  const auto age = older_than_of(options.older_than);
+  if (!age) return age.error();
+  if (*age > longest_age) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  "--older-than is not a duration of up to 50 years. Write it like 30d or 12h.",
                  "saga", ""};
@@ -224,8 +225,10 @@ core::CodeIntervention intervention_of(std::string_view name, const SagaOptions&
       {"compensate", SagaAction::compensate},
       {"resume", SagaAction::resume},
       {"abandon", SagaAction::abandon}};
+  auto value = options.value;
+  if (value) value = std::string(without_byte_order_mark(*value));
   return {{actions.at(name), options.step, operator_name(options.operator_name), options.reason},
-          options.value};
+          value};
 }
 
 ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
@@ -244,10 +247,7 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   if (const auto usable = session.backend().store()->check_schema(session.deadline()); !usable)
     return report(usable.error());
   const auto store = session.backend().saga_store();
-  if (options.command == "saga purge") {
-    if (!confirm_age(options.flags.older_than, /*ask=*/true, console)) return ExitCode::ok;
-    return report(purge(*store, session, options.flags));
-  }
+  if (options.command == "saga purge") return report(purge(*store, session, options.flags));
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);
   if (!window) return report(window.error());

@@ -13,8 +13,8 @@ void add_migrate(Command app) {
                              "  postrider migrate --status\n"
                              "  postrider migrate --print > postrider.sql\n"
                              "  postrider migrate --write db/migration --from-step 5\n"
-                             "  postrider migrate --adopt outbox --with-rows --dry-run\n"
-                             "  postrider migrate --adopt outbox --with-rows --map type=kind\n"
+                             "  postrider migrate --adopt outbox --dry-run\n"
+                             "  postrider migrate --adopt outbox --map type=kind\n"
                              "  postrider migrate --adopt outbox --map header.tenant=tenant_id\n"
                              "  postrider migrate --down-to 0\n");
   migrate.runs(run_migrate)
@@ -24,26 +24,34 @@ void add_migrate(Command app) {
   auto status =
       migrate.flag("--status", chosen.status, "List the migrations and show which are applied");
   auto down = migrate.number("--down-to", chosen.down_to, {0, 999},
-                             "Roll back all migrations after number N; 0 rolls back all of them");
-  migrate.flag("--even-with-rows", chosen.even_with_rows, "Roll back even if that deletes data")
+                             "Roll back the migrations after number N; 0 removes all tables");
+  migrate
+      .flag("--even-with-rows", chosen.even_with_rows, "Do not ask before a rollback deletes data")
       .needs(down);
   migrate
       .flag("--second-set", chosen.second_set,
             "Create the tables even if another schema or prefix has them")
       .excludes({print, status, down});
-  print.excludes(status).excludes(down);
+  print.excludes(status);
   status.excludes(down);
   auto adopt = migrate.option("--adopt", "TABLE", chosen.adopt,
                               "Also relay the rows of an existing outbox table");
   adopt.excludes(status).excludes(down);
   auto with_rows = migrate
                        .flag("--with-rows", chosen.with_rows,
-                             "With --adopt, also send the unsent rows that the table already has")
+                             "With --adopt, send the table's existing rows even with a trigger, or "
+                             "if they were left alone before")
                        .needs(adopt);
+  auto since = migrate
+                   .option("--since", "TIME", chosen.since,
+                           "With --adopt, send only the existing rows that were written since this "
+                           "time, or this long ago")
+                   .needs(adopt);
   migrate
-      .option("--since", "TIME", chosen.since,
-              "With --with-rows, send only the rows written since this time, or this long ago")
-      .needs(with_rows);
+      .flag("--without-rows", chosen.without_rows,
+            "With --adopt, leave the table's existing unsent rows alone")
+      .needs(adopt)
+      .excludes({with_rows, since});
   migrate
       .option("--map", "FIELD=COLUMN", chosen.map,
               "With --adopt, map a field to a COLUMN, header:NAME or const:TEXT, as in type=kind")
@@ -61,7 +69,8 @@ void add_migrate(Command app) {
             "With --adopt, show the next event and the number of rows, and change nothing")
       .needs(adopt)
       .excludes(print);
-  migrate.flag("--yes", chosen.yes, "With --adopt, go on in spite of warnings").needs(adopt);
+  migrate.flag("--yes", chosen.yes,
+               "With --down-to, do not ask; with --adopt, go on in spite of warnings");
   auto grants = migrate
                     .flag("--grants", chosen.grants,
                           "Also create database roles, each with only the privileges it needs")
@@ -71,11 +80,12 @@ void add_migrate(Command app) {
           .option("--write", "PATH", chosen.write,
                   "Write one SQL file per migration to this directory instead of running them")
           .excludes({print, status, down, adopt, grants});
-  for (auto option : {migrate.number("--from-step", chosen.from_step, {1, 999},
-                                     "First migration to print or write [default: 1]"),
-                      migrate.number("--to-step", chosen.to_step, {1, 999},
-                                     "Last migration to print or write [default: the latest]")})
-    option.excludes({adopt, grants});
+  for (auto option :
+       {migrate.number("--from-step", chosen.from_step, {1, 999},
+                       "First migration to print or write [default: 1]"),
+        migrate.number("--to-step", chosen.to_step, {1, 999},
+                       "Last migration to apply, print or write [default: the latest]")})
+    option.excludes({adopt, grants, status, down});
   migrate
       .flag(
           "--without-view", chosen.without_view,

@@ -17,12 +17,12 @@
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "config/stores.hpp"
+#include "features/access/api_roles.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
 #include "runtime/integrity/losses.hpp"
-#include "runtime/upgrade/upgrade.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
 
@@ -85,6 +85,14 @@ ExitCode write_files(const std::string& pattern, const std::vector<MigrationScri
 ExitCode export_sql(const MigrateOptions& options, const Session& session, Console& console) {
   auto scripts = session.backend().migration_scripts(!options.without_view, session.deadline());
   if (!scripts) return console.fail("migrate", scripts.error());
+  if (!scripts->assumption.empty()) {
+    console.note(
+        fmt::format("postrider: note: {} See --schema and --without-view.\n", scripts->assumption));
+  }
+  if (options.down_to) {
+    console.print("-- Removes Postrider's tables, with all their data.\n" + scripts->removal);
+    return ExitCode::ok;
+  }
   auto& steps = scripts->steps;
   const int newest = steps.back().number;
   const int first = options.from_step.value_or(1);
@@ -96,10 +104,6 @@ ExitCode export_sql(const MigrateOptions& options, const Session& session, Conso
     return ExitCode::usage;
   }
   std::erase_if(steps, [&](const auto& step) { return step.number < first || step.number > last; });
-  if (!scripts->assumption.empty()) {
-    console.note(
-        fmt::format("postrider: note: {} See --schema and --without-view.\n", scripts->assumption));
-  }
   if (options.write) return write_files(*options.write, steps, console);
   for (const auto& step : steps)
     console.print(file_content(step));
@@ -154,7 +158,7 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   const auto done = giving_way(console, [&]() -> Result<void> {
     const auto deadline = Deadline::after(store::max_schema_change_time);
     auto ran = chosen.down_to ? migrator.down(*chosen.down_to, chosen.even_with_rows, deadline)
-                              : migrator.up(std::nullopt, deadline);
+                              : migrator.up(chosen.to_step, deadline);
     interrupted = interrupted || !ran;
     if (!ran) return ran.error();
     numbers = std::move(ran).value();
@@ -164,8 +168,12 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   const auto after = migrator.steps(session.deadline());
   if (!after) return done ? after.error() : done.error();
   if (interrupted) numbers = steps_between(before, *after);
-  for (const int number : numbers)
-    console.print((chosen.down_to ? "rolled back " : "applied ") + named(before, number) + "\n");
+  if (chosen.down_to == 0) {
+    if (done) console.print("Removed Postrider's tables.\n");
+  } else {
+    for (const int number : numbers)
+      console.print((chosen.down_to ? "rolled back " : "applied ") + named(before, number) + "\n");
+  }
   const auto recorded =
       numbers.empty() ? Result<void>()
                       : record_migration(options, session, schema_of(before), schema_of(*after));
@@ -174,8 +182,39 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   return !numbers.empty();
 }
 
-ExitCode migrate_down(const Call<MigrateOptions>& options, const Session& session,
-                      Migrator& migrator, const Steps& steps, Console& console) {
+/// Returns the exit code unless the operator agrees. Without a terminal, the refusal has the code
+/// of a conflict, as the migrator's own has.
+std::optional<ExitCode> ask_before_deleting(int target, const std::vector<std::string>& data,
+                                            Console& console) {
+  auto text = target == 0 ? std::string(
+                                "this removes all of Postrider's tables, with the audit "
+                                "log and all idempotency keys and receipts.")
+                          : fmt::format("going back to schema {} deletes data.", target);
+  if (!data.empty()) text += fmt::format(" These would be lost:\n  {}", fmt::join(data, "\n  "));
+  console.note(fmt::format("postrider: warning: {}\n", text));
+  const auto answer = console.confirm(target == 0 ? "Remove the tables?" : "Roll back?");
+  if (!answer) {
+    console.complain("migrate", "nothing was changed. To confirm without a terminal, add --yes.");
+    return ExitCode::temporary;
+  }
+  if (*answer) return std::nullopt;
+  console.note("Nothing was changed.\n");
+  return ExitCode::ok;
+}
+
+ExitCode migrate_down(Call<MigrateOptions> options, const Session& session, Migrator& migrator,
+                      const Steps& steps, Console& console) {
+  auto& chosen = options.flags;
+  const int target = chosen.down_to.value_or(0);
+  chosen.even_with_rows = chosen.even_with_rows || chosen.yes;
+  if (!chosen.even_with_rows && schema_of(steps) > target) {
+    const auto data = migrator.data_at_risk(target, Deadline::after(bookkeeping_timeout));
+    if (!data) return console.fail("migrate", data.error());
+    if (target == 0 || !data->empty()) {
+      if (const auto declined = ask_before_deleting(target, *data, console)) return *declined;
+      chosen.even_with_rows = true;
+    }
+  }
   const auto undone = run_steps(options, session, migrator, steps, console);
   if (!undone) return console.fail("migrate", undone.error());
   if (!*undone) console.print("Nothing to roll back.\n");
@@ -232,16 +271,6 @@ void warn_of_table_rebuild(const Session& session, const Steps& steps, Console& 
       "or make sure that your application repeats them.\n");
 }
 
-/// A failure is only a warning, because the tables are ready and every relay tries again.
-void shut_out_older_daemons(const Session& session, Console& console) {
-  const auto done = upgrade::complete(session, session.deadline());
-  if (done && *done) return;
-  console.note(
-      fmt::format("postrider: warning: daemons before {} can still use this store: {}\n",
-                  upgrade::required_version,
-                  done ? "one of their relays holds a lease. Stop it." : done.error().message));
-}
-
 integrity::Losses schema_faults_of(const Session& session) {
   auto tables = tables_of(session);
   auto faults = integrity::find_schema_faults(tables);
@@ -277,8 +306,14 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
   const auto faults = schema_of(steps) > 0 ? schema_faults_of(session) : integrity::Losses();
   const auto applied = run_steps(options, session, migrator, steps, console);
   if (!applied) return console.fail("migrate", applied.error());
+  if (options.flags.to_step.value_or(steps.back().number) < steps.back().number)
+    return ExitCode::ok;
   if (const auto reported = report_repairs(options, session, faults, console); !reported)
     return console.fail("migrate", reported.error());
+  const auto closed = maintenance::close_open_tables(session);
+  if (!closed) return console.fail("migrate", closed.error());
+  for (const auto& role : *closed)
+    console.print(fmt::format("revoked: the privileges of {} on the tables\n", harmless(role)));
   if (*applied && session.settings().read.mark != Mark::row) {
     if (const auto packed = pack_event_pages(session); !packed)
       return console.fail("migrate", packed.error());
@@ -288,7 +323,6 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
     if (const auto held = join_many_stores(session); !held)
       return console.fail("migrate", held.error());
   }
-  if (*applied && schema_of(steps) > 0) shut_out_older_daemons(session, console);
   console.print(
       !*applied
           ? "The tables are up to date.\n"
@@ -315,10 +349,19 @@ ExitCode grant_roles(const Session& session, bool print, Console& console) {
   return ExitCode::ok;
 }
 
-bool rolls_back_adoptions(const Steps& steps, int target) {
-  return std::ranges::any_of(steps, [&](const auto& step) {
-    return step.name == "create_adoptions" && step.applied && step.number > target;
-  });
+bool can_have_adoptions(const Steps& steps) {
+  return std::ranges::any_of(
+      steps, [&](const auto& step) { return step.name == "create_adoptions" && step.applied; });
+}
+
+/// Returns what is wrong with a combination of flags that the parser cannot check.
+std::string_view misuse_of(const MigrateOptions& chosen, bool exports) {
+  if (chosen.yes && !chosen.adopt && !chosen.down_to) return "--yes needs --adopt or --down-to.";
+  if (!exports && (chosen.from_step || chosen.without_view))
+    return "--from-step and --without-view need --print or --write.";
+  if (exports && chosen.down_to.value_or(0) != 0)
+    return "--print works only with --down-to 0. Run any other rollback without --print.";
+  return {};
 }
 
 /// Returns whether the table's name has `{store}`.
@@ -344,14 +387,13 @@ ExitCode migrate_store(const Call<MigrateOptions>& options, const Session& sessi
                      "{store} into its name, as in tenant_{store}.events, or use --store NAME.");
     return ExitCode::usage;
   }
-  if (chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants)) {
-    return export_sql(chosen, session, console);
-  }
-  if (chosen.from_step || chosen.to_step || chosen.without_view) {
-    console.complain("migrate",
-                     "--from-step, --to-step and --without-view need --print or --write.");
+  const bool exports =
+      chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants);
+  if (const auto misuse = misuse_of(chosen, exports); !misuse.empty()) {
+    console.complain("migrate", misuse);
     return ExitCode::usage;
   }
+  if (exports) return export_sql(chosen, session, console);
   const auto migrator = session.backend().migrator();
   const auto steps = migrator->steps(session.deadline());
   if (!steps) return console.fail("migrate", steps.error());
@@ -372,7 +414,7 @@ ExitCode migrate_store(const Call<MigrateOptions>& options, const Session& sessi
     print_status(*steps, console);
     return ExitCode::ok;
   }
-  if (chosen.down_to && rolls_back_adoptions(*steps, *chosen.down_to)) {
+  if (chosen.down_to == 0 && can_have_adoptions(*steps)) {
     if (const auto refused = check_nothing_adopted(session, console)) return *refused;
   }
   if (options.flags.down_to) return migrate_down(options, session, *migrator, *steps, console);
@@ -397,7 +439,7 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const auto work = std::bind_front(chosen.json ? migrate_store_as_json : migrate_store, options);
   // The SQL differs between stores, and one slip must not delete the data of them all.
-  if (!chosen.print && !chosen.write && !chosen.even_with_rows)
+  if (!chosen.print && !chosen.write && !chosen.even_with_rows && chosen.down_to != 0)
     return for_every_store(options.database, {.json = chosen.json, .keeps_session = true}, console,
                            work);
   Session session(options.database);

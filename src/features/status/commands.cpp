@@ -100,7 +100,8 @@ void add_serve(Command app) {
   auto serve =
       app.command("serve", "Serve the dashboard, admin API and metrics without running a relay",
                   "  postrider serve\n"
-                  "  postrider serve --listen 127.0.0.1:8080\n");
+                  "  postrider serve --listen 127.0.0.1:8080\n\n"
+                  "Without admin.tokens, it serves only health checks and metrics.\n");
   serve.runs(run_serve);
   serve.option("--listen", "ADDRESS:PORT", chosen.listen,
                "Address to listen on [default: 127.0.0.1:7678]");

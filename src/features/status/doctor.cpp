@@ -7,6 +7,7 @@
 #include "cli/finding_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/access/api_roles.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/watch.hpp"
 #include "features/common/halted_keys.hpp"
@@ -116,6 +117,11 @@ void examine_housekeeping(const Session& session, std::vector<Finding>& findings
   append(findings, *found);
 }
 
+void examine_privileges(const Session& session, std::vector<Finding>& findings) {
+  const auto found = maintenance::find_open_tables(session);
+  append(findings, found ? *found : std::vector{not_examined("privileges", found.error())});
+}
+
 void examine_losses(const Session& session, bool deep, std::vector<Finding>& findings) {
   using integrity::Depth;
   const auto losses = integrity::find_losses(session, deep ? Depth::all : Depth::sample);
@@ -203,6 +209,7 @@ ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStor
   if (relays && options.database.inherited == nullptr)
     append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
   if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
+    examine_privileges(session, diagnosis->findings);
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
     examine_housekeeping(session, diagnosis->findings);

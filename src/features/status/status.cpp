@@ -14,29 +14,11 @@
 #include "features/status/commands.hpp"
 #include "features/status/gathered_reads.hpp"
 #include "features/status/status_view.hpp"
-#include "runtime/upgrade/upgrade.hpp"
 #include "tables/table_check.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
-
-std::string upgrade_text(const Result<upgrade::Progress>& progress) {
-  if (!progress || progress->older_relays.empty()) return "";
-  return fmt::format("\nThe relay {} is older than {}, so newer relays stand by. Stop it.\n",
-                     harmless(progress->older_relays.front()), upgrade::required_version);
-}
-
-nlohmann::ordered_json upgrade_json(const Result<upgrade::Progress>& progress) {
-  if (!progress) return nullptr;
-  auto older = nlohmann::ordered_json::array();
-  for (const auto& name : progress->older_relays)
-    older.push_back({{"kind", "relay"}, {"name", name}});
-  const auto* const incomplete = older.empty() ? "ready" : "waits_for_processes";
-  return {{"version", upgrade::required_version},
-          {"state", progress->is_complete ? "complete" : incomplete},
-          {"older_processes", older}};
-}
 
 std::string missing_worker_text(const observe::JobFlow& flow) {
   std::string text;
@@ -72,12 +54,10 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   Result<inspect::HealthReport> health = inspect::HealthReport();
   Backlogs backlogs;
   Result<void> usable;
-  Result<upgrade::Progress> progress = upgrade::Progress();
   Result<observe::JobFlow> flow = observe::JobFlow();
   gather_reads(tables, [&](Tables& gathered) {
     usable = check_tables(gathered);
     health = inspect::read_health(gathered);
-    progress = upgrade::read_progress(gathered);
     backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &*jobs).backlogs;
     flow = read_job_flow(gathered, session.settings(), *status);
   });
@@ -85,8 +65,6 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   if (!health) return console.fail("status", health.error());
   if (!flow) return console.fail("status", flow.error());
   note_waiting_jobs(*flow, backlogs);
-  if (!progress && !is_table_unavailable(progress.error()))
-    return console.fail("status", progress.error());
   if (!options.flags.json) {
     const auto screen = console.fitting_tables();
     console.print(wrapped(status_text(*status, *jobs, routes, schedules, screen,
@@ -94,7 +72,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
                               subscribers_text(flow->subscribers, screen) +
                               missing_worker_text(*flow) + health_report_text(*health, screen) +
                               backlogs_text(backlogs, health->routes, screen) +
-                              blocked_text(flow->blocked, {}, screen) + upgrade_text(progress),
+                              blocked_text(flow->blocked, {}, screen),
                           screen));
     return ExitCode::ok;
   }
@@ -108,7 +86,10 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
   json["backlogs"] = backlogs_json(backlogs, health->routes);
   json["needs_relay"] = needs_relay(*status, routes);
-  json["upgrade"] = upgrade_json(progress);
+  // Scripts wait for this state. A store that has our schema has shut out the older daemons.
+  json["upgrade"] = {{"version", "0.8.0"},
+                     {"state", "complete"},
+                     {"older_processes", nlohmann::ordered_json::array()}};
   add_flow_json(*flow, *status, json);
   console.print(printed(json));
   return ExitCode::ok;

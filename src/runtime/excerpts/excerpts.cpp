@@ -52,16 +52,9 @@ class ExcerptPurger final : public Purger {
 
 }  // namespace
 
-Result<void> delete_excerpts(Database& database, Deadline deadline,
-                             const std::function<Result<void>(Tables&)>& work) {
-  auto done = transact(database, deadline, work);
-  if (!done && done.error().code == ErrorCode::schema_mismatch) return {};
-  return done;
-}
-
 Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpts,
                             Deadline deadline) {
-  return delete_excerpts(database, deadline, [&](Tables& tables) -> Result<void> {
+  return transact(database, deadline, [&](Tables& tables) -> Result<void> {
     const auto now = POSTRIDER_TRY(tables.now());
     for (const auto& excerpt : excerpts) {
       const auto seq = excerpt.event_seq.value();
@@ -91,7 +84,7 @@ Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const Ev
 }
 
 Result<void> delete_orphaned_excerpts(Database& database, Deadline deadline) {
-  return delete_excerpts(database, deadline, [](Tables& tables) -> Result<void> {
+  return transact(database, deadline, [](Tables& tables) -> Result<void> {
     POSTRIDER_TRY(tables.execute("excerpts_delete_orphans"));
     return {};
   });

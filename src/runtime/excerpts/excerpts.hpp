@@ -36,10 +36,6 @@ Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpt
 Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const EventId& id,
                                            Deadline deadline);
 
-/// Runs a statement that deletes excerpts. A missing table is no error.
-Result<void> delete_excerpts(Database& database, Deadline deadline,
-                             const std::function<Result<void>(Tables&)>& work);
-
 /// Deletes the excerpts of events that no longer exist.
 Result<void> delete_orphaned_excerpts(Database& database, Deadline deadline);
 

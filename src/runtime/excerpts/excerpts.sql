@@ -19,18 +19,6 @@ WHERE event_seq = :seq
   AND event_id = :id
 ORDER BY route;
 
--- name: excerpts_erase
--- Those of the selected events in a slice of an erasure. Both primary keys.
-DELETE FROM {schema}{prefix}outbox_excerpts
-WHERE event_seq > :after
-  AND event_seq <= :last
-  AND EXISTS (
-    SELECT 1
-    FROM {schema}{prefix}outbox_events AS e
-    WHERE e.seq = event_seq
-      AND e.created_at <= :before
-      AND (:aggregate_id = '' OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id)));
-
 -- name: excerpts_delete_orphans
 -- Scans the excerpts, and looks up each event by its primary key.
 DELETE FROM {schema}{prefix}outbox_excerpts

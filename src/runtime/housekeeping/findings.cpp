@@ -131,12 +131,6 @@ ObstacleText describe(core::RetentionObstacle obstacle) {
     case core::RetentionObstacle::no_registrations:
       return {"nothing is purged, because the retention periods of other processes are unknown.",
               "Run `postrider migrate`, with --grants if you use the database roles."};
-    case core::RetentionObstacle::unregistered_relay:
-      return {
-          "the default retention periods are not applied, because a relay with unknown "
-          "settings has used this database.",
-          "Set events, keys, receipts and workers under [retention], or run `postrider relay "
-          "--loop` once with the relay's configuration."};
     case core::RetentionObstacle::archive_elsewhere:
       return {"events are not purged, because the process that archives them is not doing so.",
               "Start that process, or set retention.archive_file for this one."};

@@ -260,6 +260,22 @@ service::Services services(const runtime::Session& session, core::ProcessKind ki
   return all;
 }
 
+Result<void> register_single_pass(const runtime::Session& session) {
+  const auto stated = registration_of(session.loaded(), core::ProcessKind::relay);
+  if (stated.periods == core::Registration().periods && !stated.archives) return {};
+  // The name keeps it from replacing the registration of a relay that loops.
+  const core::Registration own{stated.kind, "single pass", {}, stated.periods, stated.archives};
+  const auto registered = transact(*session.backend().saga_store(), session.deadline(),
+                                   [&](Tables& tables) -> Result<void> {
+                                     const auto now = POSTRIDER_TRY(tables.now());
+                                     // One that has already expired would be deleted at once.
+                                     const auto until = now + milliseconds(1);
+                                     POSTRIDER_TRY(renew_registration(tables, own, now, until));
+                                     return {};
+                                   });
+  return registered || is_table_unavailable(registered.error()) ? Result<void>() : registered;
+}
+
 bool lacks_role(const std::string& service, const Error& error) {
   return error.code == ErrorCode::permission_denied &&
          (service == "housekeeping" || service == "job_recovery" || service == "schedules" ||

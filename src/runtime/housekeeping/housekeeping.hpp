@@ -31,6 +31,10 @@ using StateCorrection = Result<void> (*)(Tables&, core::HousekeepingState&);
                                          std::atomic<milliseconds>* dead_after = nullptr,
                                          StateCorrection correct = nullptr);
 
+/// A single pass or a drain purges nothing. If its configuration states a retention period or an
+/// archive, this registers them, so that other processes keep what it asks for.
+[[nodiscard]] Result<void> register_single_pass(const runtime::Session& session);
+
 /// Whether one of these services has failed because the process's role is not meant for it. Another
 /// process may do that work, and `doctor` reports it if none does.
 [[nodiscard]] bool lacks_role(const std::string& service, const Error& error);

@@ -1,15 +1,13 @@
 -- The registrations with which processes share job recovery, schedules and retention.
 
 -- name: housekeeping_state
--- The time, the partitions that are leased now, and those that have ever been leased. It reads the
--- 64 partitions at most.
+-- The time, and the partitions that are leased now. It reads the 64 partitions at most.
 SELECT
   {now},
-  (SELECT count(*) FROM {schema}{prefix}outbox_partitions WHERE leased_until > {now}),
-  (SELECT count(*) FROM {schema}{prefix}outbox_partitions WHERE token > 0);
+  (SELECT count(*) FROM {schema}{prefix}outbox_partitions WHERE leased_until > {now});
 
 -- name: housekeeping_list
--- Reads the table, which has a row for each configuration and version. The row of upgrade_stop_purges
+-- Reads the table, which has a row for each configuration and version. The row `upgrade` of step 040
 -- is meant only for older versions.
 SELECT
   id, process, name, dead_after_ms, events_ms, keys_ms, receipts_ms, workers_ms, archives,

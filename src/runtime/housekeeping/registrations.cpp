@@ -89,9 +89,9 @@ std::string id_of(const core::Registration& registration) {
 }
 
 Result<core::HousekeepingState> read_leases(Tables& tables) {
-  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, bool, bool>("housekeeping_state"));
-  const auto [now, is_leased, was_leased] = rows.at(0);
-  return core::HousekeepingState{now, is_leased, was_leased};
+  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, bool>("housekeeping_state"));
+  const auto [now, is_leased] = rows.at(0);
+  return core::HousekeepingState{now, is_leased};
 }
 
 Result<std::vector<StoredRegistration>> read_registrations(Tables& tables) {

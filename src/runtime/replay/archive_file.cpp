@@ -105,9 +105,8 @@ std::int64_t ArchiveFile::batch_end(std::int64_t after, std::size_t max_events,
   return indexed_until_;
 }
 
-Result<std::vector<std::shared_ptr<const Event>>> ArchiveFile::read(std::int64_t after,
-                                                                    std::int64_t last) {
-  std::vector<std::shared_ptr<const Event>> events;
+Result<std::vector<ArchivedEvent>> ArchiveFile::read(std::int64_t after, std::int64_t last) {
+  std::vector<ArchivedEvent> events;
   std::string text;
   file_.clear();
   for (auto line = std::ranges::upper_bound(index_, after, {}, &Line::seq);
@@ -119,12 +118,12 @@ Result<std::vector<std::shared_ptr<const Event>>> ArchiveFile::read(std::int64_t
   return events;
 }
 
-std::shared_ptr<const Event> ArchiveFile::event_of(std::int64_t seq, std::string_view line) const {
+ArchivedEvent ArchiveFile::event_of(std::int64_t seq, std::string_view line) const {
   // A header may have this name too, but it comes earlier. In the payload, quotes are escaped.
   constexpr std::string_view opening = R"("created_at":")";
   const auto created_at = parse_timestamp(string_after(line, opening, line.rfind(opening)));
   auto record = source_.parse(line);
-  if (!created_at || !record || !record->id) return nullptr;
+  if (!created_at || !record || !record->id) return {};
   auto event = std::make_shared<Event>();
   event->seq = Seq(seq);
   event->id = *record->id;
@@ -135,7 +134,11 @@ std::shared_ptr<const Event> ArchiveFile::event_of(std::int64_t seq, std::string
   event->content_type = std::move(record->content_type);
   event->headers = std::move(record->headers);
   event->created_at = *created_at;
-  return event;
+  // This field follows `created_at`, and lines of earlier versions lack it.
+  const auto rest = line.substr(line.rfind(opening));
+  if (rest.find(R"("erased_at":)") != std::string_view::npos)
+    return {event, rest.find(R"("erased_at":null)") == std::string_view::npos};
+  return {event, event->payload.empty() && event->headers.empty(), !event->aggregate};
 }
 
 Error ArchiveFile::unreadable() const {

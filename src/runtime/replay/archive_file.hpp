@@ -31,6 +31,14 @@ struct ArchiveSource {
   RecordParser parse;
 };
 
+struct ArchivedEvent {
+  std::shared_ptr<const Event> event;  ///< It is null for a damaged line.
+  bool is_erased = false;
+  /// Versions before 0.8.0 also archived the payloads of jobs, which look like events without an
+  /// aggregate.
+  bool may_be_job = false;
+};
+
 class ArchiveFile {
  public:
   explicit ArchiveFile(ArchiveSource source);
@@ -44,10 +52,9 @@ class ArchiveFile {
   [[nodiscard]] std::int64_t batch_end(std::int64_t after, std::size_t max_events,
                                        std::size_t max_bytes) const;
 
-  /// Returns the events in (after, last], with null for each damaged line. An event that was
-  /// archived twice is returned twice. Requires: `last` is at most `batch_end`.
-  [[nodiscard]] Result<std::vector<std::shared_ptr<const Event>>> read(std::int64_t after,
-                                                                       std::int64_t last);
+  /// Returns the events in (after, last]. An event that was archived twice is returned twice.
+  /// Requires: `last` is at most `batch_end`.
+  [[nodiscard]] Result<std::vector<ArchivedEvent>> read(std::int64_t after, std::int64_t last);
 
   /// Counts the scanned lines that `read` never returns: those without a seq, those that are too
   /// long, and a last one that does not end. Empty lines are ignored.
@@ -65,8 +72,7 @@ class ArchiveFile {
 
   void scan(std::string_view chunk, std::int64_t after);
   void sort_and_trim(std::int64_t after);
-  [[nodiscard]] std::shared_ptr<const Event> event_of(std::int64_t seq,
-                                                      std::string_view line) const;
+  [[nodiscard]] ArchivedEvent event_of(std::int64_t seq, std::string_view line) const;
   [[nodiscard]] Error unreadable() const;
 
   ArchiveSource source_;

@@ -13,7 +13,7 @@ struct ReplayedRow {
   store::EventRow event;
   std::string payload_bytes;
   std::optional<Timestamp> routed_at;
-  std::optional<std::int64_t> empty;  ///< It is set if there is neither a payload nor a header.
+  std::optional<Timestamp> erased_at;
   std::string status;  ///< It is that of a delivery to the route that did not complete.
   bool is_owed = false;
   bool has_job = false;
@@ -31,7 +31,7 @@ auto replayed_columns(ReplayedRow& row) {
   return std::tie(event.seq, event.id, event.aggregate_type, event.aggregate_id,
                   event.aggregate_version, event.type, event.payload, row.payload_bytes,
                   event.content_type, event.headers, event.created_at, event.available_at,
-                  row.routed_at, row.empty, row.status, row.is_owed);
+                  row.routed_at, row.erased_at, row.status, row.is_owed);
 }
 
 }  // namespace
@@ -77,11 +77,9 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
     batch.end = std::min(batch.end, archive_->batch_end(after, max_events, max_batch_bytes));
   }
   for (auto& row : found) {
-    const auto job = jobs.find(row.event.seq);
-    row.has_job = job != jobs.end();
+    row.has_job = jobs.contains(row.event.seq);
     row.has_forgotten_job = forgotten.contains(row.event.seq);
-    const bool is_enqueued = row.has_job && job->second;
-    if (row.event.seq <= batch.end && !is_enqueued) POSTRIDER_TRY(add_row(row, batch));
+    if (row.event.seq <= batch.end) POSTRIDER_TRY(add_row(row, batch));
   }
   if (archive_) POSTRIDER_TRY(add_archived(after, batch));
   return batch;
@@ -126,21 +124,20 @@ Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std
   return Extent{scanned_end, at_end ? last : scanned_end};
 }
 
-Result<std::map<std::int64_t, bool>> EventReader::read_jobs(const std::vector<std::string>& names,
-                                                            std::int64_t after, std::int64_t last) {
-  std::map<std::int64_t, bool> are_enqueued;
-  if (!route_.job || last <= after) return are_enqueued;
+Result<std::set<std::int64_t>> EventReader::read_jobs(const std::vector<std::string>& names,
+                                                      std::int64_t after, std::int64_t last) {
+  std::set<std::int64_t> seqs;
+  if (!route_.job || last <= after) return seqs;
   for (const auto& name : names) {
     const auto rows = POSTRIDER_TRY(
-        tables_.select<std::int64_t, bool>("replay_events_jobs", {{":after", after},
-                                                                  {":last", last},
-                                                                  {":route", name},
-                                                                  {":job", route_.job->job},
-                                                                  {":queue", route_.job->queue}}));
-    for (const auto& [seq, is_enqueued] : rows)
-      are_enqueued[seq] |= is_enqueued;
+        tables_.values<std::int64_t>("replay_events_jobs", {{":after", after},
+                                                            {":last", last},
+                                                            {":route", name},
+                                                            {":job", route_.job->job},
+                                                            {":queue", route_.job->queue}}));
+    seqs.insert(rows.begin(), rows.end());
   }
-  return are_enqueued;
+  return seqs;
 }
 
 Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
@@ -158,7 +155,7 @@ Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
     ++left_out_.undelivered;
   } else if (discarded && !selection_.with_discarded) {
     ++left_out_.discarded;
-  } else if (row.empty && !selection_.with_empty) {
+  } else if (row.erased_at && !selection_.with_empty) {
     ++left_out_.empty;
   } else if (!read.malformed.empty()) {
     ++left_out_.unreadable;
@@ -172,12 +169,14 @@ Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
 
 Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
   auto archived = POSTRIDER_TRY(archive_->read(after, batch.end));
-  for (auto& event : archived) {
+  for (auto& [event, is_erased, may_be_job] : archived) {
     if (event == nullptr) {
       ++left_out_.unreadable_lines;
     } else if (!is_selected(*event)) {
       continue;
-    } else if (event->payload.empty() && event->headers.empty() && !selection_.with_empty) {
+    } else if (may_be_job && !is_named(event->type)) {
+      ++left_out_.possible_jobs;
+    } else if (is_erased && !selection_.with_empty) {
       ++left_out_.empty;
     } else {
       batch.events.push_back(std::move(event));
@@ -194,6 +193,10 @@ Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
   batch.events.erase(std::unique(batch.events.begin(), batch.events.end(), same),
                      batch.events.end());
   return {};
+}
+
+bool EventReader::is_named(const std::string& type) const {
+  return type == selection_.type || std::ranges::count(route_.events, type) > 0;
 }
 
 bool EventReader::is_selected(const Event& event) const {

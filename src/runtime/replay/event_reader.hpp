@@ -7,9 +7,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,7 +29,8 @@ struct LeftOut {
       0;  ///< The relay still owes them to the route, or they are dead letters.
   std::int64_t has_job = 0;
   std::int64_t discarded = 0;
-  std::int64_t empty = 0;
+  std::int64_t empty = 0;          ///< They have been erased.
+  std::int64_t possible_jobs = 0;  ///< See `ArchivedEvent::may_be_job`.
   std::int64_t unreadable = 0;
   std::int64_t unreadable_lines = 0;  ///< They are in the archive, and may hold any events.
 };
@@ -66,10 +67,12 @@ class EventReader {
   [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
                                     const SqlParameters& more) const;
   Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
-  Result<std::map<std::int64_t, bool>> read_jobs(const std::vector<std::string>& names,
-                                                 std::int64_t after, std::int64_t last);
+  Result<std::set<std::int64_t>> read_jobs(const std::vector<std::string>& names,
+                                           std::int64_t after, std::int64_t last);
   Result<void> add_row(ReplayedRow& row, Batch& batch);
   Result<void> add_archived(std::int64_t after, Batch& batch);
+  /// Whether the route or the selection has this very type, and not only a pattern for it.
+  [[nodiscard]] bool is_named(const std::string& type) const;
   [[nodiscard]] bool is_selected(const Event& event) const;
 
   Tables& tables_;

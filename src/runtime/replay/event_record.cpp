@@ -36,7 +36,8 @@ const auto& record_fields = *new std::vector<std::string>{"type",
                                                           "available_at",
                                                           "id",
                                                           "seq",
-                                                          "created_at"};
+                                                          "created_at",
+                                                          "erased_at"};
 
 // The field itself is not named, because it could be named after a secret.
 std::string unknown_field(const std::string& name) {
@@ -101,7 +102,8 @@ class RecordReader {
 
   bool parse_error(std::size_t position, const std::string&, const nlohmann::json::exception&) {
     return fail(fmt::format(
-        "it is not valid JSON at byte {}. Write one complete object per line, in UTF-8.",
+        "it is not valid JSON at byte {}. Write one complete object per line, and save the file "
+        "as UTF-8, not as UTF-16.",
         position));
   }
 
@@ -112,7 +114,8 @@ class RecordReader {
     POSTRIDER_TRY(read_id(event));
     POSTRIDER_TRY(read_aggregate(event));
     POSTRIDER_TRY(read_version(event));
-    POSTRIDER_TRY(read_available_at(event));
+    POSTRIDER_TRY(read_time("available_at", event.available_at));
+    POSTRIDER_TRY(read_time("created_at", event.created_at));
     POSTRIDER_TRY(read_payload(event));
     const auto* type = text("type");
     if (type == nullptr) return refused("type is missing. Specify the event's type.");
@@ -155,12 +158,12 @@ class RecordReader {
     return {};
   }
 
-  Result<void> read_available_at(NewEvent& event) const {
-    const auto* time = text("available_at");
-    if (time == nullptr) return {};
-    event.available_at = config::parse_time(*time);
-    if (event.available_at) return {};
-    return refused(fmt::format("available_at is not a time. Write {}.", config::time_advice));
+  Result<void> read_time(std::string_view field, std::optional<Timestamp>& time) const {
+    const auto* written = text(field);
+    if (written == nullptr) return {};
+    time = config::parse_time(*written);
+    if (time) return {};
+    return refused(fmt::format("{} is not a time. Write {}.", field, config::time_advice));
   }
 
   Result<void> read_payload(NewEvent& event) const {
@@ -281,11 +284,13 @@ std::optional<std::string> decode_base64(std::string_view text) {
 }
 
 Result<NewEvent> parse_event_record(std::string_view line) {
-  if (config::is_utf16(line)) return refused("the input is encoded in UTF-16. Save it as UTF-8.");
   if (config::trimmed(line).starts_with('[')) {
     return refused("the record is a list. Write one object per line, as `jq -c '.[]'` does.");
   }
-  return RecordReader(line).read();
+  // The parser would take a zero byte for the end of the line, and ignore the rest.
+  auto event = RecordReader(line).read();
+  if (!event || line.find('\0') == std::string_view::npos) return event;
+  return refused("a zero byte follows the record. Write one complete object per line.");
 }
 
 }  // namespace postrider::runtime

@@ -10,7 +10,7 @@ namespace postrider::runtime {
 ///
 /// A payload that is a string gives the payload's bytes; any other JSON value is taken exactly as
 /// it is written. A field that is null counts as absent. Unknown and repeated fields are refused.
-/// `seq` and `created_at` are not taken over, because the database assigns both.
+/// `seq` is not taken over, because the database assigns it.
 /// Errors: `invalid_argument`, saying which field; never a value.
 [[nodiscard]] Result<NewEvent> parse_event_record(std::string_view line);
 

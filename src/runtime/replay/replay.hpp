@@ -31,7 +31,7 @@ struct Selection {
   Aggregate aggregate;  ///< An empty id selects all.
   bool with_archive = false;
   bool with_discarded = false;
-  bool with_empty = false;  ///< Events without payload and headers, such as erased ones.
+  bool with_empty = false;  ///< Events that have been erased.
 };
 
 struct Progress {

@@ -118,7 +118,7 @@ SELECT
   CASE WHEN :payloads = 'yes' THEN e.payload END,
   CASE WHEN :payloads = 'yes' THEN e.payload_bytes END,
   e.content_type, e.headers, e.created_at, {event_available_at}, {routed_at},
-  CASE WHEN e.payload IS NULL AND e.payload_bytes IS NULL AND e.headers IS NULL THEN e.seq END,
+  e.erased_at,
   (
     SELECT max(d.status)
     FROM {schema}{prefix}outbox_deliveries AS d
@@ -131,6 +131,7 @@ FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq > :after
   AND e.seq <= :last
   AND {event_filter}
+  AND NOT {carries_job}
 ORDER BY e.seq;
 
 -- name: replay_events_probe
@@ -149,20 +150,15 @@ SELECT
         WHERE d.event_seq = e.seq));
 
 -- name: replay_events_jobs
--- The events that have a job of the route, and with 1 those that were written for one job and go to
--- no route. Such a job was enqueued, or has its event's id, as the copy that `job rerun` makes
--- under the original's route. An event can have a job only once in a queue, whatever the route. The
--- index on (event_seq, route, generation).
-SELECT d.event_seq, CASE WHEN d.route = '@enqueue' OR d.id = d.event_id THEN 1 ELSE 0 END
+-- The events that have a job of the route. An event can have a job only once in a queue, whatever
+-- the route. The index on (event_seq, route, generation).
+SELECT d.event_seq
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
 WHERE d.event_seq > :after
   AND d.event_seq <= :last
   AND d.kind = 'job'
-  AND (
-    d.id = d.event_id
-    OR (
-      {current}
-      AND (d.route = '@enqueue' OR d.route = :route OR (d.job = :job AND d.queue = :queue))));
+  AND {current}
+  AND (d.route = :route OR (d.job = :job AND d.queue = :queue));
 
 -- name: replay_jobs_waiting
 -- The number and the first seq of the route's jobs that only wait for a worker. Those behind a

@@ -7,8 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "base/timestamp_text.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/trimming_purger.hpp"
+#include "values/event_line.hpp"
 
 namespace postrider::maintenance {
 namespace {
@@ -18,6 +20,7 @@ constexpr std::size_t most_slice_bytes = 16U << 20U;  // and the one payload tha
 struct ExpiredEvents {
   std::vector<std::shared_ptr<const Event>> events;
   PurgeSlice slice;
+  std::vector<Seq> jobs = {};  ///< These only carry the payload of a job, and are not archived.
 };
 
 struct ArchivedRow {
@@ -26,13 +29,14 @@ struct ArchivedRow {
   Aggregate aggregate;
   std::string payload_bytes;
   std::optional<std::string> headers;
+  std::optional<Timestamp> erased_at;
 };
 
 auto archived_columns(ArchivedRow& row) {
   auto& event = row.event;
   return std::tie(row.id, row.aggregate.type, row.aggregate.id, event.type, event.payload,
                   row.payload_bytes, event.content_type, row.headers, event.aggregate_version,
-                  event.created_at, event.available_at, event.seq);
+                  event.created_at, event.available_at, event.seq, row.erased_at);
 }
 
 /// Null for a row that is no valid event.
@@ -54,7 +58,7 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
   if (!now) return now.error();
   const auto before = request.now.value_or(*now) - request.older_than;
   const auto found =
-      tables.select<Seq, Timestamp, std::optional<Timestamp>, std::size_t, std::int64_t>(
+      tables.select<Seq, Timestamp, std::optional<Timestamp>, std::size_t, std::int64_t, bool>(
           "archive_slice", {{":before", before},
                             {":after", request.after.value()},
                             {":limit", static_cast<std::int64_t>(limit)}});
@@ -63,18 +67,26 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
   std::size_t bytes = 0;
   bool any_old = false;
   std::vector<SqlParameters> wanted;
-  for (const auto& [seq, created_at, routed, size, open_deliveries] : *found) {
+  for (const auto& [seq, created_at, routed, size, open_deliveries, is_job] : *found) {
     if (bytes >= most_slice_bytes) break;
     expired.slice.last = seq;
     const auto routed_at = routed.value_or(Timestamp::max());
     any_old |= std::min(created_at, routed_at) <= before;
     if (routed_at > before || open_deliveries > 0) continue;
+    if (is_job) {
+      expired.jobs.push_back(seq);
+      continue;
+    }
     bytes += size;
     wanted.push_back({{":seq", seq.value()}});
   }
   auto rows = POSTRIDER_TRY(tables.select_each("archive_read", wanted, archived_columns));
   for (auto& row : rows) {
-    if (auto event = archived_event(std::move(row))) expired.events.push_back(std::move(event));
+    const auto erased_at = row.erased_at ? timestamp_text(*row.erased_at) : std::string();
+    auto event = archived_event(std::move(row));
+    if (event == nullptr) continue;
+    event->headers.insert_or_assign(std::string(erased_at_pseudo_header), erased_at);
+    expired.events.push_back(std::move(event));
   }
   expired.slice.more = bytes >= most_slice_bytes || (any_old && found->size() == limit);
   return expired;
@@ -113,13 +125,16 @@ class ArchivingPurger final : public Purger {
       return read_expired(tables, request, std::min(request.rows, archive_->traits().window));
     });
     if (!expired) return expired.error();
-    if (expired->events.empty()) return expired->slice;
-    const auto archived = write(expired->events, deadline);
-    archive_->close(deadline);
-    if (!archived) return archived.error();
-    const auto deleted = transact(*database_, deadline, [&](Tables& tables) {
-      return delete_events(tables, *archived, who);
-    });
+    auto& finished = expired->jobs;
+    if (!expired->events.empty()) {
+      const auto archived = write(expired->events, deadline);
+      archive_->close(deadline);
+      if (!archived) return archived.error();
+      finished.insert(finished.end(), archived->begin(), archived->end());
+    }
+    if (finished.empty()) return expired->slice;
+    const auto deleted = transact(
+        *database_, deadline, [&](Tables& tables) { return delete_events(tables, finished, who); });
     if (!deleted) return deleted.error();
     expired->slice.rows = *deleted;
     if (auto* const trimming = dynamic_cast<store::TrimmingPurger*>(plain_.get()))

@@ -14,18 +14,20 @@ SELECT
         d.status IN ('held', 'pending', 'dispatched')
         OR (d.status = 'failed' AND d.current)
         OR d.finished_at > :before))
-  + {rows_keeping_event}
+  + {rows_keeping_event},
+  CASE WHEN {carries_job} THEN 1 ELSE 0 END
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq > :after
 ORDER BY e.seq
 LIMIT :limit;
 
 -- name: archive_read
--- Primary key.
+-- The payload of a job is no event. Primary key; the index on (event_seq, route, generation).
 SELECT CAST(id AS CHAR(36)), aggregate_type, aggregate_id, type, payload, payload_bytes,
-  content_type, headers, aggregate_version, created_at, available_at, seq
-FROM {schema}{prefix}outbox_events
-WHERE seq = :seq;
+  content_type, headers, aggregate_version, created_at, available_at, seq, erased_at
+FROM {schema}{prefix}outbox_events AS e
+WHERE seq = :seq
+  AND NOT {carries_job};
 
 -- name: archive_delete_deliveries
 -- Should one be open after all, it stays, and its foreign key keeps the event. Index on

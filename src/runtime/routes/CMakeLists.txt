@@ -1,6 +1,6 @@
 # The destinations of routes, and what relays record about them.
 postrider_subject(routes
-  USES session upgrade
+  USES session
   SOURCES
     destinations.hpp destinations.cpp
     health_report.hpp health_report.cpp

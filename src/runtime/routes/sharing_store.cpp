@@ -14,7 +14,6 @@
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_log.hpp"
 #include "runtime/routes/trial_pass.hpp"
-#include "runtime/upgrade/upgrade.hpp"
 #include "values/registry_codec.hpp"
 #include "values/server_full.hpp"
 #include "values/subscriber.hpp"
@@ -190,7 +189,6 @@ class RegisteredStore final : public SharingStore {
 
   Result<LeaseGrant> lease_with_routes(const LeaseRequest& request, Deadline deadline) {
     if (!member_) {
-      if (!POSTRIDER_TRY(upgrade::complete(session_, deadline))) return stand_by(request, deadline);
       auto options = POSTRIDER_TRY(admit(deadline));
       member_.emplace(*registry_, system_clock(), std::move(options));
     }
@@ -222,13 +220,6 @@ class RegisteredStore final : public SharingStore {
       return tables.values<std::int64_t>("stored_routes_lock");
     };
     POSTRIDER_TRY(transact(*session_.backend().saga_store(), deadline, wait));
-    return store_->lease(request, deadline);
-  }
-
-  /// Takes nothing, and only reports who holds the leases.
-  Result<LeaseGrant> stand_by(LeaseRequest request, Deadline deadline) {
-    request.at_most = 0;
-    request.routes.reset();
     return store_->lease(request, deadline);
   }
 

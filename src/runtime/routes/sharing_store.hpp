@@ -27,8 +27,7 @@ struct RouteSharing {
   std::function<void()> on_ready = {};
 };
 
-/// Its leases carry the routes in force, in place of `stored_routes`. Before the first lease, it
-/// completes the store's upgrade.
+/// Its leases carry the routes in force, in place of `stored_routes`.
 class SharingStore : public Store {
  public:
   /// Calls `close_relay`, and ends the process's entry in the registry before its leases.

@@ -109,9 +109,7 @@ std::shared_ptr<service::Service> retiring_service(const Session& session,
 
 Result<void> discount_reading_workers(Tables& tables, core::HousekeepingState& state) {
   const auto registry = POSTRIDER_TRY(read_registry(tables));
-  if (!core::is_read_by_workers(registry)) return {};
-  state.relay_has_lease = false;
-  if (registry.precedes_relay) state.relay_has_run = false;
+  if (core::is_read_by_workers(registry)) state.relay_has_lease = false;
   return {};
 }
 

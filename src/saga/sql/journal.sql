@@ -137,19 +137,19 @@ FROM {schema}{prefix}saga_instances
 WHERE finished_at >= :since
   AND (finished_at > :since OR id > :after)
   AND finished_at <= :before
-  AND fingerprint = 'code'
 ORDER BY finished_at, id
 LIMIT :limit;
 
 -- name: journal_erase_input
 -- The caller has locked the row. Primary key.
 UPDATE {schema}{prefix}saga_instances
-SET saga_data = 'null', progress = :progress, row_version = row_version + 1
+SET saga_data = CASE WHEN fingerprint = 'code' THEN 'null' ELSE '{}' END, progress = :progress,
+  row_version = row_version + 1
 WHERE id = :id;
 
 -- name: journal_erase_rows
--- Primary key.
+-- The rows of other steps have the replies of participants in this database. Primary key.
 UPDATE {schema}{prefix}saga_barrier
-SET reply = 'null'
+SET reply = CASE WHEN step LIKE 'local/%' THEN 'null' ELSE '{}' END
 WHERE saga_id = :id
-  AND step LIKE 'local/%';
+  AND length(reply) > 0;

@@ -201,6 +201,7 @@ Result<void> choose_adoption(const AdoptionRequest& request, AdoptionPlan& plan)
     method = AdoptionMethod::delete_rows;
   plan.record = {table.name(), method, mapping_text(mapping), earlier ? earlier->store : ""};
   const bool moved = method != AdoptionMethod::trigger;
+  plan.with_rows = request.with_rows.value_or(request.since || (moved && !earlier));
   if (earlier &&
       (earlier->method != method || (moved && changes_unsent_rows(table, *recorded, mapping)))) {
     return adoption_refused(fmt::format(
@@ -275,7 +276,7 @@ void plan_moving(const AdoptionRequest& request, AdoptionPlan& plan) {
   const RowSql row(plan.table);
   const auto name = row.literal(plan.table.name());
   const auto forget = forget_table(plan.table.dialect(), skips_table, plan.table.name());
-  if (plan.earlier && !request.with_rows) {
+  if (plan.earlier && !plan.with_rows) {
     const auto old_name = row.literal(plan.earlier->table);
     const auto former = with_unusable_key(plan.table, parse_mapping(plan.earlier->mapping).value());
     const auto is_left_alone = fmt::format(
@@ -293,9 +294,9 @@ void plan_moving(const AdoptionRequest& request, AdoptionPlan& plan) {
   } else {
     plan.bookkeeping.push_back(forget);
     const auto older = request.since ? row.created_before(*request.since) : "";
-    if (request.with_rows)
+    if (plan.with_rows)
       plan.rows_to_send = row.unsent() + (request.since ? " AND NOT " + older : "");
-    if (!request.with_rows || request.since) {
+    if (!plan.with_rows || request.since) {
       plan.rows_left_alone = row.unsent() + (request.since ? " AND " + older : "");
       plan.bookkeeping.push_back(fmt::format(
           "INSERT INTO {} (table_name, row_key)\nSELECT DISTINCT {}, {} FROM {} WHERE {}",
@@ -325,7 +326,7 @@ void plan_forwarding(const Adoptions& adoptions, const AdoptionRequest& request,
     for (auto& each : drop_forwarding(table.dialect(), plan.earlier->table, adoptions.triggers))
       plan.statements.push_back(std::move(each));
   }
-  if (!request.with_rows || (plan.earlier && !had_gap && !request.since)) return;
+  if (!plan.with_rows || (plan.earlier && !had_gap && !request.since)) return;
   const RowSql row(table);
   auto wanted = row.unsent();
   if (request.since) {

@@ -55,7 +55,9 @@ struct AdoptionRequest {
   std::string table;
   /// As for `--map`. What it leaves out is recognized, or kept from the table's earlier adoption.
   std::string mapping = {};
-  bool with_rows = false;
+  /// Whether the unsent rows that the table has are sent. By default they are, when a table whose
+  /// rows the relay marks or deletes is first adopted. A trigger cannot tell which rows are unsent.
+  std::optional<bool> with_rows = {};
   bool delete_rows = false;
   std::optional<Timestamp> since = {};  ///< limits `with_rows` to the rows created from then on
   std::string renamed_from = {};        ///< the name under which the table was adopted
@@ -71,6 +73,7 @@ struct AdoptionPlan {
   /// The relay or a trigger was at work on the table already.
   bool was_adopted = false;
   bool is_migrated = false;  ///< `outbox_adoptions` exists.
+  bool with_rows = false;    ///< It has the request's value, or the default.
   /// The condition for the rows `t` that the table has now and that will become events. It is
   /// empty if there are none.
   std::string rows_to_send;

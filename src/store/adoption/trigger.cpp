@@ -251,6 +251,8 @@ std::vector<std::string> install_on_postgres(const AdoptedTable& table,
                   "SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$\n{}\n$$",
                   function, trigger_body(table)));
   statements.push_back(fmt::format("REVOKE ALL ON FUNCTION {} FROM PUBLIC", function));
+  statements.emplace_back(
+      "DO $$ BEGIN PERFORM {schema}{prefix}postrider_revoke_api_privileges(NULL); END $$");
   if (!keeps_trigger) {
     statements.push_back(
         fmt::format("CREATE TRIGGER {{prefix}}postrider_forward AFTER INSERT ON {}\n"

@@ -118,6 +118,11 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      R"(CASE WHEN e.available_at GLOB '????-??-??T??:??:??.??????Z' THEN e.available_at
         ELSE strftime('%Y-%m-%dT%H:%M:%f000Z', e.available_at) END)",
      "e.available_at", "e.available_at"},
+    // The start of an event's lag. An imported event is due at its import, by a clock that may be
+    // a little ahead. An event that is not yet due still waits for a relay to read it.
+    everywhere("{waits_since}", R"(CASE
+        WHEN {event_available_at} BETWEEN e.created_at AND {now_plus_ms 60000}
+          THEN {event_available_at} ELSE e.created_at END)"),
     {"{and_slot}", "", ", @", ", @"},
     // In PostgreSQL's insert mode `direct`, no trigger gives an event its slot.
     {"{and_event_slot}", "",
@@ -152,7 +157,7 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      "guard_seq = e.seq) */"},
     // Each route with the number of its owed events, and the time of the first.
     everywhere("{owed_totals}", R"(SELECT t.route, t.events, coalesce(
-        (SELECT e.created_at FROM {schema}{prefix}outbox_events AS e {by_seq}
+        (SELECT {waits_since} FROM {schema}{prefix}outbox_events AS e {by_seq}
          WHERE {is_first_owed}),
         o.newest_at)
       FROM (

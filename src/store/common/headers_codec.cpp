@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/utf8.hpp"
+#include "values/event_bytes.hpp"
 
 namespace postrider::store {
 namespace {

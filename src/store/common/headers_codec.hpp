@@ -4,7 +4,6 @@
 ///
 /// Thread safety: functions without state.
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -12,10 +11,6 @@
 #include <postrider/result.hpp>
 
 namespace postrider::store {
-
-/// Longest header text that is decoded. Source: 64 headers of 8 KiB (`EventLimits`) in which every
-/// byte was written as a six-character escape.
-inline constexpr std::size_t most_header_text_bytes = 4U << 20U;
 
 /// One JSON object with the names in order. Errors: `invalid_argument` for a name or value that is
 /// not UTF-8, as JSON has no form for it.

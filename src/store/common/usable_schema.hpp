@@ -14,17 +14,9 @@ namespace postrider::store {
 /// database has a set which the configuration may have meant.
 inline constexpr std::string_view tables_are_elsewhere = "tables_elsewhere";
 
-/// The schema of the previous release, so that users may restart before they migrate.
-inline constexpr int oldest_usable_schema = 36;
-
-[[nodiscard]] inline std::string old_schema_message(int last_applied) {
+[[nodiscard]] inline std::string old_schema_message(int last_applied, int newest) {
   return "the database is at schema " + std::to_string(last_applied) + " and this build needs " +
-         std::to_string(oldest_usable_schema) + " or later. Run `postrider migrate`.";
-}
-
-/// Whether a database whose last step is `last_applied` can do without step `number`.
-[[nodiscard]] constexpr bool is_optional_step(int number, int last_applied) {
-  return last_applied >= oldest_usable_schema && number > last_applied;
+         std::to_string(newest) + ". Run `postrider migrate`.";
 }
 
 /// The other schema that our functions name on PostgreSQL, or our view on MySQL and MariaDB. It is

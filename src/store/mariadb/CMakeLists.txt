@@ -1,6 +1,6 @@
 postrider_library(store_mariadb
   SOURCES mariadb_factories.cpp
-  SUBJECTS connection binlog inbox jobs outbox schema doctor
+  SUBJECTS connection binlog jobs outbox schema doctor
   DEPENDS base values store_common store_sql
   PRIVATE_DEPENDS postrider_dep_libmariadb postrider_dep_fmt)
 

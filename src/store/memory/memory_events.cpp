@@ -24,7 +24,7 @@ Event to_event(const NewEvent& written, EventId id, Timestamp now) {
   event.payload = written.payload;
   event.content_type = written.content_type;
   event.headers = written.headers;
-  event.created_at = now;
+  event.created_at = written.created_at.value_or(now);
   event.available_at = written.available_at;
   return event;
 }

@@ -110,7 +110,9 @@ EventCounts count_events(const Tables& tables, Timestamp now) {
     ++counts.total;
     if (row.routed_at) continue;
     ++counts.unrouted;
-    keep_older(counts.oldest_unrouted_age, age(row.event->created_at, now));
+    const auto created_at = row.event->created_at;
+    const auto due = std::max(created_at, row.event->available_at.value_or(created_at));
+    keep_older(counts.oldest_unrouted_age, age(due <= now ? due : created_at, now));
   }
   return counts;
 }

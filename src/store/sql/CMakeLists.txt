@@ -14,6 +14,7 @@ postrider_library(store_sql
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
     inbox/inbox_traces.hpp inbox/inbox_traces.cpp
+    inbox/receipt_purge.hpp inbox/receipt_purge.cpp
     jobs/backlog_search.hpp jobs/backlog_search.cpp
     jobs/fetch_plan.hpp
     jobs/fetch_session.hpp jobs/fetch_session.cpp
@@ -59,6 +60,7 @@ postrider_library(store_sql
 postrider_embed_sql(store_sql
   FILES
     inbox/inbox_messages.sql
+    inbox/receipt_purge.sql
     jobs/expiry.sql
     jobs/fetch.sql
     jobs/job_operations.sql

@@ -11,44 +11,33 @@
 
 #include "base/try.hpp"
 #include "store/common/step_record.hpp"
-#include "store/common/usable_schema.hpp"
 #include "store/sql/rows.hpp"
 #include "store/sql/schema_repair.hpp"
 
 namespace postrider::store {
 namespace {
 
-/// Unfinished work that rolling one step back would lose. A step without an entry loses none.
+/// Data that is deleted with a step. A step without an entry loses none.
 struct RowsAtRisk {
-  int step;                    ///< which creates their table
+  int step;                    ///< which creates their table or column
   std::string_view statement;  ///< which counts them
   std::string_view rows;       ///< what they are
-  std::string_view remedy;     ///< how to finish them
 };
 
 constexpr std::array rows_at_risk = {
-    RowsAtRisk{30, "schema_owed_at_risk", "events that are owed to routes",
-               "Let the routes in `postrider status` catch up"},
-    RowsAtRisk{17, "schema_job_schedules_at_risk", "job schedules that were set at run time",
-               "Delete them with `postrider schedule delete`"},
-    RowsAtRisk{16, "schema_parts_at_risk", "stored messages that exceed max_allowed_packet",
-               "Resolve them with `postrider inbox`"},
-    RowsAtRisk{12, "schema_replays_at_risk", "unfinished replays",
-               "Let them finish, or run `postrider replay cancel`"},
-    RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas", "Let them finish"},
-    RowsAtRisk{6, "schema_messages_at_risk", "stored messages of receivers",
-               "Resolve them with `postrider inbox`"},
-    RowsAtRisk{4, "schema_jobs_at_risk", "waiting, running or failed jobs",
-               "Let the workers finish, resolve dead letters with `postrider dead`"},
-    RowsAtRisk{1, "schema_events_at_risk", "unsent events", "Let the relay finish"},
-    RowsAtRisk{1, "schema_deliveries_at_risk", "open or failed deliveries",
-               "Let the relay finish, resolve dead letters with `postrider dead`"}};
-
-/// Receivers store messages in the form of step 16 as soon as their table exists. So the script
-/// that converts them back runs even if that step was never applied.
-bool converts_stored_messages(const Migration& step, const AppliedSteps& applied) {
-  return step.number == 16 && applied.contains(6);
-}
+    RowsAtRisk{1, "schema_events_at_risk", "unsent events"},
+    RowsAtRisk{30, "schema_owed_at_risk", "events that are owed to routes"},
+    RowsAtRisk{1, "schema_deliveries_at_risk", "open or failed deliveries and jobs"},
+    RowsAtRisk{6, "schema_messages_at_risk", "stored messages of receivers"},
+    RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas"},
+    RowsAtRisk{12, "schema_replays_at_risk", "unfinished replays"},
+    RowsAtRisk{17, "schema_job_schedules_at_risk", "job schedules that were set at run time"},
+    RowsAtRisk{2, "schema_keys_at_risk", "idempotency keys"},
+    RowsAtRisk{3, "schema_receipts_at_risk", "receipts"},
+    RowsAtRisk{7, "schema_answers_at_risk", "answers of saga participants"},
+    RowsAtRisk{1, "schema_history_at_risk", "events and jobs, including finished ones"},
+    RowsAtRisk{41, "schema_erasures_at_risk", "marks of erased events"},
+    RowsAtRisk{41, "schema_horizons_at_risk", "records of purged receipts"}};
 
 /// Without transactional DDL, a rollback that was killed may have dropped the table or the column
 /// already. 1146 and 1054 are those errors in MariaDB and MySQL.
@@ -57,6 +46,37 @@ Result<void> unless_table_is_gone(Result<void> read) {
     return {};
   return read;
 }
+
+/// Looks at every step that is still to be rolled back, so that a refusal comes before the first.
+Result<std::vector<std::string>> count_rows_at_risk(Connection& database,
+                                                    const AppliedSteps& applied, int target) {
+  std::vector<std::string> counts;
+  for (const auto& risk : rows_at_risk) {
+    if (risk.step <= target || !applied.contains(risk.step)) continue;
+    auto count = database.named(risk.statement);
+    if (count.next() && count.integer(0) > 0)
+      counts.push_back(fmt::format("{}: {}", risk.rows, count.integer(0)));
+    POSTRIDER_TRY(unless_table_is_gone(count.result()));
+  }
+  return counts;
+}
+
+// `source create` and `migrate --adopt` create these objects. A replication slot that outlived its
+// table would retain WAL forever, and an adopted table's inserts would fail without outbox_events.
+// The last function has a trigger on postrider_schema, which is dropped after all functions.
+constexpr std::string_view postgres_removal = R"sql(DO $$
+BEGIN
+  IF to_regclass('{schema}{prefix}outbox_wal') IS NOT NULL THEN
+    RAISE EXCEPTION 'WAL mode is set up: run `postrider source drop wal` first'
+    USING ERRCODE = 'PR002';
+  END IF;
+END
+$$;
+DROP FUNCTION IF EXISTS {schema}{prefix}outbox_notify_relays() CASCADE;
+DROP FUNCTION IF EXISTS {schema}{prefix}outbox_forward_text() CASCADE;
+DROP FUNCTION IF EXISTS {schema}{prefix}outbox_forward_bytea() CASCADE;
+DROP FUNCTION IF EXISTS {schema}{prefix}postrider_keep_step_order() CASCADE;
+)sql";
 
 constexpr int identity_step = 27;
 
@@ -151,7 +171,9 @@ Result<std::vector<MigrationStep>> SqlMigrator::steps(Deadline deadline) {
   if (!applied && applied.error().code != ErrorCode::not_found) return applied.error();
   std::vector<MigrationStep> all;
   for (const auto& step : database_->migrations()) {
-    const auto scripts = scripts_for(step);
+    auto scripts = scripts_for(step);
+    if (step.number == 1)
+      scripts.down = removal_script({database_->migrations(), ""}, database_->dialect());
     all.push_back({step.number, std::string(step.name), render(scripts.up), render(scripts.down),
                    applied.ok() && applied->contains(step.number)});
   }
@@ -189,20 +211,33 @@ Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline dea
   });
   if (!ran) return ran.error();
   // A store that has just been created has nothing to repair.
-  if ((done.empty() || done.front() > 1) &&
-      target.value_or(oldest_usable_schema) >= oldest_usable_schema)
+  const int newest = database_->migrations().back().number;
+  if ((done.empty() || done.front() > 1) && target.value_or(newest) == newest)
     POSTRIDER_TRY(repair(deadline));
   return done;
 }
 
+Result<std::vector<std::string>> SqlMigrator::data_at_risk(int target, Deadline deadline) {
+  POSTRIDER_TRY(check_rollback_target(target));
+  const auto found = read_steps(deadline);
+  if (!found && found.error().code != ErrorCode::not_found) return found.error();
+  if (!found || found->empty()) return std::vector<std::string>();
+  return database_->read(deadline, [&]() -> Result<std::vector<std::string>> {
+    const auto applied = POSTRIDER_TRY(known_steps());
+    return count_rows_at_risk(*database_, applied, target);
+  });
+}
+
 Result<std::vector<int>> SqlMigrator::down(int target, bool even_with_rows, Deadline deadline) {
-  if (auto checked = check_target(target); !checked) return checked.error();
+  POSTRIDER_TRY(check_rollback_target(target));
   if (database_->dialect() != Dialect::sqlite) {  // A script may call one of our functions.
     POSTRIDER_TRY(read_steps(deadline));
     POSTRIDER_TRY(relocate(deadline));
   }
   std::vector<int> done;
   const auto ran = around_all(deadline, [&]() -> Result<void> {
+    if (target == 0)
+      return around_step(deadline, [&] { return remove_everything(even_with_rows, done); });
     const auto all = database_->migrations();
     for (auto step = all.rbegin(); step != all.rend() && step->number > target; ++step) {
       auto undone =
@@ -238,6 +273,19 @@ Result<void> SqlMigrator::check_target(std::optional<int> target) const {
   if (!target || (*target >= 0 && *target <= newest)) return {};
   return database_->error(ErrorCode::invalid_argument, Disposition::reject,
                           fmt::format("there is no schema {}. Give 0 to {}.", *target, newest));
+}
+
+Result<void> SqlMigrator::check_rollback_target(int target) const {
+  POSTRIDER_TRY(check_target(target));
+  int lowest = 0;
+  for (const auto& step : database_->migrations())
+    lowest = step.down.empty() ? step.number : lowest;
+  if (target == 0 || target >= lowest) return {};
+  return database_->error(
+      ErrorCode::invalid_argument, Disposition::reject,
+      fmt::format("this version rolls back no further than to schema {}. For schema {}, continue "
+                  "with the previous release. To remove Postrider's tables, give 0.",
+                  lowest, target));
 }
 
 /// Returns the applied steps, or an error if a newer build has added one: only it can undo that.
@@ -283,37 +331,45 @@ Result<void> SqlMigrator::roll_back(const Migration& step, int target, bool even
                                     std::vector<int>& done) {
   const auto applied = known_steps();
   if (!applied) return applied.error();
-  const bool is_applied = applied->contains(step.number);
-  if (!is_applied && !converts_stored_messages(step, *applied)) return {};
-  if (!even_with_rows) {
-    if (auto checked = check_nothing_lost(*applied, target); !checked) return checked;
-  }
-  const auto objects = find_objects(*database_);
-  if (!objects) return objects.error();
-
-  const auto doing = fmt::format("migration {} down", step.number);
-  auto ran = run_script(objects->down_script(scripts_for(step).down), doing);
-  if (!is_applied) return unless_table_is_gone(std::move(ran));
-  if (!ran) return ran;
+  if (!applied->contains(step.number)) return {};
+  if (!even_with_rows) POSTRIDER_TRY(check_nothing_lost(*applied, target));
+  const auto objects = POSTRIDER_TRY(find_objects(*database_));
+  POSTRIDER_TRY(run_script(objects.down_script(scripts_for(step).down),
+                           fmt::format("migration {} down", step.number)));
   done.push_back(step.number);
-  if (applied->size() == 1) return database_->named("schema_drop").run();
   return database_->named("schema_delete").bind(":number", std::int64_t{step.number}).run();
 }
 
-/// Looks at every step that is still to be rolled back, so that a refusal comes before the first.
-Result<void> SqlMigrator::check_nothing_lost(const AppliedSteps& applied, int target) {
-  for (const auto& risk : rows_at_risk) {
-    if (risk.step <= target || !applied.contains(risk.step)) continue;
-    auto count = database_->named(risk.statement);
-    if (count.next() && count.integer(0) > 0) {
-      return database_->error(
-          ErrorCode::conflict, Disposition::reject,
-          fmt::format("{} would be lost: {}. Step {:03} holds them. {}, or pass --even-with-rows.",
-                      risk.rows, count.integer(0), risk.step, risk.remedy));
-    }
-    if (auto read = unless_table_is_gone(count.result()); !read) return read;
-  }
+Result<void> SqlMigrator::remove_everything(bool even_with_rows, std::vector<int>& done) {
+  const auto applied = POSTRIDER_TRY(known_steps());
+  if (applied.empty()) return {};
+  if (!even_with_rows) POSTRIDER_TRY(check_nothing_lost(applied, 0));
+  const auto objects = POSTRIDER_TRY(find_objects(*database_));
+  // Without transactional DDL, an interrupted step may have left tables.
+  const int last_step = applied.rbegin()->first + 1;
+  POSTRIDER_TRY(run_script(removal_script(objects, database_->dialect(), true, last_step),
+                           "removal of the tables"));
+  for (auto step = applied.rbegin(); step != applied.rend(); ++step)
+    done.push_back(step->first);
   return {};
+}
+
+Result<void> SqlMigrator::check_nothing_lost(const AppliedSteps& applied, int target) {
+  const auto counts = POSTRIDER_TRY(count_rows_at_risk(*database_, applied, target));
+  if (counts.empty()) return {};
+  return database_->error(
+      ErrorCode::conflict, Disposition::reject,
+      fmt::format("data would be lost ({}). To delete it, pass --even-with-rows.",
+                  fmt::join(counts, "; ")));
+}
+
+std::string removal_script(const SchemaObjects& objects, Dialect dialect, bool with_view,
+                           int last_step) {
+  const bool is_postgres = dialect == Dialect::postgres;
+  const auto drops = objects.drop_script(last_step, is_postgres);
+  return fmt::format("{}{}DROP TABLE IF EXISTS {{schema}}{{prefix}}postrider_schema;\n",
+                     is_postgres ? postgres_removal : "",
+                     with_view ? drops : without_outbox_view(drops));
 }
 
 Result<SchemaObjects> find_objects(Connection& connection) {

@@ -4,6 +4,7 @@
 /// apart, whether a step is a transaction, and how a script is run.
 
 #include <functional>
+#include <limits>
 #include <optional>
 #include <string>
 
@@ -26,6 +27,7 @@ class SqlMigrator : public Migrator {
 
   Result<std::vector<MigrationStep>> steps(Deadline deadline) final;
   Result<std::vector<int>> up(std::optional<int> target, Deadline deadline) final;
+  Result<std::vector<std::string>> data_at_risk(int target, Deadline deadline) final;
   Result<std::vector<int>> down(int target, bool even_with_rows, Deadline deadline) final;
 
  private:
@@ -50,6 +52,7 @@ class SqlMigrator : public Migrator {
   virtual Result<void> run_script(std::string_view sql, const std::string& doing) = 0;
 
   [[nodiscard]] Result<void> check_target(std::optional<int> target) const;
+  [[nodiscard]] Result<void> check_rollback_target(int target) const;
   /// Repairs tables that have been copied or renamed. Requires: the connection is ready.
   Result<void> relocate(Deadline deadline);
   /// Restores the rows and the objects that follow from the migrations.
@@ -61,6 +64,7 @@ class SqlMigrator : public Migrator {
                      std::optional<SchemaObjects>& objects, std::vector<int>& done);
   Result<void> roll_back(const Migration& step, int target, bool even_with_rows,
                          std::vector<int>& done);
+  Result<void> remove_everything(bool even_with_rows, std::vector<int>& done);
   Result<void> check_nothing_lost(const AppliedSteps& applied, int target);
 
   Connection* database_;
@@ -68,6 +72,12 @@ class SqlMigrator : public Migrator {
 
 /// Looks up the objects that have the names of ours. Requires: the connection is ready.
 [[nodiscard]] Result<SchemaObjects> find_objects(Connection& connection);
+
+/// Returns the script that drops all of our objects, and last the record of the steps. It can be
+/// repeated after an interruption, and still has its placeholders.
+[[nodiscard]] std::string removal_script(const SchemaObjects& objects, Dialect dialect,
+                                         bool with_view = true,
+                                         int last_step = std::numeric_limits<int>::max());
 
 /// Returns the steps as scripts for other tools. The first begins with `create_bookkeeping`. A
 /// step's own SQL goes through `adapt` if that is given, and then the whole script through

@@ -160,6 +160,7 @@ std::optional<std::string> id_text(const std::optional<DispatchId>& id) {
 Result<void> bind_event_fields(Query& row, const NewEvent& event, const EventId& id) {
   row.bind(":id", id_text(id.value())).bind(":type", event.type);
   row.bind(":content_type", event.content_type).bind_if(":available_at", event.available_at);
+  row.bind_if(":created_at", event.created_at);
   if (event.aggregate) {
     row.bind(":aggregate_type", event.aggregate->type).bind(":aggregate_id", event.aggregate->id);
   }

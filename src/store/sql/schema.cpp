@@ -66,14 +66,12 @@ Result<void> check_no_other_set(Session& session) {
 Result<void> compare_steps(const Connection& connection, const AppliedSteps& applied) {
   const int has = applied.empty() ? 0 : applied.rbegin()->first;
   for (const auto& step : connection.migrations()) {
-    if (is_optional_step(step.number, has)) break;
     const auto found = applied.find(step.number);
     if (found == applied.end()) {
       return schema_mismatch_in(
           connection,
           has < step.number
-              ? fmt::format("{} It upgrades to schema {}.", old_schema_message(has),
-                            connection.migrations().back().number)
+              ? old_schema_message(has, connection.migrations().back().number)
               : fmt::format("the database lacks step {} of the schema. Run `postrider migrate`.",
                             step.number));
     }

@@ -1,9 +1,5 @@
 -- The record of migrations. Each store has its own schema_create, schema_exists and schema_objects.
 
--- name: schema_drop
--- After the last migration was taken back.
-DROP TABLE {schema}{prefix}postrider_schema;
-
 -- name: schema_applied
 -- The steps that the database has. Primary key.
 SELECT number, name
@@ -41,23 +37,29 @@ INSERT INTO {schema}{prefix}postrider_schema (number, name)
 VALUES (:number, :name);
 
 -- name: schema_delete
--- Forgets a step that was taken back.
+-- Forgets a step that was rolled back.
 DELETE FROM {schema}{prefix}postrider_schema
-WHERE number IN (:number, 0 - :number);
+WHERE number = :number;
 
 -- name: schema_messages_at_risk
 -- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
 SELECT count(*)
 FROM {schema}{prefix}inbox_messages;
 
--- name: schema_parts_at_risk
--- Only MySQL and MariaDB store messages in parts.
-SELECT 0;
+-- name: schema_keys_at_risk
+-- Without them, a repeated request writes a second event. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_keys;
 
--- name: schema_parts_at_risk_mariadb
--- Primary key.
-SELECT count(DISTINCT inbox_id)
-FROM {schema}{prefix}inbox_parts;
+-- name: schema_receipts_at_risk
+-- Without them, a repeated message takes effect again. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}inbox_receipts;
+
+-- name: schema_answers_at_risk
+-- Without them, a repeated command of a saga takes effect again. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}saga_barrier;
 
 -- name: schema_sagas_at_risk
 -- Sagas that have not finished. Reads the whole table.
@@ -77,13 +79,21 @@ SELECT count(*)
 FROM {schema}{prefix}outbox_job_schedules
 WHERE declared_until IS NULL;
 
--- name: schema_jobs_at_risk
--- Jobs that are open or are dead letters. Reads the whole table.
+-- name: schema_history_at_risk
+-- Reads the whole table.
 SELECT count(*)
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.kind = 'job'
-  AND d.current = {true}
-  AND d.status IN ('pending', 'dispatched', 'failed');
+FROM {schema}{prefix}outbox_events;
+
+-- name: schema_erasures_at_risk
+-- Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_events
+WHERE erased_at IS NOT NULL;
+
+-- name: schema_horizons_at_risk
+-- Without them, a message whose receipt was purged takes effect again. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}inbox_horizons;
 
 -- name: schema_events_at_risk
 -- Events that have not left. Index: outbox_events_unrouted.
@@ -91,7 +101,7 @@ SELECT count(*)
 FROM {unrouted_events};
 
 -- name: schema_deliveries_at_risk
--- Deliveries that are open or are dead letters. Reads the whole table.
+-- Deliveries and jobs that are open or are dead letters. Reads the whole table.
 SELECT count(*)
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.current = {true}

@@ -54,6 +54,19 @@ std::string part_created_by(std::string_view line) {
   return has(" FUNCTION ") ? "function" : "";
 }
 
+/// Returns the arguments of a CREATE FUNCTION as DROP FUNCTION takes them, without defaults.
+/// Neither a type nor a default has a comma or a parenthesis.
+std::string arguments_in(std::string_view head) {
+  take_until(head, "(");
+  std::vector<std::string_view> arguments;
+  for (auto list = take_until(head, ")"); !list.empty();) {
+    auto argument = take_until(list, ",");
+    argument.remove_prefix(std::min(argument.find_first_not_of(" \n"), argument.size()));
+    arguments.push_back(take_until(argument, " DEFAULT "));
+  }
+  return fmt::format("({})", fmt::join(arguments, ", "));
+}
+
 /// Whether `body` is `written` with any text in place of its placeholders. Tools that run printed
 /// migrations may change the white space.
 bool is_body(std::string written, std::string body) {
@@ -104,7 +117,13 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
     if (!part.empty()) created_parts_.emplace(object_in(line), Object{part, {}, "", step});
     if (part == "function") {
       auto rest = sql.substr(static_cast<std::size_t>(line.data() - sql.data()));
-      take_until(rest, "AS $");
+      const auto head = take_until(rest, "AS $");
+      const bool needs_a_table = head.find("{prefix}", head.find('(')) != std::string_view::npos;
+      const auto is_same = [&](const Droppable& other) {
+        return other.name == object_in(line) && other.arguments == arguments_in(head);
+      };
+      if (std::ranges::none_of(in_order_, is_same))
+        in_order_.push_back({part, object_in(line), step, arguments_in(head), needs_a_table});
       const auto quote = fmt::format("${}$", take_until(rest, "$"));
       created_functions_.emplace(object_in(line), take_until(rest, quote));
     }
@@ -113,6 +132,7 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
       if (auto column = leading_name(line); !column.empty()) table->columns.insert(column);
     } else if (const auto kind = kind_created_by(line); !kind.empty()) {
       const auto [object, is_new] = created_.emplace(object_in(line), Object{kind, {}, "", step});
+      if (is_new) in_order_.push_back({kind, object->first, step});
       table = is_new && kind == "table" ? &object->second : nullptr;
     }
   }
@@ -256,6 +276,27 @@ std::string SchemaObjects::down_script(std::string_view sql) const {
   };
   const auto script = partition_script(sql, drops_foreign).second;
   return owner_of(outbox_view) == Owner::postrider ? script : without_outbox_view(script);
+}
+
+std::string SchemaObjects::drop_script(int last_step, bool has_drop_sequence) const {
+  std::string views;
+  std::string tables;
+  std::string rest;
+  // Each statement goes in front, so a table is dropped before those that it refers to.
+  for (const auto& object : in_order_) {
+    const bool is_function = object.kind == "function";
+    if (object.step > last_step || (!is_function && owner_of(object.name) == Owner::application))
+      continue;
+    const auto drop = [&](std::string& group, std::string_view word) {
+      group.insert(0, fmt::format("DROP {} IF EXISTS {{schema}}{{prefix}}{}{};\n", word,
+                                  object.name, object.arguments));
+    };
+    if (object.kind == "view") drop(views, "VIEW");
+    if (object.kind == "table") drop(tables, "TABLE");
+    if (object.kind == "sequence") drop(rest, has_drop_sequence ? "SEQUENCE" : "TABLE");
+    if (is_function) drop(object.needs_a_table ? tables : rest, "FUNCTION");
+  }
+  return views + tables + rest;
 }
 
 std::string without_outbox_view(std::string_view sql) {

@@ -55,12 +55,23 @@ class SchemaObjects {
   /// Does the same, and also leaves out the DROP of every other object that is not ours.
   [[nodiscard]] std::string down_script(std::string_view sql) const;
 
+  /// Returns the statements that drop what the steps up to `last_step` create, if it exists and
+  /// does not belong to the application. None of them cascades.
+  [[nodiscard]] std::string drop_script(int last_step, bool has_drop_sequence) const;
+
  private:
   struct Object {
     std::string kind;
     std::set<std::string> columns;
     std::string definition;
     int step = 0;  // the first one that creates it
+  };
+  struct Droppable {
+    std::string kind;
+    std::string name;
+    int step = 0;
+    std::string arguments = {};  // of a function, in parentheses
+    bool needs_a_table = false;  // Such a function must be dropped before the tables.
   };
   enum class Owner { nobody, postrider, application };
 
@@ -72,6 +83,7 @@ class SchemaObjects {
 
   std::string prefix_;
   std::map<std::string, Object> created_;        // by name without the prefix
+  std::vector<Droppable> in_order_;              // the same and the functions, as they are created
   std::map<std::string, Object> existing_;       // by full name
   std::map<std::string, Object> created_parts_;  // indexes, triggers and functions
   // Triggers and functions do not share their names with tables. A trigger has its table as value.

@@ -1,6 +1,6 @@
 postrider_library(store_sqlite
   SOURCES sqlite_factories.cpp
-  SUBJECTS connection inbox outbox schema doctor
+  SUBJECTS connection outbox schema doctor
   DEPENDS base values store_common store_sql
   PRIVATE_DEPENDS postrider_dep_sqlite3 postrider_dep_fmt Threads::Threads)
 

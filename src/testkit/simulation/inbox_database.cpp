@@ -40,6 +40,8 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
   Result<InboxTraces> find_traces(const InboxLookup& lookup) override {
     return statement([&]() -> Result<InboxTraces> {
       InboxTraces traces;
+      if (!run_.planted("horizon_not_read_ahead"))
+        traces.horizon_ms = database_.horizon.received_ms;
       for (const auto& id : lookup.ids) {
         if (database_.receipts.select(autocommit, id) != nullptr) traces.ids.insert(id);
       }
@@ -84,11 +86,12 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
                          bool halt) override {
     return statement([&]() -> Result<InboxLine> {
       InboxLine found;
+      if (!run_.planted("horizon_ignored")) found.horizon = database_.horizon;
       if (const auto* own = messages_.select(transaction_, key_of(identity)))
         found.own_id = own->entry.id;
       const auto* const head = head_of(place.ordering_key, halt);
       if (head == nullptr || run_.planted("line_ignored")) return found;
-      return InboxLine{found.own_id, head->id, head->place.version};
+      return InboxLine{found.own_id, head->id, head->place.version, false, found.horizon};
     });
   }
 

@@ -51,6 +51,7 @@ struct InboxDatabase {
   SqlTable<ContentHash, std::string> receipts{sql};
   SqlTable<StoredMessage, Identity> messages{sql};
   SqlTable<std::int64_t, std::string> versions{sql};
+  ReceiptHorizon horizon;
   std::vector<TransactionId> orphans;  ///< their clients are gone, and the server has not noticed
 };
 

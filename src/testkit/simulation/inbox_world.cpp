@@ -56,6 +56,7 @@ class InboxWorld {
   void stop_receiver();
   void rebalance();
   void resolve_dead_letters();
+  void purge_receipts();
   void play_healed();
 
   void start(Process& receiver);
@@ -130,6 +131,7 @@ void InboxWorld::play() {
       {&InboxWorld::stop_receiver, 3, false},
       {&InboxWorld::rebalance, 10, false},
       {&InboxWorld::resolve_dead_letters, 5, false},
+      {&InboxWorld::purge_receipts, 20, false},
   });
   history_.note("receivers: concurrency {}, retries {}, halt_on_failure {}, versions {}",
                 options_.concurrency, options_.retry_delays.size(), options_.halt_on_failure,
@@ -202,7 +204,10 @@ void InboxWorld::publish_again() {
 // Versions are for transports that do not keep the order.
 void InboxWorld::enqueue(std::size_t index) {
   const bool overtakes = choices_.chance(40) && options_.versions != VersionPolicy::accept;
-  (overtakes ? queue_.emplace_front() : queue_.emplace_back()).body = std::to_string(index);
+  auto& message = overtakes ? queue_.emplace_front() : queue_.emplace_back();
+  message.body = std::to_string(index);
+  // Message n was first sent, and got its receipt, in millisecond n + 1.
+  message.properties["timestamp"] = std::to_string(std::stoul(published_[index].event.id) + 1);
 }
 
 void InboxWorld::rebalance() {
@@ -342,6 +347,7 @@ void InboxWorld::finish(Process& receiver, std::uint64_t number,
   if (code == inbox_code::version_gap) history_.reach(Situation::version_gap_awaited);
   if (code == inbox_code::content_conflict) history_.reach(Situation::content_conflict_kept);
   if (code == inbox_code::receiver_crashed) history_.reach(Situation::receiver_poison_found);
+  if (code == inbox_code::older_than_receipts) history_.reach(Situation::copy_outlives_receipt);
 }
 
 bool InboxWorld::begin_shared(Process& receiver) {
@@ -414,7 +420,7 @@ void InboxWorld::end_orphan() {
   if (!database_.orphans.empty()) database_.sql.roll_back(choices_.take_from(database_.orphans));
 }
 
-// Poison is discarded, forgeries are left alone, and the rest is retried.
+// Poison and old copies are discarded, forgeries are left alone, and the rest is retried.
 void InboxWorld::resolve_dead_letters() {
   const auto retry = [&](StoredMessage& row) {
     row.entry.status = InboxStatus::pending;
@@ -427,15 +433,35 @@ void InboxWorld::resolve_dead_letters() {
     auto& letter = published_[std::stoul(row.message.body)];
     if (row.entry.status != InboxStatus::failed || letter.forged) return;
     const auto id = database_.sql.begin();
-    auto status = letter.kills ? messages.erase(id, key) : messages.update(id, key, retry);
-    if (letter.kills && status == SqlStatus::ok) {
+    const bool discards = letter.kills || row.entry.failure_code == inbox_code::older_than_receipts;
+    auto status = discards ? messages.erase(id, key) : messages.update(id, key, retry);
+    if (discards && status == SqlStatus::ok) {
       status = database_.receipts.insert(id, key.first, {key.second}, IfDuplicate::ignore);
     }
     if (status != SqlStatus::ok && status != SqlStatus::no_row) return database_.sql.roll_back(id);
     database_.sql.commit(id);
-    history_.note("an operator {} {}", letter.kills ? "discards" : "retries", key.first);
+    history_.note("an operator {} {}", discards ? "discards" : "retries", key.first);
     letter.settled = letter.settled || letter.kills;
   });
+}
+
+// A retention period outlasts any work in progress, so the purge waits until there is none.
+void InboxWorld::purge_receipts() {
+  const auto is_busy = [](const Process& receiver) {
+    return receiver.revoked || receiver.shared || !receiver.handlers.empty();
+  };
+  if (!unacknowledged_.empty() || std::ranges::any_of(receivers_, is_busy)) return;
+  auto& horizon = database_.horizon.received_ms;
+  for (; horizon < std::ssize(published_); ++horizon) {
+    const auto& oldest = published_[static_cast<std::size_t>(horizon)];
+    if (oldest.forged) continue;
+    if (!oldest.settled || is_stored(oldest.event.payload)) return;
+    const auto id = database_.sql.begin();
+    if (database_.receipts.erase(id, oldest.event.id) != SqlStatus::ok)
+      return database_.sql.roll_back(id);
+    database_.sql.commit(id);
+    history_.note("the receipt of {} is purged", oldest.event.id);
+  }
 }
 
 // ---- checks

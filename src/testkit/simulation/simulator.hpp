@@ -67,6 +67,7 @@ enum class Situation : std::uint8_t {
   version_gap_awaited,
   content_conflict_kept,
   receiver_poison_found,
+  copy_outlives_receipt,
   // saga
   compensation_retried,
   undo_before_action,
@@ -132,6 +133,7 @@ inline constexpr auto situation_names =
                                      "version_gap_awaited",
                                      "content_conflict_kept",
                                      "receiver_poison_found",
+                                     "copy_outlives_receipt",
                                      "compensation_retried",
                                      "undo_before_action",
                                      "undo_given_up",

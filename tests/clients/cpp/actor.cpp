@@ -36,6 +36,7 @@ SagaReply take_effect(const Transaction& tx, const Order& order) {
   static_cast<void>(*sql.run(
       {"effect", "INSERT INTO effects (name) VALUES (:name)", {{":name", order.name}}, {}}));
   add(tx, EffectDone{order.name});
+  if (order.then == "enqueue") enqueue(tx, JobType<Order>("follow_up", {.queue = "later"}), order);
   if (order.then == "refuse") return {AnswerKind::refused, "sold_out"};
   if (order.then == "throw") throw std::runtime_error("thrown on purpose");
   if (order.then == "swallow")

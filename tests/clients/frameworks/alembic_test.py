@@ -62,8 +62,7 @@ class Steps(unittest.TestCase):
 
     @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has invalid indexes.")
     def test_an_invalid_index_is_refused(self):
-        self.upgrade()
-        self.db.cli("migrate", "--down-to=18")
+        self.db.cli("migrate", "--to-step=18")
         self.db.sql("CREATE INDEX outbox_deliveries_time_idx ON outbox_deliveries (route)")
         self.db.sql("UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'outbox_deliveries_time_idx'::regclass")
         self.assertRaisesRegex(sqlalchemy.exc.DBAPIError, "outbox_deliveries_time_idx is invalid", self.upgrade)

@@ -459,10 +459,9 @@ POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
 
     def test_migrate_continues_the_steps_of_the_program_and_keeps_the_tables_when_reversed(self):
         names = [f"--{key.lower()}={name}" for key, name in self.names.items()]
-        self.db.cli("migrate", *names)
-        self.db.cli("job", "enqueue", "old", "--queue=default", *names)
-        self.db.cli("migrate", "--down-to=13", *names)
+        self.db.cli("migrate", "--to-step=13", *names)
         self.manage("migrate")
+        self.db.cli("job", "enqueue", "old", "--queue=default", *names)
         self.manage("migrate", "postrider", "zero")
         self.assertIn("up to date", self.db.cli("migrate", *names))
         self.assertEqual(len(json.loads(self.db.cli("job", "list", "--format=json", *names))["jobs"]), 1)

@@ -167,6 +167,8 @@ func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt
 		err = a.takeSteps(ctx, tx, attempt, given)
 	}
 	switch {
+	case given.Then == "enqueue" && err == nil:
+		_, err = a.client.Enqueue(ctx, tx, postrider.NewJob{Name: "follow_up", Queue: "later"})
 	case given.Then == "refuse":
 		return nil, postrider.Refuse("sold_out")
 	case given.Then == "throw":

@@ -46,6 +46,7 @@ function takeEffect(PDO $pdo, stdClass $payload, bool $isFirst): void
     }
     try {
         match ($payload->then ?? null) {
+            'enqueue' => (new Postrider($pdo, prefix()))->enqueue('follow_up', [], queue: 'later'),
             'throw' => throw new Exception('thrown on purpose'),
             'swallow' => $pdo->exec(getenv('CLIENT_STORE') === 'postgres' ? 'SELECT 1 / 0' : 'ROLLBACK'),
             default => null,

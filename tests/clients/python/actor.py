@@ -426,6 +426,8 @@ def steps_of(attempt, tx):
     for step in attempt.payload.get("steps", []):
         if attempt.number == 1 or not step.startswith("once "):
             yield take_step(attempt, tx, *step.removeprefix("once ").split(" ", 1))
+    if then == "enqueue":
+        yield method(client, "enqueue")(tx, "follow_up", {}, queue="later")
     if then == "refuse":
         raise postrider.Refused("sold_out")
     if then == "throw":

@@ -26,6 +26,41 @@ TEST_F(NatsFaults, F69_repeated_acknowledgements_give_one_outcome) {
   expect_all_confirmed(sender().send(sendables(50)), 50);
 }
 
+TEST_F(NatsFaults, A_stream_in_memory_gets_nothing_unless_the_route_allows_the_loss) {
+  broker_->recreate(R"(,"storage":"memory")");
+  EXPECT_EQ(sender().result(), "unavailable config_invalid");
+  EXPECT_THAT(broker_->received(), IsEmpty());
+
+  broker_->options.allow_loss = true;
+
+  EXPECT_EQ(sender().result(), "confirmed");
+}
+
+TEST_F(NatsFaults, A_later_stream_in_memory_stops_the_route_until_it_is_on_disk) {
+  broker_->options.stream = "";
+  broker_->options.subject = "{type}";
+  const auto to = [](const char* subject) {
+    return event_with([&](Event& event) { event.type = subject; });
+  };
+  auto relay = sender();
+  ASSERT_EQ(relay.result(to("events.a")), "confirmed");
+  ASSERT_EQ(relay.result(to("later.a")), "unavailable stream_missing");
+
+  broker_->server.add_stream("later", R"(,"storage":"memory")");
+
+  EXPECT_THAT(relay.results({to("events.a"), to("later.a"), to("events.b")}),
+              ElementsAre("confirmed", "unavailable config_invalid", "unavailable config_invalid"));
+  broker_->server.api("STREAM.DELETE.later");
+  broker_->server.add_stream("later");
+  EXPECT_TRUE(comes_true([&] { return relay.result(to("later.a")) == "confirmed"; }));
+}
+
+TEST_F(NatsFaults, A_user_who_may_not_see_the_stream_can_publish) {
+  broker_->forbid("$JS.API.>");
+
+  expect_all_confirmed(sender().send(sendables(50)), 50);
+}
+
 TEST_F(NatsFaults, F73_a_refusal_in_a_window_concerns_that_message_alone) {
   broker_->recreate(R"(,"max_msg_size":1000)");
 

@@ -51,10 +51,11 @@ class NatsHarness final : public BrokerHarness {
   void delete_destination() override { server.api("STREAM.DELETE.events"); }
   void limit_message_size() override { recreate(R"(,"max_msg_size":1048576)"); }
   void set_password(const std::string& text) override { server.reload(users(text)); }
-  void forbid_publishing() override {
-    server.reload(users(password, R"(, permissions: {publish: {deny: "events.>"}})"));
-  }
+  void forbid_publishing() override { forbid("events.>"); }
 
+  void forbid(const std::string& subjects) {
+    server.reload(users(password, ", permissions: {publish: {deny: \"" + subjects + "\"}}"));
+  }
   void recreate(const std::string& stream_settings) {
     delete_destination();
     server.add_stream("events", stream_settings);

@@ -25,15 +25,14 @@ class RedisFaults : public BrokerTest<RedisHarness> {
   }
   /// Returns when it has the stream.
   std::unique_ptr<RedisServer> start_replica() {
-    auto replica =
-        std::make_unique<RedisServer>(RedisHarness::user() + "appendonly no\nreplicaof 127.0.0.1 " +
-                                      std::to_string(broker_->server.port()));
+    auto replica = std::make_unique<RedisServer>(RedisHarness::user() + "replicaof 127.0.0.1 " +
+                                                 std::to_string(broker_->server.port()));
     EXPECT_TRUE(comes_true([&] { return replica->call({"ROLE"}).at(3) == "connected"; }));
     return replica;
   }
   /// A primary that answers the first XADD with `reply`.
   static ScriptedPeer primary_answering(const std::string& reply) {
-    return ScriptedPeer({"", "*2\r\n+role\r\n+master\r\n", "+info\r\n", reply});
+    return ScriptedPeer({"", "*2\r\n+role\r\n+master\r\n", "+aof_enabled:1\r\n", reply});
   }
 };
 
@@ -120,6 +119,32 @@ TEST_F(RedisFaults, F94_a_server_that_may_evict_the_stream_gets_nothing) {
 
   EXPECT_THAT(sender().try_send({sendable()}).at(0).detail, HasSubstr("noeviction"));
   EXPECT_THAT(broker_->received(), IsEmpty());
+}
+
+TEST_F(RedisFaults, A_server_that_does_not_report_an_append_only_file_gets_nothing) {
+  set("appendonly", "no");
+  EXPECT_THAT(sender().try_send({sendable()}).at(0).detail, HasSubstr("appendonly yes"));
+  broker_->server.call({"ACL", "SETUSER", "relay", "-info"});
+  EXPECT_THAT(sender().try_send({sendable()}).at(0).detail, HasSubstr("Allow the user INFO"));
+  EXPECT_THAT(broker_->received(), IsEmpty());
+
+  broker_->options.allow_loss = true;
+
+  EXPECT_EQ(sender().result(), "confirmed");
+}
+
+TEST_F(RedisFaults, A_promoted_replica_without_an_append_only_file_gets_nothing) {
+  const auto replica = start_replica();
+  replica->call({"CONFIG", "SET", "appendonly", "no"});
+  broker_->url_end = "," + replica->address();
+  auto relay = sender();
+  ASSERT_EQ(relay.result(), "confirmed");
+
+  replica->call({"REPLICAOF", "NO", "ONE"});
+  broker_->server.call({"REPLICAOF", "127.0.0.1", std::to_string(replica->port())});
+
+  EXPECT_EQ(relay.result(), "unavailable read_only");
+  EXPECT_EQ(relay.result(), "unavailable config_invalid");
 }
 
 TEST_F(RedisFaults, F94_READONLY_after_a_failover_leads_to_the_new_primary) {

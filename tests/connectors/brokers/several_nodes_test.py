@@ -37,6 +37,22 @@ class Redirections(BrokerLedger):
         seed.call("CONFIG", "SET", "min-replicas-to-write", 0)
         self.check_ledger()
 
+    def test_events_wait_for_a_node_without_an_append_only_file(self) -> None:
+        cluster = RedisCluster(self)
+        seed, owner, _ = cluster.primaries
+        owner.call("CONFIG", "SET", "appendonly", "no")
+        self.route_to(seed.url, f'redis.stream = "{STREAMS[1]}"', [STREAMS[1]])
+        self.assertIn("appendonly yes", self.cli("route", "test", "orders", code=1))
+        self.start_daemons()
+        self.write()
+
+        eventually(lambda: self.sql.count("outbox_route_health WHERE route = 'orders'"), interval=0.1)
+        self.assertIn("redis.allow_loss = true", self.cli("check", code=1))
+        self.assertEqual(owner.call("XLEN", STREAMS[1]), 0)
+
+        owner.call("CONFIG", "SET", "appendonly", "yes")
+        self.check_ledger()
+
     def test_a_replica_is_a_seed_and_a_user_needs_no_cluster_commands_to_follow_moved(self) -> None:
         cluster = RedisCluster(self, replicas=1)
         self.route_to(cluster.replicas[0].url, 'redis.stream = "a"', ["a"])

@@ -56,7 +56,7 @@ class SeveralPrimaries(ClusterCase):
 
     def test_a_lease_that_names_a_lock_of_another_node_is_respected(self) -> None:
         self.sql.run("UPDATE outbox_partitions SET owner = 'older', token = 1, session_lock = 7, "
-                     "owner_version = 500, signed_token = 1, "
+                     "owner_version = oldest_version, signed_token = 1, "
                      "leased_until = utc_timestamp() + INTERVAL 5 MINUTE WHERE `partition` < 8")
         self.start_relay(1)
         self.assertEqual(self.sql.count("outbox_partitions WHERE owner = 'older'"), 8)

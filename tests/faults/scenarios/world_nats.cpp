@@ -16,6 +16,7 @@ class NatsDestination final : public DestinationHarness {
     options.url = server().url();
     options.subject = stream_ + ".{type}";
     options.deduplicate = false;  // Scenarios count the copies that the relay sends.
+    options.allow_loss = true;
     options.connect_timeout = std::chrono::minutes(1);
     return make_nats_publisher(options);
   }

@@ -18,14 +18,14 @@ class Adoption:
         return [row[0] for row in self.sql("SELECT id FROM app_outbox WHERE published_at IS NULL ORDER BY id")]
 
     def test_the_usual_table_is_relayed_in_order_and_marked(self):
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.create_outbox()
         self.sql("ALTER TABLE app_outbox RENAME TO outbox")
         self.sql("INSERT INTO outbox (event_type, payload, published_at) VALUES ('order.old', '0', CURRENT_TIMESTAMP)")
         numbers = [str(number) for number in range(1, 451)]
         self.sql("INSERT INTO outbox (event_type, payload) VALUES " + ", ".join(f"('order.a', '{n}')" for n in numbers))
 
-        said = self.adopt("--with-rows", table="outbox")
+        said = self.adopt(table="outbox")
 
         self.assertIn("type=event_type,payload=payload,created_at=created_at,sent=published_at", said)
         self.assertCountEqual(self.relay(), numbers)
@@ -49,21 +49,29 @@ class Adoption:
     def test_an_adoption_after_a_release_says_how_to_send_the_rows_in_between(self):
         self.create_outbox()
         self.sql("INSERT INTO app_outbox (event_type, payload, created_at) VALUES ('order.a', '1', '2020-01-01')")
-        self.assertNotIn("released", self.adopt())
+        self.assertNotIn("released", self.adopt("--without-rows"))
         self.cli("migrate", "--release", "app_outbox")
         self.insert(2)
-        (note,) = [line for line in self.adopt().splitlines() if "was released at" in line]
-        self.adopt(*note.rstrip(".").split(" add ")[1].split())
+        (concern,) = [line for line in self.adopt(code=65).splitlines() if "was released at" in line]
+        self.adopt(*concern.rstrip(".").split(", or ")[1].split())
         self.assertEqual(self.relay(), ["2"])
 
-    def test_old_rows_wait_for_with_rows_and_ids_are_stable(self):
+    def test_a_trigger_leaves_rows_with_a_waiting_status_behind_only_on_request(self):
+        self.sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text, status varchar(9))")
+        self.sql("INSERT INTO app_outbox VALUES (1, 'order.a', '1', 'done'), (2, 'order.a', '2', 'pending')")
+        self.assertIn("--map sent=status,unsent_value=pending,", self.adopt(code=65))
+        self.assertIn("will be sent: 0", self.adopt("--without-rows", "--dry-run"))
+        self.adopt("--map", "sent=status,unsent_value=pending,sent_value=done")
+        self.assertEqual(self.relay(), ["2"])
+
+    def test_declined_rows_wait_for_with_rows_and_ids_are_stable(self):
         self.create_outbox()
         self.insert(1)
-        self.assertIn("will not be sent: 1", self.adopt())
+        self.assertIn("will not be sent: 1", self.adopt("--without-rows"))
         self.insert(2)
-        self.assertIn("already", self.adopt())
+        for repetition in ([], ["--without-rows"]):
+            self.assertIn("already", self.adopt(*repetition))
         self.assertEqual(self.relay(), ["2"])
-        self.assertEqual(list(self.findings()), ["adopted_rows_left"])
         self.adopt("--with-rows")
         (first,) = self.relay("id")
         self.assertEqual(uuid.UUID(first).version, 8)
@@ -120,9 +128,11 @@ class Adoption:
 
     def test_rows_are_deleted_when_that_is_allowed(self):
         self.sql(f"CREATE TABLE app_outbox (id {self.SERIAL} PRIMARY KEY, event_type text, payload text)")
+        self.insert("left by the poller")
         self.adopt("--delete-rows")
+        self.assertEqual(self.relay(), ["left by the poller"])
         self.start("relay", "--loop")
-        for count in (1, 2):  # SQLite gives both rows the key 1.
+        for count in (2, 3):  # SQLite gives both rows the key 1.
             self.insert("same")
             eventually(lambda count=count: len(set(self.delivered("id"))) == count)
             self.assertEqual(self.sql("SELECT id FROM app_outbox"), [])
@@ -144,7 +154,7 @@ class Adoption:
 
         self.assertIn("--release", self.cli("migrate", "--down-to", "0", code=75))
         self.cli("migrate", "--release", "app_outbox")
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.sql("INSERT INTO app_outbox VALUES ('y', 'order.a', NULL, '4')")
 
     def test_a_changed_table_is_reported_and_other_events_still_leave(self):

@@ -10,7 +10,7 @@ from pages import shown
 class Recipes:
     def follow(self, recipe, url, beginning, migration_url=None):
         """Runs the block with this beginning. Only DATABASE_URL names the store, in the framework's own spelling."""
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         (self.folder / "postrider.toml").unlink()
         shutil.copytree(SOURCE / "examples/recipes" / recipe, self.folder, dirs_exist_ok=True)
         self.environment.pop("POSTRIDER_STORE", None)

@@ -28,7 +28,7 @@ class Watch:
         columns = "type text, payload text, sent boolean"
         self.sql(f"CREATE TABLE app_outbox (id integer PRIMARY KEY, n integer NOT NULL UNIQUE, {columns})")
         self.sql("INSERT INTO app_outbox VALUES (2, 1, 'order.a', '1', false)")
-        self.adopt()
+        self.adopt("--without-rows")
         self.assertIn("adopted already", self.adopt("--map", "key=n", code=65))
         # The row from before the adoption stays unsent, and the row that has got its old key is sent.
         self.sql("DROP TABLE app_outbox")
@@ -41,7 +41,7 @@ class Watch:
     def test_waiting_and_invalid_rows_fail_the_check(self):
         self.create_outbox()
         self.sql("INSERT INTO app_outbox (event_type, payload, created_at) VALUES ('order.a', '0', '2020-01-01')")
-        self.adopt()
+        self.adopt("--without-rows")
         self.assertEqual(self.exceeded(), [])
         self.sql("""INSERT INTO app_outbox (event_type, payload, created_at)
                     VALUES ('order.a', '1', '2021-01-01'), (NULL, '2', '2021-01-01')""")
@@ -58,7 +58,7 @@ class Watch:
     def test_renamed_columns_and_tables_lose_no_row_and_send_no_old_one(self):
         self.create_outbox(", aggregate_id varchar(9), headers text")
         self.sql("INSERT INTO app_outbox (event_type, payload) VALUES ('order.a', '0')")
-        self.adopt()
+        self.adopt("--without-rows")
         self.sql("ALTER TABLE app_outbox RENAME COLUMN event_type TO type")
         self.sql("ALTER TABLE app_outbox DROP COLUMN headers")
         self.sql("INSERT INTO app_outbox (type, payload) VALUES ('order.a', '1')")
@@ -72,7 +72,7 @@ class Watch:
         self.follow(self.findings()["adopted_table_changed"]["fix"], NEW_NAME="messages")
         self.assertEqual([(each["payload"], each["aggregate_type"]) for each in self.relay(None)],
                          [("2", "app_outbox")])
-        self.assertEqual(list(self.findings()), ["adopted_rows_left"])
+        self.assertEqual(self.findings(), {})
 
     def test_rows_that_a_swap_leaves_behind_are_reported(self):
         columns = "(id integer PRIMARY KEY, type text, payload text, sent boolean)"

@@ -119,7 +119,7 @@ class OnPostgres(Writing, WithService):
         self.assertEqual(self.sql.run("SELECT name FROM effects ORDER BY name"), [("a",), ("b",)])
 
     def test_an_app_that_cannot_run_stops_drogon_and_says_why(self) -> None:
-        self.cli("migrate", "--down-to=0")
+        self.cli("migrate", "--down-to=0", "--yes")
         service = self.serve("drogon-checks", "handle")
         self.assertEqual(service.wait(PATIENCE), 1)
         self.assertIn("migrate", service.log())

@@ -46,4 +46,5 @@ if(TARGET postrider_store_sqlite AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
 endif()
 
 postrider_python_test(cli_aws_test)
+postrider_python_tests(given_payloads_test GivenPayloads)
 postrider_python_tests(typed_input_test TypedInput)

@@ -23,7 +23,7 @@ class CliAdoption : public ::testing::Test {
            "@127.0.0.1:" + std::to_string(database_->server().port()) + "/" + database_->name();
     shop_.write("postrider.toml",
                 "store = '" + url_ + "'\n[[routes]]\nname = 'all'\nto = 'file:out.jsonl'\n");
-    ASSERT_EQ(shop_.run({"migrate", "--down-to", "0"}).code, 0);
+    ASSERT_EQ(shop_.run({"migrate", "--down-to", "0", "--yes"}).code, 0);
     create("outboxevent", "jsonb");
   }
 

@@ -84,7 +84,7 @@ class Aws(Deployment):
             self.use_key()
             self.assertIn(f"from the environment. The {noun} {self.name} exists", self.check())
             self.assertEqual(self.arrived(), [])
-            self.check("--send", "--payload", service)
+            self.check("--send", "--payload", service, "--content-type", "text/plain")
             self.assertEqual(self.arrived(), [service])
             self.configure(f'[[routes]]\nname = "cloud"\nto = "{service}://eu-west-1/{ACCOUNT}/missing"')
             self.assertIn("Create the queue or topic", self.check(code=1))

@@ -32,7 +32,7 @@ class CliLooks : public ::testing::Test {
   std::string emit(const std::string& type, const std::string& aggregate,
                    const std::string& payload = "{}", const std::string& header = "k=v") {
     const auto emitted = shop_.run({"emit", "--type", type, "--aggregate", aggregate, "--payload",
-                                    payload, "--header", header});
+                                    payload, "--header", header, "--content-type=text/plain"});
     EXPECT_EQ(emitted.code, 0) << emitted.err;
     return emitted.out.substr(0, emitted.out.find('\n'));
   }
@@ -116,7 +116,8 @@ TEST_F(CliLooks, one_event_is_shown_with_names_of_headers_and_the_payload_only_w
 
 TEST_F(CliLooks, a_payload_that_is_no_text_is_shown_as_base64) {
   shop_.write("payload.bin", std::string("a\0\xff", 3));
-  const auto emitted = shop_.run({"emit", "--type", "a.b", "--payload", "@payload.bin"});
+  const auto emitted =
+      shop_.run({"emit", "--type", "a.b", "--payload", "@payload.bin", "--content-type=a/b"});
   const auto id = emitted.out.substr(0, emitted.out.find('\n'));
   EXPECT_THAT(shop_.run({"events", "show", id, "--payload"}).out, HasSubstr("YQD/"));
   EXPECT_EQ(json({"events", "show", id, "--payload"})["payload_base64"], "YQD/");
@@ -229,7 +230,7 @@ TEST_F(CliDoctor, dead_letters_and_patterns_that_match_nothing_are_found) {
 }
 
 TEST_F(CliDoctor, without_tables_the_schema_is_the_finding) {
-  ASSERT_EQ(shop_.run({"migrate", "--down-to", "0"}).code, 0);
+  ASSERT_EQ(shop_.run({"migrate", "--down-to", "0", "--yes"}).code, 0);
   EXPECT_THAT(codes(), ElementsAre("schema_missing"));
   EXPECT_EQ(exit_code_, 1);
 }

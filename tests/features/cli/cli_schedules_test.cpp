@@ -27,7 +27,7 @@ constexpr std::string_view store_and_route =
     "events = [\"report.*\"]\n";
 constexpr std::string_view yearly =
     "[[schedules]]\nname = \"yearly\"\ncron = \"@yearly\"\ntype = \"report.wanted\"\n"
-    "payload = \"c4n4ry\"\n";
+    "payload = '\"c4n4ry\"'\n";
 
 class CliSchedules : public ::testing::Test {
  protected:
@@ -80,7 +80,7 @@ TEST_F(CliSchedules, a_pass_runs_what_is_due_and_the_list_names_its_event) {
   ASSERT_THAT(sent(), SizeIs(1)) << "the latest, by missed = one";
   const auto event = sent()[0];
   EXPECT_EQ(event["type"], "report.wanted");
-  EXPECT_EQ(event["payload"], "c4n4ry");
+  EXPECT_EQ(event["payload"], R"("c4n4ry")");
   EXPECT_EQ(event["headers"]["postrider-schedule"], "yearly");
   const auto shown = list()[0];
   EXPECT_EQ(shown["schedule"], "yearly");

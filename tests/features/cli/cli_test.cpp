@@ -284,7 +284,7 @@ TEST_F(CliTest, R_225_status_and_logs_hold_neither_payloads_nor_secrets) {
   shop_.variables["SECRET"] = canary;
   shop_.run({"init", "--to", "file:/nonexistent/x"});
   ASSERT_EQ(shop_.run({"migrate"}).code, 0);
-  emit(std::string(canary));
+  emit('"' + std::string(canary) + '"');
   std::string seen;
   for (const std::vector<std::string>& words : std::vector<std::vector<std::string>>{
            {"status"},
@@ -661,18 +661,19 @@ TEST_F(DeadTest, a_limit_out_of_range_is_refused) {
 TEST_F(CliTest, emit_takes_a_payload_from_word_file_and_input) {
   prepare();
   shop_.write("payload.bin", std::string("a\0\xff", 3));
-  EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--payload", "word", "--header", "x=1=2"}).code, 0);
-  EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--payload", "@payload.bin"}).code, 0);
-  EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--payload", "-"}, "from input").code, 0);
+  EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--payload", "17", "--header", "x=1=2"}).code, 0);
+  EXPECT_EQ(shop_.run({"emit", "--type=a.b", "--payload=@payload.bin", "--content-type=a/b"}).code,
+            0);
+  EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--payload", "-"}, "[18]").code, 0);
   const std::string id = "01890a5d-ac96-774b-bcce-b302099a8057";
   EXPECT_EQ(shop_.run({"emit", "--type", "a.b", "--id", id}).out, id + "\n");
   shop_.run({"relay"});
   const auto events = lines("events.jsonl");
   ASSERT_EQ(events.size(), 4U);
-  EXPECT_EQ(events[0]["payload"], "word");
+  EXPECT_EQ(events[0]["payload"], "17");
   EXPECT_EQ(events[0]["headers"]["x"], "1=2");
   EXPECT_EQ(events[1]["payload_base64"], "YQD/");
-  EXPECT_EQ(events[2]["payload"], "from input");
+  EXPECT_EQ(events[2]["payload"], "[18]");
   EXPECT_EQ(events[3]["payload"], "");
   EXPECT_EQ(events[3]["id"], id);
 }
@@ -700,9 +701,10 @@ TEST_F(CliTest, emit_refuses_what_is_no_event) {
 
 TEST_F(CliTest, emit_reads_what_the_file_destination_has_written) {
   prepare();
-  emit("one");
+  emit("1");
   shop_.write("payload.bin", "\xff");
-  shop_.run({"emit", "--type", "a.b", "--payload", "@payload.bin", "--header", "k=v"});
+  shop_.run({"emit", "--type", "a.b", "--payload", "@payload.bin", "--content-type=a/b", "--header",
+             "k=v"});
   shop_.run({"relay"});
   const auto written = shop_.read("events.jsonl");
 
@@ -711,13 +713,7 @@ TEST_F(CliTest, emit_reads_what_the_file_destination_has_written) {
   EXPECT_EQ(emitted.out, "2 events written.\n");
   lead_to("file:copy.jsonl");
   EXPECT_EQ(shop_.run({"relay", "--store", "sqlite:copy.db"}).code, 0);
-  auto original = lines("events.jsonl");
-  auto copy = lines("copy.jsonl");
-  for (auto* all : {&original, &copy}) {
-    for (auto& event : *all)
-      event.erase("created_at");
-  }
-  EXPECT_EQ(copy, original);
+  EXPECT_EQ(lines("copy.jsonl"), lines("events.jsonl"));
 }
 
 TEST_F(CliTest, emit_names_the_line_at_fault_and_how_to_go_on) {
@@ -840,7 +836,7 @@ TEST_F(CliTest, emit_with_a_key_writes_once) {
   EXPECT_EQ(shop_.run(words).out, first.out) << "the id of the first";
   EXPECT_EQ(status()["events"]["total"], 1);
   const auto other = shop_.run(
-      {"emit", "--type", "a.b", "--key", "orders-api/request-17/b", "--payload", "c4n4ry"});
+      {"emit", "--type", "a.b", "--key", "orders-api/request-17/b", "--payload", R"("c4n4ry")"});
   EXPECT_EQ(other.code, 65);
   EXPECT_THAT(other.err, AllOf(HasSubstr("key was used before"), Not(HasSubstr("c4n4ry"))));
   EXPECT_EQ(status()["events"]["total"], 1);
@@ -916,7 +912,7 @@ TEST_F(CliTest, migrate_prints_applies_and_takes_back) {
   EXPECT_THAT(shop_.run({"migrate"}).out, StartsWith("applied 001 "));
   EXPECT_EQ(shop_.run({"migrate"}).out, "The tables are up to date.\n");
   EXPECT_THAT(shop_.run({"migrate", "--status"}).out, HasSubstr("yes"));
-  EXPECT_THAT(shop_.run({"migrate", "--down-to", "0"}).out, HasSubstr("rolled back 001 "));
+  EXPECT_THAT(shop_.run({"migrate", "--down-to", "0", "--yes"}).out, HasSubstr("Removed "));
   EXPECT_EQ(shop_.run({"migrate", "--down-to", "0"}).out, "Nothing to roll back.\n");
 }
 

@@ -37,6 +37,7 @@ TEST(EventRecord, reads_every_member) {
   EXPECT_EQ(event->type, "order.placed");
   EXPECT_EQ(event->content_type, "text/plain");
   EXPECT_EQ(event->headers, (Headers{{"a", "1"}, {"b", ""}}));
+  EXPECT_EQ(event->created_at, Timestamp(std::chrono::seconds(1'767'225'600)));
   EXPECT_EQ(event->payload, "жук\n");
 }
 
@@ -137,6 +138,7 @@ TEST(EventRecord, refuses_everything_else_and_shows_no_value) {
       {R"({"type":"t","aggregate_type":"a","aggregate_id":1.5})", "aggregate_id is a number"},
       {R"({"type":"t","payload":{"canary":]})", "not valid JSON"},
       {"null", "the record is null"},
+      {R"({"type":"t"})" + std::string(1, '\0') + "canary", "a zero byte follows the record"},
       {"\xFF\xFE{", "UTF-16"},
       {R"({"type":"t","type":"u","payload":""})", "type is given twice"},
       {R"({"type":"t","payload":"","headers":"canary"})",

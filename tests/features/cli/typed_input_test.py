@@ -1,8 +1,6 @@
 """Flags, variables and files as people type and save them, given to the built program."""
 
 import json
-import os
-import pty
 import subprocess
 
 from harness import BUILD, LONG_AGO, PATIENCE, Deployment, eventually
@@ -16,17 +14,6 @@ class TypedInput(Deployment):
                               stdin=subprocess.DEVNULL, capture_output=True, timeout=PATIENCE,
                               check=True)
         return done.stderr
-
-    def on_terminal(self, answer, *words):
-        ours, theirs = pty.openpty()
-        with open(ours, "rb", buffering=0) as screen, open(theirs, "rb"):
-            os.write(ours, answer)
-            subprocess.run([PROGRAM, *words], cwd=self.folder, env=self.environment, stdin=theirs,
-                           stdout=theirs, stderr=theirs, timeout=PATIENCE, check=True)
-            shown = b""
-            while b"[y/N]" not in shown:
-                shown += screen.read(4096)
-            return shown.decode(errors="replace")
 
     def test_variables_alone_configure_a_daemon_that_logs_their_warnings_as_json(self):
         (self.folder / "postrider.toml").unlink()
@@ -51,10 +38,10 @@ class TypedInput(Deployment):
         printed = self.cli("relay", "--store", "jdbc:sqlite:app.db", "--to", "stdout:")
         self.assertEqual(json.loads(printed)["payload"], "1")
 
-    def test_a_misspelt_pattern_is_reported_by_the_check_and_by_the_relay(self):
+    def test_a_misspelt_pattern_is_refused_by_the_check_and_by_the_relay(self):
         self.configure('[[routes]]\nname = "billing"\nevents = ["order.#"]\nto = "file:b"')
-        self.assertIn("pattern_misspelt", self.cli("config", "check", "--format", "json"))
-        self.assertIn("pattern_misspelt", self.errors_of("relay"))
+        for command in (["config", "check"], ["relay"]):
+            self.assertIn("The only wildcards", self.cli(*command, code=78))
 
     def test_a_secret_in_the_path_of_a_url_is_not_printed(self):
         self.environment["TOKEN"] = "c4n4ry"
@@ -93,17 +80,14 @@ class TypedInput(Deployment):
             events = self.cli_json(*between, "--limit", limit)["events"]
             self.assertEqual([event["type"] for event in events], expected)
 
-    def test_an_age_without_a_unit_is_warned_about_wherever_data_is_deleted(self):
-        for command in (["purge", "--events"], ["erase", "--yes"], ["saga", "purge"]):
-            self.assertIn("means 30 seconds", self.errors_of(*command, "--older-than", "30"))
-            self.assertEqual(self.errors_of(*command, "--older-than", "30s"), "")
-
-    def test_an_age_without_a_unit_needs_a_yes_on_a_terminal(self):
+    def test_an_age_without_a_unit_is_refused_wherever_data_is_deleted(self):
         self.emit(created_at=LONG_AGO, routed_at=LONG_AGO)
-        for answer, left in ((b"\n", 1), (b"y\n", 0)):
-            shown = self.on_terminal(answer, "purge", "--events", "--older-than", "30")
-            self.assertIn("older than 30 seconds?", shown)
-            self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(left,)])
+        commands = (["erase", "--yes"], 64), (["purge", "--events"], 64), (["saga", "purge"], 65)
+        for command, code in commands:
+            self.assertIn('Write "30d" for days', self.cli(*command, "--older-than", "30", code=code))
+        self.assertEqual(self.sql("SELECT payload FROM outbox_events"), [("{}",)])
+        for command, _ in commands:
+            self.assertEqual(self.errors_of(*command, "--older-than", "30s"), "")
 
     def test_a_time_with_an_impossible_offset_is_refused(self):
         for time in ["10:00+99:99", "10:00+24:00", "10:00-0260", "10:00+25"]:

@@ -90,7 +90,7 @@ class Postgres(Failover, Daemons):
         promoted.port = replica
         sql = self.enterContext(promoted.session())
         sql.run(self.PROMOTE)
-        sql.run("UPDATE outbox_partitions SET owner = 'other', session_lock = NULL, "
+        sql.run("UPDATE outbox_partitions SET owner = 'other', session_lock = NULL, oldest_version = NULL, "
                 "leased_until = now() + interval '5 min' WHERE partition = 0")
         sql.run("ALTER TABLE outbox_partitions ADD CHECK (token = 1)")  # This keeps the relay backing off.
 

@@ -46,7 +46,7 @@ class LimitedUser:
         self.assert_all_arrive_in_order(1)
 
     def test_a_relay_that_has_waited_still_checks_the_schema(self):
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.set_up(self.database.url(self.user))
         relay = self.start_waiting_relay()
         self.allow(2)

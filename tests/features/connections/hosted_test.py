@@ -57,7 +57,8 @@ class StrictProxy(daemons.Address):
 
 class Proxied(Lists):
     def test_it_works_behind_a_false_greeting_and_without_named_locks(self: Any) -> None:
-        self.cli("migrate", "--down-to", "23")
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=23")
         proxy = self.enterContext(StrictProxy(self.database.port))
         self.set_up(self.database.url().replace(f":{self.database.port}/", f":{proxy.port}/"), relay="share = true")
         for migration in [self.start("migrate") for _ in range(2)]:
@@ -69,7 +70,8 @@ class Proxied(Lists):
     def test_the_lock_of_a_migration_that_has_crashed_is_taken_over(self: Any) -> None:
         proxy = self.enterContext(StrictProxy(self.database.port))
         self.set_up(self.database.url("tester").replace(f":{self.database.port}/", f":{proxy.port}/"))
-        self.cli("migrate", "--down-to", "27")
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=27")
         self.sql.run("INSERT INTO postrider_migration_lock"
                      " VALUES (1, concat_ws('/', @@hostname, @@port, current_user(), 999999999))")
         self.cli("migrate")

@@ -49,7 +49,7 @@ class OnPostgres(application.Postgres):
 
     def use_everything(self):
         self.configure(JOB_ROUTE)
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.create_outbox()
         self.cli("migrate", "--adopt", "app_outbox")
         self.cli("source", "create", "notify")

@@ -25,8 +25,9 @@ class OnPostgres(stores.OneDatabase):
     def upgrade(self) -> None:
         self.cli("migrate", "--store", "0")
 
-    def roll_back(self) -> None:
-        self.cli("migrate", "--store", "0", "--down-to", "35")
+    def recreate_at_schema_35(self) -> None:
+        self.cli("migrate", "--store", "0", "--down-to", "0", "--yes")
+        self.cli("migrate", "--store", "0", "--to-step", "35")
 
     def waits(self, statement: str) -> bool:
         try:
@@ -59,16 +60,16 @@ class OnPostgres(stores.OneDatabase):
     def test_a_writer_that_spans_the_change_of_the_locks_still_excludes_the_next(self) -> None:
         self.open(1)
         for mode in ("trigger", "direct"):
-            self.session.run(f"SELECT t0.outbox_set_insert_mode('{mode}')")
-            for change in (self.roll_back, self.upgrade):
-                with self.subTest(mode=mode, change=change.__name__):
-                    self.first.run(f"ROLLBACK; BEGIN; {LOCK.replace('/1', '/2')}; {LOCK}")
-                    change()
-                    self.first.run(INSERT)
-                    self.assertTrue(self.waits(LOCK))
+            with self.subTest(mode=mode):
+                self.recreate_at_schema_35()
+                self.session.run(f"SELECT t0.outbox_set_insert_mode('{mode}')")
+                self.first.run(f"BEGIN; {LOCK.replace('/1', '/2')}; {LOCK}")
+                self.upgrade()
+                self.first.run(INSERT)
+                self.assertTrue(self.waits(LOCK))
             self.first.run("ROLLBACK")
 
-        self.roll_back()
+        self.recreate_at_schema_35()
         self.first.run(f"BEGIN; {LOCK}; {INSERT}")
         upgraded = self.start_blocked(self.upgrade)
         self.first.run("COMMIT")
@@ -76,7 +77,7 @@ class OnPostgres(stores.OneDatabase):
 
     def test_a_caller_of_the_former_function_finds_the_unique_job_of_a_later_one(self) -> None:
         self.open(1)
-        self.roll_back()
+        self.recreate_at_schema_35()
         self.second.run(f"BEGIN; {ENQUEUE}; ROLLBACK; BEGIN")
         self.upgrade()
         job = self.first.run(f"BEGIN; {ENQUEUE}")

@@ -165,19 +165,18 @@ class Api(Deployment):
         self.assertIn("no such saga definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
         self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])
 
-    def test_a_search_by_header_is_refused_to_a_viewer_but_works_in_an_api_without_tokens(self):
+    def test_a_search_by_header_is_refused_to_a_viewer_unless_a_setting_allows_it(self):
         self.emit(headers='{"pin": "7"}')
         refusal = Client(self.start("serve").url, self.tokens["viewer"]).get("events?header=pin%3D7")
         self.assertEqual(refusal.status, 403)
         self.assertIn("viewers_search_headers", refusal.text)
-        self.entries = []
-        self.configure()
-        anybody = Client(self.start("serve").url)
+        self.configure(admin="viewers_search_headers = true")
+        viewer = Client(self.start("serve").url, self.tokens["viewer"])
         for query in ("header=pin%3D7", "search=7"):
-            self.assertEqual(len(anybody.get(f"events?{query}").json["events"]), 1)
+            self.assertEqual(len(viewer.get(f"events?{query}").json["events"]), 1)
 
     def test_an_empty_database_is_migrated_and_takes_an_event_but_no_file_of_the_daemon(self):
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         api = self.start("serve")
         self.assertIn("applied 001", api.post("migrate").json["message"])
         for payload in ("@postrider.toml", "-"):

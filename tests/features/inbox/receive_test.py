@@ -165,23 +165,6 @@ class EveryStore:
         self.await_empty_inbox()
         self.assertEqual(self.attempted(), ["a1", "a1", "a2", "a3"])
 
-    def test_a_rollback_leaves_stored_messages_as_version_0_1_reads_them(self):
-        for number, queue in enumerate(("payments", "parcels"), 1):
-            self.environment["POSTRIDER_RECEIVE_INBOX_QUEUE"] = queue
-            receiver, url = self.listen(*STDIO)
-            self.post(url, "in both queues", "a", fail_without="fix")
-            self.post(url, queue, "a")
-            self.eventually(lambda number=number: len(self.stored("failed")) == number
-                            == self.count("inbox_messages WHERE available_at > '2100-01-01'"))
-            self.assertEqual(receiver.stop(), 0)
-
-        self.cli("migrate", "--down-to", "13")
-
-        stored = [self.execute(f"SELECT message_id FROM inbox_messages ORDER BY id LIMIT 1 OFFSET {place}").strip()
-                  for place in range(self.count("inbox_messages"))]
-        self.assertEqual(stored, ["in both queues", "payments", "parcels"])
-        self.assertEqual(self.count("inbox_messages WHERE source = 'default' AND available_at < '2100-01-01'"), 3)
-
     def test_a_success_is_not_repeated_while_its_receipt_cannot_be_written(self):
         receiver, url = self.listen("--retry-delays", "none", *STDIO)
         self.post(url, "a1", "a", until="go")
@@ -261,7 +244,6 @@ class LargeOnMariadb(OnMariadb, ReceiveTest):
         self.eventually(lambda: (self.count("inbox_receipts"), self.count("inbox_messages")) == (1, 2))
         (dead,) = self.stored("failed")
         self.assertEqual((dead["message_id"], dead["failure_detail"]), ("large", "the file is missing"))
-        self.assertIn("max_allowed_packet", self.cli("migrate", "--down-to", "13", code=75))
         (self.folder / "fix").touch()
         (self.folder / "attempts").unlink()
         self.cli("inbox", "retry", dead["id"])

@@ -50,17 +50,16 @@ class NatsGroup final : public ConsumerHarness {
     remove();
     create(ack_wait, more);
   }
-
-  NatsServer server;
-  NatsOptions options;
-
- private:
+  /// It also updates the consumer that exists.
   void create(std::chrono::nanoseconds ack_wait, const std::string& more) const {
     server.api("CONSUMER.DURABLE.CREATE.order.readers",
                R"({"stream_name":"order","config":{"durable_name":"readers",)"
                R"("ack_policy":"explicit","ack_wait":)" +
                    std::to_string(ack_wait.count()) + more + "}}");
   }
+
+  NatsServer server;
+  NatsOptions options;
 };
 
 /// Members have the permissions that the documents name.
@@ -197,6 +196,8 @@ TEST_F(NatsConsumer, A_consumer_that_is_unsafe_or_deleted_is_named) {
   EXPECT_THAT(refusal(), HasSubstr("ack_policy explicit"));
   group_->recreate(briefly);
   EXPECT_THAT(refusal(), HasSubstr("ack_wait"));
+  group_->recreate(never, R"(,"headers_only":true)");
+  EXPECT_THAT(refusal(), HasSubstr("headers_only"));
   group_->recreate(never);
   const Reader reader(group_->consumer());
 
@@ -204,6 +205,15 @@ TEST_F(NatsConsumer, A_consumer_that_is_unsafe_or_deleted_is_named) {
 
   EXPECT_TRUE(reader.fails());
   EXPECT_THAT(refusal(), HasSubstr("no consumer of this name"));
+}
+
+TEST_F(NatsConsumer, A_consumer_that_becomes_headers_only_delivers_no_message) {
+  const Reader reader(group_->consumer());
+  group_->create(milliseconds(500), R"(,"headers_only":true)");
+
+  publish_confirmed(*group_->publisher(), {event_of_order("1", "a")});
+
+  EXPECT_TRUE(reader.fails());
 }
 
 TEST_F(NatsConsumer, Empty_headers_and_encoded_attributes_are_restored) {

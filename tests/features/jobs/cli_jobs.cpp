@@ -80,7 +80,8 @@ std::unique_ptr<Running> CliJobs::start_worker(const std::string& script,
 
 TEST_P(CliJobs, an_enqueued_job_is_shown_listed_and_counted_without_its_payload) {
   prepare();
-  const auto id = enqueue({"--payload", std::string(secret), "--delay", "1h", "--priority", "-3"});
+  const auto id =
+      enqueue({"--payload", '"' + std::string(secret) + '"', "--delay", "1h", "--priority", "-3"});
   EXPECT_THAT(id, MatchesRegex("[0-9a-f-]{36}"));
 
   const auto job = show(id);

@@ -88,7 +88,7 @@ class Incident(Base):
 
         self.cli("erase", "--aggregate", "user/1", "--yes")
         self.assertEqual([len(self.errors(job)) for job in (erased, purged)], [0, 1])
-        self.assertIn("probably erased", self.cli("job", "rerun", erased))
+        self.assertIn("whose payload was erased", self.cli("job", "rerun", erased))
         self.cli("dead", "discard", purged, "--yes")
         eventually(lambda: self.cli("purge", "--events", "--older-than", "1s")
                    and not self.sql("SELECT 1 FROM outbox_events"), interval=0.5)

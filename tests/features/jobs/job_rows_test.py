@@ -70,12 +70,11 @@ class OnPostgres(servers.Postgres):
             with self.subTest(statement), self.assertRaises(errors.CheckViolation):
                 self.sql(batch + statement)
 
-    def test_failures_and_results_go_with_their_jobs_also_after_a_rollback_of_the_step(self):
+    def test_failures_and_results_go_with_their_jobs(self):
         self.cli("migrate", "--grants")
         relay = self.connect(self.login("relay"))
         jobs = self.finished_jobs(4)
-        for left, step in ((3, ()), (2, ("--down-to", "22")), (1, ())):
-            self.cli("migrate", *step)
+        for left in 3, 2, 1:
             relay.execute("DELETE FROM outbox_deliveries WHERE id = %s", [jobs[left]])
             self.assertEqual(self.sql(COUNTS), [(left,) * 3])
         self.sql("TRUNCATE outbox_events CASCADE")
@@ -96,7 +95,8 @@ class OnPostgres(servers.Postgres):
             self.sql("SELECT FROM outbox_deliveries FOR UPDATE NOWAIT")
 
     def test_no_job_loses_its_event_whichever_schema_it_was_written_on(self):
-        for step in (("--down-to", "32"), ()):
+        self.cli("migrate", "--down-to", "0", "--yes")
+        for step in (("--to-step", "32"), ()):
             self.cli("migrate", *step)
             self.enqueue([{}, {}], job="a")
             self.sql("SELECT postrider_enqueue('q', 'a', '{}')")

@@ -88,7 +88,7 @@ class Schedules:
         self.cli("check")
         self.assertEqual(worker.stop(), 0)
         self.assertEqual(len(self.sql("SELECT 1 FROM outbox_deliveries")), 2)
-        self.assertIn("job schedules", self.cli("migrate", "--down-to", "13", code=75))
+        self.assertIn("job schedules", self.cli("migrate", "--down-to", "0", code=75))
 
     def test_a_worker_refuses_to_start_with_a_schedule_that_could_not_fire(self):
         for schedules, reason in (([report(1, cron="daily")], "five"), ([report(1), report(2)], "twice"),

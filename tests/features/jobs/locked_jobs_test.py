@@ -205,7 +205,8 @@ class WithGapLocks(LockedJobs):
 
     def test_a_result_that_meets_a_locked_gap_stops_no_other_job(self):
         # From step 025 on, a replaced job no longer locks this gap. So the test restores the earlier index.
-        self.cli("migrate", "--down-to=24")
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=24")
         self.application.execute("INSERT INTO postrider_schema (number, name) "
                                  "VALUES (-25, 'commit_jobs_in_groups >=0.3.0')")
         self.cli("migrate")

@@ -132,12 +132,12 @@ class Replays(Missed):
         plan = self.replay("stock", "--dry-run")
         self.assertEqual([plan["total"], plan["purged_jobs"]], [2, 0])
 
-    def test_a_route_that_publishes_everything_is_still_sent_the_events_of_jobs(self) -> None:
+    def test_a_route_that_publishes_everything_is_not_sent_the_payloads_of_jobs(self) -> None:
         everything = route("audit", events="*")
         self.write(0)
         self.cli("job", "enqueue", "mail", "--payload=1")
         self.drain(everything)
-        self.assertEqual(self.replay("audit", "--since=1h", "--dry-run", self.config(everything))["total"], 2)
+        self.assertEqual(self.replay("audit", "--since=1h", "--dry-run", self.config(everything))["total"], 1)
 
     def test_a_relay_makes_the_jobs_of_a_job_route(self) -> None:
         self.write_missed(0, 1, 2)

@@ -157,12 +157,19 @@ class OnSqlite(EveryDatabase):
         self.relay()
         self.assert_events_survive_a_sweep()
 
-    def test_a_relay_with_unknown_settings_switches_the_default_periods_off(self):
+    def test_a_single_pass_leaves_the_default_periods_in_force(self):
         self.cli("relay", "--to", "file:events.jsonl")
         self.add_old_rows()
-        self.worker(settings='retention.keys = "1d"').await_record("retention_withheld")
+        self.worker()
+        eventually(lambda: not self.sql.count("outbox_keys"))
+        self.assertEqual(self.sql.count("outbox_events WHERE type = 'old'"), 0)
+
+    def test_defaults_keep_what_a_single_pass_keeps(self):
+        (self.folder / "pass.toml").write_text(self.configuration('retention.events = "off"'))
+        self.cli("relay", "--config", "pass.toml", "--to", "file:events.jsonl")
+        self.add_old_rows()
+        self.worker()
         self.assert_events_survive_a_sweep()
-        self.assertIn("retention_withheld", self.findings())
 
     def test_the_doctor_reports_work_that_nobody_does(self):
         undone = {"no_job_recovery", "no_scheduler", "no_retention"}

@@ -191,11 +191,6 @@ class Moves(Subscribed):
         answer = json.loads(self.cli("job", "retry", "--all", "--dry-run", "--format=json"))
         self.assertEqual(answer["successors"]["count"], 2)
 
-    def test_a_key_is_halted_before_the_migration_of_its_index(self):
-        self.cli("migrate", "--down-to=36")
-        self.halt_first_aggregate()
-        self.assert_halted_until_retry()
-
     def test_a_subscriber_takes_over_from_a_job_route_in_another_queue(self):
         version = {"invoice": ALL | {"name": "charge", "queue": "money"}}
         old = self.relay(RELAY + job_route("fee"))
@@ -471,7 +466,7 @@ class OnSqlite(Moves, administered.OnSqlite):
             self.assertNotEqual(process.wait(PATIENCE), 0)
             return process.log()
         self.assertIn("appears twice", refusal({"invoice": ALL, "bill": BILL}))
-        self.cli("migrate", "--down-to=34")
+        self.cli("migrate", "--down-to=39", "--yes")
         self.assertIn("Run `postrider migrate`", refusal({"invoice": ALL}))
 
 

@@ -161,8 +161,9 @@ TEST_F(SqliteOutboxTest, R020_no_table_but_the_outbox_is_touched) {
   sqlite3_set_authorizer(shop_.handle(), nullptr, nullptr);
   shop_.app().must("COMMIT");
 
-  // The first use of the function that parses the headers reports these two.
+  // The first use of the function that parses the headers reports these.
   touched.erase("json_each");
+  touched.erase("json_tree");
   touched.erase("sqlite_master");
   EXPECT_THAT(touched, ElementsAre("outbox_events", "sqlite_sequence"));
 }

@@ -88,6 +88,10 @@ if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publi
   add_dependencies(unroutable_test postrider)
 endif()
 
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  postrider_python_test(sqlite_sync_test.SyncOrder)
+endif()
+
 postrider_database_test(former_owner_test.OnSqlite)
 if(POSTRIDER_HAS_POSTGRES)
   postrider_database_test(former_owner_test.OnPostgres PART faults)

@@ -200,6 +200,35 @@ class OnSqlite(Replays):
             own = [int(each["seq"]) for each in replayed if each["aggregate_id"] == str(aggregate)]
             self.assertEqual(own, sorted(own))
 
+    def test_a_job_is_no_event_but_an_event_without_a_payload_is_one(self) -> None:
+        def replayed(*flags: str) -> list[str]:
+            (self.folder / "billing.jsonl").write_text("")
+            with self.relay():
+                self.replay("--route", "billing", "--yes", "--wait", *flags)
+            return sorted(each["type"] for each in self.records("billing"))
+
+        job = self.cli("job", "enqueue", "reset", "--aggregate", "user/1", "--payload", '"c4n4ry"').strip()
+        self.cli("job", "cancel", job)
+        self.cli("job", "rerun", job, "--yes")
+        self.cli("job", "cancel", "--all", "--yes")
+        self.sql.run("INSERT INTO outbox_events (type) VALUES ('cache.cleared')")
+        self.write(1)
+        self.cli("relay", "--drain")
+        self.cli("erase", "--aggregate", "order/0", "--yes")
+        self.assertEqual(replayed(), ["cache.cleared"])
+
+        time.sleep(0.01)
+        self.cli("purge", "--events", "--older-than", "1ms")
+        archive = self.folder / "archive.jsonl"
+        self.assertEqual((self.sql.count("outbox_events"), archive.read_text().count("\n")), (0, 2))
+        self.assertEqual(replayed("--archive"), ["cache.cleared"])
+
+        # Version 0.7.0 wrote no `erased_at`, and also archived jobs.
+        archive.write_text(archive.read_text().replace('"erased_at":null,', "").replace('"payload":""', '"payload":"1"'))
+        plan = self.replay("--route", "billing", "--archive", "--dry-run")
+        self.assertEqual((plan["total"], plan["left_out"]["possible_jobs"]), (0, 1))
+        self.assertEqual(replayed("--archive", "--type", "cache.cleared"), ["cache.cleared"])
+
     def test_a_replay_waits_for_a_paused_route_and_is_cancelled_and_resumed(self) -> None:
         self.write(40)
         self.sql.run("INSERT INTO outbox_events (type, payload_bytes) VALUES ('order.x', {})".format(
@@ -402,7 +431,8 @@ class Policies(Replays):
 
         plan = self.replay("--route", "search", "--dry-run")
         self.assertEqual(
-            plan["left_out"], {"undelivered": 3, "discarded": 1, "empty": 1, "unreadable": 0}
+            plan["left_out"],
+            {"undelivered": 3, "discarded": 1, "empty": 1, "possible_jobs": 0, "unreadable": 0},
         )
         self.assertEqual(plan["total"], self.written - 5)
         self.assertEqual(self.count("--include-discarded", "--include-empty"), self.written - 3)

@@ -73,7 +73,7 @@ class Retention:
         self.assertIn("3 events deleted", self.cli(*PURGE))
 
         archived = self.lines_of("archive/events.jsonl")
-        self.assertEqual(archived, self.lines_of("sent.jsonl"))
+        self.assertEqual(archived, [line | {"erased_at": None} for line in self.lines_of("sent.jsonl")])
         self.assertEqual([base64.b64decode(line["payload_base64"]) for line in archived], payloads)
 
         self.cli("dead", "discard", "--all", "--yes")
@@ -102,7 +102,8 @@ class Retention:
         chance = random.Random(13)
         parts = ["'", '"', "`", "\\", ";", "--", "/*", "$1", ":now", "{prefix}", "\u02bc", "drop table outbox_events"]
         for text in ["a" + "".join(chance.sample(parts, len(parts))) for _ in range(3)]:
-            self.cli("emit", "--type", "order.placed", "--aggregate", f"order/{text}", "--payload", text)
+            self.cli("emit", "--type", "order.placed", "--aggregate", f"order/{text}", "--payload", text,
+                     "--content-type", "text/plain")
             found = self.cli_json("events", "--aggregate", f"order/{text}")["events"]
             self.assertEqual([event["aggregate_id"] for event in found], [text])
             self.assertEqual(self.cli_json("dead", "list", "--route", text, "--type", text), [])

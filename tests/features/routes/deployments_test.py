@@ -384,7 +384,7 @@ class OnSqlite(Deployments, administered.OnSqlite):
         for text in BILLING + INVOICES, INVOICES + twin, retired("billing") + BILLING:
             self.assertIn("Remove", self.drain(text, code=78))
         self.drain(BILLING)
-        self.cli("migrate", "--down-to=34")
+        self.cli("migrate", "--down-to=39", "--yes")
         self.assertIn("postrider migrate", self.drain(INVOICES, code=78))
 
     def test_a_copy_that_discards_its_work_forgets_the_routes_of_its_original(self):

@@ -66,7 +66,7 @@ class Owed(administered.Administered):
         self.fall_behind()
         self.routes(SEARCH + '[retention]\nevents = "1s"')
         self.cli("erase", "--aggregate=k/0", "--yes", code=75)
-        self.assertIn("owed to routes would be lost: 70", self.cli("migrate", "--down-to=28", code=75))
+        self.assertIn("owed to routes: 70", self.cli("migrate", "--down-to=0", code=75))
         with self.assertRaisesRegex(Exception, "owed"):
             self.sql.run("DELETE FROM outbox_events")
         eventually(lambda: self.cli("purge") and self.sql.count("outbox_events") <= EVENTS, 0.2)

@@ -117,7 +117,8 @@ class Routes(Deployment):
         self.make_certificate()
         port = unused_port()
         self.serve(need("redis-server"), *f"""--bind 127.0.0.1 --port 0 --tls-port {port} --tls-cert-file cert.pem
-            --tls-key-file key.pem --tls-auth-clients no --requirepass c4n4ry""".split(), ready="Ready to accept")
+            --tls-key-file key.pem --tls-auth-clients no --requirepass c4n4ry --appendonly yes""".split(),
+                   ready="Ready to accept")
         client = redis.Redis("127.0.0.1", port, password="c4n4ry", ssl=True, ssl_ca_certs=self.folder / "cert.pem")
         self.addCleanup(client.close)
         url, trusted = f"rediss://:c4n4ry@127.0.0.1:{port}", '[routes.redis]\nca_file = "cert.pem"\n'

@@ -19,25 +19,26 @@ class EveryDatabase:
     def identity(self, *words: str) -> dict[str, Any]:
         return json.loads(self.cli("identity", *words, "--format=json"))
 
-    def return_to_the_release(self) -> None:
-        self.cli("migrate", "--down-to=26")
-        self.sql.run("DELETE FROM postrider_schema WHERE number = 0")
+    def recreate_at(self, schema: int) -> None:
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", f"--to-step={schema}")
 
     def test_only_a_new_store_has_its_identity_in_its_keys(self) -> None:
         found = [self.identity()]
-        self.cli("migrate", "--down-to=26")
+        self.cli("migrate", "--down-to=39")
         self.cli("migrate")
         self.assertEqual([self.identity()], found)
 
-        self.return_to_the_release()
+        self.recreate_at(26)
         self.assertIn("postrider migrate", self.cli("identity", code=78))
         self.cli("migrate")
         found.append(self.identity())
-        for _ in ("unused", "used"):
-            self.return_to_the_release()
+        for is_used in False, True:
+            self.recreate_at(26)
+            if is_used:
+                self.write(1)
             _schema.apply(self.sql.connection, self.DIALECT, "", "")
             found.append(self.identity())
-            self.write(1)
         self.assertEqual([each["enabled"] for each in found], [True, False, True, False])
         self.assertEqual(len({uuid.UUID(each["id"]) for each in found}), 4)
 
@@ -50,9 +51,10 @@ class EveryDatabase:
     def test_a_used_store_keeps_the_suffix_of_its_steps_which_routes_need_not_name(self) -> None:
         self.assertEqual(self.identity()["step_header"], "plain")
         self.set_up(self.database.url(), 'match_headers = ["saga-step=pay"]')
+        self.recreate_at(28)
         for number, step in enumerate(("pay", f"pay@{uuid.uuid4()}", "pay@home", f"repay@{uuid.uuid4()}")):
-            self.cli("emit", "--type=a.b", f"--payload={number}", f"--header=saga-step={step}")
-        self.cli("migrate", "--down-to=28")
+            self.sql.run("INSERT INTO outbox_events (type, payload, headers)"
+                         f" VALUES ('a.b', '{number}', '{json.dumps({'saga-step': step})}')")
         self.cli("migrate")
         self.assertEqual(self.identity()["step_header"], "qualified")
         self.cli("relay")

@@ -13,7 +13,7 @@ class OwnMigrations:
 
     def setUp(self):
         super().setUp()
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
 
     def run_script(self, script):
         done = subprocess.run(self.shell(), input=script, cwd=self.folder, text=True,
@@ -37,7 +37,15 @@ class OwnMigrations:
         self.assert_delivers()
         self.assertEqual(self.sql("SELECT count(*) FROM outbox"), [(1,)])
         self.cli("migrate", "--print", "--from-step", "999", code=64)
-        self.cli("migrate", "--to-step", "3", code=64)
+        self.cli("migrate", "--from-step", "3", code=64)
+
+    def test_printed_sql_removes_the_tables_of_any_schema_and_nothing_else(self):
+        self.run_script("CREATE TABLE orders (id integer);")
+        for steps in ["--to-step=1"], ["--to-step=23"], []:
+            self.run_script(self.cli("migrate", "--print", *steps))
+            self.run_script(self.cli("migrate", "--print", "--down-to=0"))
+            self.assertEqual(self.sql(self.TABLES), [("orders",)])
+        self.cli("migrate", "--print", "--down-to=39", code=64)
 
     def test_files_are_written_without_a_database_and_never_replaced(self):
         write = ("migrate", "--store", self.ABSENT, "--prefix", "shop_", "--write")
@@ -113,7 +121,7 @@ class OwnMigrations:
     def test_rolling_back_keeps_a_table_of_the_application_that_has_our_name(self):
         self.cli("migrate")
         self.run_script("DROP TABLE saga_history; CREATE TABLE saga_history (note text);")
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.assertEqual(self.sql(self.TABLES), [("saga_history",)])
 
     def test_the_application_keeps_its_own_outbox(self):
@@ -123,7 +131,7 @@ class OwnMigrations:
                            lambda: self.run_script(self.cli("migrate", "--print"))):
                 create()
                 self.assert_delivers()
-                self.cli("migrate", "--down-to", "0")
+                self.cli("migrate", "--down-to", "0", "--yes")
                 self.assertEqual(self.sql("SELECT * FROM outbox"), [(7,)])
             self.run_script(f"DROP {kind} outbox;")
 

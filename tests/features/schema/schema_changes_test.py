@@ -1,17 +1,9 @@
-"""Upgrades and rollbacks of a live system.
-
-POSTRIDER_TEST_RELEASED may name the program of the last release. Without it, today's program on the oldest usable
-schema plays the old version.
-"""
+"""Migrations, rollbacks and the removal of the tables. tests/released has upgrades from the real last release."""
 
 import json
-import os
 
 import administered
-from own_servers import PATIENCE, PROGRAM, eventually
-
-OLD = os.environ.get("POSTRIDER_TEST_RELEASED", PROGRAM)
-OLD_SCHEMA = "36"
+from own_servers import PATIENCE, eventually
 
 
 class EveryDatabase:
@@ -19,46 +11,16 @@ class EveryDatabase:
         lines = json.loads(self.cli("audit", "--format", "json"))["records"]
         return [(line["who"], line["reason"], line["detail"]) for line in lines if line["action"] == "migrate"]
 
-    def run_old(self, *words):
-        process = self.start(*words, program=OLD)
-        self.assertEqual(process.wait(PATIENCE), 0, process.log())
+    def recreate_at(self, schema):
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", f"--to-step={schema}")
 
-    def hand_over(self, relay, program):
-        successor = self.start("relay", "--loop", program=program)
-        eventually(lambda: "relay_started" in successor.log())
-        self.stop(relay)
-        self.await_a_new_event()
-        return successor
-
-    def test_an_upgrade_and_its_rollback_lose_nothing_and_block_no_writer(self):
-        if OLD == PROGRAM:
-            self.cli("migrate", "--down-to", OLD_SCHEMA)
-        else:
-            self.cli("migrate", "--down-to", "0")
-            self.run_old("migrate")
-        for number in range(3):
-            self.run_old("job", "enqueue", "ship", "--queue", "parcels", "--payload", str(number))
-        with self.writing():
-            relay = self.start("relay", "--loop", program=OLD)
-            self.await_a_new_event()
-            self.cli("migrate")
-            relay = self.hand_over(relay, PROGRAM)
-            self.cli("job", "enqueue", "ship", "--queue", "parcels", "--payload", "3")
-            self.stop(relay)
-            stopped_at = self.written
-            eventually(lambda: self.written > stopped_at)
-            self.cli("migrate", "--down-to", OLD_SCHEMA)
-            self.start("relay", "--loop", program=OLD)
-            self.await_a_new_event()
-        self.assert_all_arrive_in_order(self.written)
-        self.start("worker", "--queue", "parcels", "--exec", "sh", "-c", "cat >> jobs.jsonl", program=OLD)
-        eventually(lambda: sorted(self.delivered("jobs.jsonl")) == [0, 1, 2, 3])
-
-    def test_a_schema_before_the_last_release_needs_a_migration_and_still_takes_events(self):
-        for schema in 35, 28, 27:
-            self.cli("migrate", f"--down-to={schema}")
+    def test_an_older_schema_needs_a_migration_and_still_takes_events(self):
+        newest = self.sql.count("postrider_schema WHERE number <> 0")
+        for schema in newest - 1, 39, 27:
+            self.recreate_at(schema)
             for command in ("relay", "worker --queue=a --exec true", "status", "check", "job list", "purge --events"):
-                self.assertIn(f"schema {schema} and this build needs 36 or later. Run `postrider migrate`",
+                self.assertIn(f"schema {schema} and this build needs {newest}. Run `postrider migrate`",
                               self.cli(*command.split(), code=78))
         self.write(1)
         self.cli("migrate", "--print")
@@ -66,23 +28,43 @@ class EveryDatabase:
         self.cli("relay")
         self.assertEqual(self.delivered(), [1])
 
-    def test_a_rollback_is_refused_before_its_first_step_and_only_for_what_it_would_lose(self):
+    def test_a_rollback_ends_at_the_last_release_and_keeps_the_work(self):
         self.write(1)
-        job = self.cli("job", "enqueue", "ship", "--queue", "parcels").strip()
         steps = self.sql.count("postrider_schema WHERE number <> 0")
-        self.assertIn("jobs would be lost: 1", self.cli("migrate", "--down-to", "3", code=75))
-        self.cli("job", "cancel", job)
-        self.assertIn("unsent events would be lost: 1", self.cli("migrate", "--down-to", "0", code=75))
+        self.assertIn("no further than to schema 39", self.cli("migrate", "--down-to=38", "--yes", code=65))
         self.assertEqual(self.sql.count("postrider_schema WHERE number <> 0"), steps)
 
-        self.cli("migrate", "--down-to", "3", "--operator", "ada", "--reason", "drill")
+        self.cli("migrate", "--down-to=39", "--operator", "ada", "--reason", "drill")
         self.cli("migrate", "--operator", "bob")
         self.cli("migrate")
         self.cli("relay")
         self.assertEqual(self.delivered(), [1])
         *newest, (_, _, first) = self.migrations_in_the_audit_log()
-        self.assertEqual(newest, [("bob", "", f"from 3 to {steps}"), ("ada", "drill", f"from {steps} to 3")])
+        self.assertEqual(newest, [("bob", "", f"from 39 to {steps}"), ("ada", "drill", f"from {steps} to 39")])
         self.assertEqual(first, f"from 0 to {steps}")
+
+    def test_a_rollback_that_would_forget_an_erasure_asks_first(self):
+        self.cli("emit", "--type=a.b", "--aggregate=customer/1", "--payload=1")
+        self.cli("relay")
+        self.cli("erase", "--aggregate=customer/1", "--yes")
+        self.assertIn("marks of erased events: 1", self.cli("migrate", "--down-to=39", code=75))
+        self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")
+        self.assertIn("rolled back 040", self.cli("migrate", "--down-to=39", "--yes"))
+
+    def test_the_removal_always_asks_and_says_what_would_be_lost(self):
+        self.assertIn("add --yes", self.cli("migrate", "--down-to=0", code=75))
+        self.cli("emit", "--type=a.b", "--payload=1", "--key=api/17")
+        self.cli("relay")
+        self.sql.run("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash)"
+                     " SELECT 'crm', 'shop', 'm', content_hash FROM outbox_keys")
+        refusal = self.cli("migrate", "--down-to=0", code=75)
+        for lost in "idempotency keys: 1", "receipts: 1", "including finished ones: 1":
+            self.assertIn(lost, refusal)
+        self.assertNotIn("unsent", refusal)
+        self.assertEqual(self.sql.count("outbox_keys"), 1)
+
+        self.assertEqual(self.cli("migrate", "--down-to=0", "--yes"), "Removed Postrider's tables.\n")
+        self.assertEqual(self.cli("migrate", "--down-to=0"), "Nothing to roll back.\n")
 
 
 class EveryServer(EveryDatabase):
@@ -102,7 +84,7 @@ class EveryServer(EveryDatabase):
 
     def test_a_migration_gives_way_to_writers_and_tries_again(self):
         steps = self.sql.count("postrider_schema")
-        self.assert_gives_way("migrate", "--down-to", "3")
+        self.assert_gives_way("migrate", "--down-to", "39")
         self.assert_gives_way("migrate")
         self.assertEqual(self.sql.count("postrider_schema"), steps)
 
@@ -119,8 +101,10 @@ class Postgres(EveryServer, administered.OnPostgres):
 
 class Mariadb(EveryServer, administered.OnMariadb):
     def test_the_rebuild_of_a_table_with_jobs_is_announced(self):
-        self.cli("job", "enqueue", "ship")
-        self.cli("migrate", "--down-to", "21")
+        self.recreate_at(21)
+        self.write(1)
+        self.sql.run("""INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, status, available_at)
+                        SELECT id, seq, id, slot, 'out', 'pending', created_at FROM outbox_events""")
         for is_pending in (True, False):
             change = self.start("migrate")
             self.assertEqual(change.wait(PATIENCE), 0, change.log())
@@ -128,4 +112,7 @@ class Mariadb(EveryServer, administered.OnMariadb):
 
 
 class Mysql(EveryServer, administered.OnMysql):
-    pass
+    def setUp(self):
+        """The fixture's view belongs to an administrator, and only such a user may drop it."""
+        super().setUp()
+        self.sql.run("DROP VIEW outbox")

@@ -40,11 +40,12 @@ class SqliteFile(Deployment):
     def test_the_gaps_of_routes_survive_the_step_that_reorders_their_columns(self):
         gaps = [("crm", 3, 9, "2026-01-01T00:00:00.000000Z"), ("crm", 11, 12, "2026-01-02T00:00:00.000000Z")]
         columns = "route, first_seq, last_seq, discarded_at"
+        self.cli("migrate", "--down-to=0", "--yes")
+        self.cli("migrate", "--to-step=36")
         self.sql(f"INSERT INTO outbox_route_gaps ({columns}) VALUES {gaps[0]}, {gaps[1]}")
         self.sql("CREATE VIEW broken AS SELECT * FROM dropped_long_ago")
-        for step in (("--down-to=36",), ()):
-            self.cli("migrate", *step)
-            self.assertEqual(self.sql(f"SELECT {columns} FROM outbox_route_gaps ORDER BY first_seq"), gaps)
+        self.cli("migrate")
+        self.assertEqual(self.sql(f"SELECT {columns} FROM outbox_route_gaps ORDER BY first_seq"), gaps)
         self.assertEqual(self.sql("PRAGMA integrity_check"), [("ok",)])
 
     def test_a_script_without_foreign_keys_deletes_no_event_that_is_still_needed(self):

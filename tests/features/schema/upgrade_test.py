@@ -1,4 +1,4 @@
-"""A migration under a running relay of the older version, on every database."""
+"""A migration under a running relay of an older version that the new steps allow, on every database."""
 
 import concurrent.futures
 import contextlib
@@ -7,7 +7,7 @@ import threading
 import empty_databases
 from harness import BUILD, SAGA_ROUTE, Receiver, eventually
 
-PREVIOUS, NEXT = (BUILD / f"tests/features/schema/postrider-{name}" for name in ("previous", "next"))
+NEXT = BUILD / "tests/features/schema/postrider-next"
 CURRENT = BUILD / "bin/postrider"
 AGGREGATES = 4
 ROUTES = """
@@ -85,13 +85,11 @@ class Upgrade:
         self.make_rows_in_every_state(old)
         self.run_program(new, "status")  # It works before its migration has run.
         before = self.early_rows()
-        has_new_steps = len({self.run_program(each, "migrate", "--status") for each in (old, new)}) > 1
-        self.assertTrue(has_new_steps or old == PREVIOUS)
 
         old_relay = self.start("relay", "--loop", program=old)
         with self.writing():
             self.await_an_event_written_from_now_on()
-            self.assertIn("applied" if has_new_steps else "up to date", self.run_program("sh", "-c", MIGRATE, new))
+            self.assertIn("applied", self.run_program("sh", "-c", MIGRATE, new))
             self.await_an_event_written_from_now_on()
             new_relay = self.start("relay", "--loop", program=new)
             eventually(lambda: new_relay.get("/readyz").status == 200)
@@ -122,9 +120,6 @@ class Upgrade:
             self.assertEqual((self.folder / f"{name}.jsonl").read_text().count("\n"), lines)
         jobs = "SELECT status FROM outbox_deliveries WHERE kind = 'job' ORDER BY event_seq"
         eventually(lambda: self.query(jobs) == ["cancelled", "completed", "pending"], 0.1)
-
-    def test_from_the_previous_version_nothing_is_lost(self):
-        self.upgrade(PREVIOUS, CURRENT)
 
     def test_a_migration_that_alters_the_tables_of_the_relay_loses_nothing(self):
         self.upgrade(CURRENT, NEXT)

@@ -98,14 +98,13 @@ class Excerpts:
         for file in self.folder.glob("app.db*"):
             self.assertFalse(b"c4n4ry" in file.read_bytes(), file)
 
-    def test_without_the_table_only_keeping_and_reading_ask_for_a_migration(self):
+    def test_without_the_table_keeping_reading_and_erasing_ask_for_a_migration(self):
         event = self.fail_event("order/1", Receiver.ACCEPT)
         self.sql("DROP TABLE outbox_excerpts")
 
         self.assertIn("postrider migrate", self.cli("relay", code=78))
         self.assertIn("postrider migrate", self.cli("events", "excerpts", event, code=78))
-        self.assertIn("1 event erased", self.cli("erase", "--aggregate", "order/1", "--yes"))
-        eventually(lambda: "1 event deleted" in self.cli("purge", "--events", "--older-than", "1s"), 0.3)
+        self.assertIn("postrider migrate", self.cli("erase", "--aggregate", "order/1", "--yes", code=78))
 
 
 class OnSqlite(Excerpts, Deployment):

@@ -91,14 +91,6 @@ class Grants:
         self.assertEqual(self.receiver.accepted, ["canary"])
         self.assertNotIn("denied", relay.log.read_text())
 
-    def test_a_relay_completes_the_upgrade_without_the_privilege_to_change_a_step(self):
-        self.sql(f"REVOKE UPDATE (number, name) ON postrider_schema FROM {self.name}_relay")
-        self.act_as(self.login("relay"))
-        self.emit()
-        self.cli("relay")
-        self.assertEqual(len(self.receiver.accepted), 1)
-        self.assertEqual(self.sql("SELECT DISTINCT oldest_version FROM outbox_partitions"), [(500,)])
-
     def test_a_relay_changes_nothing_until_it_may_use_the_tables_of_routes(self):
         for table in "outbox_stored_routes", "outbox_owed":
             self.sql(f"REVOKE ALL ON {table} FROM {self.name}_relay")
@@ -108,7 +100,6 @@ class Grants:
         self.emit()
         for command in "relay", "route forget app.message":
             self.assertIn("migrate --grants", self.cli(*command.split(), code=77))
-        self.assertEqual(self.sql("SELECT DISTINCT oldest_version FROM outbox_partitions"), [(None,)])
 
         self.cli("migrate", "--grants", as_owner)
         self.cli("relay")

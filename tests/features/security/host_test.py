@@ -113,7 +113,7 @@ class Host(Deployment):
         self.configure('[[routes]]\nname = "copy"\nevents = ["copy"]\nto = "file:out"')
         self.environment["POSTRIDER_STORE"] = "sqlite:new.db"
         self.cli("migrate")
-        self.cli("emit", "--type", "copy", "--payload", "canary")
+        self.cli("emit", "--type", "copy", "--payload", '"canary"')
         (self.folder / "out").symlink_to("stolen")
 
         self.assertIn("symbolic link", self.cli("relay", code=75))

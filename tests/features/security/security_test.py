@@ -61,14 +61,18 @@ class Security(Deployment):
         self.assertEqual(self.audit(), [])
         self.assertEqual(Client(api.url, current).get("status").status, 200)
 
-    def test_S2_without_tokens_everything_is_read_only(self):
+    def test_S2_without_tokens_only_health_and_metrics_are_served(self):
+        endpoints = self.start("serve").endpoints()
         self.entries.clear()
         self.configure()
-        api = self.start("serve")
-        self.assertEqual(api.get("status").status, 200)
-        for method, path, _ in api.endpoints():
-            if method == "POST":
-                self.assertEqual(api.post(concrete(path)).status, 403, path)
+        for command in (["serve"], ["relay", "--loop"]):
+            api = self.start(*command)
+            eventually(lambda api=api: {api.get(path).status for path in ("/healthz", "/readyz", "/metrics")} == {200})
+            for method, path, _ in [("GET", "/", None), *(each for each in endpoints if each[1] != "/metrics")]:
+                answer = api.request(method, concrete(path), "{}")
+                self.assertEqual(answer.status, 403, path)
+                self.assertRegex(answer.text, "postrider dashboard.*postrider token")
+        self.assertEqual(self.start_dashboard()[2].get("events").status, 200)
 
     def test_S2_the_link_of_the_dashboard_is_an_operator_for_one_run_and_on_loopback_only(self):
         event = self.emit(payload="canary")

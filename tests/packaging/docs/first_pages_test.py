@@ -176,7 +176,7 @@ class Integrations(Following, application.Sqlite):
 class WithPostgres(Following, application.Postgres):
     def setUp(self):
         super().setUp()
-        self.cli("migrate", "--down-to", "0")
+        self.cli("migrate", "--down-to", "0", "--yes")
         self.own_database = {"postgresql://app@localhost/shop": self.environment["POSTRIDER_STORE"]}
 
 

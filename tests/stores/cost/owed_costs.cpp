@@ -15,7 +15,6 @@ class OwedEvents : public ::testing::Test {
   void SetUp() override {
     if (database_ == nullptr) GTEST_SKIP() << "the server is not installed";
     database_->reset();
-    database_->run("UPDATE outbox_partitions SET oldest_version = 500");
     store_ = database_->open_store();
     reader_ = std::make_unique<Claimant>(*store_, clock_, "reader");
     reader_->lease();

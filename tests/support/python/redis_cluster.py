@@ -24,7 +24,7 @@ class RedisNode:
         folder.mkdir()
         (folder / "redis.conf").write_text(
             f'bind 127.0.0.1\nport {self.port}\ncluster-enabled yes\ncluster-port {self.bus}\nsave ""\n'
-            f"repl-diskless-sync-delay 0\ncluster-allow-replica-migration no\n{USER}\n{settings}\n")
+            f"appendonly yes\nrepl-diskless-sync-delay 0\ncluster-allow-replica-migration no\n{USER}\n{settings}\n")
         self.process = test.enterContext(
             running(need("redis-server"), "./redis.conf", cwd=folder, stdout=subprocess.DEVNULL))
         self.client = test.enterContext(

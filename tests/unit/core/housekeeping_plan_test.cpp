@@ -20,9 +20,9 @@ Registration registered(ProcessKind kind, std::optional<milliseconds> events = {
 }
 
 HousekeepingPlan plan_beside(const Registration& own, std::vector<Registration> others,
-                             bool relay_has_lease = false, bool relay_has_run = false) {
+                             bool relay_has_lease = false) {
   others.push_back(own);
-  return plan_housekeeping(own, {plan_time, relay_has_lease, relay_has_run, others});
+  return plan_housekeeping(own, {plan_time, relay_has_lease, others});
 }
 
 TEST(HousekeepingPlan, AWorkerAloneDoesEverythingWithTheDefaults) {
@@ -37,13 +37,13 @@ TEST(HousekeepingPlan, AWorkerAloneDoesEverythingWithTheDefaults) {
 TEST(HousekeepingPlan, ItStandsByOnlyWhileARegisteredRelayHasALease) {
   const auto own = registered(ProcessKind::worker);
   const auto relay = registered(ProcessKind::relay);
-  EXPECT_FALSE(plan_beside(own, {relay}, true, true).recovers_jobs);
-  EXPECT_FALSE(plan_beside(own, {relay}, true, true).purges);
-  EXPECT_TRUE(plan_beside(own, {relay}, false, true).recovers_jobs);
+  EXPECT_FALSE(plan_beside(own, {relay}, true).recovers_jobs);
+  EXPECT_FALSE(plan_beside(own, {relay}, true).purges);
+  EXPECT_TRUE(plan_beside(own, {relay}, false).recovers_jobs);
 
-  const auto beside_unknown = plan_beside(own, {}, true, true);
+  const auto beside_unknown = plan_beside(own, {}, true);
   EXPECT_TRUE(beside_unknown.recovers_jobs);
-  EXPECT_FALSE(beside_unknown.purges);
+  EXPECT_TRUE(beside_unknown.purges);
   EXPECT_FALSE(beside_unknown.may_replace_schedule("any"));
 }
 
@@ -65,16 +65,14 @@ TEST(HousekeepingPlan, AStatedPeriodYieldsToALongerOneForAWeek) {
     return plan_beside(own, {other}).retention.events;
   };
   EXPECT_EQ(events_beside(registered(ProcessKind::relay, days(90), days(6))), days(90));
-  EXPECT_EQ(events_beside(registered(ProcessKind::relay, {}, days(6))), days(7));
   EXPECT_EQ(events_beside(registered(ProcessKind::relay, days(90), days(8))), 1h);
   EXPECT_EQ(events_beside(registered(ProcessKind::receiver)), 1h);
 }
 
-TEST(HousekeepingPlan, AfterARelayWithUnknownSettingsOnlyStatedPeriodsApply) {
-  const auto plan = plan_beside(registered(ProcessKind::worker, 1h), {}, false, true);
-  EXPECT_EQ(plan.retention.events, 1h);
-  EXPECT_EQ(plan.retention.receipts, kept_forever);
-  EXPECT_EQ(plan.obstacle, RetentionObstacle::unregistered_relay);
+TEST(HousekeepingPlan, TheDefaultPeriodOfARelayAppliesOnlyWhileItRuns) {
+  const auto own = registered(ProcessKind::worker, 1h);
+  EXPECT_EQ(plan_beside(own, {registered(ProcessKind::relay)}).retention.events, days(7));
+  EXPECT_EQ(plan_beside(own, {registered(ProcessKind::relay, {}, 1s)}).retention.events, 1h);
 }
 
 TEST(HousekeepingPlan, EventsAreLeftToTheProcessThatArchivesThem) {

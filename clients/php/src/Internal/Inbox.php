@@ -20,6 +20,8 @@ final class Inbox
 
     /** @var array<string, string> The trace context of the message whose handler runs. */
     public static array $trace = [];
+    /** The aggregate that the jobs of that handler inherit, so that `postrider erase` finds them. */
+    public static ?string $cause = null;
     private static int $guards = 0;
 
     public function __construct(private readonly Sql $sql)
@@ -45,7 +47,10 @@ final class Inbox
                 default => throw new ContentConflict('A message with this id but other content was already processed.'),
             };
         }
-        $outer = self::$trace;
+        $outer = [self::$trace, self::$cause];
+        self::$cause = isset($message['event']['aggregate_type'], $message['event']['aggregate_id'])
+            ? "{$message['event']['aggregate_type']}/{$message['event']['aggregate_id']}"
+            : $message['event']['headers']['postrider-cause'] ?? null;
         self::$trace = array_intersect_key($message['event']['headers'] ?? [], ['traceparent' => 0, 'tracestate' => 0]);
         try {
             // Postrider repeats only what it has delivered. The caller who has built a message decides for itself.
@@ -55,7 +60,7 @@ final class Inbox
                 }
             });
         } finally {
-            self::$trace = $outer;
+            [self::$trace, self::$cause] = $outer;
         }
         if ($isMarked) {
             $this->sql->run("UPDATE @inbox_receipts SET content_hash = $hash " . self::KEY, $key);

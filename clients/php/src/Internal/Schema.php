@@ -7,7 +7,7 @@ namespace Postrider\Internal;
 /** Chooses the statements of `postrider migrate` that a database has not run yet. */
 final class Schema
 {
-    private const VERSION = '0.7.0';
+    private const VERSION = '0.8.0';
     private const TABLE = '/CREATE TABLE (?:IF NOT EXISTS )?(?:"<schema>"\.)?<prefix>(?!postrider_schema)(\w+)/';
     private const VIEW = '/^CREATE (VIEW|TRIGGER) (IF NOT EXISTS )?("<schema>"\.)?<prefix>outbox(_insert)?\s/';
     private const OWN_ROWS = '/^(INSERT INTO|UPDATE) ("<schema>"\.)?<prefix>(postrider_schema|outbox_partitions)\s/';

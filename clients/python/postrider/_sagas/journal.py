@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple, cast
 
 from .._deferral import SET
-from .._event import Event, new_id, to_json
+from .._event import Event, current_cause, new_id, to_json
 from .._merging import Script
 from .._statements import COMMIT_GUARD, Due, Reply, Statement, Statements, Steps, text_of
 from .._writer import Writer
@@ -51,13 +51,13 @@ class Journal:
 
     def start(self, name: str, key: str, input: str, queue: str, version: int,
               parent_id: str | None = None) -> Steps[str]:
-        id = saga_id(name, key)
+        id, cause = saga_id(name, key), current_cause()
+        progress = INITIAL_PROGRESS | {"queue": queue} | ({"cause": cause} if cause else {})
         if (yield from self.sql.insert_if_absent(
                 "saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"
                 " failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"
                 f" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, {self.now}, {self.now}, {self.now})",
-                (id, name, version, key, parent_id, input, to_json(INITIAL_PROGRESS | {"queue": queue}),
-                 *self.now_values * 3))):
+                (id, name, version, key, parent_id, input, to_json(progress), *self.now_values * 3))):
             yield from self.enqueue_turn(name, id, queue)
         return id
 

@@ -17,7 +17,7 @@ from .._errors import Error
 
 Execute = Callable[[str], Sequence[Sequence[Any]]]
 
-VERSION = "0.7.0"
+VERSION = "0.8.0"
 TABLES = {
     "postgres": "SELECT c.relname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace"
                 " WHERE n.nspname = '<schema>'",

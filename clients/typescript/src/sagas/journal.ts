@@ -1,6 +1,6 @@
 /** The statements of docs/reference/saga-journal.md. Like those of `Statements`, they do no input or output. */
 
-import { Event, newId } from "../event.js";
+import { addCause, currentCause, Event, newId } from "../event.js";
 import { type NewJob, type Statements, textOf } from "../statements.js";
 import type { Statement, Steps } from "../steps.js";
 import { type JobOptions, newJob } from "../writes.js";
@@ -87,7 +87,7 @@ export class Journal {
     const columns = `id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress, failure_code,
       stuck_reason, row_version, started_at, updated_at, next_timer_at`;
     const values: Statement = [`?, ?, ${version}, 'code', ?, ?, 'running', ?, ?, '', '', 1, ${now}, ${now}, ${now}`,
-      [id, name, key, parentId, input, JSON.stringify({ ...INITIAL_PROGRESS, queue })]];
+      [id, name, key, parentId, input, JSON.stringify({ ...INITIAL_PROGRESS, queue, cause: currentCause() })]];
     yield* this.sql.insertWithJob("saga_instances", columns, values, ["id = ?", [id]], this.turn(name, id, queue));
     return id;
   }
@@ -139,6 +139,7 @@ export class Journal {
   private job(name: string, payload: object, options: JobOptions): NewJob {
     const job = newJob(`saga.${name}`, JSON.stringify(payload), { ...options, ...JOB_POLICY });
     this.addTrace(job.event);
+    addCause(job.event);
     return job;
   }
 

@@ -12,5 +12,5 @@ export async function up(knex) {
 }
 
 export async function down() {
-  throw new Error("Run `postrider migrate --down-to 0`, which checks for unsent events.");
+  throw new Error("Run `postrider migrate --down-to 0`, which asks before it deletes data.");
 }

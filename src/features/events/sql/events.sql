@@ -22,7 +22,7 @@ WHERE id = {id};
 
 -- name: events_headers
 -- Primary key.
-SELECT headers, CAST(CASE WHEN payload IS NULL AND payload_bytes IS NULL THEN 0 ELSE 1 END AS {integer})
+SELECT headers, erased_at
 FROM {schema}{prefix}outbox_events
 WHERE seq = :seq;
 

@@ -26,7 +26,7 @@ WHERE id = {id}
 SELECT d.job, d.queue, d.priority, d.serial_key, d.serial_limit, d.unique_key, d.fairness_key,
   d.max_deaths, d.timeout_limit_ms, d.timeout_ms, d.on_worker_death, d.retry_delays, d.hooks,
   d.route, d.transport, d.on_failed, e.type, e.content_type, e.aggregate_type, e.aggregate_id,
-  e.headers, e.payload, e.payload_bytes
+  e.headers, e.payload, e.payload_bytes, e.erased_at
 FROM {schema}{prefix}outbox_deliveries AS d
   INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq
 WHERE d.id = {id};

@@ -8,10 +8,10 @@
 -- aggregate's version.
 INSERT INTO {prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
-  headers, available_at)
+  headers, available_at, created_at)
 VALUES (
   :id, :aggregate_type, :aggregate_id, :aggregate_version, :type, :payload, NULL, :content_type,
-  :headers, :available_at);
+  :headers, :available_at, coalesce(:created_at, utc_timestamp(6)));
 
 -- name: events_lock_aggregates
 -- Takes the locks of several aggregates in one order, as two writers that take them in the order of

@@ -179,11 +179,9 @@ Result<MigrationScripts> mariadb_migration_scripts(const MariadbOptions& options
     scripts.assumption =
         "the server could not be asked whether it is MySQL, so the SQL is for MariaDB.";
   }
-  if (mysql) {
-    const auto objects = store::find_objects(connection);
-    if (!objects) return objects.error();
-    with_view = with_view && !objects->view_name_is_taken();
-  }
+  store::SchemaObjects objects(connection.migrations(), options.names.prefix);
+  if (reached) objects = POSTRIDER_TRY(store::find_objects(connection));
+  if (mysql && objects.view_name_is_taken()) with_view = false;
   const auto render = [&](std::string_view text) {
     return with_partitions(store::substitute_names(text, options.names), options.partitions);
   };
@@ -195,6 +193,7 @@ Result<MigrationScripts> mariadb_migration_scripts(const MariadbOptions& options
     if (mysql) step.up = texts.emplace_back(mysql_scripts(step, options.names.prefix).up);
   }
   scripts.steps = store::scripts_of(steps, with_view, statements::schema_create, render, adapt);
+  scripts.removal = render(store::removal_script(objects, connection.dialect(), with_view));
   return scripts;
 }
 

@@ -102,7 +102,7 @@ StepScripts mysql_scripts(const Migration& step, std::string_view prefix) {
   for (const auto& own : sql::store_mysql::migrations) {
     if (own.number == step.number) return {std::string(own.up), std::string(own.down)};
   }
-  return {for_mysql(step.up, prefix), for_mysql(step.down, prefix)};
+  return {for_mysql(step.up, prefix), ""};
 }
 
 bool was_executed_before(std::string_view statement, const Error& error) {

@@ -28,6 +28,7 @@ Result<void> NewEventColumns::add(const NewEvent& event, const EventId& id) {
   payload_bytes_.push_back(plain ? std::nullopt : OptionalView(event.payload));
   content_types_.emplace_back(event.content_type);
   available_at_.push_back(event.available_at);
+  created_at_.push_back(event.created_at);
   return add_headers(event.headers);
 }
 
@@ -56,12 +57,12 @@ Parameters NewEventColumns::insert_parameters() const {
   parameters.optional_integers(aggregate_versions_).optional_texts(types_);
   parameters.optional_texts(payloads_).optional_bytes(payload_bytes_);
   parameters.optional_texts(content_types_).optional_texts(headers_column());
-  parameters.optional_times(available_at_);
+  parameters.optional_times(available_at_).optional_times(created_at_);
   return parameters;
 }
 
 std::optional<Parameters> NewEventColumns::insert_one_parameters() const {
-  if (ids_.size() != 1 || available_at_[0]) return std::nullopt;
+  if (ids_.size() != 1 || available_at_[0] || created_at_[0]) return std::nullopt;
   const auto& version = aggregate_versions_[0];
   Parameters parameters;
   parameters.uuid(ids_[0]);

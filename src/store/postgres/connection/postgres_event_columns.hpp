@@ -47,6 +47,7 @@ class NewEventColumns {
   std::vector<OptionalView> content_types_;
   std::vector<std::string> headers_;
   std::vector<std::optional<Timestamp>> available_at_;
+  std::vector<std::optional<Timestamp>> created_at_;
   std::set<std::string> keys_;
 };
 

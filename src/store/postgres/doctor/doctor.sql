@@ -169,7 +169,7 @@ FROM pg_index AS i
 WHERE i.indrelid IN (
     SELECT to_regclass('{schema}{prefix}' || n.name)
     FROM unnest(ARRAY[
-      'inbox_messages', 'inbox_receipts', 'inbox_receivers', 'inbox_versions',
+      'inbox_horizons', 'inbox_messages', 'inbox_receipts', 'inbox_receivers', 'inbox_versions',
       'outbox_adoption_skips', 'outbox_adoptions', 'outbox_deliveries', 'outbox_events',
       'outbox_excerpts', 'outbox_housekeeping', 'outbox_job_errors', 'outbox_job_failures',
       'outbox_job_results', 'outbox_job_schedules', 'outbox_keys', 'outbox_owed',

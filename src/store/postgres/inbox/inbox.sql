@@ -14,16 +14,3 @@ FROM {schema}{prefix}inbox_receipts AS r
 WHERE r.consumer = $1::text
   AND r.source = $2::text
   AND r.message_id = $3::text;
-
--- name: inbox_purge_postgres
--- Deletes the oldest, and skips those that another purge has locked. Index: inbox_receipts_age_idx.
--- The rows are then found by their place, which costs half as much as the primary key.
-WITH chosen AS MATERIALIZED (
-  SELECT o.tableoid AS relation, o.ctid AS place
-  FROM {schema}{prefix}inbox_receipts AS o
-  WHERE o.received_at <= :before
-  ORDER BY o.received_at
-  LIMIT :limit
-  FOR UPDATE SKIP LOCKED)
-DELETE FROM {schema}{prefix}inbox_receipts AS r
-WHERE {{is_chosen}};

@@ -8,23 +8,24 @@
 -- no trigger that would. Unique: id, aggregate's version.
 INSERT INTO {schema}{prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
-  headers, available_at)
+  headers, available_at, created_at)
 SELECT n.id, n.aggregate_type, n.aggregate_id, n.aggregate_version, n.type, n.payload,
-  n.payload_bytes, n.content_type, n.headers, n.available_at
+  n.payload_bytes, n.content_type, n.headers, n.available_at,
+  coalesce(n.created_at, clock_timestamp())
 FROM unnest(
     $1::uuid[], $2::text[], $3::text[], $4::bigint[], $5::text[], $6::text[], $7::bytea[],
-    $8::text[], $9::text[], $10::timestamptz[])
+    $8::text[], $9::text[], $10::timestamptz[], $11::timestamptz[])
   WITH ORDINALITY AS n (
     id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes,
-    content_type, headers, available_at, position)
+    content_type, headers, available_at, created_at, position)
 WHERE n.aggregate_type IS NULL
   OR {schema}{prefix}outbox_lock_aggregate(hashtext(n.aggregate_type || '/' || n.aggregate_id))
     IS NOT NULL
 ORDER BY n.position;
 
 -- name: events_insert_one
--- One event that is not delayed; an empty text stands for null. Planning events_insert for each call
--- would cost an application more than the insert does.
+-- One event that is neither delayed nor imported; an empty text stands for null. Planning
+-- events_insert for each call would cost an application more than the insert does.
 -- Only here: SQLite always goes row by row.
 INSERT INTO {schema}{prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
@@ -152,15 +153,15 @@ SELECT
   least(u.oldest, rest.oldest) AS oldest_unrouted
 FROM bounds AS b
   CROSS JOIN LATERAL (
-    SELECT count(*) AS number, min(e.created_at) AS oldest,
+    SELECT count(*) AS number, min({waits_since}) AS oldest,
       coalesce(max(e.seq) > b.greatest_position, false) AS has_backlog
     FROM (
-      SELECT e.seq, e.created_at
+      SELECT e.seq, e.created_at, e.available_at
       FROM {schema}{prefix}outbox_unrouted AS e
       WHERE e.seq > b.floor
         AND e.seq <= b.ceiling
       UNION ALL
-      SELECT e.seq, e.created_at
+      SELECT e.seq, e.created_at, e.available_at
       FROM {schema}{prefix}outbox_events AS e
       WHERE e.seq = ANY (ARRAY(
         SELECT d.event_seq
@@ -169,7 +170,7 @@ FROM bounds AS b
           AND d.event_seq <= b.floor))) AS e) AS u
   CROSS JOIN LATERAL (
     SELECT CASE WHEN u.has_backlog THEN b.last_seq - b.ceiling ELSE count(*) END AS number,
-      min(e.created_at) AS oldest
+      min({waits_since}) AS oldest
     FROM {schema}{prefix}outbox_unrouted AS e
     WHERE NOT u.has_backlog
       AND b.ceiling < b.last_seq

@@ -7,6 +7,7 @@
 #include <postrider/store/postgres.hpp>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/common/step_record.hpp"
@@ -148,11 +149,11 @@ Result<MigrationScripts> postgres_migration_scripts(const PostgresOptions& optio
 
   MigrationScripts scripts;
   PostgresSession connection(options, Use::schema);
+  store::SchemaObjects objects(connection.migrations(), names.prefix);
   if (connection.ready(deadline)) {
     names = connection.names();
-    const auto objects = store::find_objects(connection);
-    if (!objects) return objects.error();
-    if (objects->view_name_is_taken()) with_view = false;
+    objects = POSTRIDER_TRY(store::find_objects(connection));
+    if (objects.view_name_is_taken()) with_view = false;
   } else {
     if (names.schema.empty()) names.schema = "public";
     scripts.assumption = fmt::format(
@@ -171,6 +172,7 @@ Result<MigrationScripts> postgres_migration_scripts(const PostgresOptions& optio
     step.up = texts.emplace_back(std::string(step.up) + invalid_index_check(steps, step.number));
   }
   scripts.steps = store::scripts_of(steps, with_view, preamble, render);
+  scripts.removal = render(store::removal_script(objects, connection.dialect(), with_view));
   return scripts;
 }
 

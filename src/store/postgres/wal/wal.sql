@@ -103,6 +103,7 @@ CREATE TABLE IF NOT EXISTS {schema}{prefix}outbox_wal (
   timeline integer NOT NULL,
   created_lsn pg_lsn NOT NULL,
   confirmed_lsn pg_lsn NOT NULL);
+SELECT {schema}{prefix}postrider_revoke_api_privileges(ARRAY['outbox_wal']);
 DELETE FROM {schema}{prefix}outbox_wal;
 
 -- name: wal_publish

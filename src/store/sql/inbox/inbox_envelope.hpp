@@ -26,7 +26,7 @@ struct StoredEnvelope {
   std::string error_type = {};
   std::string error_message = {};
   std::string error_stack = {};
-  /// The ordering key of a dead letter that has left its line, to which a retry returns it.
+  /// The ordering key of a dead letter that has left its line.
   std::string former_key = {};
 
   [[nodiscard]] ErrorText error() const { return {error_type, error_message, error_stack}; }

@@ -186,10 +186,14 @@ Result<InboxLine> read_line(Session& session, const InboxMessage& identity, cons
   auto rows = session.named("inbox_messages_line");
   bind_message(rows, identity).bind(":source", identity.source).bind(":queue_source", queue_source);
   rows.bind(":ordering_key", place.ordering_key).bind(":halt", std::int64_t{halt});
+  rows.bind(":receipt_source",
+            place.receipt_source.empty() ? identity.source : place.receipt_source);
   InboxLine found;
   while (rows.next()) {
     if (rows.text(0) == "own") {
       found.own_id = rows.integer(1);
+    } else if (rows.text(0) == "horizon") {
+      found.horizon = {rows.integer(1), rows.integer(2)};
     } else {
       keep_earlier_head(rows, found);
     }

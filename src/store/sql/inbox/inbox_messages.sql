@@ -6,8 +6,8 @@
 -- name: inbox_messages_line
 -- Whether this message is stored ('own'), and the first row of its line ('head'), in its queue and
 -- among the rows without a queue. BETWEEN and the order make PostgreSQL use the first index even
--- without statistics; with `=` or IN it reads all rows of the consumer.
--- Indexes: inbox_messages_identity, inbox_messages_line.
+-- without statistics; with `=` or IN it reads all rows of the consumer. The last row says which
+-- receipts were purged. Indexes: inbox_messages_identity, inbox_messages_line, a primary key.
 SELECT 'own', o.id, o.version, o.available_at, o.received_at
 FROM (
   SELECT m.id, m.version, m.available_at, m.received_at
@@ -52,7 +52,12 @@ FROM (
     AND length(:ordering_key) > 0
     AND (m.status = 'pending' OR :halt = 1)
   ORDER BY m.version, m.id
-  LIMIT 1) AS h;
+  LIMIT 1) AS h
+UNION ALL
+SELECT 'horizon', z.id_time_ms, z.received_ms, NULL, NULL
+FROM {schema}{prefix}inbox_horizons AS z
+WHERE z.consumer = :consumer
+  AND z.source = :receipt_source;
 
 -- name: inbox_messages_heads
 -- The first row of a line under one source. Index: inbox_messages_line.
@@ -82,6 +87,12 @@ FROM unnest(:keys) AS k (name), LATERAL (
 -- Which of these ids (0) have a receipt or a row, and which of these keys (1) have a row. Unlike
 -- EXISTS, a subquery with LIMIT never becomes a join that reads all rows of the consumer.
 -- Indexes: the primary key of the receipts, inbox_messages_identity, inbox_messages_line.
+-- The row 2 has the time up to which receipts were purged.
+SELECT 2, CAST({greatest}(z.id_time_ms, z.received_ms) AS text)
+FROM {schema}{prefix}inbox_horizons AS z
+WHERE z.consumer = :consumer
+  AND z.source = :receipt_source
+UNION ALL
 SELECT 0, i.id
 FROM unnest(:ids) AS i (id), LATERAL (
   SELECT 1
@@ -113,6 +124,11 @@ FROM unnest(:keys) AS k (name), (VALUES (:source), (:queue_source)) AS s (source
 
 -- name: inbox_messages_traces_sqlite
 -- The same.
+SELECT 2, CAST({greatest}(z.id_time_ms, z.received_ms) AS TEXT)
+FROM {schema}{prefix}inbox_horizons AS z
+WHERE z.consumer = :consumer
+  AND z.source = :receipt_source
+UNION ALL
 SELECT 0, i.value
 FROM json_each(:ids) AS i
 WHERE EXISTS (
@@ -139,6 +155,11 @@ WHERE EXISTS (
 
 -- name: inbox_messages_traces_mariadb
 -- The same, but a long line can hide others. The caller then asks again without its key.
+SELECT 2, CAST({greatest}(z.id_time_ms, z.received_ms) AS BINARY)
+FROM {schema}{prefix}inbox_horizons AS z
+WHERE z.consumer = :consumer
+  AND z.source = :receipt_source
+UNION ALL
 SELECT 0, CAST(r.message_id AS BINARY)
 FROM {prefix}inbox_receipts AS r {by_primary_key}
 WHERE r.consumer = :consumer

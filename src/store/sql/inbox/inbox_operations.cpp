@@ -40,7 +40,10 @@ Result<void> return_to_line(Session& session, std::int64_t id) {
 }
 
 Result<void> make_due(Session& session, const InboxEntry& entry) {
-  if (entry.place.ordering_key.empty() && entry.failure_code == job_code::no_handler) {
+  // Unlike the others that leave their line, these are real steps of their aggregate.
+  const bool is_step = entry.failure_code == job_code::no_handler ||
+                       entry.failure_code == inbox_code::older_than_receipts;
+  if (entry.place.ordering_key.empty() && is_step) {
     if (auto returned = return_to_line(session, entry.id); !returned) return returned;
   }
   return session.named("inbox_messages_retry").bind(":id", entry.id).run();

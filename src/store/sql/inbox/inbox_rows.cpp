@@ -63,6 +63,7 @@ Result<std::optional<StoredMessage>> read_message(Session& session, std::string_
     in_parts = !envelope.in_parts.empty();
     stored.entry = with_envelope(read_entry(row), envelope);
     stored.error = envelope.error();
+    stored.former_key = envelope.former_key;
     stored.version_waived = row.integer(entry_columns) != 0;
     stored.message =
         message_from(row.text(entry_columns + 1), std::move(envelope), row.text(entry_columns + 3));

@@ -25,11 +25,6 @@ Query& bind_verdict(Query& row, const InboxVerdict& verdict) {
   return row.bind(":delay_ms", (parks ? parking_time : verdict.delay).count());
 }
 
-/// Unlike the others that leave their line, such a message is a real step of its aggregate.
-bool returns_to_line(const InboxVerdict& verdict) {
-  return verdict.leaves_line && verdict.failure_code == job_code::no_handler;
-}
-
 Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict& verdict) {
   const auto stored = texts_of(session.named("inbox_messages_get_envelope").bind(":id", id));
   if (!stored) return stored.error();
@@ -38,10 +33,11 @@ Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict&
   envelope.detail = verdict.detail;
   envelope.detail_code = verdict.failure_code;
   envelope.set_error(verdict.error);
-  if (returns_to_line(verdict)) {
+  if (verdict.leaves_line) {
     const auto entry = lock_entry(session, id);
     if (!entry) return entry.error();
-    if (*entry) envelope.former_key = (*entry)->place.ordering_key;
+    if (*entry && !(*entry)->place.ordering_key.empty())
+      envelope.former_key = (*entry)->place.ordering_key;
   }
   const auto packed = pack_envelope(envelope);
   auto row = session.named("inbox_messages_set_envelope");
@@ -118,7 +114,7 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
                           message.properties,  place.receipt_source, verdict.detail,
                           verdict.failure_code};
   envelope.set_error(verdict.error);
-  if (returns_to_line(verdict)) envelope.former_key = place.ordering_key;
+  if (verdict.leaves_line) envelope.former_key = place.ordering_key;
   const auto headers = pack_envelope(envelope);
   const auto source = join_inbox_source(identity.source, place.queue);
   const auto kept_place = verdict.leaves_line ? InboxPlace() : place;

@@ -22,8 +22,14 @@ Result<std::int64_t> add_traces(Session& session, const InboxLookup& lookup, Inb
   rows.bind_list(":ids", lookup.ids).bind_list(":keys", lookup.keys);
   if (rows.has(":limit")) rows.bind(":limit", max_trace_rows);
   std::int64_t count = 0;
-  for (; rows.next(); ++count)
+  while (rows.next()) {
+    if (rows.integer(0) == 2) {
+      traces.horizon_ms = std::stoll(rows.text(1));
+      continue;
+    }
     (rows.integer(0) == 0 ? traces.ids : traces.keys).insert(rows.text(1));
+    ++count;
+  }
   POSTRIDER_TRY(rows.result());
   return count;
 }

@@ -87,7 +87,7 @@ LIMIT 1 OFFSET :newest;
 SELECT
   (SELECT count(*) FROM {schema}{prefix}outbox_events {by_seq} WHERE seq {in :seqs}),
   u.number,
-  (SELECT created_at FROM {schema}{prefix}outbox_events {by_seq} WHERE seq = u.oldest)
+  (SELECT {waits_since} FROM {schema}{prefix}outbox_events AS e {by_seq} WHERE e.seq = u.oldest)
 FROM (
   SELECT count(*) AS number, min(seq) AS oldest
   FROM {schema}{prefix}outbox_events {only_by_index outbox_events_unrouted}

@@ -16,7 +16,7 @@ SELECT
   (SELECT count(*) FROM {schema}{prefix}outbox_events),
   (SELECT count(*) FROM {schema}{prefix}outbox_events WHERE routed_at IS NULL),
   (
-    SELECT e.created_at
+    SELECT {waits_since}
     FROM {schema}{prefix}outbox_events AS e
     WHERE e.routed_at IS NULL
     ORDER BY e.seq

@@ -51,10 +51,10 @@ WHERE route = :route
 -- name: route_leases_list
 -- The time, a summary of the partitions, and the lease of each route. There is always one row. It
 -- reads both tables, which are small.
-SELECT {now}, CASE WHEN s.oldest_version >= 500 THEN 1 ELSE 0 END, s.version, s.total,
+SELECT {now}, s.version, s.total,
   l.route, l.lacked_by, l.crashes, l.probe_seq, l.owner, l.token, l.leased_until
 FROM (
-  SELECT min(p.oldest_version) AS oldest_version, count(*) AS total,
+  SELECT count(*) AS total,
     CAST(sum(p.token + p.generation) AS {integer}) AS version
   FROM {schema}{prefix}outbox_partitions AS p) AS s
   LEFT JOIN {schema}{prefix}outbox_route_leases AS l ON l.route > '';

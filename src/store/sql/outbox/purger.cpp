@@ -8,6 +8,7 @@
 
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/inbox/receipt_purge.hpp"
 #include "store/sql/outbox/owed_listing.hpp"
 #include "store/sql/rows.hpp"
 
@@ -23,7 +24,7 @@ struct ByAge {
 ByAge by_age(Kept kept) {
   if (kept == Kept::keys) return {"keys_purgeable", "keys_purge"};
   if (kept == Kept::workers) return {"workers_purgeable", "workers_purge"};
-  return {"inbox_purgeable", "inbox_purge"};
+  return {"inbox_purgeable", {}};  // `delete_receipts` has several statements.
 }
 
 /// What one call works on.
@@ -32,6 +33,7 @@ struct PurgedRange {
   Timestamp now = {};
   std::int64_t last = 0;                ///< events only: where the slice ends
   std::vector<std::int64_t> seqs = {};  ///< events only: those that could go at the first look
+  std::int64_t renewed = 0;             ///< receipts only: those that are still needed
 
   [[nodiscard]] Timestamp before() const { return now - request.older_than; }
   [[nodiscard]] std::int64_t rows() const { return static_cast<std::int64_t>(request.rows); }
@@ -61,7 +63,7 @@ class SqlPurger final : public Purger {
     const auto deleted = writer_->write(deadline, [&] { return apply(slice, who); });
     if (!deleted) return deleted.error();
     // Rows that another purge has locked are skipped, and are no reason to go on.
-    if (request.kept != Kept::events && *deleted < found->rows) found->more = false;
+    if (request.kept != Kept::events && *deleted + slice.renewed < found->rows) found->more = false;
     found->rows = *deleted;
     return found;
   }
@@ -94,7 +96,7 @@ class SqlPurger final : public Purger {
     return PurgeSlice{count.integer(0), {}, !all && count.integer(0) == slice.rows()};
   }
 
-  Result<std::int64_t> apply(const PurgedRange& slice, const std::optional<Operator>& who) {
+  Result<std::int64_t> apply(PurgedRange& slice, const std::optional<Operator>& who) {
     auto deleted = slice.request.kept == Kept::events ? delete_events(slice) : delete_by_age(slice);
     if (!deleted || !who || *deleted == 0) return deleted;
     const std::string kept(to_string(slice.request.kept));
@@ -127,7 +129,15 @@ class SqlPurger final : public Purger {
     return writer_->changes();
   }
 
-  Result<std::int64_t> delete_by_age(const PurgedRange& slice) {
+  Result<std::int64_t> delete_receipts(PurgedRange& slice) {
+    const auto purged = inbox::purge_receipts(*writer_, slice.before(), slice.now, slice.rows());
+    if (!purged) return purged.error();
+    slice.renewed = purged->renewed;
+    return purged->deleted;
+  }
+
+  Result<std::int64_t> delete_by_age(PurgedRange& slice) {
+    if (slice.request.kept == Kept::receipts) return delete_receipts(slice);
     auto rows = writer_->named(by_age(slice.request.kept).purge);
     rows.bind(":before", slice.before()).bind(":limit", slice.rows());
     if (auto done = rows.run(); !done) return done.error();

@@ -39,7 +39,6 @@ class RouteLeasing {
 
   Result<std::optional<RouteGrant>> run(Deadline deadline) {
     POSTRIDER_TRY(make_plan());
-    if (!in_use_) return std::optional<RouteGrant>();
     if (plan_.changed.empty() && !raises_tokens_) {
       const auto renewed = POSTRIDER_TRY(renew_route_rows(connection_, request_.owner, held(),
                                                           now_ + request_.lease_time, deadline));
@@ -58,14 +57,13 @@ class RouteLeasing {
     auto rows = connection_.named("route_leases_list");
     while (rows.next()) {
       now_ = request_.now.value_or(rows.time(0).value_or(now_));
-      in_use_ = rows.integer(1) == 1;
-      version = rows.integer(2);
-      partitions = rows.integer(3);
-      if (rows.is_null(4)) continue;
-      const bool is_raised = raises_tokens_ && rows.text(8) == request_.owner;
-      rows_[rows.text(4)] = {rows.text(5), rows.text(8),
-                             FencingToken(rows.integer(9) + (is_raised ? 1 : 0)),
-                             rows.time(10).value_or(Timestamp()), read_suspicion(rows)};
+      version = rows.integer(1);
+      partitions = rows.integer(2);
+      if (rows.is_null(3)) continue;
+      const bool is_raised = raises_tokens_ && rows.text(7) == request_.owner;
+      rows_[rows.text(3)] = {rows.text(4), rows.text(7),
+                             FencingToken(rows.integer(8) + (is_raised ? 1 : 0)),
+                             rows.time(9).value_or(Timestamp()), read_suspicion(rows, 5)};
     }
     plan_ = planner_.plan(rows_, now_, version);
     plan_.grant.partitions = static_cast<std::int32_t>(partitions);
@@ -108,7 +106,6 @@ class RouteLeasing {
   const LeaseRequest& request_;
   const RouteLeasePlanner& planner_;
   bool raises_tokens_;
-  bool in_use_ = false;
   Timestamp now_;
   RouteLeaseRows rows_;
   RouteLeasePlan plan_;
@@ -133,7 +130,7 @@ std::vector<std::int64_t> tokens_and_generations(const LeaseGrant& grant) {
 
 }  // namespace
 
-// Whatever makes a route leased, or completes the upgrade, raises a token or a generation.
+// Whatever makes a route leased raises a token or a generation.
 Result<LeaseGrant> RouteLeases::add_to(LeaseGrant grant, Connection& connection,
                                        const LeaseRequest& request, Deadline deadline) {
   if (!request.routes) return grant;

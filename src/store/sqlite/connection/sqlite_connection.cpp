@@ -13,6 +13,7 @@
 
 #include "base/assert.hpp"
 #include "base/timestamp_text.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "store/common/outbox_writing.hpp"
 #include "store/common/sql_names.hpp"
@@ -318,6 +319,7 @@ Result<void> SqliteConnection::open() {
   auto configured = configure();
   if (configured) {
     ++session_;
+    synced_version_.reset();
     log_inode_ = file_status(log_path()).st_ino;
     replacement_size_ = 0;
   } else {
@@ -423,6 +425,24 @@ Result<std::int64_t> SqliteConnection::data_version() {
   auto row = query("PRAGMA data_version");
   if (row.next()) return row.integer(0);
   return row.result().error();
+}
+
+// It uses SQLite's own descriptor. A second one could belong to a log that has replaced ours, and
+// closing a descriptor drops the process's POSIX locks on its file.
+Result<void> SqliteConnection::sync_log() {
+  const auto version = POSTRIDER_TRY(data_version());
+  if (synced_version_ == version) return {};
+  sqlite3_file* log = nullptr;
+  sqlite3_file_control(database_.get(), "main", SQLITE_FCNTL_JOURNAL_POINTER,
+                       static_cast<void*>(&log));
+  POSTRIDER_ASSERT(log != nullptr && log->pMethods != nullptr);
+  const int code = log->pMethods->xSync(log, SQLITE_SYNC_FULL);
+  if (code != SQLITE_OK) {
+    final_ = sqlite_error(code, "sync the write-ahead log", sqlite3_errstr(code), Phase::ordinary);
+    return *final_;
+  }
+  synced_version_ = version;
+  return {};
 }
 
 Error SqliteConnection::failure(int code, std::string_view doing, Phase phase) {

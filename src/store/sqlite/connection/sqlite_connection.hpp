@@ -157,6 +157,9 @@ class SqliteConnection final : public Connection, private SqliteFailures {
   [[nodiscard]] std::string log_path() const;
   /// Changes when another connection, of this process or not, has committed. Requires: the same.
   Result<std::int64_t> data_version();
+  /// Makes every commit durable that this connection can see. In WAL mode, a writer whose
+  /// `synchronous` is NORMAL leaves its commits unsynced. Requires: the connection is ready.
+  Result<void> sync_log();
 
   /// Another number each time that the file is opened, from 1 on.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }
@@ -198,6 +201,7 @@ class SqliteConnection final : public Connection, private SqliteFailures {
   Deadline deadline_;
   pid_t process_ = 0;
   std::int64_t session_ = 0;
+  std::optional<std::int64_t> synced_version_;  ///< `data_version` at the last `sync_log`
   ino_t log_inode_ = 0;         ///< of the write-ahead log that belongs to the open file
   off_t replacement_size_ = 0;  ///< of the file that has taken its place, when it was last seen
   bool reopen_ = false;         ///< the handle may be bad: the next call starts with a fresh one

@@ -3,14 +3,14 @@
 -- A payload is in one of two columns.
 
 -- name: events_insert
--- Writes one event. What the writer leaves open is made by the column's default, so the content
--- type is always given by our own library and created_at never. Unique: id, aggregate's version.
+-- Writes one event. Unique: id, aggregate's version.
 INSERT INTO {prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
-  headers, available_at)
+  headers, available_at, created_at)
 VALUES (
   :id, :aggregate_type, :aggregate_id, :aggregate_version, :type, :payload, :payload_bytes,
-  :content_type, :headers, :available_at);
+  :content_type, :headers, :available_at,
+  coalesce(:created_at, strftime('%Y-%m-%dT%H:%M:%f000Z', 'now')));
 
 -- name: events_claim
 -- The next events that are neither routed nor held. Index: outbox_events_unrouted, and for the

@@ -94,7 +94,12 @@ class SqliteStore final : public Store {
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
     SqliteSweptTable table(connection_, {request.settled, request.partitions});
     const auto read = [&](const ClaimRequest& asked) { return read_claim(asked); };
-    return connection_.read(deadline, [&] { return sweep_.claim(request, table, read); });
+    return connection_.read(deadline, [&]() -> Result<ClaimedBatch> {
+      auto batch = POSTRIDER_TRY(sweep_.claim(request, table, read));
+      // All other work leaves only after a commit of our own, which syncs the whole log.
+      if (!batch.events.empty()) POSTRIDER_TRY(connection_.sync_log());
+      return batch;
+    });
   }
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {

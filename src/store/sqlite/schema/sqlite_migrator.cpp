@@ -88,15 +88,17 @@ Result<MigrationScripts> sqlite_migration_scripts(const SqliteOptions& options, 
   if (auto valid = validate(options.names, store::SchemaSupport::none); !valid)
     return valid.error();
   SqliteConnection reader(without_create(options), Access::read_only);
-  const auto objects = reader.read(deadline, [&] { return store::find_objects(reader); });
-  if (objects && objects->view_name_is_taken()) with_view = false;
+  const auto found = reader.read(deadline, [&] { return store::find_objects(reader); });
+  const auto objects =
+      found ? *found : store::SchemaObjects(reader.migrations(), options.names.prefix);
+  if (objects.view_name_is_taken()) with_view = false;
   const auto render = [&](std::string_view text) {
     return store::substitute_names(text, options.names);
   };
   return MigrationScripts{
       store::scripts_of(reader.migrations(), with_view, sql::store_sqlite::schema_create, render,
                         without_schema_edits),
-      ""};
+      "", render(store::removal_script(objects, reader.dialect(), with_view))};
 }
 
 std::unique_ptr<Migrator> make_sqlite_migrator(SqliteOptions options) {

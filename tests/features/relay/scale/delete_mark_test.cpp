@@ -61,6 +61,7 @@ TEST(DeleteMark, Dead_letters_jobs_and_held_events_stay_and_a_held_one_goes_once
   site.set_routes(
       "[[routes]]\nname = 'all'\nevents = ['sent', 'dead']\nto = 'file:a'\n"
       "[[routes]]\nname = 'work'\nevents = ['job']\njob = 'mail'\nqueue = 'mail'\n");
+  site.run({"insert-mode", "direct"});  // The trigger would refuse the first event.
   site.sql(R"(INSERT INTO outbox_events (type, headers)
               VALUES ('dead', '{"a":1e999}'), ('sent', NULL), ('job', NULL), ('held', NULL))");
   site.run({"relay"});

@@ -54,7 +54,7 @@ TEST(InsertMode, An_invalid_row_becomes_a_dead_letter_and_holds_up_no_other_aggr
             "8");
 }
 
-TEST(InsertMode, Our_own_writers_take_the_lock_and_the_step_can_be_rolled_back) {
+TEST(InsertMode, Our_own_writers_take_the_lock) {
   POSTRIDER_NEEDS_POSTGRES();
   Deployment site;
   site.run({"insert-mode", "direct"});
@@ -71,11 +71,6 @@ TEST(InsertMode, Our_own_writers_take_the_lock_and_the_step_can_be_rolled_back) 
             "first second");
 
   site.run({"relay"});
-  site.run({"migrate", "--down-to", "12"});
-
-  EXPECT_EQ(site.sql("SELECT count(slot) FROM outbox_events"), "2");
-  EXPECT_THAT(site.shop().run({"insert-mode", "direct"}).err, HasSubstr("postrider migrate"));
-  site.run({"migrate"});
   site.run({"verify"});
 }
 
@@ -91,7 +86,7 @@ TEST(Fillfactor, The_row_mark_writes_to_no_index_and_other_marks_get_full_pages)
   EXPECT_EQ(site.sql("SELECT count(routed_at) FROM outbox_events"), "500");
   EXPECT_EQ(site.sql(pages), before) << "every row stays on its page";
 
-  site.run({"migrate", "--down-to", "12"});
+  site.run({"migrate", "--down-to", "0", "--yes"});
   site.set("MARK", "cursor");
   site.run({"migrate"});
   EXPECT_THAT(site.sql("SELECT reloptions FROM pg_class WHERE oid = 'outbox_events'::regclass"),

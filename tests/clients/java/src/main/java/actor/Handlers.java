@@ -3,6 +3,7 @@ package actor;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.postrider.NewEvent;
+import io.postrider.NewJob;
 import io.postrider.PostriderException;
 import io.postrider.Receipt;
 import java.io.IOException;
@@ -108,7 +109,9 @@ final class Handlers {
       }
     }
     String then = payload.path("then").asString("");
-    if (then.equals("throw")) {
+    if (then.equals("enqueue")) {
+      Actor.CLIENT.enqueue(connection, NewJob.of("follow_up", Map.of()).queue("later"));
+    } else if (then.equals("throw")) {
       throw new IOException("thrown on purpose");
     } else if (then.equals("swallow")) {
       try {

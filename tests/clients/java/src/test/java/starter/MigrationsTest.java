@@ -74,7 +74,8 @@ class MigrationsTest {
       String weak = "spring.datasource.username=" + database.name;
       assertThatThrownBy(() -> start(weak, NO_FLYWAY)).hasStackTraceContaining(NOT_AT_START);
       start(weak, "spring.flyway.user=" + Database.SERVER.getUserInfo());
-      database.postrider("migrate", "--down-to=18");
+      database.postrider("migrate", "--down-to=0", "--yes");
+      database.postrider("migrate", "--to-step=18");
       database.sql.execute("DROP TABLE account");
       start(weak, NO_FLYWAY, "spring.liquibase.enabled=true", "spring.liquibase.user=" + Database.SERVER.getUserInfo(),
           "spring.liquibase.change-log=db/migration/V1__accounts.sql");
@@ -88,14 +89,14 @@ class MigrationsTest {
   void liquibaseAtItsDefaultsCreatesTheTablesAndUpgradesThem() throws Exception {
     String[] properties = {NO_FLYWAY, NOT_AT_START, "spring.liquibase.enabled=true"};
     assertWorks(start(properties));
-    database.postrider("migrate", "--down-to=13");
+    database.postrider("migrate", "--down-to=0", "--yes");
+    database.postrider("migrate", "--to-step=13");
     assertWorks(start(properties));
   }
 
   @Test
   void aToolWithAFetchSizeUpgradesTheLastReleaseInOneTransaction() throws Exception {
-    database.postrider("migrate");
-    database.postrider("migrate", "--down-to=28");
+    database.postrider("migrate", "--to-step=28");
     try (Connection connection = database.sql.getDataSource().getConnection();
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
@@ -128,8 +129,7 @@ class MigrationsTest {
 
   @Test
   void instancesThatStartTogetherUpgradeOnceAndLetWritersThrough() throws Exception {
-    database.postrider("migrate");
-    database.postrider("migrate", "--down-to=7");
+    database.postrider("migrate", "--to-step=7");
     ExecutorService threads = Executors.newCachedThreadPool();
     List<Future<Void>> instances;
     try (Connection slow = database.sql.getDataSource().getConnection()) {

@@ -6,6 +6,8 @@ import java.time.Duration;
 
 /** Refuses what the database would refuse or cut, before a statement can end the caller's transaction. */
 final class Checks {
+  private static final int MAX_HEADER_BYTES = 4 << 20;
+
   private Checks() {}
 
   static void require(boolean condition, String message) {
@@ -25,6 +27,13 @@ final class Checks {
         && name.chars().noneMatch(c -> c < ' ' || c == 0x7f),
         what + " must have 1 to 255 bytes of UTF-8 and no control characters.");
     return name;
+  }
+
+  /** Returns the event if a relay can read its headers. */
+  static Event headers(Event event) {
+    require(event.headers().isEmpty() || Json.write(event.headers()).getBytes(UTF_8).length <= MAX_HEADER_BYTES,
+        "The headers can have at most 4 MiB as JSON. Move some into the payload.");
+    return event;
   }
 
   static int range(String what, int value, int minimum, int maximum) {

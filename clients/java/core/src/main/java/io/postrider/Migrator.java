@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** Applies the steps of {@code postrider migrate}, under the program's lock and with its limits on waiting. */
 final class Migrator {
-  private static final String VERSION = "0.7.0";
+  private static final String VERSION = "0.8.0";
   private static final System.Logger LOG = System.getLogger(Migrator.class.getName());
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NODE = "concat(@@hostname,':',@@port)";

@@ -89,7 +89,7 @@ public final class Postrider {
   /** Writes a job, which needs no route and no relay. */
   public Enqueued enqueue(Connection transaction, NewJob given) throws SQLException {
     Event event = eventOf(given);
-    JobWriter.Row job = new JobWriter.Row(traced(event), given.options());
+    JobWriter.Row job = new JobWriter.Row(inheriting(given, event), given.options());
     return new JobWriter(join(transaction)).write(job, IdempotencyKey.of(given, event));
   }
 
@@ -170,7 +170,7 @@ public final class Postrider {
 
   /** Checks an event or a job, and returns it as it would be written. It is meant for tests. */
   public Event preview(NewRow<?> row) {
-    return traced(checked(row));
+    return inheriting(row, checked(row));
   }
 
   /** Does the same with the rules of a batch. */
@@ -259,7 +259,7 @@ public final class Postrider {
     for (T row : rows) {
       try {
         Checks.require(row.idempotencyKey == null, "A batch cannot have an idempotency key. Write that row alone.");
-        Event event = traced(eventOf.apply(row));
+        Event event = inheriting(row, eventOf.apply(row));
         bytes += event.size();
         Checks.require(batch.size() < MAX_BATCH_ROWS && bytes <= MAX_BYTES,
             "A batch can have up to 100,000 rows and 64 MiB, so split it.");
@@ -271,10 +271,23 @@ public final class Postrider {
     return batch;
   }
 
+  /** A job also inherits the aggregate of the event being handled, so that {@code postrider erase} finds it. */
+  private Event inheriting(NewRow<?> row, Event event) {
+    Event traced = traced(event);
+    Event cause = Receipts.cause();
+    if (cause == null || !(row instanceof NewJob)) {
+      return traced;
+    }
+    Map<String, String> headers = new LinkedHashMap<>(traced.headers());
+    headers.computeIfAbsent("postrider-cause", name -> cause.aggregateType() == null
+        ? cause.headers().get(name) : cause.aggregateType() + "/" + cause.aggregateId());
+    return traced.withHeaders(headers);
+  }
+
   /** The caller's own trace context comes first, then the current one, and then that of the event being handled. */
   private Event traced(Event event) {
     if (event.headers().containsKey("traceparent")) {
-      return event;
+      return Checks.headers(event);
     }
     Map<String, String> headers = new LinkedHashMap<>();
     tracing.accept(headers);
@@ -284,6 +297,6 @@ public final class Postrider {
     }
     headers.values().removeIf(Objects::isNull);
     headers.putAll(event.headers());
-    return event.withHeaders(headers);
+    return Checks.headers(event.withHeaders(headers));
   }
 }

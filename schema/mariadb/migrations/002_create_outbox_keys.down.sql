@@ -1,2 +1,0 @@
--- Forgets which requests wrote an event: one that is repeated later writes another.
-DROP TABLE IF EXISTS {prefix}outbox_keys;

@@ -1,4 +1,0 @@
--- Deletes all excerpts of failed attempts.
---
--- Locks: this table only.
-DROP TABLE IF EXISTS {prefix}outbox_excerpts;

@@ -1,4 +1,0 @@
--- Removes the registered settings. Workers and receivers then apply no retention.
---
--- Locks: this table only.
-DROP TABLE IF EXISTS {prefix}outbox_housekeeping;

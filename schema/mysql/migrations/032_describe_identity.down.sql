@@ -1,6 +1,0 @@
--- New sagas send the identity as a suffix of saga-step again.
---
--- Locks: postrider_schema, for a moment.
-ALTER TABLE {prefix}postrider_schema
-  DROP COLUMN plain_steps,
-  DROP COLUMN awaits_answer;

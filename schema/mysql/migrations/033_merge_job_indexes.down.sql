@@ -1,2 +1,0 @@
--- The step changed nothing on MariaDB and MySQL.
-DO 0;

@@ -1,0 +1,2 @@
+-- Locks: none.
+DO 0;

@@ -1,0 +1,6 @@
+-- Changes triggers on the other databases. On MySQL, a new check would copy outbox_events while
+-- writers wait. The step exists here so that a schema number means the same in every database.
+--
+-- Oldest version: 0.7.0
+-- Locks: none.
+DO 0;

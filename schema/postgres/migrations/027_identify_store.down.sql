@@ -1,2 +1,0 @@
--- The identity stays, so that a second upgrade does not change it. Older versions ignore its row.
-DROP TABLE {schema}{prefix}outbox_store_names;

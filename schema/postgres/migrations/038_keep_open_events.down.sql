@@ -1,2 +1,0 @@
--- The step changed nothing on PostgreSQL.
-SELECT 1;

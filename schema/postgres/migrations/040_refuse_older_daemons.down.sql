@@ -1,0 +1,15 @@
+-- The daemons of 0.7.0 may start, take leases and purge again.
+--
+-- Locks: the rows of outbox_partitions, and outbox_workers, for a moment. Writers use neither.
+UPDATE {schema}{prefix}postrider_schema
+SET name = 'create_stored_routes >=0.5.0'
+WHERE number = 28;
+
+UPDATE {schema}{prefix}outbox_partitions
+SET oldest_version = 500;
+
+UPDATE {schema}{prefix}outbox_housekeeping
+SET version = 500
+WHERE process = 'upgrade';
+
+DROP FUNCTION {schema}{prefix}outbox_refuse_worker() CASCADE;

@@ -1,6 +1,0 @@
--- Forgets versions and stored messages. Their brokers have no copy: see `postrider inbox status` first.
---
--- Locks: the two tables only.
-DROP TABLE {prefix}inbox_versions;
-
-DROP TABLE {prefix}inbox_messages;

@@ -1,6 +1,0 @@
--- Removes the health and the history of routes. Events and deliveries stay.
---
--- Locks: the two tables.
-DROP TABLE {prefix}outbox_route_history;
-
-DROP TABLE {prefix}outbox_route_health;

@@ -1,2 +1,0 @@
--- The step changed nothing on SQLite.
-SELECT 1;

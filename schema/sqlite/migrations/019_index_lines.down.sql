@@ -1,2 +1,0 @@
--- Locks: the database for writing, for a moment.
-DROP INDEX IF EXISTS {prefix}outbox_deliveries_pending_time;

@@ -1,3 +1,0 @@
-postrider_subject(inbox
-  SOURCES
-    inbox.sql)

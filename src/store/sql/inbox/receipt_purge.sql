@@ -1,0 +1,64 @@
+-- Deleting old receipts.
+
+-- name: receipts_oldest
+-- It skips those that another transaction has locked. Index: inbox_receipts_age.
+SELECT r.consumer, r.source, r.message_id, r.received_at
+FROM {schema}{prefix}inbox_receipts AS r {by_index inbox_receipts_age_idx}
+WHERE r.received_at <= :before
+ORDER BY r.received_at
+LIMIT :limit
+{skip_locked};
+
+-- name: receipts_of_jobs
+-- The receipt of a subscriber's job has the job's id, and that of any other job has its event's. The
+-- unique indexes on the two ids; per event the index on (event_seq, route, generation).
+SELECT CAST(d.id AS CHAR(36))
+FROM {schema}{prefix}outbox_deliveries AS d {by_id}
+WHERE d.id {in :ids}
+UNION ALL
+SELECT CAST(e.id AS CHAR(36))
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.id {in :ids}
+  AND (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries AS j
+    WHERE j.event_seq = e.seq AND j.kind = 'job') > 0;
+
+-- name: receipts_of_messages
+-- A handler can commit its receipt and fail afterwards. It reads these consumers' entries of the
+-- index inbox_messages_identity.
+SELECT m.message_id
+FROM {schema}{prefix}inbox_messages AS m {only_by_index inbox_messages_identity}
+WHERE m.consumer {in :consumers}
+  AND m.message_id {in :ids};
+
+-- name: receipts_renew
+-- Primary key.
+UPDATE {schema}{prefix}inbox_receipts
+SET received_at = :now
+WHERE consumer = :consumer
+  AND source = :source
+  AND message_id {in :ids};
+
+-- name: receipts_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}inbox_receipts
+WHERE consumer = :consumer
+  AND source = :source
+  AND message_id {in :ids};
+
+-- name: receipts_delete_mariadb
+-- The same. A scan would wait for the receipts of running handlers.
+DELETE r
+FROM {prefix}inbox_receipts AS r {by_primary_key}
+WHERE r.consumer = :consumer
+  AND r.source = :source
+  AND r.message_id {in :ids};
+
+-- name: receipts_raise_horizon
+-- Primary key.
+INSERT INTO {schema}{prefix}inbox_horizons (consumer, source, id_time_ms, received_ms)
+VALUES (:consumer, :source, :id_time_ms, :received_ms)
+{or_update consumer, source}
+  id_time_ms = {greatest}({prefix}inbox_horizons.id_time_ms, :id_time_ms),
+  received_ms = {greatest}({prefix}inbox_horizons.received_ms, :received_ms);
