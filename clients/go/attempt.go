@@ -99,6 +99,7 @@ func (a *Attempt) Update(update Update) error {
 	if state.Error != "" {
 		return errors.New("postrider: " + state.Error)
 	} else if !state.Current || state.CancelRequested {
+		a.context.isWatched.Store(true)
 		a.context.stop()
 		return context.Canceled
 	} else if update.Extend > 0 {

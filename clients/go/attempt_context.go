@@ -3,6 +3,7 @@ package postrider
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -11,6 +12,8 @@ import (
 type attemptContext struct {
 	attempt *Attempt
 	done    chan struct{}
+	// isWatched is set once the handler, or anything that it has called, can learn of the stop.
+	isWatched atomic.Bool
 
 	mutex sync.Mutex
 	// inner supplies Err and Value. It is a context of the standard library in the same state as this
@@ -44,9 +47,18 @@ func (c *attemptContext) Deadline() (time.Time, bool) {
 	return c.deadline, !c.deadline.IsZero()
 }
 
-func (c *attemptContext) Done() <-chan struct{} { return c.done }
+func (c *attemptContext) Done() <-chan struct{} {
+	c.isWatched.Store(true)
+	return c.done
+}
 
-func (c *attemptContext) Err() error { return c.current().Err() }
+func (c *attemptContext) Err() error {
+	err := c.current().Err()
+	if err != nil {
+		c.isWatched.Store(true)
+	}
+	return err
+}
 
 func (c *attemptContext) Value(key any) any {
 	if key == (attemptKey{}) {

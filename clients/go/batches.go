@@ -43,9 +43,6 @@ func (c *Client[Tx]) EnqueueMany(ctx context.Context, tx Tx, jobs []NewJob) ([]E
 	if sql.err != nil {
 		return nil, sql.err
 	}
-	for i, each := range enqueued {
-		warnOfLostSuccessor(ctx, &jobs[i], each.ID)
-	}
 	return enqueued, nil
 }
 

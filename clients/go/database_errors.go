@@ -71,7 +71,6 @@ var (
 	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213|3101)|database is locked)\b`)
 	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1047|1053|1290|1927|2006|2013)|` +
 		`conn closed)\b|\binvalid connection$`)
-	cancelledPattern = regexp.MustCompile(`\b(SQLSTATE 57014|Error 1317|conn closed)\b|\binvalid connection$`)
 )
 
 func errorMatches(pattern *regexp.Regexp, err error) bool {

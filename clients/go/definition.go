@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"sync"
 )
 
 // JobOptions has the fields of NewJob. Name and Payload stay empty, because a Definition sets them.
@@ -91,31 +90,14 @@ func (d Definition[P]) Handle(worker *Worker, handler JobHandler[P]) {
 		panic("postrider: Handle needs a handler, and a Definition that comes from Define")
 	}
 	worker.addQueue(d.defaults.Queue)
-	warnOfExtraAttempts := extraAttemptsWarning(worker, &d.defaults)
+	worker.define(d.defaults)
 	worker.Job(d.Name(), recallableIfTransactional(handler, func(ctx context.Context, attempt *Attempt) error {
-		warnOfExtraAttempts(attempt)
 		payload, err := JSONCodec[P]{}.Decode(attempt.Body)
 		if err != nil {
 			return err
 		}
 		return handler(ctx, &Job[P]{attempt, payload})
 	}))
-}
-
-// extraAttemptsWarning returns a function that warns once if a job exceeds the limit that its definition states.
-func extraAttemptsWarning(worker *Worker, defaults *NewJob) func(*Attempt) {
-	var once sync.Once
-	isStated, limit := defaults.MaxAttempts != 0 || defaults.RetryDelays != nil, len(defaults.retryDelaysMs())+1
-	return func(attempt *Attempt) {
-		if !isStated || attempt.Number < limit || attempt.IsLast {
-			return
-		}
-		once.Do(func() {
-			worker.logf("Job %s has more attempts than its definition allows (MaxAttempts: %d), because a job keeps"+
-				" the options with which it was created. Enqueue it with its definition, or set retry_delays on its"+
-				" route. This is logged once for each job name.", defaults.Name, limit)
-		})
-	}
 }
 
 // Inbox is Client.Inbox for the handler of a Definition.

@@ -45,19 +45,7 @@ func (c *Client[Tx]) enqueue(ctx context.Context, tx Tx, given *NewJob, needsSki
 	if sql.err != nil {
 		return Enqueued{}, sql.err
 	}
-	warnOfLostSuccessor(ctx, given, enqueued.ID)
 	return enqueued, nil
-}
-
-// warnOfLostSuccessor takes the ID that enqueueing the job has returned.
-func warnOfLostSuccessor(ctx context.Context, job *NewJob, id string) {
-	if job.UniqueKey == "" {
-		return
-	}
-	if own := AttemptFrom(ctx); own != nil && own.worker != nil && id == own.JobID {
-		own.worker.logf("Job %s %s has enqueued a job under its own unique key, so nothing was written."+
-			" To enqueue a successor, set Replace.", job.Name, id)
-	}
 }
 
 // preparedJob is a job that has passed all checks.
@@ -102,6 +90,7 @@ type jobFields struct {
 	Headers        map[string]string `json:"headers,omitempty"`
 	FairnessKey    string            `json:"fairness_key,omitempty"`
 	ExpiresAfterMs int64             `json:"expires_after_ms,omitempty"`
+	OnFailed       FailurePolicy     `json:"on_failed,omitempty"`
 }
 
 func (job preparedJob) fields() jobFields {
@@ -110,7 +99,7 @@ func (job preparedJob) fields() jobFields {
 		TimeoutMs: job.Timeout.Milliseconds(), TimeoutLimitMs: job.TimeoutLimit.Milliseconds(), MaxDeaths: job.MaxDeaths,
 		SerialKey: job.SerialKey, UniqueKey: job.UniqueKey, Replace: job.Replace, Hooks: job.hooks(),
 		OnWorkerDeath: string(job.OnWorkerDeath), Headers: job.event.Headers,
-		FairnessKey: job.FairnessKey, ExpiresAfterMs: job.ExpiresAfter.Milliseconds()}
+		FairnessKey: job.FairnessKey, ExpiresAfterMs: job.ExpiresAfter.Milliseconds(), OnFailed: job.OnFailed}
 	if !job.At.IsZero() {
 		fields.RunAt = timestamp(job.At)
 	}
@@ -132,7 +121,7 @@ func timestamp(at time.Time) string {
 func (job *NewJob) fitsSchema13() bool {
 	return !job.Replace && job.SerialLimit <= 1 && job.Timeout == 0 && job.TimeoutLimit == 0 && job.RetryDelays == nil &&
 		job.Backoff == nil && job.MaxDeaths == 0 && job.OnWorkerDeath != FailAfterDeath && job.hooks() == nil &&
-		job.FairnessKey == "" && job.ExpiresAfter == 0 && shortJobPattern.MatchString(job.Name)
+		job.FairnessKey == "" && job.ExpiresAfter == 0 && job.OnFailed == "" && shortJobPattern.MatchString(job.Name)
 }
 
 // enqueue sets Skipped for a unique key on PostgreSQL only if needsSkipped is true, as that takes a query.

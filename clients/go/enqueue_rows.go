@@ -7,67 +7,66 @@ import (
 
 // This file writes jobs on MySQL and SQLite, which have no function for that.
 
-const maxReplaceTries = 10
+const maxUniqueKeyTries = 10
 
-// openJobInSnapshot finds a unique key on MySQL without locking a gap of its index.
-const openJobInSnapshot = "id = (SELECT id FROM @outbox_deliveries WHERE job = ? AND open_unique_key = ?) AND " + isOpen
-
-// selectFirstID selects the ID under which a job was enqueued. An operator's retry gives it a new row.
-const selectFirstID = "SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r JOIN @outbox_deliveries AS g" +
+// selectHolder also selects the ID under which a job was enqueued. An operator's retry gives it a new row.
+const selectHolder = "SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r JOIN @outbox_deliveries AS g" +
 	" ON g.event_seq = r.event_seq AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id)" +
-	" FROM @outbox_deliveries AS d WHERE "
-
-func (s *statements) hasUniqueKey() string {
-	return "job = ? AND " + s.pick("", "open_unique_key = ?", "unique_key = ? AND "+isOpen)
-}
+	" FROM @outbox_deliveries AS d WHERE " + isOpen + " AND "
 
 func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
-	if job.Replace {
-		s.atomically(func() { s.replace(job) })
-		return Enqueued{ID: job.event.ID}
-	} else if job.UniqueKey != "" && s.dialect == MySQL {
-		// An insert that meets the key would lock the end of the table.
-		if rows := s.query(selectFirstID+openJobInSnapshot+" LOCK IN SHARE MODE",
-			job.Name, job.UniqueKey); len(rows) > 0 {
-			return Enqueued{rows[0][0], true}
-		}
+	enqueued, jobs := Enqueued{ID: job.event.ID}, []preparedJob{job}
+	if job.UniqueKey != "" {
+		s.atomically(func() { enqueued = s.insertUnique(job) })
+	} else if s.insertJobEvents(jobs); s.err == nil && !s.insertJobs(jobs, job.SerialKey) {
+		s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
 	}
-	jobs := []preparedJob{job}
-	if s.insertJobEvents(jobs); s.err != nil || s.insertJobs(jobs, job.SerialKey) {
-		return Enqueued{ID: job.event.ID}
-	}
-	s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
-	return Enqueued{s.selectLatest(selectFirstID+s.hasUniqueKey(), job.Name, job.UniqueKey)[0], true}
+	return enqueued
 }
 
-// replace writes a job that takes its unique key from the open job.
-func (s *statements) replace(job preparedJob) {
+// insertUnique takes the unique key from a running job, and with Replace also from a waiting one.
+func (s *statements) insertUnique(job preparedJob) Enqueued {
 	hash, jobs := aggregateHash(job.Name+" "+job.UniqueKey), []preparedJob{job}
-	serialKey, condition := orDefault(job.SerialKey, "replace:"+hash), s.hasUniqueKey()
-	if s.dialect == MySQL {
-		s.exec(lockingInsert([]string{hash}))
-		condition = openJobInSnapshot
+	successorKey, serialKey := orDefault(job.SerialKey, "replace:"+hash), job.SerialKey
+	if job.Replace {
+		serialKey = successorKey
 	}
-	// This comes before any read, because SQLite does not let a transaction that has read wait to write.
-	s.insertJobEvents(jobs)
-	for try := 0; try < maxReplaceTries && s.err == nil; try++ {
-		if s.releaseUniqueKey(job, condition, serialKey); s.insertJobs(jobs, serialKey) {
-			return
+	// SQLite waits for its write lock only in a transaction that has not read yet.
+	s.exec(s.pick("", lockingInsert([]string{hash}), "UPDATE @outbox_deliveries SET unique_key = NULL WHERE 0"))
+	for try := 0; try < maxUniqueKeyTries && s.err == nil; try++ {
+		for _, holder := range s.lockHolder(job, try == 0) {
+			if JobStatus(holder[1]) == JobPending && !job.Replace {
+				if try > 0 {
+					s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
+				}
+				return Enqueued{holder[2], true}
+			}
+			serialKey = successorKey
+			s.releaseUniqueKey(holder[0], JobStatus(holder[1]), serialKey)
 		}
-		condition = s.hasUniqueKey()
+		if try == 0 {
+			s.insertJobEvents(jobs)
+		}
+		if s.insertJobs(jobs, serialKey) {
+			return Enqueued{ID: job.event.ID}
+		}
 	}
 	s.fail(errors.New("postrider: other writers keep taking the unique key; roll back and repeat"))
+	return Enqueued{}
 }
 
-// releaseUniqueKey cancels the job that has the key if it waits. If it runs, it gets the serial key
-// for which its successor waits.
-func (s *statements) releaseUniqueKey(job preparedJob, condition, serialKey string) {
-	rows := s.query("SELECT id, status FROM @outbox_deliveries WHERE "+condition+s.pick("", " FOR UPDATE", ""),
-		job.Name, job.UniqueKey)
-	if len(rows) == 0 {
-		return
+// lockHolder finds the open job with the unique key. A search in MySQL's snapshot locks no gap, but misses
+// newer jobs.
+func (s *statements) lockHolder(job preparedJob, inSnapshot bool) [][]string {
+	hasKey := "job = ? AND " + s.pick("", "open_unique_key = ?", "unique_key = ?")
+	if inSnapshot && s.dialect == MySQL {
+		hasKey = "id = (SELECT id FROM @outbox_deliveries WHERE " + hasKey + ")"
 	}
-	id, status := rows[0][0], JobStatus(rows[0][1])
+	return s.query(selectHolder+hasKey+s.pick("", " FOR UPDATE", ""), job.Name, job.UniqueKey)
+}
+
+// releaseUniqueKey cancels a job that waits. One that runs gets the serial key for which its successor waits.
+func (s *statements) releaseUniqueKey(id string, status JobStatus, serialKey string) {
 	if status == JobPending {
 		s.exec("UPDATE @outbox_deliveries SET finished_at = "+s.now()+", failure_code = 'replaced', failure_detail = '',"+
 			" status = 'cancelled' WHERE id = ?", id)
@@ -111,9 +110,9 @@ func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJo
 		maxDeaths = orDefault(maxDeaths, 2)
 	}
 	availableAt, timeValue := s.time(orDefault(job.when, &due{}))
-	args = append(args, job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath, maxDeaths, hooks,
-		orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey), orNull(serialKey),
-		serialLimit, timeValue)
+	args = append(args, string(job.onFailed()), job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath,
+		maxDeaths, hooks, orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey),
+		orNull(serialKey), serialLimit, timeValue)
 	lateColumns, lateValues, lateArgs := s.lateOptions(job)
 	args = append(args, lateArgs...)
 	for _, each := range jobs {
@@ -126,7 +125,7 @@ func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJo
 	target := "outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, timeout_ms," +
 		" timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key," +
 		" serial_key, serial_limit, available_at" + lateColumns + s.pick(", slot)", ")", ")") +
-		" SELECT " + identity + ", seq, id, 'pending', 'job', 'database', 'skip', " + repeated("?", 11) + ", " +
+		" SELECT " + identity + ", seq, id, 'pending', 'job', 'database', " + repeated("?", 12) + ", " +
 		availableAt + lateValues + s.pick(", 0", "", "") + " FROM @outbox_events" + hint +
 		" WHERE id IN (" + repeated(s.cast("uuid"), len(jobs)) + ")"
 	if job.UniqueKey != "" {

@@ -14,8 +14,8 @@ var (
 	ErrTransactionEnded = errors.New("postrider: the transaction has ended or failed while the handler ran")
 	// ErrSchemaOutdated means that the database lacks a table or function that the call needs.
 	ErrSchemaOutdated = errors.New("postrider: the database lacks a step of Postrider's schema")
-	// ErrKeyReused means that the idempotency key was used before, for different content.
-	ErrKeyReused = errors.New("postrider: the idempotency key was used before for different content")
+	// ErrKeyReused means that the idempotency key or the saga's key was used before, for different content.
+	ErrKeyReused = errors.New("postrider: the key was used before for different content")
 	// ErrContentConflict means that a message with this ID was processed before, with different content.
 	ErrContentConflict = errors.New("postrider: a message with this ID was processed before with different content")
 	// ErrInvalid is wrapped by the errors about an argument. Nothing was written.

@@ -15,13 +15,15 @@ const (
 	minTimeout     = 100 * time.Millisecond
 	maxTimeout     = 7 * day
 	defaultTimeout = 10 * time.Minute
+	defaultRetries = 30 // The last of the default delays is repeated for a day.
 	jitterHeader   = "postrider-retry-jitter"
 )
 
 var (
 	jobPattern         = regexp.MustCompile(`^[a-zA-Z0-9_.:-]+$`)
 	queuePattern       = regexp.MustCompile(`^[a-z0-9_.-]{1,64}$`)
-	defaultRetryDelays = []time.Duration{time.Second, 5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute}
+	defaultRetryDelays = []time.Duration{time.Second, 5 * time.Second, 30 * time.Second, 2 * time.Minute,
+		10 * time.Minute, 30 * time.Minute, time.Hour}
 )
 
 // NewJob is a job to be written. Only Name is required, and a field with the zero value has its
@@ -59,7 +61,7 @@ type NewJob struct {
 	// day, or Timeout if that is longer.
 	TimeoutLimit time.Duration
 	// RetryDelays has the delay before each retry, from 1 ms to 30 days. If MaxAttempts needs more,
-	// the last one is repeated. The default is 1 s, 5 s, 30 s, 2 min and 10 min.
+	// the last one is repeated. The default grows from a second to an hour, and lasts for a day.
 	RetryDelays []time.Duration
 	// Backoff replaces RetryDelays with delays that grow exponentially.
 	Backoff *Backoff
@@ -76,6 +78,8 @@ type NewJob struct {
 	// No attempt starts later than ExpiresAfter after the job is first due. The job is cancelled with the
 	// code "expired" instead. It is from 1 ms to 365 days, and by default a job never expires.
 	ExpiresAfter time.Duration
+	// OnFailed is HaltAfterFailure by default for a SerialKey with the limit 1.
+	OnFailed FailurePolicy
 
 	err error // what Definition.New has found wrong
 }
@@ -145,6 +149,8 @@ func (job *NewJob) check() error {
 		return invalid("MaxDeaths must be from 1 to 100")
 	case job.OnWorkerDeath != "" && job.OnWorkerDeath != RetryAfterDeath && job.OnWorkerDeath != FailAfterDeath:
 		return invalid("OnWorkerDeath must be RetryAfterDeath or FailAfterDeath")
+	case job.OnFailed != "" && job.OnFailed != SkipAfterFailure && job.OnFailed != HaltAfterFailure:
+		return invalid("OnFailed must be SkipAfterFailure or HaltAfterFailure")
 	case job.timeout() < minTimeout || job.timeoutLimit() > maxTimeout || job.timeout() > maxTimeout:
 		return invalid("Timeout and TimeoutLimit must be from 100 ms to 7 days; write 30*time.Second, not 30")
 	case job.timeoutLimit() < job.timeout():
@@ -178,6 +184,8 @@ func (job *NewJob) checkKeys() error {
 			"expires; a schedule can use a SerialKey instead")
 	} else if job.SerialLimit > 1 && job.SerialKey == "" {
 		return invalid("SerialLimit needs a SerialKey")
+	} else if job.OnFailed == HaltAfterFailure && job.SerialKey == "" {
+		return invalid("HaltAfterFailure needs a SerialKey")
 	} else if job.SerialLimit > 1 && job.Replace {
 		return invalid("with Replace, SerialLimit must be 1, so that the newest job runs last")
 	}
@@ -203,6 +211,13 @@ func (job *NewJob) checkRetries() error {
 	return nil
 }
 
+func (job *NewJob) onFailed() FailurePolicy {
+	if job.SerialKey != "" && job.SerialLimit <= 1 {
+		return orDefault(job.OnFailed, HaltAfterFailure)
+	}
+	return orDefault(job.OnFailed, SkipAfterFailure)
+}
+
 func (job *NewJob) timeout() time.Duration { return orDefault(job.Timeout, defaultTimeout) }
 
 func (job *NewJob) timeoutLimit() time.Duration {
@@ -211,11 +226,11 @@ func (job *NewJob) timeoutLimit() time.Duration {
 
 // retryDelaysMs returns one delay for each retry.
 func (job *NewJob) retryDelaysMs() []int64 {
-	listed := job.RetryDelays
+	listed, retries := job.RetryDelays, len(job.RetryDelays)
 	if listed == nil {
-		listed = defaultRetryDelays
+		listed, retries = defaultRetryDelays, defaultRetries
 	}
-	delays := make([]int64, orDefault(job.MaxAttempts, len(listed)+1)-1)
+	delays := make([]int64, orDefault(job.MaxAttempts, retries+1)-1)
 	for i := range delays {
 		switch {
 		case job.Backoff != nil:

@@ -72,7 +72,9 @@ func (w *Worker) callReporting(ctx context.Context, attempt *Attempt, handler Ha
 		}
 		w.report(ctx, attempt, err)
 	}()
-	err = handler(ctx, attempt)
+	if err = handler(ctx, attempt); err == nil && attempt.hasSeenStop() {
+		err = attempt.context.Err()
+	}
 	hasReturned = true
 	return err
 }
@@ -110,9 +112,9 @@ func (a *Attempt) OutcomeOf(err error) (kind Outcome, code string) {
 		return OutcomeDone, ""
 	case errors.As(err, &chosen):
 		return Outcome(chosen.kind), chosen.code
-	case a.hasStoppedWith(err) && a.hasTimedOut():
+	case a.hasStopped() && a.hasTimedOut():
 		return OutcomeRetry, "timed_out"
-	case a.hasStoppedWith(err):
+	case a.hasStopped():
 		return OutcomeCancelled, ""
 	case errors.Is(err, ErrContentConflict):
 		return OutcomeFail, "content_conflict"
@@ -131,12 +133,16 @@ func (a *Attempt) IsFailure(err error) bool {
 	return kind == OutcomeFail || kind == OutcomeRetry && (a.IsLast || !errors.As(err, &chosen))
 }
 
-// hasStoppedWith returns true if the attempt's context has ended, and err says so.
-func (a *Attempt) hasStoppedWith(err error) bool {
-	return a.context != nil && a.context.Err() != nil &&
-		(errors.Is(err, context.Canceled) || errors.Is(err, a.context.Err()) || followsCancellation(err))
+// hasStopped returns true if the attempt's context has ended. Any error may then follow from that.
+func (a *Attempt) hasStopped() bool {
+	return a.context != nil && a.context.current().Err() != nil
+}
+
+// hasSeenStop returns true if the handler may have returned in the middle of its work.
+func (a *Attempt) hasSeenStop() bool {
+	return a.hasStopped() && a.context.isWatched.Load()
 }
 
 func (a *Attempt) hasTimedOut() bool {
-	return a.context != nil && errors.Is(a.context.Err(), context.DeadlineExceeded)
+	return a.context != nil && errors.Is(a.context.current().Err(), context.DeadlineExceeded)
 }

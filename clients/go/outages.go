@@ -2,8 +2,6 @@ package postrider
 
 import (
 	"context"
-	"database/sql"
-	"database/sql/driver"
 	"errors"
 	"fmt"
 	"strings"
@@ -51,12 +49,6 @@ func followsTimeout(err error) bool {
 	text := fmt.Sprint(err)
 	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
 		strings.Contains(text, context.DeadlineExceeded.Error()) || strings.Contains(text, context.Canceled.Error())
-}
-
-// followsCancellation finds the errors with which drivers report a transaction that has ended with its context.
-func followsCancellation(err error) bool {
-	return errors.Is(err, sql.ErrTxDone) || errors.Is(err, ErrNoTransaction) || errors.Is(err, driver.ErrBadConn) ||
-		errorMatches(cancelledPattern, err)
 }
 
 // hasLostConnection asks the transaction's own connection, because the handler's error may be that of another.

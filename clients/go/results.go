@@ -26,7 +26,7 @@ func (w *Worker) resultOf(attempt *Attempt, err error) *outgoing {
 			}
 		}
 		return result
-	} else if attempt.hasStoppedWith(err) { // Postrider knows why it has asked the handler to stop.
+	} else if attempt.hasStopped() { // Postrider knows why it has asked the handler to stop.
 		return &outgoing{Outcome: "cancelled"}
 	}
 	w.logf("%s failed: %s", attempt.describe(), describeError(err))

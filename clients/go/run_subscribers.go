@@ -60,8 +60,6 @@ func (s *subscriber) addJob(sql *statements, event *Event, when *due) {
 		insert()
 		sql.exec("UPDATE @outbox_deliveries SET status = 'cancelled', failure_code = 'duplicate',"+
 			" finished_at = available_at WHERE id = "+sql.cast("uuid"), id)
-	} else if s.OnFailed == HaltAfterFailure {
-		sql.exec("UPDATE @outbox_deliveries SET on_failed = 'halt' WHERE id = "+sql.cast("uuid"), id)
 	}
 }
 

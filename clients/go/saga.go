@@ -14,7 +14,8 @@ import (
 const Forever time.Duration = math.MaxInt64
 
 var (
-	defaultStepDelays = []time.Duration{time.Second, 5 * time.Second, 30 * time.Second}
+	defaultStepDelays = []time.Duration{time.Second, 5 * time.Second, 30 * time.Second, 2 * time.Minute,
+		10 * time.Minute, 20 * time.Minute, 30 * time.Minute}
 	defaultUndoDelays = []time.Duration{5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute}
 )
 

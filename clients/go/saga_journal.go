@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"sort"
 	"strconv"
 	"strings"
@@ -59,8 +60,25 @@ func (j *journal) start(name, key, input, queue string, version int, parentID st
 		" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, "+repeated(now, 3)+")",
 		id, name, version, key, orNull(parentID), input, j.encodeProgress(progress)) {
 		j.enqueueTurn(name, id, queue)
+	} else if parentID == "" && j.err == nil {
+		j.checkSameInput(id, input)
 	}
 	return id
+}
+
+// checkSameInput compares values and not texts, because another client may have started the saga.
+func (j *journal) checkSameInput(id, input string) {
+	valueOf := func(text string) (value any) {
+		decoder := json.NewDecoder(strings.NewReader(text))
+		decoder.UseNumber()
+		_ = decoder.Decode(&value) // Both texts are JSON.
+		return value
+	}
+	row := j.selectLatest("SELECT saga_data, progress FROM @saga_instances WHERE id = ?", id)
+	progress, _ := valueOf(row[1]).(map[string]any)
+	if j.err == nil && progress["erased"] != true && !reflect.DeepEqual(valueOf(row[0]), valueOf(input)) {
+		j.fail(fmt.Errorf("%w (a saga with this name and key was started with other input)", ErrKeyReused))
+	}
 }
 
 // send uses the queue if the saga has not started, or if this transaction cannot see it yet.
@@ -125,7 +143,7 @@ func (j *journal) enqueueTimer(instance *sagaInstance, timer int64, delay time.D
 }
 
 func (j *journal) enqueueJob(given NewJob) {
-	given.RetryDelays, given.MaxDeaths = sagaJobDelays, len(sagaJobDelays)
+	given.RetryDelays, given.MaxDeaths, given.OnFailed = sagaJobDelays, len(sagaJobDelays), SkipAfterFailure
 	job, err := given.prepare()
 	if j.fail(err); j.err == nil {
 		job.event.Headers = withCause(j.traced(nil), j.cause)

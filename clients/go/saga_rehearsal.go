@@ -81,7 +81,9 @@ func (c *Client[Tx]) RunSaga(ctx context.Context, tx Tx, worker *Worker, saga Ne
 		return SagaRun{}, err
 	}
 	j := c.journal(ctx, tx)
-	_, j.err = c.StartSaga(ctx, tx, saga)
+	if _, err := c.StartSaga(ctx, tx, saga); !errors.Is(err, ErrKeyReused) { // A second call goes on with the first input.
+		j.err = err
+	}
 	for _, signal := range options.Signals {
 		j.fail(c.SignalSaga(ctx, tx, saga.SagaRef, signal))
 	}

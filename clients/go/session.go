@@ -62,7 +62,6 @@ type frame struct {
 	Features        []string `json:"features"`
 	Stores          string   `json:"stores"`
 	Subscribers     bool     `json:"subscribers"`
-	OnFailed        bool     `json:"on_failed"`
 }
 
 type frameReceipt struct {
@@ -342,7 +341,7 @@ func (s *session) call(attempt *Attempt) {
 		s.reportMissing("The job %q has no handler, so it waits for a worker that has one.", job)
 		result = &outgoing{Outcome: "snooze", Code: "no_handler", DelayMs: newerWorkerDelayMs}
 	} else {
-		s.reportMissing("The message type %q has no handler, so its messages are set aside as dead letters.", attempt.Type)
+		s.reportMissing("The message type %q has no handler, so its messages wait for one.", attempt.Type)
 		result = &outgoing{Outcome: "fail", Code: "no_handler"}
 	}
 }

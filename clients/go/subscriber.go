@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"strings"
 )
@@ -19,10 +20,10 @@ var (
 	errProgramTooOld = errors.New("postrider: the program is too old for subscribers")
 )
 
-// FailurePolicy says what becomes of the events behind a subscriber's dead letter.
+// FailurePolicy says what becomes of the jobs behind a dead letter that has their serial key or aggregate.
 type FailurePolicy string
 
-// With HaltAfterFailure, the later events of the aggregate wait until the dead letter is retried or discarded.
+// With HaltAfterFailure, the later jobs wait until the dead letter is retried or discarded.
 const (
 	SkipAfterFailure FailurePolicy = "skip"
 	HaltAfterFailure FailurePolicy = "halt"
@@ -38,19 +39,18 @@ type Subscription struct {
 	RenamedFrom string
 	// Options replace those of a Definition. They have no Delay, At, Replace or IdempotencyKey.
 	Options JobOptions
-	// OnFailed is SkipAfterFailure by default.
+	// OnFailed is HaltAfterFailure by default, unless the subscriber is unordered.
 	OnFailed FailurePolicy
 }
 
 // subscriber is an entry of the frame hello.
 type subscriber struct {
-	Job         string        `json:"job"`
-	On          []string      `json:"on"`
-	Queue       string        `json:"queue"`
-	Options     jobFields     `json:"options"`
-	Ordered     bool          `json:"ordered"`
-	RenamedFrom string        `json:"renamed_from,omitempty"`
-	OnFailed    FailurePolicy `json:"on_failed,omitempty"`
+	Job         string    `json:"job"`
+	On          []string  `json:"on"`
+	Queue       string    `json:"queue"`
+	Options     jobFields `json:"options"`
+	Ordered     bool      `json:"ordered"`
+	RenamedFrom string    `json:"renamed_from,omitempty"`
 
 	template NewJob
 }
@@ -107,11 +107,6 @@ func (w *Worker) checkProgram(ready *frame) error {
 	if len(w.subscribers)+len(w.retired) > 0 && !ready.Subscribers {
 		return fmt.Errorf("%w; upgrade it", errProgramTooOld)
 	}
-	for _, each := range w.subscribed() {
-		if each.OnFailed == HaltAfterFailure && !ready.OnFailed {
-			return errors.New("postrider: the program is too old for HaltAfterFailure; upgrade it")
-		}
-	}
 	return nil
 }
 
@@ -136,7 +131,10 @@ func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
 // declare returns the job with the subscription's options.
 func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 	job = job.with([]JobOptions{given.Options})
+	onFailed := orDefault(given.OnFailed, job.OnFailed)
+	job.OnFailed = "" // It may need the key that the subscription adds.
 	prepared, err := job.prepare()
+	job.OnFailed = onFailed
 	isValid := len(given.On) > 0
 	for _, pattern := range given.On {
 		isValid = isValid && eventPattern.MatchString(pattern)
@@ -145,9 +143,9 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 		err = invalid(`On needs types of events, or patterns such as "order.*" or "*"`)
 	} else if prepared.when != nil || job.Replace || job.IdempotencyKey != "" {
 		err = invalid("a subscriber cannot have Delay, At, Replace or IdempotencyKey")
-	} else if given.OnFailed != "" && given.OnFailed != SkipAfterFailure && given.OnFailed != HaltAfterFailure {
+	} else if onFailed != "" && onFailed != SkipAfterFailure && onFailed != HaltAfterFailure {
 		err = invalid("OnFailed must be SkipAfterFailure or HaltAfterFailure")
-	} else if given.OnFailed == HaltAfterFailure && given.Unordered && job.SerialKey == "" {
+	} else if onFailed == HaltAfterFailure && given.Unordered && job.SerialKey == "" {
 		err = invalid("HaltAfterFailure has no key to hold up; remove Unordered, or give a SerialKey")
 	}
 	if err != nil {
@@ -156,9 +154,22 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 	options := prepared.fields()
 	options.Job, options.Queue, options.Headers = "", "", nil
 	w.subscribers = append(w.subscribers, &subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options,
-		!given.Unordered, given.RenamedFrom, given.OnFailed, job})
+		!given.Unordered, given.RenamedFrom, job})
 	w.addQueue(job.Queue)
 	return job
+}
+
+// define lets the program give the definition's options to the jobs that were enqueued without them.
+func (w *Worker) define(job NewJob) {
+	all := preparedJob{NewJob: &job, event: &Event{}}.fields()
+	options := jobFields{RetryDelays: all.RetryDelays, TimeoutMs: all.TimeoutMs, TimeoutLimitMs: all.TimeoutLimitMs,
+		OnWorkerDeath: all.OnWorkerDeath, MaxDeaths: all.MaxDeaths, Hooks: all.Hooks}
+	if reflect.ValueOf(options).IsZero() {
+		return
+	} else if w.definitions == nil {
+		w.definitions = map[string]jobFields{}
+	}
+	w.definitions[job.Name] = options
 }
 
 // UnroutedPolicy says what happens to an event that no subscriber and no route matches.
@@ -181,11 +192,14 @@ type declarations struct {
 	Jobs        []string       `json:"jobs,omitempty"`
 	Messages    []string       `json:"messages,omitempty"`
 	Unrouted    UnroutedPolicy `json:"unrouted,omitempty"`
+
+	Definitions map[string]jobFields `json:"definitions,omitempty"`
 }
 
 // declarations leaves the handlers' names out of a large frame, because they only serve warnings.
 func (w *Worker) declarations() *declarations {
-	all := &declarations{Schedules: w.schedules, Subscribers: w.subscribers, Retired: w.retired, Unrouted: w.Unrouted}
+	all := &declarations{Schedules: w.schedules, Subscribers: w.subscribers, Retired: w.retired, Unrouted: w.Unrouted,
+		Definitions: w.definitions}
 	for name := range w.jobs {
 		all.Jobs = append(all.Jobs, name)
 	}

@@ -147,7 +147,9 @@ func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body f
 		failure := ErrTransactionEnded
 		checked := func(tx Tx) error {
 			failure = ErrTransactionEnded
-			failure = body(tx)
+			if failure = body(tx); failure == nil {
+				failure = ctx.Err() // The handler may have returned in the middle of its work.
+			}
 			return failure
 		}
 		merging.Bind(ctx, checked)

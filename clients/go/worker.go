@@ -12,7 +12,7 @@ import (
 // of Retry, Fail or Snooze. Any other error or a panic is logged, and the handler is retried.
 //
 // The context has the attempt's deadline, which Attempt.Update can move. It ends at that deadline, when
-// the job is cancelled, and when the worker can wait no longer. The handler then returns ctx.Err().
+// the job is cancelled, and when the worker can wait no longer. The handler then returns, and runs again.
 type Handler func(ctx context.Context, attempt *Attempt) error
 
 // Worker is a set of handlers. The zero value is ready to use. Register all handlers first.
@@ -49,6 +49,7 @@ type Worker struct {
 	middleware     []Middleware
 	schedules      []*scheduleRow
 	subscribers    []*subscriber
+	definitions    map[string]jobFields
 	retired        []string
 	queues         []string
 	sagas          map[string]*sagaHandler

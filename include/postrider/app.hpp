@@ -74,9 +74,9 @@ struct SubscriberOptions {
   std::vector<std::string> events = {};
   bool ordered = true;            ///< It handles the events of one aggregate in order.
   std::string renamed_from = {};  ///< The job's former name, whose waiting work it takes over.
-  /// With `halt`, a dead letter holds up its aggregate's later events until it is retried or
-  /// discarded.
-  OnFailed on_failed = OnFailed::skip;
+  /// By default, a dead letter holds up its aggregate's later events until it is retried or
+  /// discarded. With `skip`, they pass it.
+  std::optional<OnFailed> on_failed = {};
 };
 
 struct AppHealth {

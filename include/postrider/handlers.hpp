@@ -514,9 +514,8 @@ class Handlers {
   /// Runs one attempt to its end, and turns whatever comes out into an outcome.
   ///
   /// A task without a handler is snoozed with the code no_handler: a worker of the new version will
-  /// have one, and it uses no attempt until `JobOutcome::most_snoozes` is reached. A task whose
-  /// payload does not fit the handler waits in the same way, with the code invalid_payload, for up
-  /// to `JobOutcome::most_payload_snoozes`. One whose row is damaged fails as undecodable.
+  /// have one, and it uses no attempt. A task whose payload does not fit the handler waits in the
+  /// same way, with the code invalid_payload. One whose row is damaged fails as undecodable.
   /// Errors: none, and nothing is thrown.
   [[nodiscard]] JobOutcome run(const Task& task, Attempt& attempt) const noexcept;
   /// The same, but it does not wait for a handler's `Completion`. `report` is called once, on any

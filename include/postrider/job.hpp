@@ -34,7 +34,9 @@ namespace postrider {
 
 /// What becomes of a job whose worker died.
 enum class OnWorkerDeath : std::uint8_t {
-  fail,   ///< it has failed: worker_died
+  /// A crash of its own handler is final. If its whole worker has vanished, it is treated as with
+  /// `retry`, unless `max_deaths` is 0.
+  fail,
   retry,  ///< it is tried again by its delays, at most `max_deaths` times
 };
 
@@ -105,9 +107,8 @@ struct JobPolicy {
   /// than `most_key_bytes` makes the job fail: key_too_long.
   std::string serial_key;
   int serial_limit = 1;
-  /// While a job with this key is pending or dispatched, the database refuses a second one of the
-  /// same job: the event is routed without it. A template like `serial_key`. This is not serial
-  /// execution.
+  /// While a job with this name and key waits, no second one is created. A job that runs gets one
+  /// successor, which starts after it. A template like `serial_key`.
   std::string unique_key;
   /// How far extensions may move an attempt's deadline from its dispatch; at least the route's
   /// timeout, at most `most_timeout`.
@@ -123,6 +124,10 @@ struct JobPolicy {
 
   friend bool operator==(const JobPolicy&, const JobPolicy&) = default;
 };
+
+/// The default for jobs and messages: 1 s, 5 s, 30 s, 2 min, 10 min, 30 min, and then every hour for
+/// a day.
+[[nodiscard]] std::vector<milliseconds> default_retry_delays();
 
 /// A header of a job's event: a percentage from 0 to 100. The worker shortens each retry delay of
 /// the job by a random part of up to this size.
@@ -217,8 +222,6 @@ struct JobOutcome {
     cancelled,  ///< it saw the request and stopped
   };
   static constexpr int most_snoozes = 1000;
-  /// The limit for a payload that cannot be read. It is an hour, at 15 seconds each.
-  static constexpr int most_payload_snoozes = 240;
   static constexpr std::size_t code_bytes = 64;     ///< longer codes are cut
   static constexpr std::size_t detail_bytes = 200;  ///< longer details are cut
   static constexpr milliseconds most_delay = std::chrono::hours(24 * 30);
@@ -269,8 +272,10 @@ struct WorkerDeath {
 struct TimedOut {
   friend bool operator==(const TimedOut&, const TimedOut&) = default;
 };
-/// Given back by a worker that stops: due at once, no attempt used.
+/// Given back by a worker that stops: due at once, no attempt used. A job with a single attempt
+/// that may have begun fails instead, as `may_have_run`.
 struct Interrupted {
+  bool may_have_begun = true;
   friend bool operator==(const Interrupted&, const Interrupted&) = default;
 };
 /// The transport did not take the task.
@@ -305,6 +310,7 @@ inline constexpr std::string_view out_of_memory = "oom_killed";
 inline constexpr std::string_view exited_without_result = "exited_without_result";
 inline constexpr std::string_view timed_out = "timed_out";
 inline constexpr std::string_view interrupted = "interrupted";
+inline constexpr std::string_view may_have_run = "may_have_run";
 inline constexpr std::string_view send_refused = "send_refused";
 inline constexpr std::string_view snoozed_too_often = "snoozed_too_often";
 inline constexpr std::string_view cancelled = "cancelled";

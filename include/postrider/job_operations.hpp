@@ -152,12 +152,19 @@ struct EnqueueRequest {
   NewEvent event;
   /// Its keys are taken as they are, not as templates.
   JobPolicy policy;
-  std::vector<milliseconds> retry_delays = Route{}.retry_delays;
+  std::vector<milliseconds> retry_delays = default_retry_delays();
   milliseconds timeout = Route{}.timeout;
   DueTime due;
   /// Takes the unique key from the open job that has it. That job is cancelled if it waits. If it
   /// runs, the new job starts after it has ended. Requires a unique key.
   bool replace = false;
+  /// With `halt`, a dead letter holds up the later jobs of its serial key. That is the default for
+  /// a serial key with the limit 1.
+  std::optional<OnFailed> on_failed = {};
+
+  [[nodiscard]] OnFailed on_failed_or_default() const {
+    return on_failed.value_or(default_on_failed(policy));
+  }
 };
 
 /// Tells whether `request` may be written. Errors: `invalid_argument` and `limit_exceeded`, of the

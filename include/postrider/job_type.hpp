@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <postrider/job.hpp>
+#include <postrider/route.hpp>
 #include <postrider/typed_event.hpp>
 
 namespace postrider {
@@ -50,7 +51,7 @@ struct JobOptions {
   std::optional<milliseconds> expires_after = {};
 
   std::optional<int> max_attempts = {};  ///< one more than there are retry delays
-  /// 1 s, 5 s, 30 s, 2 min and 10 min. The last one is repeated if `max_attempts` needs more.
+  /// `default_retry_delays()`. The last one is repeated if `max_attempts` needs more.
   std::vector<milliseconds> retry_delays = {};
   std::optional<RetryBackoff> backoff = {};           ///< instead of `retry_delays`
   std::optional<milliseconds> timeout = {};           ///< 10 minutes for each attempt
@@ -63,6 +64,9 @@ struct JobOptions {
   /// A repeated call with this key returns the first job, also after that has finished.
   std::optional<std::string> idempotency_key = {};
   std::optional<std::string> idempotency_scope = {};  ///< "default"
+  /// With `halt`, a dead letter holds up the later jobs of its serial key until it is retried or
+  /// discarded. That is the default if the limit is 1.
+  std::optional<OnFailed> on_failed = {};
 };
 
 /// The part of a `JobType` that does not depend on its payload. It is checked when it is used.

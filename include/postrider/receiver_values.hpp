@@ -16,6 +16,7 @@
 #include <postrider/consumer_values.hpp>
 #include <postrider/error_text.hpp>
 #include <postrider/event.hpp>
+#include <postrider/job.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
@@ -78,9 +79,7 @@ struct ReceiverOptions {
 
   /// Waits between attempts; after the last one the message is a dead letter. At most 100, each
   /// 1 ms to 30 d.
-  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1), std::chrono::seconds(5),
-                                            std::chrono::seconds(30), std::chrono::minutes(2),
-                                            std::chrono::minutes(10)};
+  std::vector<milliseconds> retry_delays = default_retry_delays();
   /// Whether a dead letter holds back the later messages of its aggregate.
   bool halt_on_failure = true;
 
@@ -116,6 +115,7 @@ inline constexpr std::string_view version_stale = "version_stale";
 inline constexpr std::string_view content_conflict = "content_conflict";
 /// It is so old that the purge may have deleted its receipt.
 inline constexpr std::string_view older_than_receipts = "older_than_receipts";
+inline constexpr std::string_view snoozed = "snoozed";
 inline constexpr std::string_view undecodable = "undecodable";
 inline constexpr std::string_view receiver_crashed = "receiver_crashed";
 }  // namespace inbox_code

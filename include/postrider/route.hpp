@@ -90,9 +90,9 @@ struct Route {
   /// takes it from its publisher's traits, out of the part of `window` that the publisher leaves.
   std::size_t send_ahead = 0;
 
-  /// Makes this a job route: `order` is then none, and `on_failed` is skip, or halt to hold up the
-  /// dead letter's serial key. `timeout` covers waiting for a worker, the run and a margin, up to
-  /// 7 days, and `window` and `record` say nothing.
+  /// Makes this a job route: `order` is then none, because the serial key orders jobs, and
+  /// `on_failed` is halt or skip. `timeout` covers waiting for a worker, the run and a margin, up
+  /// to 7 days, and `window` and `record` say nothing.
   std::optional<JobPolicy> job;
 
   /// If this is not empty, the route takes only events whose aggregate has one of these types.
@@ -113,9 +113,14 @@ struct Route {
 /// Every fault of `route` at once, one sentence each; empty when it can be used.
 [[nodiscard]] std::vector<std::string> validate(const Route& route);
 
-/// A route that makes jobs: without order, as failed jobs hold up nobody, and with
-/// `JobPolicy::default_timeout`. The rest can be set afterwards.
-[[nodiscard]] Route job_route(std::string name, std::vector<std::string> events, JobPolicy job);
+/// Returns `halt` if the jobs have a serial key with the limit 1, and else `skip`.
+[[nodiscard]] OnFailed default_on_failed(const JobPolicy& job) noexcept;
+
+/// A route that makes jobs, with their default timeout and retry delays. Unless `job` has a serial
+/// key or `order` is none, the jobs of one aggregate run in order, and a dead letter holds up the
+/// later ones. The rest can be set afterwards.
+[[nodiscard]] Route job_route(std::string name, std::vector<std::string> events, JobPolicy job,
+                              Order order = Order::aggregate);
 
 /// Tells whether two routes cannot stand beside each other: they have one name, or would make the
 /// same job in the same queue of one event, of which the database takes one only.

@@ -304,6 +304,8 @@ struct DeliveryUpdate {
   std::string failure_code;
   std::string failure_detail;
   bool ambiguous = false;
+  /// Given to the row of a delayed event when it is due. Without one, the row keeps its key.
+  std::optional<std::string> ordering_key = std::nullopt;
 };
 
 struct RoutedEvent {

@@ -675,3 +675,10 @@ CREATE TABLE `saga_locks` (
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_0900_bin;
 
 CREATE ALGORITHM=UNDEFINED SQL SECURITY DEFINER VIEW `outbox` (`id`,`event_type`,`payload`,`created_at`,`sent_at`) AS select `outbox_events`.`seq` AS `seq`,`outbox_events`.`type` AS `type`,`outbox_events`.`payload` AS `payload`,`outbox_events`.`created_at` AS `created_at`,`outbox_events`.`routed_at` AS `routed_at` from `outbox_events`;
+
+CREATE TRIGGER `outbox_events_lock_aggregate` BEFORE INSERT ON `outbox_events` FOR EACH ROW INSERT INTO outbox_aggregates (aggregate_hash)
+SELECT unhex(left(sha2(concat(NEW.aggregate_type, '/', NEW.aggregate_id), 256), 32))
+FROM DUAL
+WHERE NEW.aggregate_type IS NOT NULL AND NEW.aggregate_id IS NOT NULL
+  AND NOT @postrider_ordering <=> 'off'
+ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash;

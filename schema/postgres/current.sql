@@ -154,7 +154,7 @@ CREATE FUNCTION public.outbox_check_job_options(options jsonb) RETURNS void
 DECLARE
   unknown jsonb := options - ARRAY['job', 'queue', 'priority', 'run_at', 'delay_ms', 'retry_delays',
     'timeout_ms', 'timeout_limit_ms', 'on_worker_death', 'max_deaths', 'serial_key', 'serial_limit',
-    'unique_key', 'replace', 'hooks', 'headers', 'fairness_key', 'expires_after_ms'];
+    'unique_key', 'replace', 'hooks', 'headers', 'fairness_key', 'expires_after_ms', 'on_failed'];
   delays jsonb := nullif(options -> 'retry_delays', 'null');
   hooks jsonb := nullif(options -> 'hooks', 'null');
   fault text := CASE
@@ -184,6 +184,9 @@ DECLARE
       THEN 'fairness_key must have 1 to 255 bytes'
     WHEN (options ->> 'expires_after_ms')::bigint NOT BETWEEN 1 AND 31536000000
       THEN 'expires_after_ms must be between 1 ms and 365 days'
+    WHEN options ->> 'on_failed' NOT IN ('halt', 'skip')
+      OR (options ->> 'on_failed' = 'halt' AND options ->> 'serial_key' IS NULL)
+      THEN 'on_failed must be skip, or halt with a serial_key'
     WHEN (options ->> 'replace')::boolean AND options ->> 'unique_key' IS NULL
       THEN 'replace needs a unique_key'
     WHEN options ->> 'expires_after_ms' IS NOT NULL AND options ->> 'unique_key' IS NOT NULL
@@ -224,6 +227,44 @@ BEGIN
     USING ERRCODE = 'foreign_key_violation', TABLE = TG_TABLE_NAME;
   END IF;
   RETURN NULL;
+END
+$$;
+
+CREATE FUNCTION public.outbox_claim_aggregate(name text, is_locked boolean) RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    AS $$
+DECLARE
+  store integer := '"public".outbox_events'::regclass::integer;
+  own_key integer := hashtext(name) # store;
+  hash bigint := hashtextextended(name, 0);
+  setting text := 'postrider.earlier_locks_' || store::oid;
+  earlier text := current_setting(setting, true);
+BEGIN
+  IF is_locked THEN
+    -- The caller may only have met another writer's look at that lock.
+    IF pg_try_advisory_lock(1349743992, store) AND pg_advisory_unlock(1349743992, store) THEN
+      RETURN;
+    END IF;
+  ELSE
+    IF (earlier <> '') IS NOT TRUE THEN
+      PERFORM pg_advisory_xact_lock_shared(1349743992, store);
+      SELECT set_config(setting, concat(' ', string_agg(l.objid::integer || ' ', '')), true)
+      INTO earlier
+      FROM pg_locks AS l
+      WHERE l.locktype = 'advisory'
+        AND l.classid = 1349743988
+        AND l.pid IS DISTINCT FROM pg_backend_pid();
+    END IF;
+    IF strpos(earlier, concat(' ', own_key, ' ')) > 0 THEN
+      PERFORM pg_advisory_xact_lock(1349743988, own_key);
+    END IF;
+  END IF;
+  INSERT INTO "public".outbox_aggregate_claims (aggregate_hash)
+  SELECT hash
+  WHERE NOT EXISTS (
+    SELECT FROM "public".outbox_aggregate_claims AS c WHERE c.aggregate_hash = hash);
 END
 $$;
 
@@ -288,6 +329,17 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_end_claim() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
+    AS $$
+BEGIN
+  DELETE FROM "public".outbox_aggregate_claims WHERE aggregate_hash = NEW.aggregate_hash;
+  RETURN NULL;
+END
+$$;
+
 CREATE FUNCTION public.outbox_end_witness() RETURNS trigger
     LANGUAGE plpgsql SECURITY DEFINER
     SET search_path TO 'pg_catalog', 'pg_temp'
@@ -307,7 +359,7 @@ DECLARE
   broken_rule text;
   held text;
   entry text;
-  done boolean;
+  is_locked boolean;
 BEGIN
   IF NEW.headers IS NOT NULL THEN
     IF pg_catalog.starts_with(NEW.headers, '\x7b') THEN
@@ -420,7 +472,9 @@ BEGIN
     AND pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NOT NULL
     AND pg_catalog.set_config(
       'postrider.aggregate_locks', (own_key - 6000000000)::text, true)
-      IS NOT NULL THEN
+      IS NOT NULL
+    AND pg_catalog.pg_try_advisory_lock(1349743992, TG_RELID::integer)
+    AND pg_catalog.pg_advisory_unlock(1349743992, TG_RELID::integer) THEN
     NEW.xid := pg_catalog.pg_current_xact_id();
     NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer::smallint;
     NEW.seq := pg_catalog.nextval('"public".outbox_events_seq'::regclass);
@@ -429,16 +483,19 @@ BEGIN
 
   IF name IS NULL THEN
     name := NEW.id::text;
-  ELSIF pg_catalog.current_setting('postrider.aggregate_locks', true)
-    IS DISTINCT FROM (own_key - 6000000000)::text THEN
+  ELSIF pg_catalog.current_setting('postrider.ordering', true) IS DISTINCT FROM 'off' THEN
     -- This repeats outbox_lock_aggregate, which a writer may lack the privilege to call.
     held := coalesce(pg_catalog.current_setting('postrider.aggregate_locks', true), '');
     entry := (own_key - 6000000000)::text;
-    done := pg_catalog.strpos(held, entry) > 0
-      OR pg_catalog.length(held) >= 11 * 512
-      OR pg_catalog.current_setting('postrider.ordering', true) IS NOT DISTINCT FROM 'off'
-      OR pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NULL
-      OR pg_catalog.set_config('postrider.aggregate_locks', held || entry, true) IS NULL;
+    is_locked := pg_catalog.strpos(held, entry) > 0
+      OR (pg_catalog.length(held) < 11 * 512
+        AND pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NOT NULL
+        AND pg_catalog.set_config('postrider.aggregate_locks', held || entry, true) IS NOT NULL);
+    IF NOT (is_locked
+      AND pg_catalog.pg_try_advisory_lock(1349743992, TG_RELID::integer)
+      AND pg_catalog.pg_advisory_unlock(1349743992, TG_RELID::integer)) THEN
+      PERFORM "public".outbox_claim_aggregate(name, is_locked);
+    END IF;
   END IF;
   NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer;
 
@@ -530,7 +587,7 @@ BEGIN
         run_at timestamptz, delay_ms bigint, retry_delays text, timeout_ms bigint,
         timeout_limit_ms bigint, on_worker_death text, max_deaths smallint, serial_key text,
         serial_limit smallint, unique_key text, hooks text, fairness_key text,
-        expires_after_ms bigint)),
+        expires_after_ms bigint, on_failed text)),
   events AS (
     INSERT INTO "public".outbox_events AS e (id, type, payload, headers, routed_at)
     SELECT g.job_id, g.job, coalesce(g.payload, '{}'), g.headers, g.now
@@ -543,10 +600,16 @@ BEGIN
       priority, available_at, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,
       max_deaths, serial_key, serial_limit, unique_key, hooks, fairness_key, expires_at)
     SELECT e.id, e.seq, e.id, ('x' || pg_catalog.md5(e.id::text))::bit(14)::integer, '@enqueue',
-      'pending', 'job', 'database', 'skip', g.job, coalesce(g.queue, 'default'),
+      'pending', 'job', 'database',
+      -- The clients of 0.7.0 do not say that the turns of a saga skip.
+      coalesce(g.on_failed, CASE
+        WHEN g.serial_key IS NOT NULL AND coalesce(g.serial_limit, 1) = 1
+          AND NOT pg_catalog.starts_with(g.job, 'saga.') THEN 'halt' ELSE 'skip' END),
+      g.job, coalesce(g.queue, 'default'),
       coalesce(g.priority, 0),
       coalesce(g.run_at, g.now + coalesce(g.delay_ms, 0) * interval '1 ms'),
-      coalesce(pg_catalog.replace(g.retry_delays, ' ', ''), '[1000,5000,30000,120000,600000]'),
+      coalesce(pg_catalog.replace(g.retry_delays, ' ', ''),
+        '[1000,5000,30000,120000,600000,1800000' || pg_catalog.repeat(',3600000', 24) || ']'),
       coalesce(g.timeout_ms, 600000),
       coalesce(g.timeout_limit_ms, greatest(g.timeout_ms, 86400000)),
       coalesce(g.on_worker_death, 'retry'),
@@ -566,52 +629,24 @@ CREATE FUNCTION public.outbox_insert_unique_job(fields jsonb, OUT id uuid, OUT o
     AS $$
 #variable_conflict use_column
 DECLARE
-  job_name text := fields ->> 'job';
-  job_key text := fields ->> 'unique_key';
   replaces boolean := coalesce((fields ->> 'replace')::boolean, false);
-  -- It makes the new job wait for a running one, which could otherwise finish last.
-  chain text := coalesce(fields ->> 'serial_key', 'replace:' || pg_catalog.left(pg_catalog.encode(
-    pg_catalog.sha256(pg_catalog.convert_to(job_name || ' ' || job_key, 'UTF8')), 'hex'), 32));
-  earlier uuid;
+  place record;
 BEGIN
   outcome := 'inserted';
-  IF replaces THEN
-    fields := fields || pg_catalog.jsonb_build_object('serial_key', chain);
-  END IF;
   FOR try IN 1..10 LOOP
-    IF replaces THEN
-      UPDATE "public".outbox_deliveries AS d
-      SET finished_at = CASE d.status WHEN 'pending' THEN pg_catalog.clock_timestamp() END,
-        failure_code = CASE d.status WHEN 'pending' THEN 'replaced' ELSE d.failure_code END,
-        failure_detail = CASE d.status WHEN 'pending' THEN '' ELSE d.failure_detail END,
-        unique_key = CASE d.status WHEN 'pending' THEN d.unique_key END,
-        status = CASE d.status WHEN 'pending' THEN 'cancelled' ELSE d.status END
-      WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched')
-      RETURNING d.id INTO earlier;
-      IF FOUND THEN
-        outcome := 'replaced';
-        UPDATE "public".outbox_deliveries AS d
-        SET serial_key = chain, serial_limit = 1, serial_slot = 0
-        WHERE d.id = earlier AND d.status = 'dispatched' AND d.serial_key IS NULL
-          AND NOT EXISTS (
-            SELECT FROM "public".outbox_deliveries AS o
-            WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
-      END IF;
-    ELSE
-      SELECT coalesce(
-        (
-          SELECT g.id
-          FROM "public".outbox_deliveries AS g
-          WHERE d.generation > 1
-            AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
-        d.id) INTO earlier
-      FROM "public".outbox_deliveries AS d
-      WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched');
-      IF FOUND THEN
-        id := earlier;
-        outcome := 'skipped';
-        RETURN;
-      END IF;
+    place := "public".outbox_take_unique_key(
+      fields ->> 'job', fields ->> 'unique_key', replaces, fields ->> 'serial_key');
+    IF place.waiting IS NOT NULL THEN
+      id := place.waiting;
+      outcome := 'skipped';
+      RETURN;
+    END IF;
+    IF replaces AND place.taken THEN
+      outcome := 'replaced';
+    END IF;
+    IF place.chain IS NOT NULL AND fields ->> 'serial_key' IS NULL THEN
+      fields :=
+        fields || pg_catalog.jsonb_build_object('serial_key', place.chain, 'on_failed', 'skip');
     END IF;
     BEGIN
       id := "public".outbox_insert_jobs('[{}]', fields);
@@ -909,6 +944,47 @@ BEGIN
 END
 $$;
 
+CREATE FUNCTION public.outbox_take_unique_key(job_name text, job_key text, replaces boolean, INOUT chain text, OUT waiting uuid, OUT taken boolean) RETURNS record
+    LANGUAGE plpgsql
+    AS $$
+DECLARE
+  holder record;
+BEGIN
+  SELECT d.id, d.status, d.event_seq, d.route INTO holder
+  FROM "public".outbox_deliveries AS d
+  WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched')
+  FOR NO KEY UPDATE;
+  taken := FOUND AND (replaces OR holder.status = 'dispatched');
+  IF FOUND AND NOT taken THEN
+    waiting := coalesce(
+      (
+        SELECT g.id
+        FROM "public".outbox_deliveries AS g
+        WHERE g.event_seq = holder.event_seq AND g.route = holder.route AND g.generation = 1),
+      holder.id);
+    RETURN;
+  END IF;
+  IF replaces OR taken THEN
+    chain := coalesce(chain, 'replace:' || pg_catalog.left(pg_catalog.encode(
+      pg_catalog.sha256(pg_catalog.convert_to(job_name || ' ' || job_key, 'UTF8')), 'hex'), 32));
+  END IF;
+  IF taken AND holder.status = 'pending' THEN
+    UPDATE "public".outbox_deliveries AS d
+    SET finished_at = pg_catalog.clock_timestamp(), failure_code = 'replaced', failure_detail = '',
+      status = 'cancelled'
+    WHERE d.id = holder.id;
+  ELSIF taken THEN
+    UPDATE "public".outbox_deliveries AS d SET unique_key = NULL WHERE d.id = holder.id;
+    UPDATE "public".outbox_deliveries AS d
+    SET serial_key = chain, serial_limit = 1, serial_slot = 0
+    WHERE d.id = holder.id AND d.serial_key IS NULL
+      AND NOT EXISTS (
+        SELECT FROM "public".outbox_deliveries AS o
+        WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
+  END IF;
+END
+$$;
+
 CREATE FUNCTION public.outbox_tell_workers() RETURNS trigger
     LANGUAGE plpgsql
     AS $$
@@ -1079,7 +1155,9 @@ DECLARE
   given_type ALIAS FOR $2;
   given_key text := nullif($5, '');
   given_id ALIAS FOR $10;
-  delays text := '[1000,5000,30000,120000,600000]';
+  chain text := nullif($6, '');
+  delays text :=
+    '[1000,5000,30000,120000,600000,1800000' || pg_catalog.repeat(',3600000', 24) || ']';
   new_seq bigint;
   new_event uuid := coalesce(given_id, "public".outbox_uuidv7());
   new_slot smallint := ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer;
@@ -1103,7 +1181,7 @@ BEGIN
     END IF;
     IF $8 IS NOT NULL THEN
       delays := pg_catalog.to_json(ARRAY(
-        SELECT (ARRAY[1000, 5000, 30000, 120000, 600000])[least(n, 5)]
+        SELECT (ARRAY[1000, 5000, 30000, 120000, 600000, 1800000, 3600000])[least(n, 7)]
         FROM pg_catalog.generate_series(1, $8 - 1) AS n));
     END IF;
   END IF;
@@ -1119,16 +1197,12 @@ BEGIN
         pg_catalog.pg_advisory_xact_lock_shared(1349743999, key_hash)), true)
     END || pg_catalog.pg_advisory_xact_lock(
       1349743999, key_hash # '"public".outbox_events'::regclass::integer)::text;
-    SELECT coalesce(
-      (
-        SELECT g.id
-        FROM "public".outbox_deliveries AS g
-        WHERE d.generation > 1
-          AND g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1),
-      d.id) INTO job_id
-    FROM "public".outbox_deliveries AS d
-    WHERE d.job = given_type AND d.unique_key = given_key AND d.status IN ('pending', 'dispatched');
-    IF FOUND THEN
+    -- A repeated call with an id writes nothing, and so must not take the key.
+    IF NOT EXISTS (SELECT FROM "public".outbox_events AS e WHERE e.id = given_id) THEN
+      SELECT k.chain, k.waiting INTO chain, job_id
+      FROM "public".outbox_take_unique_key(given_type, given_key, false, chain) AS k;
+    END IF;
+    IF job_id IS NOT NULL THEN
       RETURN job_id;
     END IF;
   END IF;
@@ -1170,8 +1244,9 @@ BEGIN
     max_deaths, timeout_limit_ms)
   VALUES (
     "public".outbox_uuidv7(), new_seq, new_event, new_slot, '@enqueue', 'pending', delays,
-    600000, 'skip', coalesce($4, pg_catalog.clock_timestamp()), 'job', given_type, $1, 'database',
-    coalesce($7, 0), nullif($6, ''), CASE WHEN $6 <> '' THEN 1 END, given_key, 'retry', 2, 86400000)
+    600000, CASE WHEN $6 <> '' THEN 'halt' ELSE 'skip' END,
+    coalesce($4, pg_catalog.clock_timestamp()), 'job', given_type, $1, 'database',
+    coalesce($7, 0), chain, CASE WHEN chain IS NOT NULL THEN 1 END, given_key, 'retry', 2, 86400000)
   RETURNING d.id INTO job_id;
   setting := pg_catalog.set_config('postrider.copying_job', '', true);
   RETURN job_id;
@@ -1489,6 +1564,15 @@ CREATE TABLE public.outbox_adoptions (
 );
 ALTER TABLE ONLY public.outbox_adoptions
     ADD CONSTRAINT outbox_adoptions_pkey PRIMARY KEY (table_name);
+
+CREATE TABLE public.outbox_aggregate_claims (
+    aggregate_hash bigint NOT NULL
+);
+ALTER TABLE ONLY public.outbox_aggregate_claims
+    ADD CONSTRAINT outbox_aggregate_claims_pkey PRIMARY KEY (aggregate_hash);
+CREATE CONSTRAINT TRIGGER outbox_aggregate_claims_end AFTER INSERT ON public.outbox_aggregate_claims DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION public.outbox_end_claim();
+
+ALTER TABLE public.outbox_aggregate_claims ENABLE ALWAYS TRIGGER outbox_aggregate_claims_end;
 
 CREATE TABLE public.outbox_deliveries (
     id uuid NOT NULL,

@@ -74,10 +74,11 @@ App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& opt
   auto& state = State::to_register(*this);
   auto defaults = type.defaults();
   defaults.replace.reset();
+  defaults.on_failed.reset();  // It may need the key that the subscription adds.
   const auto request = client::request_of(type.name(), defaults);
   state.declared
-      .subscribe(request,
-                 {options.events, options.ordered, options.renamed_from, options.on_failed})
+      .subscribe(request, {options.events, options.ordered, options.renamed_from,
+                           options.on_failed ? options.on_failed : type.defaults().on_failed})
       .value();
   state.must_subscribe = true;
   return *this;
@@ -147,9 +148,7 @@ Handlers& App::handlers_for(const JobDefinition& type,
     state.transactional_jobs.insert(type.name());
   }
   state.queues.insert(type.queue());
-  if (const auto& own = type.defaults(); own.max_attempts || !own.retry_delays.empty())
-    state.max_attempts[type.name()] =
-        own.max_attempts.value_or(static_cast<int>(own.retry_delays.size()) + 1);
+  state.declared.definitions.try_emplace(type.name(), client::attempt_options_of(type.defaults()));
   state.handlers.warn_of_rename_ = rename_log(state);
   return state.handlers;
 }

@@ -91,22 +91,6 @@ void warn_of_widened_subscribers(const app_parts::State& state, observe::Log& lo
   }
 }
 
-/// The function warns once for each job's name. A runner calls it from one thread at a time.
-std::function<void(const Job&)> extra_attempts_warning(const app_parts::State& state) {
-  return [&log = *state.log, limits = state.max_attempts](const Job& job) mutable {
-    const auto limit = limits.find(job.job);
-    if (limit == limits.end() || job.attempts + 1 < limit->second || job.last_attempt()) return;
-    log.write(Severity::warning, "job_exceeds_definition",
-              {{"job", job.job},
-               {"max_attempts", std::int64_t{limit->second}},
-               {"detail",
-                "this job has more attempts than its definition allows, because a job keeps the "
-                "options with which it was created. Enqueue it with its JobType, or set "
-                "retry_delays on its route."}});
-    limits.erase(limit);
-  };
-}
-
 void add_app_worker(app_parts::State& state, runtime::Runtime& work, app_parts::Watchdog& watchdog,
                     std::size_t max_transactions) {
   const auto options = state.worker_options();
@@ -232,17 +216,15 @@ JobRunnerFactory app_runner(State& state, Watchdog& watchdog, const WorkerOption
   PooledJobs pooled{state.transactional_jobs, max_transactions, reserve};
   if (!state.subscriptions.empty())
     pooled.names.insert({state.subscriptions.message_job(), state.subscriptions.saga_job()});
-  return
-      [&pool, &watchdog, options, pooled, warn = extra_attempts_warning(state),
-       handlers = state.all_handlers()](AttemptDesk& desk) -> Result<std::unique_ptr<JobRunner>> {
-        auto threads = std::make_unique<ThreadRunner>(handlers, options.concurrency, desk, pooled);
-        threads->watch_starts(warn);
-        watchdog.watch_worker(
-            [&pool, grace = options.kill_grace, probe = threads->stuck_probe(options)] {
-              return probe() || pool.is_stuck(system_clock().steady() - grace);
-            });
-        return std::unique_ptr<JobRunner>(std::move(threads));
-      };
+  return [&pool, &watchdog, options, pooled, handlers = state.all_handlers()](
+             AttemptDesk& desk) -> Result<std::unique_ptr<JobRunner>> {
+    auto threads = std::make_unique<ThreadRunner>(handlers, options.concurrency, desk, pooled);
+    watchdog.watch_worker(
+        [&pool, grace = options.kill_grace, probe = threads->stuck_probe(options)] {
+          return probe() || pool.is_stuck(system_clock().steady() - grace);
+        });
+    return std::unique_ptr<JobRunner>(std::move(threads));
+  };
 }
 
 Result<void> migrate_store(const State& state, observe::Log& log) {

@@ -76,7 +76,6 @@ class State {
   Handlers handlers;
   std::set<std::string> queues;
   std::set<std::string> transactional_jobs;
-  std::map<std::string, int> max_attempts;  ///< of the jobs whose definitions limit them
   /// The subscribers of a typed event that ask for other types, each with that event's type.
   std::map<std::string, std::string> widened_subscribers;
   std::vector<ScheduledJob> schedules;

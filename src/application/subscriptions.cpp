@@ -115,8 +115,10 @@ Result<JobOutcome> Subscriptions::receive(const receive::Delivery& delivery,
     outcome = connections_.apply(*for_message, event, delivery.identity);
   }
   if (outcome.code == job_code::database_failed) return receive::try_again();
-  if (outcome.code == job_code::invalid_payload) outcome.delay.reset();
-  if (outcome.kind == JobOutcome::Kind::snooze) outcome.kind = JobOutcome::Kind::retry;
+  if (outcome.code == job_code::invalid_payload) {
+    outcome.kind = JobOutcome::Kind::retry;
+    outcome.delay.reset();
+  }
   return outcome;
 }
 
@@ -155,7 +157,8 @@ Route Subscriptions::route_for(const std::string& job, const std::set<std::strin
   policy.on_worker_death = OnWorkerDeath::retry;
   // A saga may wait for a later event of the same aggregate, so only messages keep their order.
   if (policy.job == message_job()) policy.serial_key = "{aggregate_type}/{aggregate_id}";
-  auto route = job_route(job, {types.begin(), types.end()}, policy);
+  auto route = job_route(job, {types.begin(), types.end()}, policy, Order::none);
+  if (!settings_.halt_on_failure) route.on_failed = OnFailed::skip;
   route.retry_delays = settings_.retry_delays;
   route.timeout = settings_.timeout;
   return route;

@@ -17,12 +17,6 @@ constexpr milliseconds lease_renewal_interval{1000};
 /// Each one keeps a thread. With so many, the receiver waits for its handlers.
 constexpr std::size_t max_abandoned = 256;
 
-bool is_timeout_set(const config::Loaded& loaded) {
-  return std::ranges::any_of(loaded.values, [](const config::SetValue& each) {
-    return config::full_name(*each.key) == "receive.timeout";
-  });
-}
-
 JobOutcome timed_out() {
   auto outcome = JobOutcome::retry(job_code::timed_out);
   outcome.detail = "the handler has run for longer than receive.timeout";
@@ -52,13 +46,12 @@ Watchdog::~Watchdog() = default;
 
 void Watchdog::watch_receiver(std::size_t threads) {
   receiver_threads_ = threads;
-  enforces_timeout_ = is_timeout_set(state_.session.loaded());
   shared_.emplace(state_.connections, state_.session.settings().receive, *state_.log);
 }
 
 Result<JobOutcome> Watchdog::receive(const receive::Delivery& delivery) {
   const auto message = begin(delivery);
-  auto outcome = enforces_timeout_ ? handle_apart(*message, delivery) : handle(*message, delivery);
+  auto outcome = handle_apart(*message, delivery);
   bool has_timed_out = false;
   {
     const MutexLock lock(mutex_);
@@ -160,12 +153,9 @@ bool Watchdog::watch_messages(Instant now) {
   }
   state_.overdue_handlers = overdue;
   for (auto& fields : news) {
-    fields.emplace_back(
-        "detail", enforces_timeout_
-                      ? "the handler still runs after receive.timeout. Its transaction has been "
-                        "ended, but it keeps its thread until it returns or the app is restarted."
-                      : "the handler has run for longer than the default receive.timeout, and "
-                        "holds up later messages. Set receive.timeout to have it stopped.");
+    fields.emplace_back("detail",
+                        "the handler still runs after receive.timeout. Its transaction has been "
+                        "ended, but it keeps its thread until it returns or the app is restarted.");
     state_.log->write(Severity::warning, "handler_overdue", fields);
   }
   return stuck > 0 && stuck >= receiver_threads_;
@@ -178,10 +168,6 @@ void Watchdog::watch(Message& message, Instant now) {
   }
   const auto timeout = state_.session.settings().receive.timeout;
   if (now < message.begun + timeout) return;
-  if (!enforces_timeout_) {
-    message.is_overdue = true;
-    return;
-  }
   const auto admitted_at = state_.connections.pool().admitted_at(message.stop.get_token(), now);
   message.begun = admitted_at.value_or(message.begun);
   if (now < message.begun + timeout) return;

@@ -54,7 +54,6 @@ class Watchdog final : public service::Service {
   State& state_;
   std::function<bool()> is_worker_stuck_ = [] { return false; };
   std::size_t receiver_threads_ = 0;
-  bool enforces_timeout_ = false;
   std::optional<SharedTransactions> shared_;
   std::optional<Instant> stopping_since_;
   std::stop_source stop_receiving_;

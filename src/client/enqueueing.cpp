@@ -17,7 +17,7 @@ namespace postrider {
 namespace client {
 namespace {
 
-constexpr int max_replace_tries = 10;
+constexpr int max_unique_key_tries = 10;
 
 std::optional<JobId> first_job(store::Query& rows) {
   const auto ids = store::texts_of(rows).value();
@@ -46,7 +46,7 @@ class JobWriter {
     store::jobs::insert_jobs(session_, request_, events).value();
   }
 
-  /// The open job that has kept the unique key. It is also set if `write` has thrown `conflict`
+  /// The waiting job that has kept the unique key. It is also set if `write` has thrown `conflict`
   /// only to have its event undone.
   [[nodiscard]] const std::optional<JobId>& holder() const { return holder_; }
 
@@ -64,43 +64,47 @@ class JobWriter {
   }
 
   void write_unique(std::span<const NewEvent> event) {
-    if (request_.replace && session_.dialect() != store::Dialect::sqlite) {
+    const bool is_mysql = session_.dialect() != store::Dialect::sqlite;
+    if (is_mysql) {
       const auto name = policy_.job + " " + policy_.unique_key;
       statement(session_, "write_lock").bind_bytes(":name", name).run().value();
     }
-    if (!take_key_from(find_holder(request_.replace ? "job_lock_visible" : "job_share_visible")))
-      return;
+    if (!take_key(is_mysql)) return;
     store::jobs::insert_routed_events(session_, event).value();
-    for (int tries = 0; tries < max_replace_tries; ++tries) {
-      const auto inserted = store::jobs::insert_jobs(session_, request_, event);
+    for (int tries = 0; tries < max_unique_key_tries; ++tries) {
+      const auto inserted =
+          store::jobs::insert_jobs(session_, successor_ ? *successor_ : request_, event);
       if (inserted || inserted.error().code != ErrorCode::already_exists) return inserted.value();
-      if (!take_key_from(find_holder("job_share_latest"))) break;
+      if (!take_key(false)) break;
     }
     throw Exception(
         session_.error(ErrorCode::conflict, Disposition::retry,
                        "another writer has taken the unique key. Repeat the whole transaction."));
   }
 
-  std::optional<JobId> find_holder(std::string_view on_mysql) {
-    auto row = session_.dialect() == store::Dialect::sqlite ? session_.named("jobs_find_unique")
-                                                            : statement(session_, on_mysql);
-    return first_job(row.bind(":job", policy_.job).bind(":unique_key", policy_.unique_key));
-  }
-
-  /// Returns whether the unique key is free now.
-  bool take_key_from(const std::optional<JobId>& open) {
-    if (!open) return true;
-    if (!request_.replace) {
+  /// Returns whether the unique key is free now. A search in MySQL's snapshot misses newer jobs.
+  bool take_key(bool in_snapshot) {
+    auto row =
+        in_snapshot ? statement(session_, "job_lock_visible") : session_.named("jobs_find_unique");
+    row.bind(":job", policy_.job).bind(":unique_key", policy_.unique_key);
+    const auto found = row.first([](const store::Query& job) {
+                            return std::pair(store::id_in<JobId>(job, 0), job.text(1) == "pending");
+                          })
+                           .value();
+    if (!found) return true;
+    const auto& [open, waits] = *found;
+    if (waits && !request_.replace) {
       holder_ = open;
       return false;
     }
+    const auto serial_key = stored_policy(successor_.emplace(as_successor(request_))).serial_key;
     const auto now = session_.now(std::nullopt).value();
     auto release = session_.named("jobs_release_unique_key");
-    release.bind_id(":id", open->value()).bind(":now", now).run().value();
+    release.bind_id(":id", open.value().value()).bind(":now", now).run().value();
     auto join = session_.dialect() == store::Dialect::sqlite
                     ? session_.named("jobs_join_serial_key")
                     : statement(session_, "job_join_serial_key");
-    join.bind_id(":id", open->value()).bind(":serial_key", policy_.serial_key).run().value();
+    join.bind_id(":id", open.value().value()).bind(":serial_key", serial_key).run().value();
     return true;
   }
 
@@ -108,6 +112,7 @@ class JobWriter {
   const EnqueueRequest& request_;
   SearchPath path_;
   JobPolicy policy_;
+  std::optional<EnqueueRequest> successor_;
   std::optional<JobId> holder_;
 };
 

@@ -29,7 +29,7 @@ milliseconds delay_before(int retry, const RetryBackoff& backoff) {
 }
 
 std::vector<milliseconds> retry_delays_of(const JobOptions& options) {
-  auto delays = options.retry_delays.empty() ? Route().retry_delays : options.retry_delays;
+  auto delays = options.retry_delays.empty() ? default_retry_delays() : options.retry_delays;
   if (const auto attempts = options.max_attempts) {
     constexpr int limit = Route::most_retry_delays + 1;
     if (*attempts < 1 || *attempts > limit)
@@ -52,9 +52,8 @@ std::string given_key(std::string_view option, const std::optional<std::string>&
   return key.value_or("");
 }
 
-JobPolicy policy_of(const std::string& job, const JobOptions& options, milliseconds timeout) {
+JobPolicy policy_of(const JobOptions& options, milliseconds timeout) {
   JobPolicy policy;
-  policy.job = job;
   policy.queue = options.queue.value_or("default");
   policy.priority = options.priority.value_or(0);
   policy.unique_key = given_key("unique_key", options.unique_key);
@@ -81,7 +80,8 @@ JobOptions with_defaults(JobOptions options, const JobOptions& defaults) {
   using O = JobOptions;
   inherit(&O::queue, &O::priority, &O::unique_key, &O::replace, &O::serial_key, &O::serial_limit,
           &O::fairness_key, &O::expires_after, &O::max_attempts, &O::timeout, &O::timeout_limit,
-          &O::on_worker_death, &O::max_deaths, &O::idempotency_key, &O::idempotency_scope);
+          &O::on_worker_death, &O::max_deaths, &O::idempotency_key, &O::idempotency_scope,
+          &O::on_failed);
   if (!options.delay && !options.at) inherit(&O::delay, &O::at);
   if (options.retry_delays.empty() && !options.backoff) {
     options.retry_delays = defaults.retry_delays;
@@ -94,15 +94,22 @@ JobOptions with_defaults(JobOptions options, const JobOptions& defaults) {
   return options;
 }
 
+EnqueueRequest attempt_options_of(const JobOptions& options) {
+  EnqueueRequest request;
+  request.timeout = options.timeout.value_or(JobPolicy::default_timeout);
+  request.policy = policy_of(options, request.timeout);
+  request.retry_delays = retry_delays_of(options);
+  return request;
+}
+
 EnqueueRequest request_of(const std::string& job, const JobOptions& options) {
   if (options.unique_key && options.idempotency_key)
     refuse("both unique_key and idempotency_key are set. Give one of them.");
-  EnqueueRequest request;
-  request.timeout = options.timeout.value_or(JobPolicy::default_timeout);
-  request.policy = policy_of(job, options, request.timeout);
-  request.retry_delays = retry_delays_of(options);
+  auto request = attempt_options_of(options);
+  request.policy.job = job;
   request.due = due_of(options.delay, options.at).value_or(DueTime());
   request.replace = options.replace.value_or(false);
+  request.on_failed = options.on_failed;
   request.event.type = job;
   request.event.headers = options.headers;
   if (const auto jitter = options.backoff ? std::lround(100 * options.backoff->jitter) : 0)

@@ -14,4 +14,7 @@ namespace postrider::client {
 /// Returns a checked request without a payload.
 [[nodiscard]] EnqueueRequest request_of(const std::string& job, const JobOptions& options);
 
+/// Returns the options that a worker gives to a job which was enqueued without its definition.
+[[nodiscard]] EnqueueRequest attempt_options_of(const JobOptions& options);
+
 }  // namespace postrider::client

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "base/derived_id.hpp"
 #include "client/enqueueing.hpp"
@@ -99,6 +100,7 @@ EnqueueRequest saga_job(const SagaAddress& saga, std::optional<std::int64_t> tim
   if (!timer) job.policy.serial_key = saga.id;
   job.policy.on_worker_death = OnWorkerDeath::retry;
   job.policy.max_deaths = 64;
+  job.on_failed = OnFailed::skip;
   job.retry_delays.assign(16, std::chrono::seconds(1));
   job.retry_delays.resize(64, std::chrono::seconds(30));
   job.timeout = JobPolicy::default_timeout;
@@ -106,14 +108,28 @@ EnqueueRequest saga_job(const SagaAddress& saga, std::optional<std::int64_t> tim
   return job;
 }
 
-void insert_saga(store::Session& session, const SagaAddress& saga, std::int64_t version,
+bool insert_saga(store::Session& session, const SagaAddress& saga, std::int64_t version,
                  const std::string& key, const std::string& input,
                  const std::optional<std::string>& parent_id) {
   auto row = statement(session, "saga_add_instance");
   row.bind(":id", saga.id).bind(":saga", saga.name).bind(":version", version).bind(":key", key);
   row.bind(":input", input).bind(":progress", initial_progress(saga.queue, TraceScope::cause()));
-  if (session.inserted_by(row.bind_if(":parent_id", parent_id)).value())
-    write_job(session, saga_job(saga));
+  const bool is_new = session.inserted_by(row.bind_if(":parent_id", parent_id)).value();
+  if (is_new) write_job(session, saga_job(saga));
+  return is_new;
+}
+
+void check_same_input(store::Session& session, const std::string& id, const std::string& input) {
+  const auto parse = [](const std::string& text) {
+    return nlohmann::json::parse(text, nullptr, false);
+  };
+  const auto differs = [&](const store::Query& row) {
+    return parse(row.text(0)) != parse(input) && !parse(row.text(1)).contains("erased");
+  };
+  if (statement(session, "saga_input").bind(":id", id).first(differs).value() != true) return;
+  throw Exception(
+      session.error(ErrorCode::key_reused, Disposition::reject,
+                    "a saga with this name and key was started with other input. Use a new key."));
 }
 
 bool deliver(store::Session& session, const SagaAddress& saga, const JournalRow& row) {
@@ -132,9 +148,11 @@ std::string client_parts::start_saga(const Transaction& tx, const UntypedSaga& s
   const auto address = client::address_of(saga, key);
   client::check_saga_value("the saga's input", input).value();
   auto& session = client::session_of(tx);
+  bool is_new = false;
   client::atomically(session, [&] {
-    client::insert_saga(session, address, saga.settings().version, key.text, input);
+    is_new = client::insert_saga(session, address, saga.settings().version, key.text, input);
   });
+  if (!is_new) client::check_same_input(session, address.id, input);
   return address.id;
 }
 

@@ -47,10 +47,13 @@ Result<void> check_saga_value(std::string_view what, const std::string& json);
                                       std::optional<std::int64_t> timer = {},
                                       milliseconds delay = {});
 
-/// These two enqueue a turn if their row is new.
-void insert_saga(store::Session& session, const SagaAddress& saga, std::int64_t version,
+/// These two enqueue a turn if their row is new, and return whether it is.
+bool insert_saga(store::Session& session, const SagaAddress& saga, std::int64_t version,
                  const std::string& key, const std::string& input,
                  const std::optional<std::string>& parent_id = {});
+
+/// Throws `key_reused` if the saga has other input. An erased saga has none to compare.
+void check_same_input(store::Session& session, const std::string& id, const std::string& input);
 bool deliver(store::Session& session, const SagaAddress& saga, const JournalRow& row);
 
 }  // namespace postrider::client

@@ -305,21 +305,23 @@ std::vector<Key> route_keys() {
       expanding(key(
           routes("to", "The URL of the destination. It is required unless the route has a job."),
           K::text, 1, 4096, MEMBER(route->route.destination))),
-      publish_only(choice(
-          routes("order",
-                 "Which events are delivered in order: those of one aggregate, all, or none."),
-          std::vector{Order::aggregate, Order::global, Order::none}, parse_order,
-          MEMBER(route->route.order))),
-      key(routes("retry_delays", "The delay before each retry. [] means no retries."), K::durations,
-          0, static_cast<std::int64_t>(Route::most_retry_delays),
+      choice(routes("order",
+                    "Which events are delivered in order: those of one aggregate, all, or none. A "
+                    "job route cannot order all, and its serial_key takes the place of this."),
+             std::vector{Order::aggregate, Order::global, Order::none}, parse_order,
+             MEMBER(route->route.order)),
+      key(routes("retry_delays",
+                 "The delay before each retry. [] means no retries. A job route has the longer "
+                 "default of receive.retry_delays."),
+          K::durations, 0, static_cast<std::int64_t>(Route::most_retry_delays),
           MEMBER(route->route.retry_delays)),
       key(routes("timeout",
                  "The timeout of one attempt. The maximum is 1h unless the route has a job."),
           K::duration, 100 * ms, 7 * day, MEMBER(route->route.timeout)),
       choice(routes("on_failed",
                     "What happens after a dead letter: later events of its aggregate wait (halt) "
-                    "or continue (skip), or the whole route stops. A job route skips by default, "
-                    "and can halt its serial_key."),
+                    "or continue (skip), or the whole route stops. A job route cannot stop, and "
+                    "skips if its jobs have no order."),
              std::vector{OnFailed::halt, OnFailed::skip, OnFailed::stop}, parse_on_failed,
              MEMBER(route->route.on_failed)),
       publish_only(choice(
@@ -365,7 +367,9 @@ std::vector<Key> job_keys() {
   std::vector<Key> keys = {
       key(routes("queue", "The queue in which the jobs wait. It is required with `job`."), K::text,
           1, 64, MEMBER(route->job.queue)),
-      choice(routes("on_worker_death", "What happens to a job whose worker has crashed."),
+      choice(routes("on_worker_death",
+                    "What happens to a job whose handler has crashed. If the whole worker has "
+                    "vanished, the job is retried, unless you write fail."),
              std::vector{OnWorkerDeath::fail, OnWorkerDeath::retry}, parse_on_worker_death,
              MEMBER(route->job.on_worker_death)),
       key(routes("max_deaths",
@@ -494,7 +498,10 @@ bool applies(const Key& key, const Route& route) noexcept {
 std::string default_text(const Key& key, const Route& route) {
   if (route.job && key.name == "timeout") return shown(JobPolicy::default_timeout);
   if (key.section != "routes") return key.default_value;
-  if (route.job && key.name == "on_failed") return shown(std::string(to_string(OnFailed::skip)));
+  if (route.job && key.name == "on_failed")
+    return shown(std::string(to_string(default_on_failed(*route.job))));
+  if (route.job && key.name == "retry_delays") return find_key("receive", key.name)->default_value;
+  if (route.job && key.name == "order") return shown(std::string(to_string(route.order)));
   const auto defaults = registry::route_defaults(route.destination);
   if (key.name == "timeout") return shown(defaults.timeout);
   if (key.name == "window") return std::to_string(defaults.window);

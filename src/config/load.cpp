@@ -519,8 +519,7 @@ class Loader {
   }
 
   static std::string without_job(const std::string& name) {
-    return fmt::format("routes.{} cannot be given on a route with a job. Remove it{}.", name,
-                       name == "order" ? "; a serial_key keeps jobs in order" : "");
+    return fmt::format("routes.{} cannot be given on a route with a job. Remove it.", name);
   }
 
   static std::string with_job(const std::string& name) {
@@ -533,12 +532,12 @@ class Loader {
     const auto& names = route_names_[number];
     const auto timeout = names.count("timeout") != 0 ? route.timeout : JobPolicy::default_timeout;
     if (names.count("timeout_limit") == 0) job.timeout_limit = std::max(job.timeout_limit, timeout);
-    auto made = job_route(route.name, route.events, job);
+    auto made = job_route(route.name, route.events, job, route.order);
     made.destination = route.destination;
     made.renamed_from = route.renamed_from;
     made.aggregate_types = route.aggregate_types;
     made.match_headers = route.match_headers;
-    made.retry_delays = route.retry_delays;
+    if (names.contains("retry_delays")) made.retry_delays = route.retry_delays;
     made.outage_counts = route.outage_counts;
     made.timeout = timeout;
     if (names.contains("on_failed")) made.on_failed = route.on_failed;

@@ -69,6 +69,10 @@ std::vector<Key> receive_keys() {
           K::durations, 0, 100, MEMBER(settings->receive.retry_delays)),
       key(receive("halt_on_failure", "Whether a dead letter blocks its aggregate."), K::boolean, 0,
           0, MEMBER(settings->receive.halt_on_failure)),
+      key(receive("ordered",
+                  "Whether only one receiver at a time reads a RabbitMQ queue, a NATS consumer or "
+                  "a Redis stream, which keeps the order. Otherwise they share its messages."),
+          K::boolean, 0, 0, MEMBER(settings->receive.ordered)),
       key(receive("id_from",
                   "Where a message has its id: header:NAME, json:POINTER, property:NAME, key or "
                   "position. The first of them that the message has is used."),

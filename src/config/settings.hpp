@@ -136,6 +136,7 @@ struct ReceiveSettings {
   milliseconds timeout{600'000};
   std::vector<milliseconds> retry_delays = ReceiverOptions().retry_delays;
   bool halt_on_failure = true;
+  bool ordered = true;
   MessageLayout layout;
   std::string inbox_queue;                      ///< empty: named after the broker and `queue`
   std::vector<std::string> share_transactions;  ///< types of messages, or "*"

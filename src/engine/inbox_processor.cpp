@@ -47,7 +47,10 @@ bool is_other_content(const Error& error) {
 
 InboxOutcome outcome_of(const JobOutcome& handled) {
   if (handled.kind == JobOutcome::Kind::done) return {Kind::processed};
-  return {.kind = handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected,
+  auto kind = handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected;
+  if (handled.kind == JobOutcome::Kind::snooze || handled.code == job_code::no_handler)
+    kind = Kind::snoozed;
+  return {.kind = kind,
           .code = handled.code,
           .delay = handled.delay,
           .detail = handled.detail,

@@ -10,6 +10,7 @@
 #include <prometheus/histogram.h>
 
 #include "base/id_table.hpp"
+#include "observe/forwarding_job_store.hpp"
 #include "observe/forwarding_runner.hpp"
 #include "observe/histogram_batch.hpp"
 
@@ -169,57 +170,29 @@ class MeteredStore final : public Store {
 
 /// Meters only what the coordinator asks for: waiting for work and the calls of running jobs go
 /// on when it is stuck.
-class MeteredJobStore final : public JobStore {
+class MeteredJobStore final : public ForwardingJobStore {
  public:
   MeteredJobStore(std::unique_ptr<JobStore> inner, CallMeter meter)
-      : inner_(std::move(inner)), meter_(std::move(meter)) {}
+      : ForwardingJobStore(std::move(inner)), meter_(std::move(meter)) {}
 
-  JobStoreTraits traits() const override { return inner_->traits(); }
   Result<void> check_schema(Deadline deadline) override {
-    return meter_("check_schema", [&] { return inner_->check_schema(deadline); });
+    return meter_("check_schema", [&] { return inner().check_schema(deadline); });
   }
   Result<HeartbeatAnswer> heartbeat(const HeartbeatRequest& request, Deadline deadline) override {
-    return meter_("heartbeat", [&] { return inner_->heartbeat(request, deadline); });
+    return meter_("heartbeat", [&] { return inner().heartbeat(request, deadline); });
   }
   Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
-    return meter_.read("take", &TaskBatch::tasks, [&] { return inner_->take(request, deadline); });
+    return meter_.read("take", &TaskBatch::tasks, [&] { return inner().take(request, deadline); });
   }
   Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
-    return meter_("start", [&] { return inner_->start(request, deadline); });
+    return meter_("start", [&] { return inner().start(request, deadline); });
   }
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
-    return meter_("record", [&] { return inner_->record(request, deadline); });
-  }
-  Result<void> declare_dead(WorkerId worker, std::optional<Timestamp> at,
-                            Deadline deadline) override {
-    return inner_->declare_dead(worker, at, deadline);
-  }
-  Result<std::vector<WorkerInfo>> workers_on(const std::string& host, Deadline deadline) override {
-    return inner_->workers_on(host, deadline);
-  }
-  Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
-    return inner_->hand_out(request, deadline);
-  }
-  Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
-    return inner_->reroute(request, deadline);
-  }
-  Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
-    return inner_->touch(update, deadline);
-  }
-  Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
-    return inner_->lost(request, deadline);
-  }
-  Result<void> await_work(const std::vector<std::string>& queues, Deadline deadline) override {
-    return inner_->await_work(queues, deadline);
-  }
-  void wake() noexcept override { inner_->wake(); }
-  std::function<std::unique_ptr<SagaStore>()> transactions() override {
-    return inner_->transactions();
+    return meter_("record", [&] { return inner().record(request, deadline); });
   }
 
  private:
-  const std::unique_ptr<JobStore> inner_;
   CallMeter meter_;
 };
 

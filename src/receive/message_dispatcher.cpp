@@ -14,6 +14,7 @@
 #include "values/handler_receipts.hpp"
 #include "values/message_decoding.hpp"
 #include "values/message_origin.hpp"
+#include "values/unplanned_end.hpp"
 
 namespace postrider::receive {
 namespace {
@@ -113,8 +114,6 @@ Result<JobOutcome> message_outcome(const RunnerReport& report, bool last_attempt
     if (stopping) return try_again();
     return JobOutcome::retry(outcome->code, outcome->detail);
   }
-  if (outcome->kind == JobOutcome::Kind::snooze)
-    return JobOutcome::retry_in(outcome->delay.value_or(min_pause), "snoozed");
   auto result = *outcome;
   if (report.cause != EndCause::job) result.kind = JobOutcome::Kind::retry;
   return result;
@@ -135,7 +134,7 @@ bool has_lost_connection(const RunnerReport& report) {
 
 bool has_stopped_early(const RunnerReport& report) {
   const auto* const outcome = std::get_if<JobOutcome>(&report.end);
-  return outcome == nullptr || outcome->kind == JobOutcome::Kind::cancelled;
+  return outcome == nullptr || may_follow_from_stop(*outcome);
 }
 
 }  // namespace

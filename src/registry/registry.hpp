@@ -151,6 +151,7 @@ struct ConsumerOptions {
   std::string queue;               ///< the queue, topic or stream
   std::string group;               ///< the consumer group, or the durable consumer of NATS
   milliseconds takeover_after{0};  ///< how long a crashed member keeps messages; zero: the default
+  bool ordered = true;  ///< whether other members stand by, where the broker keeps no order itself
   std::string ca_file;
   std::string certificate_file;
   std::string key_file;

@@ -15,7 +15,9 @@ constexpr std::string_view instance_columns =
 
 constexpr auto saga_words = std::to_array<store::Placeholder>(
     {{"{instance}", instance_columns, instance_columns, instance_columns},
-     {"{is_current}", "d.current = 1", "d.current", "d.current = 1"}});
+     {"{is_current}", "d.current = 1", "d.current", "d.current = 1"},
+     {"{event_id}", ":id", "CAST(CAST(:id AS text) AS uuid)", ":id"},
+     store::routed_at_placeholder});
 
 Result<SqlAnswer> run(SqlSession& session, std::string_view name, Parameters parameters,
                       std::vector<SqlType> columns = {}) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/try.hpp"
 #include "saga/code_journal.hpp"
 #include "values/name_check.hpp"
 #include "values/saga_json.hpp"
@@ -56,6 +57,19 @@ void add_trace_context(core::SagaChange& change) {
     if (event.headers.contains(saga_header::generation)) continue;  // a timer
     const bool added = event.headers.emplace("traceparent", *progress.traceparent).second;
     if (added && progress.tracestate) event.headers.emplace("tracestate", *progress.tracestate);
+  }
+}
+
+void name_timed_commands(core::SagaChange& change, const Clock& clock) {
+  if (change.timed_commands.empty()) return;
+  const auto random = system_random();
+  IdGenerator ids(clock, *random);
+  for (auto& timer : change.instance.progress.timers) {
+    const auto found = change.timed_commands.find(timer.generation);
+    if (!timer.command || found == change.timed_commands.end()) continue;
+    const auto id = ids.next();
+    change.events.at(found->second).id = EventId(id);
+    timer.command->event_id = id.to_string();
   }
 }
 
@@ -159,7 +173,18 @@ Result<SagaGraph> SagaTables::graph_of(const SagaInstance& instance) {
   return graph;
 }
 
+Result<std::optional<Timestamp>> SagaTables::departure_of(const std::string& event_id) {
+  const auto rows = POSTRIDER_TRY(query(session_, "saga_command_departure", {{":id", event_id}},
+                                        {SqlType::time, SqlType::time, SqlType::integer}));
+  if (rows.empty()) return std::optional(Timestamp());  // Only a delivered event is purged.
+  const auto* const routed_at = std::get_if<Timestamp>(&rows[0][0]);
+  const auto* const finished_at = std::get_if<Timestamp>(&rows[0][1]);
+  if (routed_at == nullptr || as_integer(rows[0][2]) > 0) return std::optional<Timestamp>();
+  return std::optional(finished_at != nullptr ? *finished_at : *routed_at);
+}
+
 Result<void> SagaTables::save(core::SagaChange& change) {
+  name_timed_commands(change, clock_);
   if (change.instance.finished_at) {
     if (auto released = release_resources(change.instance); !released) return released;
   }

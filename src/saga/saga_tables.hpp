@@ -42,6 +42,9 @@ class SagaTables {
   Result<void> add_graph(const SagaGraph& graph, const std::string& print, const std::string& json);
   Result<SagaGraph> graph_of(const SagaInstance& instance);
 
+  /// Returns when the event has left the outbox, or nothing if a route has yet to try it.
+  Result<std::optional<Timestamp>> departure_of(const std::string& event_id);
+
   /// Writes the instance, its history and its events. Errors: `conflict` when the row no longer has
   /// the version that was read.
   Result<void> save(core::SagaChange& change);

@@ -13,6 +13,7 @@
 #include <postrider/saga.hpp>
 
 #include "base/mutex.hpp"
+#include "base/try.hpp"
 #include "core/sagas/saga_decisions.hpp"
 #include "saga/code_journal.hpp"
 #include "saga/local_step.hpp"
@@ -123,6 +124,18 @@ Result<SagaResult> start_child(SagaTables& tables, const Registered& child, cons
   return answer_parent(tables, *parent, {AnswerKind::refused, "key_taken"});
 }
 
+/// Returns whether the timer was set again, because its command has left late or not at all.
+Result<bool> extend_timeout(SagaTables& tables, const SagaInstance& instance,
+                            const SagaInput& input) {
+  const auto* const timer = core::find_timer(instance, input);
+  if (timer == nullptr || !timer->command) return false;
+  const auto left_at = POSTRIDER_TRY(tables.departure_of(timer->command->event_id));
+  const auto now = POSTRIDER_TRY(tables.now());
+  auto change = core::extend_timeout(instance, *timer, left_at, now);
+  if (change) POSTRIDER_TRY(tables.save(*change));
+  return change.has_value();
+}
+
 /// Marks the second pass of a timer; see `must_queue_again`.
 constexpr const char* requeued_header = "saga-timer-requeued";
 
@@ -224,6 +237,8 @@ class Sagas::Impl {
     }
     auto instance = tables.lock(id);
     if (is_missing(instance)) return is_timer ? SagaResult::stale_timer : SagaResult::ignored;
+    if (is_timer && instance && POSTRIDER_TRY(extend_timeout(tables, *instance, input)))
+      return SagaResult::held;
     if (is_timer && instance && must_queue_again(message, *instance, input))
       return queue_again(tables, message);
     return deliver(tables, std::move(instance), input);

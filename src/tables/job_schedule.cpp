@@ -159,6 +159,10 @@ Result<void> read_job_options(const std::string& text, std::string_view owner,
   fields.read("max_deaths", policy.max_deaths);
   fields.read("serial_key", policy.serial_key);
   fields.read("serial_limit", policy.serial_limit);
+  std::string on_failed;
+  fields.read("on_failed", on_failed);
+  request.on_failed = parse_on_failed(on_failed);
+  if (!on_failed.empty() && !request.on_failed) fields.refuse("on_failed must be halt or skip.");
   fields.read("unique_key", policy.unique_key);
   fields.read("fairness_key", policy.fairness_key);
   fields.read("expires_after_ms", policy.expires_after);
@@ -171,6 +175,8 @@ Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot) {
   POSTRIDER_TRY(check_definition(schedule));
   EnqueueRequest request;
   POSTRIDER_TRY(read_job_options(schedule.options, "a schedule", request));
+  // One failed run must not stop all later ones.
+  request.on_failed = request.on_failed.value_or(OnFailed::skip);
   request.policy.job = schedule.job;
   request.policy.queue = schedule.queue;
   request.event.type = schedule.job;

@@ -12,4 +12,9 @@ Result<bool> write_jobs(Tables& tables, const EnqueueRequest& request,
   return answer.inserted;
 }
 
+Result<void> write_options(Tables& tables, const Task& task) {
+  const auto session = store::session_for_job(tables.session());
+  return store::jobs::write_options(*session, task);
+}
+
 }  // namespace postrider::tables

@@ -15,4 +15,7 @@ namespace postrider::tables {
                                       std::span<const NewEvent> events,
                                       const store::JobOverrides& overrides);
 
+/// Stores the options of a task that has not begun. Requires: `tables` is a transaction.
+[[nodiscard]] Result<void> write_options(Tables& tables, const Task& task);
+
 }  // namespace postrider::tables

@@ -60,6 +60,7 @@ postrider_library(values
     subscriber.hpp subscriber.cpp
     target_state.cpp
     trace_scope.cpp
+    unplanned_end.hpp
     typed_event.cpp
     webhook.cpp
     task_bytes.hpp

@@ -26,6 +26,13 @@ milliseconds within_bounds(milliseconds delay) {
 
 }  // namespace
 
+std::vector<milliseconds> default_retry_delays() {
+  using namespace std::chrono_literals;
+  std::vector<milliseconds> delays{1s, 5s, 30s, 2min, 10min, 30min};
+  delays.insert(delays.end(), 24, 1h);
+  return delays;
+}
+
 std::string_view to_string(OnWorkerDeath on_worker_death) noexcept {
   return on_worker_death == OnWorkerDeath::fail ? "fail" : "retry";
 }

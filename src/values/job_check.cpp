@@ -37,22 +37,16 @@ void check_template(std::vector<std::string>& faults, std::string_view key,
 
 void check_ordering(std::vector<std::string>& faults, const Route& route) {
   if (route.order != Order::none) {
-    faults.push_back(fmt::format(
-        "order is {} on a job route. Set it to none; give jobs an order by a serial_key.",
-        to_string(route.order)));
+    faults.push_back(
+        fmt::format("order is {} on a job route. Remove it, or order the jobs by a serial_key.",
+                    to_string(route.order)));
   }
   if (route.on_failed == OnFailed::stop) {
-    faults.emplace_back(
-        "on_failed is stop on a job route. Set it to skip, or to halt with a serial_key.");
+    faults.emplace_back("on_failed is stop for a job. Set it to halt or skip.");
   } else if (route.on_failed == OnFailed::halt && route.job->serial_key.empty()) {
     faults.emplace_back(
-        "on_failed is halt on a job route without a serial_key. Set it to skip, or give the "
-        "serial_key that a dead letter should hold up.");
-  } else if (route.on_failed == OnFailed::halt && !route.job->unique_key.empty()) {
-    faults.emplace_back(
-        "with both on_failed = halt and a unique_key, a job behind a dead letter would hold the "
-        "key "
-        "that its retry needs. Remove one of them.");
+        "on_failed is halt, but jobs without an order have nothing to hold up. Remove it, or give "
+        "them an order or a serial_key.");
   }
 }
 

@@ -27,7 +27,7 @@ Route route_of(const EnqueueRequest& request) {
   Route route;
   route.name = "enqueue";
   route.order = Order::none;
-  route.on_failed = OnFailed::skip;
+  route.on_failed = request.on_failed_or_default();
   route.retry_delays = request.retry_delays;
   route.timeout = request.timeout;
   route.job = request.policy;

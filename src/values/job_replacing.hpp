@@ -6,6 +6,12 @@
 
 namespace postrider {
 
+/// Returns the request of a job that takes its unique key from a running one.
+[[nodiscard]] inline EnqueueRequest as_successor(EnqueueRequest request) {
+  request.replace = true;
+  return request;
+}
+
 /// Returns the policy that is stored for `request`. A job that replaces another one gets a serial
 /// key, so that it waits for a running predecessor, which could otherwise finish last. The clients
 /// derive the same key; see docs/reference/job-contracts.md.

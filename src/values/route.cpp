@@ -8,9 +8,20 @@
 
 #include "values/job_check.hpp"
 #include "values/parse_word.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider {
 namespace {
+
+/// A job has to wait for the running one whose unique key it has taken. If several aggregates share
+/// that key, it therefore orders the jobs. A subscriber with this job derives the same serial key,
+/// and can take over in order.
+std::string own_serial_key(const JobPolicy& job, bool is_ordered) {
+  const bool spans_aggregates = job.unique_key.find("{aggregate_id}") == std::string::npos;
+  const auto prefix = own_key_prefix(subscriber_route_name(job.job));
+  if (!job.unique_key.empty() && (spans_aggregates || !is_ordered)) return prefix + job.unique_key;
+  return is_ordered ? prefix + "{aggregate_type}/{aggregate_id}" : "";
+}
 
 constexpr milliseconds least_retry_delay{1};
 constexpr milliseconds most_retry_delay = std::chrono::hours(24 * 30);
@@ -233,12 +244,20 @@ std::vector<std::string> validate(const Route& route) {
   return faults;
 }
 
-Route job_route(std::string name, std::vector<std::string> events, JobPolicy job) {
+OnFailed default_on_failed(const JobPolicy& job) noexcept {
+  return !job.serial_key.empty() && job.serial_limit == 1 ? OnFailed::halt : OnFailed::skip;
+}
+
+Route job_route(std::string name, std::vector<std::string> events, JobPolicy job, Order order) {
+  const bool is_ordered = order != Order::none && !job.job.starts_with("saga.");
+  const bool may_halt = is_ordered || !job.serial_key.empty();
+  if (job.serial_key.empty()) job.serial_key = own_serial_key(job, is_ordered);
   Route route;
   route.name = std::move(name);
   route.events = std::move(events);
-  route.order = Order::none;
-  route.on_failed = OnFailed::skip;
+  route.order = order == Order::global ? order : Order::none;  // `validate` refuses it.
+  route.on_failed = may_halt ? default_on_failed(job) : OnFailed::skip;
+  route.retry_delays = default_retry_delays();
   route.timeout = JobPolicy::default_timeout;
   route.job = std::move(job);
   return route;

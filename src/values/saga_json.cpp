@@ -47,7 +47,8 @@ POSTRIDER_STRUCT(SagaGraph, name, version, started_by, deadline, reuse_key, cont
                  if_missing, steps, process)
 POSTRIDER_STRUCT(SagaReply, answer, code, payload)
 POSTRIDER_STRUCT(ReplyAddress, saga_id, command_id, reply_type)
-POSTRIDER_STRUCT(SagaTimer, kind, step, generation, due_at)
+POSTRIDER_STRUCT(TimedCommand, event_id, timeout, was_waiting)
+POSTRIDER_STRUCT(SagaTimer, kind, step, generation, due_at, command)
 POSTRIDER_STRUCT(StepProgress, state, attempts, round, send_due, signalled, code, since)
 POSTRIDER_STRUCT(SagaInput, kind, subject, content)
 POSTRIDER_STRUCT(ProcessProgress, state, since, deferred)
@@ -135,7 +136,14 @@ std::string to_json(const SagaGraph& graph) {
 }
 
 std::string fingerprint(const SagaGraph& graph) {
-  const auto digest = sha256({to_json(graph)});
+  // Stored instances have fingerprints of a default that ended after its first three delays.
+  constexpr std::size_t hashed_default_delays = 3;
+  auto hashed = graph;
+  for (auto& step : hashed.steps) {
+    if (step.retry_delays == SagaStep().retry_delays)
+      step.retry_delays.resize(hashed_default_delays);
+  }
+  const auto digest = sha256({to_json(hashed)});
   return fmt::format("{:02x}", fmt::join(digest.begin(), digest.begin() + fingerprint_bytes, ""));
 }
 

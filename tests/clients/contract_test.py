@@ -346,7 +346,7 @@ class Contract(Fixture):
         enqueue = ["job", "enqueue", "mail", "--on-worker-death=retry"]
         db.cli(*enqueue, "--queue=default", "--payload={}")
         db.cli(*enqueue, "--queue=slow", '--payload={"a":1}', "--priority=-5",
-               "--serial-key=s", "--unique-key=program", "--retry-delays=1s,5s,30s,2m,10m,10m", "--delay=2h")
+               "--serial-key=s", "--unique-key=program", "--retry-delays=1s,5s,30s,2m,10m,30m", "--delay=2h")
         with self.actor.transaction():
             self.actor("enqueue", "mail")
             self.actor("enqueue", "mail", queue="slow", payload={"a": 1}, priority=-5, serial_key="s",
@@ -451,7 +451,7 @@ class Contract(Fixture):
                     headers = {"saga-id": saga, "saga-step": "stock", "saga-command-id": name, "traceparent": TRACE,
                                "saga-round": str(round_no), "saga-reply-type": "saga.order.reply"}
                     self.actor("enqueue", job, payload={"name": name, "then": then}, serial_key=saga, max_attempts=1,
-                               headers=headers | ({"saga-replay": "1"} if then == "replay" else {}))
+                               on_failed="skip", headers=headers | ({"saga-replay": "1"} if then == "replay" else {}))
                     effects += [name] * takes_effect
                     replies |= {name: (saga, TRACE, *reply)} if reply else {}
         self.run_jobs()
@@ -508,7 +508,7 @@ class FirstDriver(Contract):
                 db.sql(statement)
         self.actor.write("enqueue", "send_receipt", queue="mail", payload={"order": 17})
         by_hand, by_client = db.sql(f"SELECT {JOB_COLUMNS}")
-        self.assertEqual(by_hand[1:], by_client[1:])
+        self.assertEqual((json.loads(by_hand[1]), *by_hand[2:]), (json.loads(by_client[1]), *by_client[2:]))
         if KIND == "postgres":
             request = signed("0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c21", '{"id":17}', "17")
             db.sql("UPDATE @inbox_receipts SET consumer = 'hook'")

@@ -349,6 +349,33 @@ class FirstDriver(EveryDriver):
             eventually(lambda: not self.open_payloads())
         self.assertCountEqual(self.started()[2:], ["a3", "b3"])
 
+    def test_a_running_job_with_a_unique_key_gets_one_successor_which_starts_after_it(self):
+        with self.handlers("work", **EAGER):
+            running = self.enqueue(self.logged("first", gated=True), unique_key="a")
+            self.await_status(running, "dispatched")
+            successor, skipped = (self.enqueue(self.logged(name), unique_key="a") for name in ("second", "third"))
+            self.assertEqual((successor != running, skipped), (True, successor))
+            self.await_status(self.enqueue(), "completed")
+            self.assertEqual(self.column(successor, "status"), "pending")
+            self.gate.touch()
+            self.await_status(successor, "completed")
+        self.assertEqual(self.started(), ["first", "second"])
+
+    @unittest.skipIf(contract_test.DIALECT == "sqlite", "there a writer keeps the worker out")
+    def test_a_job_does_not_start_before_a_transaction_that_was_skipped_for_it_has_ended(self):
+        waiting = self.enqueue(unique_key="a")
+        with self.actor.transaction():
+            self.assertEqual(self.actor("enqueue", JOB, payload={}, unique_key="a"), waiting)
+            other = self.rival.write("enqueue", JOB, payload={})
+            with self.handlers("work", **EAGER):
+                self.await_status(other, "completed")
+            self.assertEqual(self.column(waiting, "status"), "pending")
+
+    def test_a_dead_letter_holds_up_its_serial_key_unless_the_job_skips(self):
+        cases = {"halt": {"serial_key": "a"}, "skip": {"serial_key": "b", "serial_limit": 2}}
+        jobs = {policy: self.enqueue(**options) for policy, options in cases.items()}
+        self.assertEqual([self.column(job, "on_failed") for job in (*jobs.values(), self.enqueue())], [*cases, "skip"])
+
     def test_two_callers_that_replace_beside_a_worker_never_lose_the_latest_change(self):
         with self.handlers("work", **EAGER):
             self.await_status(self.enqueue(), "completed")
@@ -415,12 +442,10 @@ class FirstDriver(EveryDriver):
 
     @except_in_java
     @except_in_cpp  # app_test.cpp has this test.
-    def test_a_worker_warns_once_of_jobs_with_more_attempts_than_their_definition(self):
-        for max_attempts, warnings in ((1, 0), (2, 1)):
-            for _ in range(2):
-                self.actor.write("enqueue", "mail", payload={}, queue="mail", max_attempts=max_attempts)
-            self.run_jobs(ACTOR_CRON=NEW_YEAR, **EAGER)
-            self.assertEqual(self.log.count("more attempts than its definition"), warnings)
+    def test_a_job_that_is_enqueued_by_name_gets_the_attempts_of_its_definition_unless_it_has_its_own(self):
+        jobs = [self.actor.write("enqueue", "mail", payload={}, queue="mail", **own) for own in ({}, {"max_attempts": 2})]
+        self.run_jobs(ACTOR_CRON=NEW_YEAR, **EAGER)
+        self.assertEqual([json.loads(self.column(job, "retry_delays")) for job in jobs], [[], [1000]])
 
     @except_in_java
     def test_two_workers_fire_each_slot_of_declared_and_added_schedules_once(self):

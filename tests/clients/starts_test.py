@@ -251,11 +251,11 @@ class FirstDriverOnServer(FirstDriver, OnServer):
         self.assertEqual(peer.outcome(1), EXCEPTION)
 
     @unittest.skipUnless(DIALECT == "postgres", "a sequence remembers the first run")
-    def test_a_job_or_a_message_with_one_attempt_completes_after_it_has_lost_its_connection(self):
+    def test_a_job_or_a_message_uses_no_attempt_when_it_has_lost_its_connection(self):
         db.sql("CREATE SEQUENCE runs")
         self.addCleanup(db.sql, "DROP SEQUENCE runs")
         payload = {"name": "a", "steps": [f"sql {DISCONNECT} WHERE nextval('runs') IN (1, 3)"]}
-        self.enqueue("typed", [payload], max_attempts=1)
+        self.enqueue("typed", [payload])
         self.run_jobs()
         self.assertEqual((self.jobs(), self.effects()), ([("completed", 0)], ["a"]))
 

@@ -189,5 +189,3 @@ class Subscribers(Tenants):
             (self.folder / "older").write_text(OLDER_PROGRAM)
             for mode in ("work", "subscribe"):
                 self.assertIn("too old for subscribers", self.call(mode, "POSTRIDER=sh older", code=1))
-            refusal = self.call("work", "POSTRIDER=sh older", 'READY=,"subscribers":true', "APP_LEDGER=up", code=1)
-            self.assertRegex(refusal, "(?i)too old for .*halt")

@@ -262,7 +262,7 @@ TEST_P(JobOperationsConformance, The_policy_stands_on_the_row_as_it_was_given) {
   EXPECT_EQ(job.percent, std::nullopt);
 }
 
-TEST_P(JobOperationsConformance, JT_22_a_unique_job_is_accepted_again_once_the_first_has_ended) {
+TEST_P(JobOperationsConformance, JT_22_a_unique_job_is_accepted_again_once_the_first_has_started) {
   const auto unique = request([](auto& request) { request.policy.unique_key = "invoice 4"; });
   const auto first = value_of(try_enqueue(unique));
   const auto second = value_of(try_enqueue(unique));
@@ -275,8 +275,12 @@ TEST_P(JobOperationsConformance, JT_22_a_unique_job_is_accepted_again_once_the_f
   EXPECT_THAT(harness_->audit(), SizeIs(1));
 
   const auto task = take_one();
-  EXPECT_FALSE(value_of(try_enqueue(unique)).inserted) << "it runs";
+  const auto successor = value_of(try_enqueue(unique));
+  EXPECT_TRUE(successor.inserted && !successor.replaced) << "the first one runs";
+  EXPECT_EQ(value_of(try_enqueue(unique)).delivery_id, successor.delivery_id);
+  EXPECT_TRUE(take().empty());
   record(task, DeliveryStatus::completed);
+  record(take_one(), DeliveryStatus::completed);
   EXPECT_TRUE(value_of(try_enqueue(unique)).inserted);
 }
 

@@ -60,7 +60,21 @@ void PrintTo(const JobStoreCase& store_case, std::ostream* out) {
 }
 
 std::optional<DeliveryId> JobStoreConformance::try_plant(const JobChange& change) {
-  const auto event = event_of_a_job();
+  return try_plant_for(event_of_a_job(), change);
+}
+
+DeliveryId JobStoreConformance::plant_delayed_event(milliseconds delay, const JobChange& change) {
+  auto event = event_of_a_job();
+  event.available_at = clock_.wall() + delay;
+  const auto delayed = [&](NewDelivery& job) {
+    change(job);
+    job.available_in = delay;
+  };
+  return try_plant_for(event, delayed).value();
+}
+
+std::optional<DeliveryId> JobStoreConformance::try_plant_for(const NewEvent& event,
+                                                             const JobChange& change) {
   auto job = job_of(*event.id);
   if (change) change(job);
   value_of(store_->add(std::vector{event}, soon()));

@@ -46,11 +46,11 @@ TEST_P(JobStoreConformance, A_halted_key_also_holds_up_a_job_that_would_not_halt
   EXPECT_THAT(take().tasks, IsEmpty());
 }
 
-TEST_P(JobStoreConformance, An_enqueued_job_halts_nothing_even_if_its_row_says_so) {
-  const auto ids = plant_many(2, with({halting("order-1"), on_route("@enqueue")}));
+TEST_P(JobStoreConformance, An_enqueued_job_halts_its_key_too) {
+  (void)plant_many(2, with({halting("order-1"), on_route("@enqueue")}));
   record(failed(take_one()));
 
-  EXPECT_THAT(ids_of(take()), ElementsAre(ids[1]));
+  EXPECT_THAT(take().tasks, IsEmpty());
 }
 
 TEST_P(JobStoreConformance, A_halted_key_starts_no_later_job_whatever_its_limit) {
@@ -87,6 +87,34 @@ TEST_P(JobStoreConformance, Many_halted_keys_delay_no_other) {
     ASSERT_THAT(ids_of(batch), ElementsAre(id));
     record(completed(batch.tasks.front()));
   }
+}
+
+TEST_P(JobStoreConformance, The_job_of_a_delayed_event_takes_its_place_when_it_is_due) {
+  using std::chrono::hours;
+  const auto reminder = plant_delayed_event(hours(1), serial("order-1"));
+  (void)plant_delayed_event(hours(9), serial("order-2"));
+  const auto later = plant_many(2, serial("order-1"));
+  const auto other = plant(serial("order-2"));
+
+  const auto running = take();
+  ASSERT_THAT(ids_of(running), ElementsAre(later[0], other));
+  clock_.advance(hours(1));
+  EXPECT_THAT(take().tasks, IsEmpty());
+  record(completed(running.tasks[0]));
+
+  const auto next = take();
+  ASSERT_THAT(ids_of(next), ElementsAre(reminder));
+  record(completed(next.tasks[0]));
+  EXPECT_THAT(ids_of(take()), ElementsAre(later[1]));
+}
+
+TEST_P(JobStoreConformance, The_job_of_a_delayed_event_waits_behind_a_dead_letter) {
+  (void)plant(halting("order-1"));
+  (void)plant_delayed_event(std::chrono::hours(1), halting("order-1"));
+  record(failed(take_one()));
+  clock_.advance(std::chrono::hours(1));
+
+  EXPECT_THAT(take().tasks, IsEmpty());
 }
 
 TEST_P(JobStoreConformance, The_jobs_of_a_passed_route_are_left_as_they_are) {

@@ -34,10 +34,11 @@ MAX_STARTS = 15
 class Policy:
     """What a user would configure. A situation sets it before it starts the process."""
 
-    timeout_ms: int = 3_600_000
-    retry_delays_ms: tuple[int, ...] = ()  # Without retries, an attempt that is used by mistake makes a dead letter.
-    on_failed: str = ""  # the column's default
+    timeout_ms: int | None = None  # None and "" leave an option out.
+    retry_delays_ms: tuple[int, ...] | None = None
+    on_failed: str = ""
     ignores_stop: bool = False
+    returns_at_stop: bool = False
     grace_ms: int = 100
     store_timeout_ms: int = 60_000
 
@@ -200,6 +201,10 @@ class Cell(contextlib.ExitStack):
         if has_effects:
             self.test.assertCountEqual(self.values("SELECT item FROM effects"), self.offered, self.describe())
 
+    def check_no_attempt_is_used(self) -> None:
+        self.test.assertEqual(self.values("SELECT failure_code FROM outbox_deliveries WHERE attempts > 0"), [],
+                              self.describe())
+
     def describe(self) -> str:
         log = "".join(line for process in self._processes[-3:] for line in process.log[-15:])
         return (f"started: {self.director.started}\nfinished: {self.director.finished}\n"
@@ -280,7 +285,9 @@ class Cell(contextlib.ExitStack):
         return {name: value for name, value in os.environ.items() if not re.match("POSTRIDER_(?!TEST_)", name)} | {
             "POSTRIDER": str(PROGRAM), "APP_URL": self.database.url, "APP_DIRECTOR": str(self.director.server_port),
             "APP_COLUMN": self.column.name, "APP_HANDLERS": " ".join(self.handlers),
-            "APP_TIMEOUT_MS": str(policy.timeout_ms), "APP_RETRY_DELAYS_MS": json.dumps(policy.retry_delays_ms),
+            "APP_TIMEOUT_MS": str(policy.timeout_ms or ""),
+            "APP_RETRY_DELAYS_MS": "" if policy.retry_delays_ms is None else json.dumps(policy.retry_delays_ms),
+            "APP_RETURNS_AT_STOP": "1" if policy.returns_at_stop else "",
             "APP_ON_FAILED": policy.on_failed, "APP_IGNORES_STOP": "1" if policy.ignores_stop else "",
             "ACTOR_SCHEMA": "", "ACTOR_PREFIX": ""}
 

@@ -29,10 +29,10 @@ def handler_of(item: str) -> str:
 
 class Column:
     name: str
-    default_on_failed = "skip"
     # What `check` and the alerts call each outcome.
     reports = {
         Outcome.DELAYED: Report({"due_age"}, {"PostriderDeliveryLag"}),
+        Outcome.FAILING: Report({"failing_jobs_blocked"}, {"PostriderStuckWork"}),
         Outcome.DEAD_LETTER: Report({"failed"}, {"PostriderDeadLetters"}),
         Outcome.STUCK_HANDLER: Report({"stuck_handlers_blocked"}, {"PostriderStuckWork"}),
         Outcome.OUTAGE: Report({"unrouted_age", "due_age"}, {"PostriderDatabaseErrors"}),  # on SQLite
@@ -74,17 +74,18 @@ class Column:
 
     def policy(self) -> str:
         policy = self.cell.policy
-        return (f'timeout = "{policy.timeout_ms}ms"\n'
-                f"retry_delays = {json.dumps([f'{delay}ms' for delay in policy.retry_delays_ms])}\n")
+        timeout = f'timeout = "{policy.timeout_ms}ms"\n' if policy.timeout_ms else ""
+        if policy.retry_delays_ms is None:
+            return timeout
+        return f"{timeout}retry_delays = {json.dumps([f'{delay}ms' for delay in policy.retry_delays_ms])}\n"
 
     def route(self, name: str) -> str:
-        chosen = self.cell.policy.on_failed
-        on_failed = f'on_failed = "{chosen}"\n' if chosen not in ("", self.default_on_failed) else ""
+        on_failed = f'on_failed = "{chosen}"\n' if (chosen := self.cell.policy.on_failed) else ""
         return f'[[routes]]\nname = "{name}"\nevents = ["{name}.*"]\n{self.policy()}{on_failed}'
 
 
 class Route(Column):
-    name, default_on_failed = "route", "halt"
+    name = "route"
     # An event stays unrouted until the relay moves its slow route aside.
     reports = Column.reports | {
         Outcome.DELAYED: Report({"unrouted_age", "due_age"}, {"PostriderLag", "PostriderDeliveryLag"})}
@@ -103,8 +104,9 @@ class Job(Column):
 
     def write(self, tx: Any, item: str) -> None:
         policy, name = self.cell.policy, handler_of(item)
-        postrider.enqueue(tx, name, item, queue=self.queue(name), serial_key=item[0], timeout=policy.timeout_ms / 1000,
-                          retry_delays=[delay / 1000 for delay in policy.retry_delays_ms])
+        delays = None if policy.retry_delays_ms is None else [delay / 1000 for delay in policy.retry_delays_ms]
+        postrider.enqueue(tx, name, item, queue=self.queue(name), serial_key=item[0], retry_delays=delays,
+                          timeout=policy.timeout_ms and policy.timeout_ms / 1000, on_failed=policy.on_failed or None)
 
 
 class JobRoute(Column):
@@ -115,7 +117,7 @@ class JobRoute(Column):
 
     def configuration(self) -> str:
         return "".join(f'{self.route(name)}job = "{name}"\nqueue = "{self.queue(name)}"\n'
-                       'serial_key = "{aggregate_id}"\n' for name in self.cell.handlers)
+                       for name in self.cell.handlers)
 
 
 class Subscriber(Column):
@@ -125,7 +127,8 @@ class Subscriber(Column):
 class Message(Column):
     name = "message"
     reports = {
-        Outcome.DELAYED: Report({"inbox_age"}, {"PostriderStuckWork"}),
+        Outcome.DELAYED: Report({"inbox_age", "inbox_blocked"}, {"PostriderStuckWork"}),
+        Outcome.FAILING: Report({"inbox_blocked"}, {"PostriderStuckWork"}),
         Outcome.DEAD_LETTER: Report({"inbox_failed"}, {"PostriderInboxDeadLetters"}),
         Outcome.STUCK_HANDLER: Report({"inbox_blocked"}, {"PostriderOverdueHandler"}),
         Outcome.OUTAGE: Report({"inbox_blocked"}, {"PostriderStuckWork"}),

@@ -7,7 +7,7 @@ import socket
 import threading
 from collections.abc import Callable
 
-DONE, FAIL, CRASH, HANG = "done", "fail", "crash", "hang"
+DONE, ERROR, FAIL, CRASH, HANG = "done", "error", "fail", "crash", "hang"
 
 
 def is_open(connection: socket.socket) -> bool:
@@ -82,6 +82,6 @@ class Request(http.server.BaseHTTPRequestHandler):
             self.answer(action)
 
     def answer(self, action: str) -> None:
-        status = "400 Bad Request" if action == FAIL else "200 OK"
+        status = {FAIL: "400 Bad Request", ERROR: "503 Service Unavailable"}.get(action, "200 OK")
         with contextlib.suppress(OSError):
             self.wfile.write(f"HTTP/1.0 {status}\r\nContent-Length: {len(action)}\r\n\r\n{action}".encode())

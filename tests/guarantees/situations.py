@@ -3,10 +3,10 @@
 import time
 
 from cell import Cell
-from director import CRASH, DONE, FAIL, HANG
+from director import CRASH, DONE, ERROR, FAIL, HANG
 from table import Outcome
 
-MINUTE, WEEK = 60, 8 * 24 * 3600  # The extra day passes the default retention period.
+MINUTE, HOUR, WEEK = 60, 3600, 8 * 24 * 3600  # The extra day passes the default retention period.
 # A sound item would have to be this slow in both of its attempts to become a dead letter on a loaded machine.
 SHORT_TIMEOUT_MS = 3000
 
@@ -109,7 +109,7 @@ def fails_and_skips(cell: Cell) -> None:
 
 
 def fails_and_halts(cell: Cell) -> None:
-    fails(cell, "halt")
+    fails(cell, "")
 
 
 def is_missing_for_a_week(cell: Cell) -> None:
@@ -133,7 +133,7 @@ def is_missing_for_a_week(cell: Cell) -> None:
     deploy("other", after=WEEK)
     cell.cli("purge")
     cell.offer("n2")
-    cell.check_trouble("no_handler|snoozed_too_often", limits=())
+    cell.check_trouble(limits=())
     cell.director.heal()
     deploy("main", "other", after=MINUTE)
     cell.offer("a3")
@@ -145,7 +145,8 @@ def is_missing_for_a_week(cell: Cell) -> None:
 def loses_the_database(cell: Cell) -> None:
     """a1 returns during the outage, so that neither its effect nor its result can be stored."""
     cell.policy.store_timeout_ms = 1000
-    if not cell.runner.has_protocol and cell.runner.has_inbox:
+    is_excused = cell.runner.has_protocol or not cell.runner.has_inbox
+    if not is_excused:
         cell.policy.retry_delays_ms = (500,) * 64
     cell.database.prepare_outage()
     cell.start()
@@ -165,6 +166,8 @@ def loses_the_database(cell: Cell) -> None:
     cell.offer("a3 b1")
     cell.check_end()
     cell.test.assertFalse(cell.process.has_ended())
+    if is_excused:
+        cell.check_no_attempt_is_used()
 
 
 def is_stopped(cell: Cell) -> None:
@@ -192,3 +195,57 @@ def is_stopped(cell: Cell) -> None:
     cell.start()
     cell.check_end()
     cell.test.assertCountEqual([item for item in cell.director.started if item != "a2"], ["a1", "a3", "b1"])
+    cell.check_no_attempt_is_used()
+
+
+def lacks_a_dependency_for_an_hour(cell: Cell) -> None:
+    """Each attempt of a1 fails with an ordinary error. The process is stopped whenever time passes."""
+    def pass_time(seconds: int) -> None:
+        cell.stop()
+        cell.database.pass_time(seconds)
+        cell.start()
+
+    cell.policy.grace_ms = 10_000
+    cell.start()
+    cell.director.tell(ERROR, "a1")
+    cell.offer("a1 a2")
+    for attempts, pause in enumerate((2, 6, 31, 121, 601, 1801, 1801), 1):
+        cell.wait(f"a1 starts {attempts} times", lambda least=attempts: cell.director.started.count("a1") >= least)
+        pass_time(pause)
+    cell.offer("b1 n1")
+    cell.check_trouble(limits=())
+    cell.recover()
+    pass_time(HOUR)
+    cell.check_end()
+
+
+def returns_at_a_stop(cell: Cell) -> None:
+    """The handler of a1 sees the request to stop, and returns without having done its work."""
+    cell.policy.returns_at_stop = True
+    cell.start()
+    cell.director.tell(HANG, "a1")
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    cell.stop()
+    cell.database.pass_time(WEEK)
+    cell.check_trouble(limits=())
+    cell.recover()
+    cell.start()
+    cell.check_end()
+    cell.check_no_attempt_is_used()
+
+
+def is_killed_in_its_only_attempt(cell: Cell) -> None:
+    cell.policy.retry_delays_ms = ()
+    cell.start()
+    cell.director.tell(HANG, "a1")
+    cell.offer("a1 a2")
+    cell.await_started("a1")
+    cell.process.close()
+    cell.database.pass_time(HOUR)
+    cell.start()
+    cell.offer("b1")
+    cell.check_trouble("worker_died|may_have_run")
+    cell.test.assertEqual(cell.director.started.count("a1"), 1, cell.describe())
+    cell.recover()
+    cell.check_end()

@@ -12,6 +12,7 @@ class Outcome(enum.Enum):
     """What becomes of the troubled work. columns.py says how each is reported, and the values are for the manual."""
 
     DELAYED = "waits"  # It continues by itself, and is a backlog meanwhile.
+    FAILING = "is retried"
     UNREPORTED = "waits unreported"
     OUTAGE = "waits for the database"
     STUCK_HANDLER = "stuck handler"  # It keeps its slot until it returns.
@@ -19,7 +20,7 @@ class Outcome(enum.Enum):
     DEAD_LETTER = "dead letter"
 
 
-DELAYED, UNREPORTED, OUTAGE, STUCK_HANDLER, STUCK_SAGA, DEAD_LETTER = Outcome
+DELAYED, FAILING, UNREPORTED, OUTAGE, STUCK_HANDLER, STUCK_SAGA, DEAD_LETTER = Outcome
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,13 +56,15 @@ ROWS = {
     "hangs_for_every_key": Row("Hangs for every key", Promise(DELAYED, "a2", "a1 a2")),
     "crashes": Row("Crashes its process every time", Promise(DEAD_LETTER, "a2", "a1 a2")),
     "fails_and_skips": Row("Fails for good, with `skip`", Promise(DEAD_LETTER, "", "a2 a3 a1")),
-    "fails_and_halts": Row("Fails for good, with `halt`", Promise(DEAD_LETTER, "a2 a3", "a1 a2 a3")),
+    "fails_and_halts": Row("Fails for good", Promise(DEAD_LETTER, "a2 a3", "a1 a2 a3")),
     "is_missing_for_a_week": Row("Is in no process for a week", Promise(DELAYED, "a2 b1", "a1 a2 a3")),
     "loses_the_database": Row("Loses the database", Promise(OUTAGE, "a2", "a1 a2 a3")),
     "is_stopped": Row("Is stopped with its process", Promise(DELAYED, "a3 b1", "a1 a2 a3")),
+    "lacks_a_dependency_for_an_hour": Row("Needs a service that is down for an hour", Promise(FAILING, "a2", "a1 a2")),
+    "returns_at_a_stop": Row("Returns early at a stop", Promise(DELAYED, "a2", "a1 a2")),
+    "is_killed_in_its_only_attempt": Row("Is killed in its only attempt", Promise(DEAD_LETTER, "a2", "a1 a2")),
 }
 
-CLIENTS = "stdio cpp python typescript go"
 STARTED_BY_THE_PROGRAM = "program php stdio"
 
 # If several differences match a cell, the last one applies.
@@ -71,20 +74,19 @@ DIFFERENCES = [
                "A relay can always close its connection."),
     Difference("loses_the_database", "route", Promise(OUTAGE, "", "a1 a2 a3", may_wait="a2"),
                "A relay can still send the events that it has in memory."),
+    Difference("returns_at_a_stop", "route", None,
+               "A destination is never asked to stop."),
+    Difference("lacks_a_dependency_for_an_hour", "route", None,
+               "A route's dependency is its destination, whose outage uses no attempt, however long it lasts."),
 
     # Jobs of every kind
-    Difference("times_out crashes", "job job_route subscriber", Promise(DEAD_LETTER, "", "a2 a1"),
-               "The default of jobs is `skip`, because earlier releases had nothing else."),
-    Difference("ignores_timeout", "job job_route subscriber", Promise(DEAD_LETTER, "", "a2 a1"),
+    Difference("ignores_timeout", "job job_route subscriber", Promise(DEAD_LETTER, "a2", "a1 a2"),
                "The program kills a handler that it has started, and hangs up on an endpoint.",
                runners=f"{STARTED_BY_THE_PROGRAM} java"),
     Difference("hangs_for_every_key", "job job_route saga", Promise(DELAYED, "a2 n1", "a1 a2"),
                "Jobs share their worker's slots, unless you give their queue a `queue_concurrency`."),
-    Difference("fails_and_halts", "job", None,
-               "Only routes and subscribers have `on_failed`."),
-    Difference("is_missing_for_a_week", "job job_route", Promise(DEAD_LETTER, "a2 b1", "a2 a3 a1"),
-               "A job that the workers of its queue do not know may be misspelt, so it fails after four hours.",
-               runners=CLIENTS),
+    Difference("returns_at_a_stop", "job job_route message", None,
+               "The program hangs up on an endpoint, and ends a PHP handler by a signal.", runners="java php"),
 
     # Received messages
     Difference("ignores_timeout", "message", Promise(DEAD_LETTER, "a2", "a1 a2"),
@@ -104,10 +106,12 @@ DIFFERENCES = [
     Difference("loses_the_database", "message", Promise(OUTAGE, "a1 a2", "a1 a2 a3"),
                "An App's handler has SQLite's lock while it runs, so it can lose it only before it starts.",
                runners="cpp", stores="sqlite"),
-    Difference("is_missing_for_a_week", "message", Promise(DEAD_LETTER, "a2 b1", "a3 a1 a2"),
-               "A queue may carry types that its consumer never wants, so a message without a handler blocks nothing."),
     Difference("is_missing_for_a_week", "message", None,
                "A command or an endpoint gets the messages of every type.", runners="program php java"),
+    Difference("returns_at_a_stop", "message", None,
+               "An App's handler of messages has no stop token.", runners="cpp"),
+    Difference("is_killed_in_its_only_attempt", "route message saga", None,
+               "Only a job can be limited to one start. Events, messages and steps have ids that make a repetition safe."),
 
     # Sagas
     Difference("times_out crashes", "saga", Promise(STUCK_SAGA, "a2", "a1 a2"),
@@ -121,8 +125,10 @@ DIFFERENCES = [
                "Only an operator or the saga's own code skips a step."),
     Difference("fails_and_halts", "saga", Promise(STUCK_SAGA, "a2 a3", "a1 a2 a3"),
                "A failed step is a state of its saga, which `saga retry-step` repairs."),
-    Difference("is_missing_for_a_week", "saga", Promise(DEAD_LETTER, "a2 b1", "a1 a2 a3"),
-               "A saga's jobs fail like other unknown jobs. The saga keeps its state, and any later job continues it."),
+    Difference("returns_at_a_stop", "saga", None,
+               "A step is not asked to stop with its process. What it returns is its result."),
+    Difference("lacks_a_dependency_for_an_hour", "saga", Promise(STUCK_SAGA, "a2", "a1 a2"),
+               "A saga cannot give up after its pivot, so it keeps trying."),
 ]
 
 

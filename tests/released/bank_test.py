@@ -35,10 +35,11 @@ class RecordedBank:
         bank.check_recorded_state()
         self.assertEqual(self.query("SELECT type FROM outbox_events WHERE erased_at IS NOT NULL"), ["account.closed"])
 
-        # Neither the erased event nor a job is replayed, but the event without a payload is.
+        # No job is replayed. The release has ended this replay before the event without a payload.
         sent = json.loads(files[f"bank.{self.STORE}.replayed.json"]) + self.replayed(bank, 1)
-        self.assertCountEqual([each["type"] for each in sent], ["payment.made"] * 7 + ["account.touched"])
+        self.assertCountEqual([each["type"] for each in sent], ["payment.made"] * 7)
 
+        # A new replay sends that event, but not the erased one.
         (self.folder / "archive.jsonl").write_text(files[f"bank.{self.STORE}.archive.jsonl"])
         self.environment["POSTRIDER_RETENTION_ARCHIVE_FILE"] = "archive.jsonl"
         self.cli("replay", "--route", "partner", "--since", "2020-01-01T00:00:00Z", "--archive", "--yes")

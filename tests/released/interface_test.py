@@ -12,6 +12,12 @@ REMOVED: set[str] = set()
 SHOWN = set(LAST["shown.txt"].splitlines()) - REMOVED
 KEYS = {line for line in SHOWN if line.startswith("key ")}
 
+# UPGRADING.md has a line for each of these.
+CHANGED_DEFAULTS = {
+    *(f"postrider {command} --retry-delays defaults to 1s,5s,30s,2m,10m"
+      for command in ("job enqueue", "receive", "schedule set")),
+    *(f"postrider {command} --max-attempts defaults to 6" for command in ("job enqueue", "schedule set"))}
+
 
 def arguments_in(words, text):
     """What a help page promises beyond the flags' names: positionals, values, choices and literal defaults."""
@@ -42,7 +48,8 @@ class Interface(Deployment):
         for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", LAST["help.txt"]):
             recorded.update(arguments_in(words.split(), text))
         self.assertIn("postrider replay --rate defaults to 1000", recorded)
-        self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)}, set())
+        self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)},
+                         CHANGED_DEFAULTS)
 
     def is_unknown(self, key):
         """No key takes nested lists, so `config check` says of each either what it takes or that it is unknown."""

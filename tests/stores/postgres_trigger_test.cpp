@@ -267,6 +267,43 @@ TEST_F(PostgresTrigger, A_hundred_thousand_aggregates_in_one_transaction_harm_no
   EXPECT_EQ(session->run("SELECT count(DISTINCT seq) FROM outbox_events"), "100200");
 }
 
+TEST_F(PostgresTrigger, G2_writers_of_an_aggregate_wait_for_each_other_beyond_512_aggregates) {
+  NEEDS_DATABASE();
+  const auto other = database_->open_session();
+  const auto begin_large = [](auto& session, const std::string& type) {
+    session.run("BEGIN");
+    session.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type) SELECT '" + type +
+                "', n::text, 'x' FROM generate_series(1, 600) AS n");
+  };
+  constexpr const char* lock_not_available = "55P03";
+  session_->run("SET lock_timeout = '100ms'");
+  other->run("SET lock_timeout = '100ms'");
+
+  // The small transaction comes before the large one has begun, or after it.
+  for (const bool small_is_first : {true, false}) {
+    if (!small_is_first) begin_large(*session_, "invoice");
+    other->run("BEGIN");
+    other->run(insert_order_1);
+    if (small_is_first) begin_large(*session_, "invoice");
+    EXPECT_EQ(session_->refusal(insert_order_1), lock_not_available) << small_is_first;
+    session_->run("ROLLBACK");
+    other->run("ROLLBACK");
+  }
+
+  begin_large(*session_, "invoice");
+  session_->run(insert_order_1);
+  EXPECT_EQ(other->refusal(insert_order_1), lock_not_available);
+  EXPECT_EQ(other->refusal(lock_and_insert_order_1), lock_not_available);
+  begin_large(*other, "parcel");
+  EXPECT_EQ(other->refusal(insert_order_1), lock_not_available);
+  other->run("ROLLBACK");
+  session_->run(insert_order_1);
+  session_->run("COMMIT");
+
+  EXPECT_EQ(other->refusal(insert_order_1), "");
+  EXPECT_EQ(other->run("SELECT count(*) FROM outbox_aggregate_claims"), "0");
+}
+
 TEST_F(PostgresTrigger, A_slot_is_the_same_here_and_in_cpp) {
   NEEDS_DATABASE();
   for (const auto& [type, id] : std::vector<std::pair<std::string, std::string>>{

@@ -233,30 +233,27 @@ TEST_F(ConfigTest, a_long_timeout_of_a_job_moves_its_limit_unless_that_is_given)
               ElementsAre(HasSubstr("Give a timeout_limit of at least the timeout.")));
 }
 
-TEST_F(ConfigTest, a_job_route_can_halt_only_its_serial_key) {
+TEST_F(ConfigTest, a_job_route_halts_or_skips_but_never_stops) {
   EXPECT_THAT(problems(job_route_with("on_failed = \"skip\"\n")), IsEmpty());
-  EXPECT_THAT(problems(job_route_with("on_failed = \"halt\"\nserial_key = \"{aggregate_id}\"\n")),
-              IsEmpty());
-  EXPECT_THAT(problems(job_route_with("on_failed = \"halt\"\n")),
-              ElementsAre(HasSubstr("without a serial_key")));
-  EXPECT_THAT(problems(job_route_with("on_failed = \"stop\"\nserial_key = \"x\"\n")),
-              ElementsAre(HasSubstr("on_failed is stop on a job route")));
+  EXPECT_THAT(problems(job_route_with("on_failed = \"halt\"\n")), IsEmpty());
   EXPECT_THAT(
       problems(job_route_with("on_failed = \"halt\"\nserial_key = \"x\"\nunique_key = \"x\"\n")),
-      ElementsAre(HasSubstr("would hold the key that its retry needs")));
+      IsEmpty());
+  EXPECT_THAT(problems(job_route_with("on_failed = \"stop\"\nserial_key = \"x\"\n")),
+              ElementsAre(HasSubstr("on_failed is stop for a job")));
 }
 
 TEST_F(ConfigTest, a_route_publishes_or_makes_jobs_and_the_keys_of_the_other_are_refused) {
   const std::string publish = "[[routes]]\nname = \"a\"\nto = \"stdout:\"\n";
-  for (const auto* line : {"order = \"none\"", "record = \"all\"", "window = 5"}) {
+  for (const auto* line : {"record = \"all\"", "window = 5"}) {
     EXPECT_THAT(problems(job_route_with(std::string(line) + "\n")),
                 ElementsAre(AllOf(HasSubstr("6: "),
                                   HasSubstr("cannot be given on a route with a job. Remove it"))))
         << line;
     EXPECT_THAT(problems(publish + line + "\n"), IsEmpty()) << line;
   }
-  EXPECT_THAT(problems(job_route_with("order = \"aggregate\"\n")),
-              ElementsAre(HasSubstr("a serial_key keeps jobs in order")));
+  EXPECT_THAT(problems(job_route_with("order = \"aggregate\"\n")), IsEmpty());
+  EXPECT_THAT(problems(job_route_with("order = \"none\"\n")), IsEmpty());
   for (const auto* line :
        {"queue = \"q\"", "on_worker_death = \"fail\"", "max_deaths = 1", "priority = 0",
         "serial_key = \"x\"", "serial_limit = 1", "unique_key = \"x\"", "timeout_limit = \"1h\"",
@@ -284,7 +281,7 @@ TEST_F(ConfigTest, names_and_templates_of_jobs_are_checked) {
               ElementsAre(HasSubstr("the job 'a b'"), HasSubstr("the queue 'Q'")));
   EXPECT_THAT(problems(job_route_with("serial_key = \"{id}\"\n")),
               ElementsAre(HasSubstr("serial_key has an unknown placeholder at character 1")));
-  EXPECT_THAT(problems(job_route_with("serial_limit = 2\n")),
+  EXPECT_THAT(problems(job_route_with("order = \"none\"\nserial_limit = 2\n")),
               ElementsAre(HasSubstr("Give a serial_key")));
   EXPECT_THAT(problems(job_route_with("failed_event = \"ship.*\"\n")),
               ElementsAre(HasSubstr("Give the one type of the event to write")));

@@ -31,7 +31,7 @@ TEST(JobRoute, Defaults_with_a_job_and_a_queue_can_be_used) {
   EXPECT_THAT(validate(route), IsEmpty());
   EXPECT_EQ(route.destination, "");
   EXPECT_EQ(route.order, Order::none);
-  EXPECT_EQ(route.on_failed, OnFailed::skip);
+  EXPECT_EQ(route.on_failed, OnFailed::halt);
   EXPECT_EQ(route.timeout, JobPolicy::default_timeout);
 }
 
@@ -78,7 +78,6 @@ TEST(JobRoute, Every_broken_rule_is_one_fault_that_names_what_is_wrong) {
       {"the queue 'Shipping'", [](auto& r) { r.job->queue = "Shipping"; }},
       {"serial_key", [](auto& r) { r.order = Order::aggregate; }},
       {"order", [](auto& r) { r.order = Order::global; }},
-      {"on_failed", [](auto& r) { r.on_failed = OnFailed::halt; }},
       {"on_failed", [](auto& r) { r.on_failed = OnFailed::stop; }},
       {"retry_delays", [](auto& r) { r.retry_delays = {milliseconds(0)}; }},
       {"timeout", [](auto& r) { r.timeout = milliseconds(99); }},
@@ -99,10 +98,15 @@ TEST(JobRoute, Every_broken_rule_is_one_fault_that_names_what_is_wrong) {
       {"serial_limit", [](auto& r) { r.job->serial_limit = 0; }},
       {"serial_limit",
        [](auto& r) {
+         r.on_failed = OnFailed::skip;
          r.job->serial_key = "all";
          r.job->serial_limit = 1001;
        }},
-      {"serial_limit is 2 without a serial_key", [](auto& r) { r.job->serial_limit = 2; }},
+      {"serial_limit is 2 without a serial_key",
+       [](auto& r) {
+         r.job->serial_key.clear();
+         r.job->serial_limit = 2;
+       }},
       {"unique_key", [](auto& r) { r.job->unique_key = "{id}"; }},
       {"completed_event", [](auto& r) { r.job->hooks.completed_event.assign(256, 'a'); }},
       {"retry_event is ship.*, a pattern", [](auto& r) { r.job->hooks.retry_event = "ship.*"; }},

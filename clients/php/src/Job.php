@@ -9,7 +9,11 @@ use Postrider\Internal\Values;
 /** A job to be written, with times in seconds. The constructor checks the arguments. The properties are internal. */
 final class Job
 {
-    public const RETRY_DELAYS = [1, 5, 30, 120, 600];
+    public const RETRY_DELAYS = [
+        1, 5, 30, 120, 600, 1800,
+        3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600,
+        3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600, 3600,
+    ];
     private const HOOKS = ['completed_event', 'retry_event', 'failed_event', 'death_event'];
 
     public readonly Event $event;
@@ -44,6 +48,7 @@ final class Job
         array $hooks = [],
         ?string $idempotencyKey = null,
         string $idempotencyScope = 'default',
+        ?string $onFailed = null,
     ) {
         Values::check(preg_match('/^[\w.:-]{1,255}$/D', $job) === 1, 'Name the job with 1 to 255 of A-Za-z0-9_.:-');
         Values::check(preg_match('/^[a-z0-9_.-]{1,64}$/D', $queue) === 1, 'Name the queue with 1 to 64 of a-z0-9_.-');
@@ -53,6 +58,9 @@ final class Job
         Values::check(!isset($uniqueKey, $expiresAfter) || $replace, 'A unique key with an expiry needs replace.');
         Values::check($serialLimit === 1 || isset($serialKey), 'A serial limit needs a serial key.');
         Values::check($serialLimit === 1 || !$replace, 'With replace, the serial limit must be 1.');
+        $onFailed ??= isset($serialKey) && $serialLimit === 1 ? 'halt' : 'skip';
+        Values::check(in_array($onFailed, ['halt', 'skip'], true), 'onFailed must be "halt" or "skip".');
+        Values::check($onFailed === 'skip' || isset($serialKey), 'onFailed: "halt" needs a serial key.');
         foreach ($hooks as $hook => $type) {
             Values::check(in_array($hook, self::HOOKS, true), 'The hooks are ' . implode(', ', self::HOOKS) . '.');
             Values::check(is_string($type) && !str_contains($type, '*'), "$hook must be an event type without *.");
@@ -60,7 +68,7 @@ final class Job
         }
         if ($retryDelays instanceof Backoff) {
             $headers['postrider-retry-jitter'] = (string) round($retryDelays->jitter * 100);
-            [$retryDelays, $maxAttempts] = [$retryDelays->delays, $maxAttempts ?? 6];
+            [$retryDelays, $maxAttempts] = [$retryDelays->delays, $maxAttempts ?? count(self::RETRY_DELAYS) + 1];
         }
         $shared = compact('headers', 'delay', 'at', 'idempotencyKey', 'idempotencyScope');
         $this->event = new Event($job, $payload, ...$shared);
@@ -82,6 +90,7 @@ final class Job
             'replace' => $replace ?: null,
             'serial_key' => Values::name('The serial key', $serialKey),
             'serial_limit' => isset($serialKey) ? Values::range('The serial limit', $serialLimit, 1, 1000) : null,
+            'on_failed' => $onFailed,
             'fairness_key' => Values::name('The fairness key', $fairnessKey),
             'hooks' => $hooks ?: null,
         ];

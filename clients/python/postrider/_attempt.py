@@ -25,10 +25,25 @@ MAX_CHECKPOINT_BYTES = 64 * 1024
 
 
 class Flag(threading.Event):
-    """An event that is true only once it is set."""
+    """An event that is true only once it is set. It remembers whether a handler has found it so."""
+
+    was_seen = False
+
+    def peek(self) -> bool:
+        return super().is_set()
+
+    def is_set(self) -> bool:
+        return self._show(self.peek())
+
+    def wait(self, timeout: float | None = None) -> bool:
+        return self._show(super().wait(timeout))
 
     def __bool__(self) -> bool:
         return self.is_set()
+
+    def _show(self, is_set: bool) -> bool:
+        self.was_seen |= is_set
+        return is_set
 
 
 class Link(Protocol):
@@ -101,10 +116,17 @@ class Attempt(Event, Generic[AttemptPayload]):
         self._held: HeldProgress | None = None
 
     @cached_property
-    def cancelled(self) -> threading.Event:
-        """True when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
-        flag: threading.Event = vars(self).setdefault("cancelled", Flag())  # Two threads may ask at once.
+    def cancelled(self) -> Flag:
+        """True when the handler should stop. If it returns after it has seen that, its job is not done and runs again.
+
+        An `async` handler's task is cancelled, too.
+        """
+        flag: Flag = vars(self).setdefault("cancelled", Flag())  # Two threads may ask at once.
         return flag
+
+    @property
+    def _has_seen_stop(self) -> bool:
+        return "cancelled" in vars(self) and self.cancelled.was_seen
 
     @cached_property
     def _one_update(self) -> asyncio.Lock:
@@ -146,7 +168,10 @@ class Attempt(Event, Generic[AttemptPayload]):
                                  "extend_ms": None if extend is None else milliseconds(extend)})
         if state.get("error"):
             raise Error(state["error"])
-        return bool(state.get("current") and not state.get("cancel_requested"))
+        if state.get("current") and not state.get("cancel_requested"):
+            return True
+        self.cancelled.was_seen = True
+        return False
 
     async def _ask(self, fields: Frame) -> Frame:
         async with self._one_update:

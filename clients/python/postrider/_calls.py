@@ -121,6 +121,8 @@ def _logged(result: Frame, attempt: Attempt, started: float) -> Frame:
 
 def done(returned: object, attempt: Attempt) -> Frame:
     """A value that cannot be stored does not fail the job, whose work is done."""
+    if attempt._has_seen_stop:  # It may have returned in the middle of its work.
+        return {"outcome": "cancelled"}
     if attempt._has_receipt and "receipt" in attempt._run:
         return RECEIPT_WRITTEN
     value = attempt._result_of(returned)
@@ -160,7 +162,7 @@ def result_of(error: BaseException, attempt: Attempt) -> Frame:
         if cause is None or error.result["outcome"] not in ("retry", "fail"):
             return error.result
         return error.result | {"exception": error_text(cause, error)}
-    if isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set():
+    if isinstance(error, asyncio.CancelledError) and attempt.cancelled.peek():
         return {"outcome": "cancelled"}
     log.error("%s failed.", attempt._describe(), exc_info=error)
     exception = error_text(error)

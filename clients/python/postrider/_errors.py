@@ -40,7 +40,7 @@ class SchemaOutdated(Error):
 
 
 class KeyReused(Error):
-    """The idempotency key was used before, for different content."""
+    """The idempotency key or the saga's key was used before, for different content."""
 
 
 class ContentConflict(Error):

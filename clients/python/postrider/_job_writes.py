@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from ._errors import Error
 from ._event import UNSET_HEADER, Event, to_json
-from ._statements import Due, Key, NewJob, Statements, Steps, headers_column, text_of
+from ._statements import Due, Key, NewJob, Statement, Statements, Steps, headers_column, text_of
 
 STATEMENT_ROWS = 500
 STATEMENT_BYTES = 1 << 20
 """MySQL closes the connection if a statement exceeds max_allowed_packet."""
-MAX_REPLACE_TRIES = 10
+MAX_UNIQUE_KEY_TRIES = 10
 
 
 class Enqueued(NamedTuple):
@@ -24,14 +24,15 @@ class Enqueued(NamedTuple):
 def enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[str]:
     """Needs no migration beyond 013 if the job fits the function postrider_enqueue."""
     is_basic = job.policy.is_basic and not job.replace and len(job.event.type) <= 64 and ":" not in job.event.type
-    if is_basic:
+    if is_basic and (job.unique_key is None or sql.dialect == "postgres"):
         return (yield from sql.enqueue(job, key))
     return (yield from try_enqueue(sql, job, key)).id
 
 
 def try_enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[Enqueued]:
     if sql.dialect != "postgres":
-        job_id = yield from sql.all_or_nothing(_replace(sql, job)) if job.replace else sql.enqueue(job, key)
+        writing = sql.enqueue(job, key) if job.unique_key is None else sql.all_or_nothing(_write_unique(sql, job))
+        job_id = yield from writing
         return Enqueued(job_id, job_id != job.event.id)
     rows = yield sql.with_key(key, job.event.id, f"SELECT id, outcome FROM {_enqueue_jobs(sql)}",
                               _arguments(job, [job.event]))
@@ -123,20 +124,39 @@ def _lock(sql: Statements, hashes: Sequence[str]) -> str:
             " ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash")
 
 
-def _replace(sql: Statements, job: NewJob) -> Steps[str]:
+def _write_unique(sql: Statements, job: NewJob) -> Steps[str]:
+    """Returns the id of the waiting job if that keeps the unique key."""
     digest = _hash_of(" ".join((job.event.type, job.unique_key or "")))
-    if job.serial_key is None:
-        job = dataclasses.replace(job, serial_key=f"replace:{digest}", policy=job.policy._replace(serial_limit=1))
-    if sql.dialect == "mysql":
-        yield _lock(sql, [digest]), ()
-        if earlier := (yield from sql.visible_open_job(job, "FOR UPDATE")):
-            yield from _release(sql, earlier, job)
-    yield sql.events_insert([job.event], "routed_at", Due())
-    for _ in range(MAX_REPLACE_TRIES):
-        if (yield from sql.insert_if_absent(*sql.jobs_target(job, [job.event.id]))):
+    successor = job if job.serial_key is not None else dataclasses.replace(
+        job, serial_key=f"replace:{digest}", policy=job.policy._replace(serial_limit=1, on_failed="skip"))
+    written = successor if job.replace else job
+    # SQLite waits for its write lock only in a transaction that has not read yet.
+    yield (_lock(sql, [digest]) if sql.dialect == "mysql"
+           else f"UPDATE {sql.tables}outbox_deliveries SET unique_key = NULL WHERE 0"), ()
+    for tries in range(MAX_UNIQUE_KEY_TRIES):
+        for holder, status, first_id in (yield _lock_holder(sql, job, in_snapshot=tries == 0)):
+            if text_of(status) == "pending" and not job.replace:
+                if tries > 0:
+                    yield "ROLLBACK TO SAVEPOINT postrider_write", ()
+                return text_of(first_id)
+            written = successor
+            yield from _release(sql, text_of(holder), successor)
+        if tries == 0:
+            yield sql.events_insert([job.event], "routed_at", Due())
+        if (yield from sql.insert_if_absent(*sql.jobs_target(written, [job.event.id]))):
             return job.event.id
-        yield from _release(sql, (yield from sql.open_job(job)), job)
     raise Error("Other writers keep taking the unique key. Roll back and repeat the transaction.")
+
+
+def _lock_holder(sql: Statements, job: NewJob, in_snapshot: bool) -> Statement:
+    """Finds the open job with the unique key. A search in MySQL's snapshot locks no gap, but misses newer jobs."""
+    jobs, is_mysql = f"{sql.tables}outbox_deliveries", sql.dialect == "mysql"
+    has_key = f"job = ? AND {'open_' * is_mysql}unique_key = ?"
+    if is_mysql and in_snapshot:
+        has_key = f"id = (SELECT id FROM {jobs} WHERE {has_key})"
+    return (f"SELECT id, status, coalesce((SELECT g.id FROM {jobs} AS r JOIN {jobs} AS g ON g.event_seq = r.event_seq"
+            f" AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id) FROM {jobs} AS d WHERE {has_key}"
+            f" AND status IN ('pending', 'dispatched'){' FOR UPDATE' * is_mysql}", (job.event.type, job.unique_key))
 
 
 def _release(sql: Statements, earlier: str, job: NewJob) -> Steps[None]:

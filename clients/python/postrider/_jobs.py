@@ -74,6 +74,13 @@ def options_of(job: Job[Any] | str, given: Mapping[str, Any]) -> Mapping[str, An
     return {**job._defaults, **replaced, **given}
 
 
+def attempt_options(job: Job[Any]) -> dict[str, object]:
+    """The options that the program gives to a job which was enqueued without its definition."""
+    policy = policy_of({**job._defaults, "serial_limit": None})._asdict()
+    return {name: policy[name] for name in (
+        "retry_delays", "timeout_ms", "timeout_limit_ms", "on_worker_death", "max_deaths", "hooks")}
+
+
 def new_job(job: Job[Any] | str, payload: object, options: Mapping[str, Any], *, is_template: bool = False) -> NewJob:
     """Checks a job, whose options already include the defaults. A batch's template has no payload."""
     name, replace, backoff = name_of(job), options.get("replace", False), options.get("backoff")
@@ -82,6 +89,8 @@ def new_job(job: Job[Any] | str, payload: object, options: Mapping[str, Any], *,
         raise TypeError(f"replace must be True or False, not {type(replace).__name__}.")
     if replace and options.get("unique_key") is None:
         raise ValueError("replace needs a unique_key.")
+    if options.get("on_failed") == "halt" and options.get("serial_key") is None and not is_template:
+        raise ValueError('on_failed="halt" needs a serial_key.')
     if not replace and options.get("unique_key") is not None and options.get("expires_after") is not None:
         raise ValueError("unique_key with expires_after needs replace=True, or a job could be skipped for one that"
                          " then expires. A schedule can use a serial_key instead.")

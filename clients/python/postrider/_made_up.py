@@ -44,7 +44,7 @@ class MadeUpAttempt(Attempt[AttemptPayload]):
             return {"error": "percent must be an integer from 0 to 100."}
         if given := {name: value for name, value in fields.items() if value is not None}:
             self.updates.append(given)
-        return {"current": True, "cancel_requested": self.cancelled.is_set()}
+        return {"current": True, "cancel_requested": self.cancelled.peek()}
 
 
 @overload

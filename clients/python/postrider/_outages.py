@@ -39,7 +39,7 @@ class OutageWatch:
 
     def _is_outage(self, error: Exception) -> bool:
         first, attempt = self._failure or error, self._attempt
-        if chosen_outcome(first) or attempt.cancelled.is_set() or attempt._test_connection is not None:
+        if chosen_outcome(first) or attempt.cancelled.peek() or attempt._test_connection is not None:
             return False
         if not self._has_begun:
             return is_unavailable(error)

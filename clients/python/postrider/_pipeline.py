@@ -22,7 +22,7 @@ def is_failure(error: BaseException, attempt: Attempt) -> bool:
     """False for what a handler raises in the normal course: Snooze, a cancellation, and Retry with attempts left."""
     if outcome := chosen_outcome(error):
         return outcome.result["outcome"] == "fail" or (outcome.result["outcome"] == "retry" and attempt.is_last)
-    return not (isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set())
+    return not (isinstance(error, asyncio.CancelledError) and attempt.cancelled.peek())
 
 
 class Pipeline:

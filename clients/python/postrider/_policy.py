@@ -9,7 +9,7 @@ from typing import Any, Literal, SupportsIndex, TypedDict
 from ._errors import Duration, milliseconds
 from ._statements import Policy, check_names
 
-RETRY_DELAYS_MS = (1000, 5000, 30_000, 120_000, 600_000)
+RETRY_DELAYS_MS = (1000, 5000, 30_000, 120_000, 600_000, 1_800_000, *[3_600_000] * 24)
 DAY_MS = 86_400_000
 MAX_RETRIES = 64
 HOOKS = ("completed_event", "death_event", "failed_event", "retry_event")
@@ -75,6 +75,8 @@ class JobDefaults(TypedDict, total=False):
     """Jobs of a queue that have the same key run one at a time, in order."""
     serial_limit: int | None
     """How many jobs with the same serial key may run at once."""
+    on_failed: Literal["halt", "skip"] | None
+    """With "halt", a dead letter holds up the later jobs of its serial key. That is the default if the limit is 1."""
     fairness_key: str | None
     """Jobs of a queue that have different keys, such as their tenants, take turns. It sets no limit and no order."""
     expires_after: Duration | None
@@ -84,7 +86,7 @@ class JobDefaults(TypedDict, total=False):
     timeout_limit: Duration | None
     """The maximum to which an attempt may extend its timeout. By default it is one day, or `timeout` if longer."""
     retry_delays: Sequence[Duration] | None
-    """The delay before each retry. If `max_attempts` needs more, the last one is repeated."""
+    """The delay before each retry, by default for a day. If `max_attempts` needs more, the last one is repeated."""
     backoff: Backoff | None
     on_worker_death: Literal["retry", "fail"] | None
     """What happens to the job if its worker crashes, by default "retry"."""
@@ -142,6 +144,8 @@ def policy_of(options: Mapping[str, Any]) -> Policy:
     serial_limit = whole_number("serial_limit", given.get("serial_limit", 1), 1, 1000)
     if serial_limit > 1 and "serial_key" not in given:
         raise ValueError("serial_limit needs a serial_key.")
+    if (on_failed := given.get("on_failed")) not in (None, "halt", "skip"):
+        raise ValueError('on_failed must be "halt" or "skip".')
     hooks = {name: given[name] for name in HOOKS if name in given}
     check_names(**hooks)
     if any("*" in event_type for event_type in hooks.values()):
@@ -151,7 +155,7 @@ def policy_of(options: Mapping[str, Any]) -> Policy:
     expiry = duration_ms("expires_after", given["expires_after"], 1, 365) if "expires_after" in given else None
     return Policy(_retry_delays(given), timeout, limit, on_worker_death, max_deaths,
                   serial_limit if "serial_key" in given else None, hooks or None, POLICY_OPTIONS.isdisjoint(given),
-                  given.get("fairness_key"), expiry)
+                  given.get("fairness_key"), expiry, on_failed)
 
 
 def _retry_delays(given: Mapping[str, Any]) -> list[int]:

@@ -182,7 +182,7 @@ class Session:
         if name not in self.missing and len(self.missing) < MAX_REPORTED_NAMES:
             self.missing.add(name)
             log.warning("The job %r has no handler, so it waits for a worker that has one." if run.get("job") else
-                        "The message type %r has no handler, so its messages are set aside as dead letters.", name)
+                        "The message type %r has no handler, so its messages wait for one.", name)
         result = FOR_A_NEWER_WORKER | {"code": "no_handler"} if run.get("job") else Fail("no_handler").result
         self.send({"type": "result", "id": run["id"], **result})
 
@@ -219,8 +219,8 @@ class Session:
         self.recall(attempt_id)
         if attempt := self.running.get(attempt_id):
             attempt.cancelled.set()
-        if task := self.tasks.get(attempt_id):
-            task.cancel()
+            if (task := self.tasks.get(attempt_id)) and task.cancel():
+                attempt.cancelled.was_seen = True  # It can only return now by swallowing the CancelledError.
 
     def exit_if_busy(self) -> None:
         if self.running and not self.keep_process:

@@ -69,7 +69,7 @@ class Group:
             raise hook_failed(self._hook_error)
         if self._own_error and attempt is self.current:
             raise self._own_error
-        if not self._is_committed and attempt.cancelled.is_set():
+        if not self._is_committed and attempt.cancelled.peek():
             raise Cancelled
         attempt._has_receipt = self._is_committed
         return self._is_committed
@@ -103,13 +103,15 @@ class Line:
 
 @contextmanager
 def turn_of(attempt: Attempt) -> Iterator[None]:
-    if attempt.cancelled.is_set():
+    if attempt.cancelled.peek():
         raise Cancelled
     token = current_event.set(attempt)
     try:
         yield
     finally:
         current_event.reset(token)
+    if attempt._has_seen_stop:
+        raise Cancelled
 
 
 def open_check(driver: object) -> Operation[None]:

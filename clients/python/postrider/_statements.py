@@ -103,6 +103,7 @@ class Policy(NamedTuple):
     """True if `max_attempts` and `serial_key` imply all of this."""
     fairness_key: str | None = None
     expires_after_ms: int | None = None
+    on_failed: str | None = None
 
 
 @dataclass
@@ -294,6 +295,7 @@ class Statements:
                  headers_column(event), payload, *time_values, *lock_values))
 
     def enqueue(self, job: NewJob, key: Key | None) -> Steps[str]:
+        """Only PostgreSQL takes a unique key here."""
         if self.dialect != "postgres":
             return (yield from self.all_or_nothing(self.enqueue_in_steps(job, key)))
         event = job.event
@@ -310,42 +312,10 @@ class Statements:
         event = job.event
         if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):
             return (yield from self.earlier_job(key))
-        if job.unique_key is not None and self.dialect == "mysql":
-            # An insert that meets the key would lock the end of the table.
-            if earlier := (yield from self.visible_open_job(job, "LOCK IN SHARE MODE", self.first_id)):
-                return earlier
         yield self.events_insert([event], "routed_at", Due())
         target, values = self.jobs_target(job, [event.id])
-        if job.unique_key is None:
-            yield f"INSERT INTO {self.tables}{target}", values
-        elif not (yield from self.insert_if_absent(target, values)):
-            earlier = yield from self.open_job(job, self.first_id)
-            yield "ROLLBACK TO SAVEPOINT postrider_write", ()
-            return earlier
+        yield f"INSERT INTO {self.tables}{target}", values
         return event.id
-
-    @property
-    def first_id(self) -> str:
-        """The id under which the job `d` was enqueued. An operator's retry gives it a new row."""
-        jobs = f"{self.tables}outbox_deliveries"
-        return (f"coalesce((SELECT g.id FROM {jobs} AS r JOIN {jobs} AS g ON g.event_seq = r.event_seq"
-                " AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id)")
-
-    def visible_open_job(self, job: NewJob, lock: str, column: str = "id") -> Steps[str | None]:
-        """On MySQL, locks the open job with the unique key if the snapshot has one. The subquery locks no gap."""
-        rows = yield (f"SELECT {column} FROM {self.tables}outbox_deliveries AS d WHERE id = (SELECT id FROM"
-                      f" {self.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)"
-                      f" AND status IN ('pending', 'dispatched') {lock}", (job.event.type, job.unique_key))
-        return text_of(rows[0][0]) if rows else None
-
-    def open_job(self, job: NewJob, column: str = "id") -> Steps[str]:
-        """Returns the job whose unique key has prevented an insert."""
-        is_open = ("open_unique_key = ?" if self.dialect == "mysql"
-                   else "unique_key = ? AND status IN ('pending', 'dispatched')")
-        job_id, = yield from self.select_latest(
-            f"SELECT {column} FROM {self.tables}outbox_deliveries AS d WHERE job = ? AND {is_open}",
-            (job.event.type, job.unique_key))
-        return text_of(job_id)
 
     def events_insert(self, events: Sequence[Event], time_column: str, due: Due | None) -> Statement:
         """On MySQL and SQLite, inserts JSON events."""
@@ -369,6 +339,7 @@ class Statements:
             late["fairness_key"] = "?", (policy.fairness_key,)
         if policy.expires_after_ms is not None:
             late["expires_at"] = self.time((job.due or Due()).later(policy.expires_after_ms))
+        on_failed = policy.on_failed or ("halt" if policy.serial_limit == 1 else "skip")
         time = ", ".join([time, *(expression for expression, _ in late.values())])
         time_values += tuple(value for _, values in late.values() for value in values)
         # A scan would lock other events.
@@ -377,7 +348,7 @@ class Statements:
         return ("outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, queue,"
                 " priority, unique_key, serial_key, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,"
                 f" max_deaths, serial_limit, hooks, {', '.join(['available_at', *late])})"
-                f" SELECT {identity[0]}, seq, id, 'pending', 'job', 'database', 'skip',"
+                f" SELECT {identity[0]}, seq, id, 'pending', 'job', 'database', '{on_failed}',"
                 f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events{hint}"
                 f" WHERE id IN ({', '.join([self.cast('uuid')] * len(event_ids))})",
                 (*identity[1], job.queue, job.priority, job.unique_key, job.serial_key, to_json(policy.retry_delays),

@@ -6,7 +6,7 @@ import json
 import re
 import subprocess
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any, Literal
+from typing import Any
 
 from . import _job_writes, _program
 from ._errors import ProgramError
@@ -17,7 +17,6 @@ from ._policy import JobDefaults, check_keywords, check_name
 from ._statements import Due, Statements, Steps, text_of, time_of
 
 Events = str | Sequence[str | EventType[Any]]
-OnFailed = Literal["halt", "skip"]
 TOO_OLD = "The postrider program is too old for {}. Upgrade it."
 USAGE_ERROR = 64
 PLACEHOLDER = re.compile(r"\{(.*?)\}")
@@ -25,7 +24,7 @@ PLACEHOLDER = re.compile(r"\{(.*?)\}")
 
 class Subscriber:
     def __init__(self, job: Job[Any] | str, on: Events | EventType[Any], ordered: bool, renamed_from: str | None,
-                 on_failed: OnFailed | None, options: Mapping[str, Any]) -> None:
+                 options: Mapping[str, Any]) -> None:
         check_keywords(options, JobDefaults)
         self.job = new_job(job, None, options_of(job, options), is_template=True)
         self.name, self.ordered, self.renamed_from = self.job.event.type, bool(ordered), renamed_from
@@ -35,11 +34,8 @@ class Subscriber:
             raise ValueError('`on` takes a type, an EventType, a pattern such as "order.*" or "*", or a list of these.')
         if renamed_from is not None:
             check_name("job", renamed_from)
-        if on_failed not in (None, "halt", "skip"):
-            raise ValueError('on_failed must be "halt" or "skip".')
-        if on_failed == "halt" and not (ordered or self.job.serial_key):
+        if self.job.policy.on_failed == "halt" and not (ordered or self.job.serial_key):
             raise ValueError('on_failed="halt" has no key to hold up. Remove ordered=False, or give a serial_key.')
-        self.on_failed = on_failed
         self.types = {each.name: each for each in events if isinstance(each, EventType)}
         if isinstance(on, EventType):  # A job that is enqueued directly has its own name as its event's type.
             self.types[self.name] = copy.copy(on)
@@ -47,8 +43,7 @@ class Subscriber:
 
     def declaration(self) -> dict[str, object]:
         return {"job": self.name, "on": self.on, "queue": self.job.queue, "options": _job_writes.options_of(self.job),
-                "ordered": self.ordered, **({"renamed_from": self.renamed_from} if self.renamed_from else {}),
-                **({"on_failed": self.on_failed} if self.on_failed else {})}
+                "ordered": self.ordered, **({"renamed_from": self.renamed_from} if self.renamed_from else {})}
 
     def takes(self, event_type: str) -> bool:
         return any(event_type[:-1].startswith(each[:-1]) if each.endswith("*") else each == event_type
@@ -72,9 +67,6 @@ class Subscriber:
             yield from sql.insert_if_absent(*sql.jobs_target(job, [event_id], identity))
             yield (f"UPDATE {sql.tables}outbox_deliveries SET status = 'cancelled', failure_code = 'duplicate',"
                    f" finished_at = available_at WHERE id = {sql.cast('uuid')}", (job_id,))
-        elif self.on_failed == "halt":
-            yield (f"UPDATE {sql.tables}outbox_deliveries SET on_failed = 'halt' WHERE id = {sql.cast('uuid')}",
-                   (job_id,))
 
 
 def route_events(sql: Statements, subscribers: Mapping[str, Subscriber], seq: int) -> Steps[int]:
@@ -93,12 +85,6 @@ def route_events(sql: Statements, subscribers: Mapping[str, Subscriber], seq: in
             if subscriber.takes(parts["type"]):
                 yield from subscriber.add_job(sql, text_of(event_id), due and Due(time_of(due)), parts)
     return int(rows[-1][0]) if rows else seq
-
-
-def needed_of_program(subscribers: Mapping[str, Subscriber]) -> dict[str, str]:
-    """Returns the fields that the frame `ready` must have, and what an older program lacks without each."""
-    halts = any(each.on_failed == "halt" for each in subscribers.values())
-    return {"subscribers": "subscribers", **({"on_failed": 'on_failed="halt"'} if halts else {})}
 
 
 def register(subscribers: Mapping[str, Subscriber], command: Sequence[str], environment: Mapping[str, str]) -> None:

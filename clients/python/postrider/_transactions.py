@@ -20,7 +20,7 @@ from ._async_drivers import ASYNC, aunsuppressed
 from ._attempt import Attempt, Handler
 from ._calls import finished
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
-from ._errors import Error
+from ._errors import Cancelled, Error
 from ._event import current_event
 from ._inbox import can_merge
 from ._outages import OutageWatch
@@ -55,6 +55,13 @@ def holding_progress(attempt: Attempt, held: HeldProgress) -> Iterator[None]:
         attempt._held = outer
 
 
+def unless_stopped(attempt: Attempt, result: object) -> object:
+    """A handler that returns after it has seen the request to stop must not commit half of its work."""
+    if attempt._has_seen_stop:
+        raise Cancelled
+    return result
+
+
 def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[..., None],
                    arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any], *,
                    is_inbox: bool = False) -> Handler:
@@ -74,7 +81,7 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
     def call_in_transaction(attempt: Attempt, manager: Any, call: Callable[[Any], object]) -> None:
         def watched(given: object) -> object:
             watch.is_in_handler = True
-            result = call(given)
+            result = unless_stopped(attempt, call(given))
             watch.is_in_handler = False
             return result
 
@@ -97,6 +104,7 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
         if held.fields:
             with suppress(Error):  # The work is committed, whatever becomes of its progress.
                 attempt.update(**held.fields)
+            attempt.cancelled.was_seen = False
 
     def wrapper(attempt: Attempt) -> None:
         call_in_transaction(attempt, None, lambda tx: handler(attempt, tx))
@@ -114,7 +122,7 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
     async def async_wrapper(attempt: Attempt) -> None:
         async def watched(given: object) -> object:
             watch.is_in_handler = True
-            result = await handler(attempt, given)
+            result = unless_stopped(attempt, await handler(attempt, given))
             watch.is_in_handler = False
             return result
 
@@ -136,6 +144,7 @@ def in_transaction(tables: Tables, connect: Callable[[], Any], run: Callable[...
         if held.fields:
             with suppress(Error):
                 await attempt.aupdate(**held.fields)
+            attempt.cancelled.was_seen = False
 
     wrapped: Handler = functools.wraps(handler)(async_wrapper if is_async else wrapper)
     vars(wrapped)["_transactional"] = wrapped

@@ -12,7 +12,7 @@ from ._calls import is_async, log
 from ._errors import Duration, Error, ProgramError
 from ._event import to_json
 from ._event_types import EventType, type_of
-from ._jobs import Job, name_of, options_of
+from ._jobs import Job, attempt_options, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._policy import JobDefaults, check_name, whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
@@ -21,7 +21,7 @@ from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
 from ._stores import Scope, Store
-from ._subscribers import Events, OnFailed, Subscriber
+from ._subscribers import Events, Subscriber
 from ._transactions import Connect, Tx, is_transactional
 from ._writer import Writer
 
@@ -67,7 +67,6 @@ class Worker:
         self._sagas: dict[str, SagaDefinition[Any, Any]] = {}
         self._schedules: dict[str, Schedule] = {}
         self._retired: set[str] = set()
-        self._max_attempts: dict[str, int] = {}
         """The limits that definitions state, until the worker has warned of a job that exceeds one."""
         self._jobs_left: int | None = None
         """The number of results after which the worker stops, if there is a limit."""
@@ -75,37 +74,37 @@ class Worker:
 
     @overload
     def job(self, name: Job[P] | Job[None] | str, *, on: EventType[P], ordered: bool = True,
-            renamed_from: str | None = None, on_failed: OnFailed | None = None, **options: "Unpack[JobDefaults]",
+            renamed_from: str | None = None, **options: "Unpack[JobDefaults]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            on_failed: OnFailed | None = None, **options: "Unpack[ScheduleOptions]",
+            **options: "Unpack[ScheduleOptions]",
             ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
     @overload
     def job(self, name: str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | None = None, ordered: bool = True, renamed_from: str | None = None,
-            on_failed: OnFailed | None = None, **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
+            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
     def job(self, name: Job[Any] | str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
             on: Events | EventType[Any] | None = None, ordered: bool = True, renamed_from: str | None = None,
-            on_failed: OnFailed | None = None, **options: Any) -> Callable[[H], H]:
+            **options: Any) -> Callable[[H], H]:
         """Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
 
         With `cron`, it also calls `schedule` with the job's name, the time zone and the options.
 
         With `on`, the job is a subscriber: it runs for each event of these types or patterns, and an EventType decodes
-        the payload. It gets the events of one aggregate in order, unless `ordered` is False. Later events pass a dead
-        letter, unless `on_failed` is "halt", which makes them wait until it is retried or discarded. Its name is its
+        the payload. It gets the events of one aggregate in order, unless `ordered` is False. Later events wait behind a
+        dead letter until it is retried or discarded, unless `on_failed` is "skip". Its name is its
         identity, so give the former one in `renamed_from` when you change it, and call `retire` when you remove it.
         """
         text = name_of(name)
         if cron is None and (timezone or (options and on is None)):
             raise TypeError("Only a handler with `cron` takes options, and one with `on` takes all but the time zone."
-                            " A job's options are stored when it is enqueued, so give them to enqueue or to a"
+                            " Give a job's options to enqueue or to a"
                             f" definition: postrider.Job({text!r}, timeout=30).")
-        if on is None and (renamed_from or on_failed or not ordered):
-            raise TypeError("Only a handler with `on` takes ordered, on_failed and renamed_from.")
-        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, on_failed, options)
+        if on is None and (renamed_from or not ordered):
+            raise TypeError("Only a handler with `on` takes ordered and renamed_from.")
+        subscriber = None if on is None else Subscriber(name, on, ordered, renamed_from, options)
         if cron is not None:
             self._declare(Schedule.of(text, name, None, cron, timezone or "UTC", options))
 
@@ -117,10 +116,6 @@ class Worker:
                 self._pipeline.subscribers[text] = subscriber
             if isinstance(name, Job):
                 self._pipeline.definitions[text] = name
-            stated = options_of(name, options if subscriber else {})
-            limit, delays = stated.get("max_attempts"), stated.get("retry_delays")
-            if limit or delays is not None:
-                self._max_attempts[text] = limit or len(delays or ()) + 1
             return handler
 
         return register
@@ -293,7 +288,9 @@ class Worker:
         """The fields of `hello`. The handlers' names only serve warnings, so a large frame goes without them."""
         replies = {f"saga.{name}.reply" for name in self._sagas}
         fields: Frame = {"schedules": self._declared(), "retired": sorted(self._retired), "unrouted": self._unrouted,
-                         "subscribers": [each.declaration() for each in self._pipeline.subscribers.values()]}
+                         "subscribers": [each.declaration() for each in self._pipeline.subscribers.values()],
+                         "definitions": {name: attempt_options(job) for name, job in self._pipeline.definitions.items()
+                                         if job._defaults}}
         names = {"jobs": self._job_names(),
                  "messages": [name for kind, name in self._handlers if kind == "message" and name not in replies]}
         if len(to_json(fields | names)) <= MAX_BYTES_WITH_NAMES:
@@ -306,7 +303,6 @@ class Worker:
 
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
         attempt, handler = Attempt(run, session), self._find(run)
-        self._warn_of_extra_attempts(attempt)
         attempt._shares_pool = bool(run.get("job_receipt")) and len(self._subscribed()) > 1
         if store := run.get("store"):
             attempt.store = Store(store["name"], store["schema"], store["prefix"])
@@ -317,14 +313,6 @@ class Worker:
             if run.get("share") and not session.stores and self._may_share():
                 attempt._lines = session.lines
         return attempt, None if handler is None else self._pipeline.around(handler)
-
-    def _warn_of_extra_attempts(self, attempt: Attempt) -> None:
-        name = attempt.job or ""
-        limit = self._max_attempts.get(name)
-        if limit and attempt.number >= limit and not attempt.is_last and self._max_attempts.pop(name, None):
-            log.warning("Job %s has more attempts than its definition allows (max_attempts=%d), because a job keeps the"
-                        " options with which it was created. Enqueue it with its definition, or set retry_delays on its"
-                        " route. This is logged once for each job name.", name, limit)
 
     def _may_share(self) -> bool:
         """Middleware may set up state for its message, such as a tenant, that a shared transaction would lack."""
@@ -374,7 +362,7 @@ class Worker:
             pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
         if words[0] == "worker" and (self._pipeline.subscribers or self._retired):
-            session.needed = _subscribers.needed_of_program(self._subscribed())
+            session.needed = {"subscribers": "subscribers"}
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, {
             "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,

@@ -1,6 +1,5 @@
 """Checks the events and jobs that a client or a saga writes, and turns them into operations."""
 
-import logging
 import uuid
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
@@ -22,7 +21,6 @@ MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
 MAX_HEADER_BYTES = 4 << 20
 
 P = TypeVar("P")
-Written = TypeVar("Written", str, Enqueued)
 AggregateOf = Aggregate | Callable[[P], Aggregate | None] | None
 
 
@@ -133,11 +131,11 @@ class Writer:
 
     def _enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[str]:
         new, key = self._new_job(job, payload, options)
-        return lambda sql: _warn_of_lost_successor(new, _job_writes.enqueue(sql, new, key))
+        return lambda sql: _job_writes.enqueue(sql, new, key)
 
     def _try_enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[Enqueued]:
         new, key = self._new_job(job, payload, options)
-        return lambda sql: _warn_of_lost_successor(new, _job_writes.try_enqueue(sql, new, key))
+        return lambda sql: _job_writes.try_enqueue(sql, new, key)
 
     def _new_job(self, job: Job[Any] | str, payload: object, options: JobOptions) -> tuple[NewJob, Key | None]:
         check_keywords(options, JobOptions)
@@ -161,17 +159,6 @@ class Writer:
         self._add_trace(template)
         events = _batch_of(payloads, lambda each: event_of(job, each, template.headers))
         return lambda sql: _job_writes.enqueue_many(sql, new, events)
-
-
-def _warn_of_lost_successor(job: NewJob, writing: Steps[Written]) -> Steps[Written]:
-    written = yield from writing
-    if job.unique_key and (run := getattr(current_event.get(), "_run", None)):
-        holder = written if isinstance(written, str) else written.id
-        if holder == run.get("delivery_id"):
-            logging.getLogger("postrider").warning(
-                "Job %s %s has enqueued a job under its own unique key, so nothing was written. To enqueue a"
-                " successor, pass replace=True.", job.event.type, holder)
-    return written
 
 
 def _batch_of(payloads: Iterable[P], make: Callable[[P], Event]) -> list[Event]:

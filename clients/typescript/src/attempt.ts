@@ -100,6 +100,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly #run: RunFrame;
   readonly #session: UpdateReceiver;
   #controller: AbortController | undefined;
+  #hasSignal = false;
+  #wasTold = false;
   #lastUpdate: Promise<unknown> | undefined;
 
   /** @internal */
@@ -127,8 +129,19 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     return Date.now() - Date.parse(this.#run.event.created_at ?? "");
   }
 
-  /** Aborts when the handler should stop. An AbortError that it then throws counts as a cancellation. */
+  /** Aborts when the handler should stop. If it has taken the signal and ends after that, its job runs again. */
   get signal(): AbortSignal {
+    this.#hasSignal = true;
+    return this.ownSignal;
+  }
+
+  /** @internal True if the handler may have returned in the middle of its work. */
+  get hasSeenStop(): boolean {
+    return this.#wasTold || (this.#hasSignal && this.isCancelled);
+  }
+
+  /** @internal */
+  get ownSignal(): AbortSignal {
     // Creating a signal costs more than the rest of an attempt, and most handlers never ask for it.
     return (this.#controller ??= new AbortController()).signal;
   }
@@ -137,11 +150,18 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
    * Reports progress, saves a checkpoint or extends the timeout.
    * Returns false if the handler should stop, because it was cancelled or another attempt has replaced it.
    */
-  async update({ percent, note, checkpoint, extendMs }: Update = {}): Promise<boolean> {
+  async update(update: Update = {}): Promise<boolean> {
+    const mayGoOn = await this.ownUpdate(update);
+    this.#wasTold ||= !mayGoOn;
+    return mayGoOn;
+  }
+
+  /** @internal */
+  async ownUpdate({ percent, note, checkpoint, extendMs }: Update): Promise<boolean> {
     if (Buffer.byteLength(checkpoint ?? "") > MAX_CHECKPOINT_BYTES) {
       throw new RangeError("A checkpoint can have at most 64 KiB.");
     }
-    if (this.held?.keep({ percent, note, checkpoint, extendMs })) return !this.signal.aborted;
+    if (this.held?.keep({ percent, note, checkpoint, extendMs })) return !this.isCancelled;
     if (this.held) checkpoint = undefined;
     const fields = { percent: whole(percent), note: clip(note, 200), checkpoint, extend_ms: whole(extendMs) };
     const asked = Promise.resolve(this.#lastUpdate).then(() => this.#session.ask(this.#run.id, fields));

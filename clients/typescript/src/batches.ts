@@ -2,6 +2,7 @@
 
 import { noTransaction } from "./database_errors.js";
 import type { Event } from "./event.js";
+import { writeUniqueJob } from "./job_operations.js";
 import {
   digestOf, type Due, functionOptions, headersColumn, type NewJob, oneStatement, type Statements, textOf,
 } from "./statements.js";
@@ -78,7 +79,7 @@ export function* enqueueEach(sql: Statements, jobs: NewJob[]): Steps<string[]> {
   const ids: string[][] = [];
   try {
     for (const [job, events] of runsOf(jobs)) {
-      ids.push(job.uniqueKey === null ? yield* enqueueMany(sql, job, events) : [yield* sql.enqueue(job)]);
+      ids.push(job.uniqueKey === null ? yield* enqueueMany(sql, job, events) : [yield* writeUniqueJob(sql, job)]);
     }
     return ids.flat();
   } catch (error) {

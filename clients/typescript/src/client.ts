@@ -16,8 +16,8 @@ import type { EventType } from "./event_types.js";
 import { Failure } from "./endings.js";
 import { Inbox } from "./inbox.js";
 import {
-  cancelJob, getJob, JobFailed, type JobFilter, jobIdOf, type JobInfo, JobNotFound, type JobPage, listJobs, replaceJob,
-  rescheduleJob, WaitTimeout,
+  cancelJob, getJob, JobFailed, type JobFilter, jobIdOf, type JobInfo, JobNotFound, type JobPage, listJobs,
+  rescheduleJob, WaitTimeout, writeUniqueJob,
 } from "./job_operations.js";
 import type { Exactly, Job } from "./jobs.js";
 import { stringify } from "./json.js";
@@ -40,7 +40,6 @@ import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
 import { drive, type Flow, type Steps, wait } from "./steps.js";
 import { checkTableNames, PerStore, scopeOf, tablesWithin } from "./stores.js";
-import { warnOfLostSuccessor } from "./successors.js";
 import { type Database, type Merging, type Proof, type TransactionOf, Transactions } from "./transactions.js";
 import {
   type AnyEventType, type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS,
@@ -178,7 +177,7 @@ export class Client {
     tx: Tx, job: AnyJob, payloads: readonly unknown[], given: JobOptions | OptionsOfEach<never> = {},
   ) {
     return this.run(tx, (sql) => {
-      if (typeof given === "function") return this.#enqueueEach(sql, this.#jobsOf(job, payloads, given));
+      if (typeof given === "function") return enqueueEach(sql, this.#jobsOf(job, payloads, given));
       checkOptions(given, JOB_OPTIONS);
       const options = withDefaults(job, given);
       if (options.uniqueKey != null || options.idempotencyKey != null) {
@@ -418,16 +417,9 @@ export class Client {
     this.#addTrace(written.event);
     // Only `postrider_enqueue` gives a job another id than its event.
     if (reports) written.isPlain = false;
-    const replacesHere = written.replace && sql.dialect !== "postgres";
-    const id = yield* replacesHere ? replaceJob(sql, written) : sql.enqueue(written, key);
-    if (written.uniqueKey !== null) warnOfLostSuccessor(written.event.type, id);
+    const isUnique = written.uniqueKey !== null && sql.dialect !== "postgres";
+    const id = yield* isUnique ? writeUniqueJob(sql, written) : sql.enqueue(written, key);
     return reports ? { id, skipped: id !== written.event.id } : id;
-  }
-
-  *#enqueueEach(sql: Statements, jobs: NewJob[]): Steps<string[]> {
-    const ids = yield* enqueueEach(sql, jobs);
-    jobs.forEach(({ event }, at) => warnOfLostSuccessor(event.type, ids[at] ?? ""));
-    return ids;
   }
 
   #jobsOf(job: AnyJob, payloads: readonly unknown[], optionsOf: OptionsOfEach<never>): NewJob[] {

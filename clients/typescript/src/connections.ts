@@ -236,19 +236,13 @@ export class Mysql extends OnMysql {
   }
 
   *check(): Flow<void> {
-    yield* this.checkAndRead();
-  }
-
-  /** The query travels with the check, so that a rollback cannot slip between them. */
-  private *checkAndRead(query?: Statement): Flow<Rows> {
-    if (query) yield* this.askVersion();
     const counting = this.isMysql2 ? [] : TRY_COUNTING;
     // Preparing a statement resets row_count(), so each statement that reads it must have run before.
     for (let tries = 0; tries < 3; tries++) {
       const isByRefusal = this.probe === BY_REFUSAL;
       const probing: Statement[] =
         isByRefusal ? [...this.probe.statements, READ_COUNT, [AFTER_LOCK]] : this.probe.statements.slice(0, 2);
-      const results = yield* this.sendTogether([...probing, ...counting, ...(query ? [query] : [])]);
+      const results = yield* this.sendTogether([...probing, ...counting]);
       if (results[0]?.status === "rejected" && isUnpreparable(results[0].reason)) {
         this.probe = BY_REFUSAL;
         continue;
@@ -264,9 +258,7 @@ export class Mysql extends OnMysql {
         if (results[1]?.status === "fulfilled") throw noTransaction();
         continue;
       }
-      const found = results.at(-1);
-      if (query && found?.status === "rejected") throw explained(found.reason, query[0]);
-      return query ? this.rowsOf(valueOf(found)) : [];
+      return;
     }
     throw new TypeError(
       "The adapter must send statements in the order of the calls, with nothing between them that resets row_count().");
@@ -274,12 +266,11 @@ export class Mysql extends OnMysql {
 
   *write(write: Write): Flow<Rows> {
     const [only, second] = write.statements;
-    if (this.isOwnTransaction && this.isMysql2 && only && !second && !write.unless && !write.lock) {
+    if (this.isOwnTransaction && this.isMysql2 && only && !second && !write.lock) {
       const [result] = yield* this.sendTogether([when("1", only)]);
       return yield* this.conclude(write, [this.counted(result, undefined)]);
     }
-    const [found] = this.isMysql2 && !write.unless ? [] : yield* this.checkAndRead(write.unless);
-    if (found) return [[], found];
+    if (!this.isMysql2) yield* this.check();
     const batch: Statement[] = [...this.probe.statements];
     let lockAt = -1;
     const positions = write.statements.map((statement, at) => {
@@ -317,8 +308,6 @@ export class CountingMysql extends OnMysql {
 
   *write(write: Write): Flow<Rows> {
     yield* this.askVersion();
-    const [found] = write.unless ? yield* this.execute(write.unless) : [];
-    if (found) return [[], found];
     const counts: Settled[] = write.statements.map(() => ({ status: "fulfilled", value: 0 }));
     for (const [at, statement] of write.statements.entries()) {
       try {

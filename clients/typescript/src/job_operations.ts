@@ -8,7 +8,7 @@ import { checkNames, digestOf, type Due, type NewJob, type Statements, textOf } 
 import { PROCEED, type Rows, type Statement, type Steps } from "./steps.js";
 
 const OPEN = "status IN ('pending', 'dispatched')";
-const MAX_REPLACE_TRIES = 10;
+const MAX_UNIQUE_KEY_TRIES = 10;
 const STATUSES = ["pending", "dispatched", "completed", "failed", "discarded", "cancelled"];
 const RESULT_CODES = ["result_too_large", "result_not_json", "result_not_stored"];
 
@@ -265,24 +265,28 @@ export function rescheduleJob(sql: Statements, id: string, due: Due): Steps<bool
   return changeJob(sql, id, [`SET available_at = ${time}`, values], "status = 'pending'");
 }
 
-/** For MySQL and SQLite. On PostgreSQL, a function does the same. */
-export function* replaceJob(sql: Statements, given: NewJob): Steps<string> {
+/**
+ * Takes the unique key from a running job, and with `replace` also from a waiting one. Otherwise it returns the id of
+ * that job. This is for MySQL and SQLite, and a function does the same on PostgreSQL.
+ */
+export function* writeUniqueJob(sql: Statements, given: NewJob): Steps<string> {
   const { event, uniqueKey } = given;
   const name = `${event.type} ${uniqueKey}`;
   const serialKey = given.serialKey ?? `replace:${digestOf(name)}`;
-  const job = { ...given, serialKey, policy: { ...given.policy, serial_limit: given.policy.serial_limit ?? 1 } };
+  const policy = given.serialKey === null ? { ...given.policy, serial_limit: 1, on_failed: "skip" } : given.policy;
   const jobs = `${sql.tables}outbox_deliveries`;
   const isMysql = sql.dialect === "mysql";
   // SQLite waits for its write lock only in a transaction that has not read yet.
   yield isMysql ? sql.lock(name) : [`UPDATE ${jobs} SET unique_key = NULL WHERE 0`];
-  for (let tries = 0; tries < MAX_REPLACE_TRIES; tries++) {
+  for (let tries = 0; tries < MAX_UNIQUE_KEY_TRIES; tries++) {
     // The subquery locks no gap, but it misses a job that is newer than the transaction's snapshot.
     const holder = !isMysql ? "job = ? AND unique_key = ?"
       : tries === 0 ? `id = (SELECT id FROM ${jobs} WHERE job = ? AND open_unique_key = ?)`
       : "job = ? AND open_unique_key = ?";
-    const [row] =
-      yield [`SELECT id, status FROM ${jobs} WHERE ${holder} AND ${OPEN} ${sql.forUpdate}`, [event.type, uniqueKey]];
-    const [id, status] = row?.map(textOf) ?? [];
+    const [row] = yield [`${sql.selectHolder} WHERE ${holder} AND ${OPEN} ${sql.forUpdate}`, [event.type, uniqueKey]];
+    const [id, status, firstId = ""] = row?.map(textOf) ?? [];
+    if (status === "pending" && !given.replace) return firstId;
+    const job = given.replace || id ? { ...given, serialKey, policy } : given;
     if (status === "dispatched") {
       yield [
         `UPDATE ${isMysql ? "" : "OR"} IGNORE ${jobs} SET serial_key = ?, serial_limit = 1, serial_slot = 0

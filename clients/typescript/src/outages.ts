@@ -44,7 +44,7 @@ export class OutageWatch {
 
   private stands(error: unknown): boolean {
     const { attempt } = this;
-    return (isError(error) && OUTCOME in error) || attempt.signal.aborted || attempt.testTransaction !== undefined;
+    return (isError(error) && OUTCOME in error) || attempt.isCancelled || attempt.testTransaction !== undefined;
   }
 }
 

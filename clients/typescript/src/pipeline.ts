@@ -21,7 +21,7 @@ export function isFailure(error: unknown, attempt: Attempt): boolean {
   const thrown = error as { name?: unknown; [OUTCOME]?: () => { outcome: string } } | null | undefined;
   const outcome = thrown?.[OUTCOME]?.().outcome;
   if (outcome) return outcome === "fail" || (outcome === "retry" && attempt.isLast);
-  return !(thrown?.name === "AbortError" && attempt.signal.aborted);
+  return !(thrown?.name === "AbortError" && attempt.isCancelled);
 }
 
 /** Gives the attempt the payload that `decode` has returned. */

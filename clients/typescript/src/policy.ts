@@ -5,7 +5,7 @@ import { checkNames, type Policy } from "./statements.js";
 
 const DAY_MS = 86_400_000;
 const MAX_RETRIES = 64;
-const RETRY_DELAYS_MS = [1000, 5000, 30_000, 120_000, 600_000];
+const RETRY_DELAYS_MS = [1000, 5000, 30_000, 120_000, 600_000, 1_800_000, ...Array<number>(24).fill(3_600_000)];
 const HOOKS = { completedEvent: "completed_event", deathEvent: "death_event", failedEvent: "failed_event",
   retryEvent: "retry_event" } as const;
 
@@ -35,6 +35,8 @@ export interface JobDefaults {
   serialKey?: string;
   /** How many jobs with the same serial key may run at once. */
   serialLimit?: number;
+  /** With "halt", a dead letter holds up the later jobs of its serial key. That is the default if the limit is 1. */
+  onFailed?: "halt" | "skip";
   /** Jobs of a queue that have different keys, such as their tenants, take turns. It sets no limit and no order. */
   fairnessKey?: string;
   /** No attempt starts later than this after the job is first due. It is cancelled with the code `expired` instead. */
@@ -43,7 +45,7 @@ export interface JobDefaults {
   timeoutMs?: number;
   /** The maximum to which an attempt may extend its timeout. By default it is one day, or the timeout if longer. */
   timeoutLimitMs?: number;
-  /** The delay before each retry. If `maxAttempts` needs more, the last one is repeated. */
+  /** The delay before each retry, by default for a day. If `maxAttempts` needs more, the last one is repeated. */
   retryDelaysMs?: readonly number[];
   backoff?: Backoff;
   /** What happens to the job if its worker crashes, by default "retry". */
@@ -57,7 +59,7 @@ export interface JobDefaults {
   deathEvent?: string;
 }
 
-const POLICY_OPTIONS = ["serialLimit", "timeoutMs", "timeoutLimitMs", "retryDelaysMs", "backoff",
+const POLICY_OPTIONS = ["serialLimit", "onFailed", "timeoutMs", "timeoutLimitMs", "retryDelaysMs", "backoff",
   "onWorkerDeath", "maxDeaths", "fairnessKey", "expiresAfterMs", ...Object.keys(HOOKS)] as (keyof JobDefaults)[];
 export const JOB_DEFAULTS = ["queue", "priority", "maxAttempts", "uniqueKey", "serialKey", ...POLICY_OPTIONS];
 
@@ -94,7 +96,8 @@ export function policyOf(options: JobDefaults): Policy {
     if (type?.includes("*")) throw new RangeError(`${option} names one event type, so it must not contain *.`);
     if (type) hooks[column] = type;
   }
-  const { fairnessKey, expiresAfterMs } = options;
+  const { fairnessKey, expiresAfterMs, onFailed } = options;
+  if (!["halt", "skip"].includes(onFailed ?? "skip")) throw new RangeError('onFailed must be "halt" or "skip".');
   checkNames({ fairnessKey });
   return {
     retry_delays: JSON.stringify(retryDelaysOf(options)),
@@ -104,10 +107,19 @@ export function policyOf(options: JobDefaults): Policy {
     max_deaths: integerIn("maxDeaths", options.maxDeaths ?? (onWorkerDeath === "fail" ? 0 : 2), 0, 100),
     serial_limit: options.serialKey ? serialLimit : null,
     hooks: Object.keys(hooks).length > 0 ? JSON.stringify(hooks) : null,
+    ...(onFailed != null && { on_failed: onFailed }),
     ...(fairnessKey != null && { fairness_key: fairnessKey }),
     ...(expiresAfterMs != null
       && { expires_after_ms: Math.round(numberIn("expiresAfterMs", expiresAfterMs, 1, 365 * DAY_MS)) }),
   };
+}
+
+/** The options that the program gives to a job which was enqueued without its definition. */
+export function attemptOptions(defaults: JobDefaults): object {
+  const { retry_delays, timeout_ms, timeout_limit_ms, on_worker_death, max_deaths, hooks } =
+    policyOf({ ...defaults, serialLimit: undefined });
+  return { retry_delays: JSON.parse(retry_delays) as unknown, timeout_ms, timeout_limit_ms, on_worker_death, max_deaths,
+    hooks: hooks && (JSON.parse(hooks) as unknown) };
 }
 
 function retryDelaysOf({ retryDelaysMs, backoff, maxAttempts }: JobDefaults): number[] {

@@ -26,6 +26,7 @@ export const DONE: Outcome = Object.freeze({ outcome: "done" });
 
 /** A job whose handler has returned is complete, even if the value cannot be stored. */
 export function doneWith(value: unknown, attempt: Attempt, logger: Logger): Outcome {
+  if (attempt.hasSeenStop) return { outcome: "cancelled" };
   if (attempt.job === undefined) return attempt.hasReceipt ? { outcome: "done", code: "receipt_written" } : DONE;
   if (value === undefined) return attempt.wasDuplicate ? { outcome: "done", code: "result_not_json" } : DONE;
   const dropped = (code: string, reason: string): Outcome => {
@@ -75,7 +76,9 @@ function judge(error: unknown, attempt: Attempt, logger: Logger): Outcome {
     logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describeError(cause)}`);
     return outcome.outcome === "snooze" ? outcome : { ...outcome, exception: errorText(cause, error) };
   }
-  if (isError(error) && error.name === "AbortError" && attempt.signal.aborted) return { outcome: "cancelled" };
+  if (isError(error) && error.name === "AbortError" && (attempt.isCancelled || attempt.hasSeenStop)) {
+    return { outcome: "cancelled" };
+  }
   logger.error(`${attempt.describe()} failed: ${describeError(error)}`);
   const exception = errorText(error);
   if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict", exception };

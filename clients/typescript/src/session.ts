@@ -7,7 +7,6 @@ import { JOBS_WERE_RELEASED } from "./process.js";
 import { DONE, doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 import { Starts } from "./starts.js";
 import { currentScope } from "./stores.js";
-import { runningJobs } from "./successors.js";
 
 const FIRST_FETCH_MS = 10_000;
 const CANCEL_MS = 5000;
@@ -22,7 +21,7 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean; on_failed?: boolean }
+  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
@@ -34,7 +33,6 @@ interface SessionOptions {
   keepProcess: boolean;
   limitsQueues: boolean;
   needsSubscribers: boolean;
-  needsHalting: boolean;
 }
 
 export class Session {
@@ -132,7 +130,6 @@ export class Session {
         return void this.queued.set(frame.id, frame);
       case "ready":
         this.stores = frame.stores ?? undefined;
-        if (this.options.needsHalting && !frame.on_failed) this.lacking = 'onFailed: "halt"';
         if (this.options.needsSubscribers && !frame.subscribers) this.lacking = "subscribers";
         if (this.lacking) this.stop();
         return this.onReady(frame.features ?? []);
@@ -190,7 +187,6 @@ export class Session {
     this.running.set(id, attempt);
     this.watchIdleness();
     const { logger } = this.options;
-    runningJobs.set(attempt.jobId, logger);
     const began = logger.debug ? performance.now() : 0;
     let end: Outcome;
     try {
@@ -210,7 +206,6 @@ export class Session {
       logger.debug(`${attempt.describe()} ended with "${end.outcome}" after ${ms} ms.`);
     }
     this.running.delete(id);
-    runningJobs.delete(attempt.jobId);
     this.watchIdleness();
   }
 
@@ -221,7 +216,7 @@ export class Session {
       this.options.logger.warn(
         job
           ? `The job ${name} has no handler, so it waits for a worker that has one.`
-          : `The message type ${name} has no handler, so its messages are set aside as dead letters.`,
+          : `The message type ${name} has no handler, so its messages wait for one.`,
       );
     }
     const outcome = job ? FOR_A_NEWER_WORKER : { outcome: "fail" };

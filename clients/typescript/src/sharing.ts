@@ -98,6 +98,7 @@ export function* callAll(tx: Transaction, tables: string, members: Member[], pro
       const traced = (given: Transaction) => (isTraced ? currentEvent.run(attempt, call, given) : call(given));
       finished(yield* deferringCommits(tx, traced));
       hasReturned = true;
+      if (attempt.hasSeenStop) throw new PostriderError("One of the messages was cancelled.");
       if (!isIdleInTransaction(tx)) yield* perform(connection, requireOpen(), true);
     } catch (error) {
       const failure = new Failure(error, hasReturned);

@@ -86,7 +86,7 @@ export class Slots {
     const turn = new Promise<void>((resolve) => this.join(attempt, resolve));
     if (!this.canExtend) return turn;
     const since = Date.now();
-    const extend = () => attempt.update({ extendMs: attempt.timeoutMs }).catch(() => false);
+    const extend = () => attempt.ownUpdate({ extendMs: attempt.timeoutMs }).catch(() => false);
     const timer = setInterval(extend, Math.min(Math.max(attempt.timeoutMs / 3, 100), 60_000));
     await turn;
     clearInterval(timer);

@@ -26,6 +26,7 @@ export interface Policy {
   max_deaths: number;
   serial_limit: number | null;
   hooks: string | null;
+  on_failed?: string;
   /** These two are left out unless they are set, because an older schema does not have them. */
   fairness_key?: string;
   expires_after_ms?: number;
@@ -154,6 +155,7 @@ export class Statements {
     }
   }
 
+  /** Only PostgreSQL takes a unique key here. */
   *enqueue(job: NewJob, key?: Key): Steps<string> {
     const { event } = job;
     const { statements, undo } = this.claimKey(key, event.id);
@@ -168,25 +170,14 @@ export class Statements {
       const [[id] = []] = yield oneStatement(statements[0], call, "CAST(id AS text)");
       return key && id === null ? yield* this.earlierJob(key) : textOf(id);
     }
-    // On MySQL an insert that meets the key would lock the end of the table. The subquery locks no gap.
-    const findOpen = `${this.selectFirstId}
-      WHERE id = (SELECT id FROM ${this.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)
-        AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE`;
-    const [counts = [], open] = yield {
-      unless: this.dialect === "mysql" && job.uniqueKey !== null ? [findOpen, [event.type, job.uniqueKey]] : undefined,
+    const [counts = []] = yield {
       statements: [...statements, ...this.jobInserts(job)],
       endsWithCopy: true,
       undo: [...undo, [`DELETE FROM ${this.tables}outbox_events WHERE id = ?`, [event.id]]],
     };
-    if (open) return textOf(open[0]);
     if (counts.at(-1) === 1) return event.id;
     if (key && counts[0] === 0) return yield* this.earlierJob(key);
-    if (job.uniqueKey === null || counts[0] === 0) throw noTransaction();
-    const isOpen =
-      this.dialect === "mysql" ? "open_unique_key = ?" : "unique_key = ? AND status IN ('pending', 'dispatched')";
-    const [id] = yield* this.selectLatest(
-      `${this.selectFirstId} WHERE job = ? AND ${isOpen}`, [event.type, job.uniqueKey]);
-    return textOf(id);
+    throw noTransaction();
   }
 
   /** On PostgreSQL, a query that writes a job like `job` for each event, and has their ids. */
@@ -360,12 +351,13 @@ export class Statements {
   jobColumns(job: NewJob, route = "@enqueue"): [string, string, unknown[]] {
     const { due = 0, policy: { expires_after_ms: expiry, ...policy } } = job;
     const settings = { job: job.event.type, queue: job.queue, priority: job.priority, unique_key: job.uniqueKey,
-      serial_key: job.serialKey, ...policy, ...(this.dialect === "postgres" && { slot: 0 }) };
+      serial_key: job.serialKey, on_failed: policy.serial_limit === 1 ? "halt" : "skip", ...policy,
+      ...(this.dialect === "postgres" && { slot: 0 }) };
     const times = { available_at: this.time(due), ...(expiry && { expires_at: this.time(later(due, expiry)) }) };
     const expressions = [...Object.keys(settings).fill("?"), ...Object.values(times).map(([time]) => time)];
     return [
-      `route, status, kind, transport, on_failed, ${Object.keys({ ...settings, ...times }).join(", ")}`,
-      `'${route}', 'pending', 'job', 'database', 'skip', ${expressions.join(", ")}`,
+      `route, status, kind, transport, ${Object.keys({ ...settings, ...times }).join(", ")}`,
+      `'${route}', 'pending', 'job', 'database', ${expressions.join(", ")}`,
       [...Object.values(settings), ...Object.values(times).flatMap((time) => time.slice(1))],
     ];
   }
@@ -422,10 +414,10 @@ export class Statements {
     return [`INSERT INTO ${this.tables}${target} ON CONFLICT DO NOTHING`, values];
   }
 
-  /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
-  private get selectFirstId(): string {
+  /** It also selects the id under which a job was enqueued. An operator's retry gives it a new row. */
+  get selectHolder(): string {
     const jobs = `${this.tables}outbox_deliveries`;
-    return `SELECT coalesce((SELECT g.id FROM ${jobs} AS r JOIN ${jobs} AS g ON g.event_seq = r.event_seq
+    return `SELECT id, status, coalesce((SELECT g.id FROM ${jobs} AS r JOIN ${jobs} AS g ON g.event_seq = r.event_seq
       AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id) AS first_id FROM ${jobs} AS d`;
   }
 
@@ -469,7 +461,7 @@ export class Statements {
   }
 
   /** Reads the row that prevented an insert. On MySQL it may be newer than the transaction's snapshot. */
-  private *selectLatest(sql: string, values: unknown[]): Steps<unknown[]> {
+  *selectLatest(sql: string, values: unknown[]): Steps<unknown[]> {
     const [row] = yield [this.dialect === "mysql" ? `${sql} LOCK IN SHARE MODE` : sql, values];
     return row ?? disappeared();
   }

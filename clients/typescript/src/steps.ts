@@ -17,8 +17,6 @@ export const PROCEED = "{proceed}";
  */
 export interface Write {
   statements: Statement[];
-  /** On MySQL, a query that runs first. If it finds a row, nothing is written, and the result is `[[], row]`. */
-  unless?: Statement;
   /** On MySQL, a statement that takes a lock before the last one runs. Its value has only hexadecimal digits. */
   lock?: [sql: string, values: [string]];
   /** The last statement selects the new row of the one before it, and so inserts nothing without that row. */

@@ -4,7 +4,7 @@ import { newId } from "./event.js";
 import { defineEvent, type EventType } from "./event_types.js";
 import { waitInMs } from "./local_queue.js";
 import { checkOptions } from "./options.js";
-import { checkJobName, JOB_DEFAULTS, type JobDefaults } from "./policy.js";
+import { checkJobName, JOB_DEFAULTS, type JobDefaults, policyOf } from "./policy.js";
 import { digestOf, type NewJob, optionsOf, type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
 import { type AnyEventType, type AnyJob, newJob, withDefaults } from "./writes.js";
@@ -16,8 +16,6 @@ export interface SubscriberOptions<On = AnyEventType> extends JobDefaults {
   on: On | readonly On[];
   /** The subscriber gets the events of one aggregate in order, unless this is false. */
   ordered?: boolean;
-  /** With "halt", later events wait behind a dead letter until it is retried or discarded. The default is "skip". */
-  onFailed?: "halt" | "skip";
   /** The job's former name. Without it, a new name is a new subscriber. */
   renamedFrom?: string;
 }
@@ -30,33 +28,29 @@ export class Subscriber {
   private readonly job: NewJob;
 
   constructor(job: AnyJob, given: SubscriberOptions) {
-    checkOptions(given, ["on", "ordered", "onFailed", "renamedFrom", ...JOB_DEFAULTS]);
-    const { ordered = true, onFailed, renamedFrom } = given;
+    checkOptions(given, ["on", "ordered", "renamedFrom", ...JOB_DEFAULTS]);
+    const { ordered = true, renamedFrom } = given;
     const events = [given.on].flat();
     const on = events.map((each) => (typeof each === "string" ? each : each?.type));
     if (on.length === 0 || !on.every((each) => /^(\*|[^*]+(\.\*)?)$/.test(each ?? ""))) {
       throw new RangeError('`on` takes a type, a definition, a pattern such as "order.*" or "*", or a list of these.');
     }
     if (renamedFrom !== undefined) checkJobName(renamedFrom, "renamedFrom");
-    this.job = newJob(job, "{}", withDefaults(job, given));
-    if (!["halt", "skip"].includes(onFailed ?? "skip")) throw new RangeError('onFailed must be "halt" or "skip".');
+    const { onFailed, ...others } = withDefaults(job, given); // It may need the key that the subscription adds.
+    this.job = newJob(job, "{}", others);
+    if (onFailed != null) this.job.policy.on_failed = policyOf({ onFailed }).on_failed;
     if (onFailed === "halt" && !ordered && !this.job.serialKey) {
       throw new RangeError('onFailed: "halt" has no key to hold up. Remove `ordered: false`, or give a serialKey.');
     }
     const { queue, event: { type: name } } = this.job;
     const options = { ...optionsOf(this.job), headers: undefined };
-    this.declaration =
-      { job: name, on, queue, options, ordered: Boolean(ordered), on_failed: onFailed, renamed_from: renamedFrom };
+    this.declaration = { job: name, on, queue, options, ordered: Boolean(ordered), renamed_from: renamedFrom };
     for (const each of events) {
       if (typeof each === "string") continue;
       // A job that is enqueued directly has its own name as its event's type.
       if (events.length === 1) this.types.set(name, defineEvent(name, { codec: each.codec }));
       this.types.set(each.type, each);
     }
-  }
-
-  get halts(): boolean {
-    return this.declaration.on_failed === "halt";
   }
 
   takes(type: string): boolean {
@@ -81,7 +75,6 @@ export class Subscriber {
       sql.jobColumns({ ...this.job, due, serialKey, policy, uniqueKey: isDuplicate ? null : uniqueKey }, route);
     yield [`INSERT INTO ${jobs} (id, event_seq, event_id, ${columns}) SELECT ${sql.cast("uuid")}, seq, id,
       ${expressions} FROM ${sql.tables}outbox_events WHERE seq = ${seq}`, [id, ...values]];
-    if (this.halts) yield [`UPDATE ${jobs} SET on_failed = 'halt' WHERE id = ${sql.cast("uuid")}`, [id]];
     if (!isDuplicate) return; // A duplicate needs a row too, or the next call would route its event again.
     yield [`UPDATE ${jobs} SET status = 'cancelled', failure_code = 'duplicate', finished_at = available_at
       WHERE id = ${sql.cast("uuid")}`, [id]];

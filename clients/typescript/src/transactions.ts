@@ -95,6 +95,7 @@ export class Transactions {
       const untie = scope && tie(tx, scope);
       try {
         result = yield* body(tx);
+        if (attempt.hasSeenStop) throw new DOMException("The handler has stopped early.", "AbortError");
       } finally {
         untie?.();
         attempt.held = outer;
@@ -110,7 +111,7 @@ export class Transactions {
       const slots = this.slotsOf(database, databaseNameOf(attempt));
       await slots.take(attempt);
       try {
-        if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
+        if (!attempt.writesAfterCancellation) attempt.ownSignal.throwIfAborted();
         if (isSqlite(database)) {
           await withTurn(database, () => driveInStore(inSqliteTransaction(database, holdingProgress(database as Tx))));
         } else if (typeof database === "function") await inFunction(database, attempt, start, proof);
@@ -121,7 +122,7 @@ export class Transactions {
       }
     }
     // The work is committed, whatever becomes of its progress.
-    if (held?.update) await attempt.update(held.update).catch(() => false);
+    if (held?.update) await attempt.ownUpdate(held.update).catch(() => false);
     return result as T;
   }
 
@@ -218,7 +219,7 @@ async function inTurn<Tx extends Transaction>(
     turn.slots.give(attempt);
   };
   try {
-    if (!ignoresCancellation) attempt.signal.throwIfAborted();
+    if (!ignoresCancellation) attempt.ownSignal.throwIfAborted();
     await inOwnTransaction(transaction, async (tx) => {
       if (!isOnSqlite(tx)) {
         concurrentFunctions.add(transaction);

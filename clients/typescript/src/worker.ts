@@ -8,7 +8,7 @@ import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, integerIn } from "./options.js";
 import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
-import { checkJobName, type JobDefaults } from "./policy.js";
+import { attemptOptions, checkJobName } from "./policy.js";
 import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import { defaultLogger, guarded, type Logger } from "./results.js";
@@ -21,7 +21,7 @@ import { recallableIfTransactional } from "./slots.js";
 import { type PerStore, qualified } from "./stores.js";
 import { Subscriber, type SubscriberOptions } from "./subscribers.js";
 import type { Database, TransactionOf } from "./transactions.js";
-import { type AnyEventType, type AnyJob, withDefaults } from "./writes.js";
+import { type AnyEventType, type AnyJob } from "./writes.js";
 
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
@@ -94,7 +94,7 @@ export class Worker {
   readonly #retired = new Set<string>();
   #sessions = 0;
   /** The limits that definitions state, until the worker has warned of a job that exceeds one. */
-  readonly #maxAttempts = new Map<Attempt["job"], number>();
+  readonly #definitions = new Map<string, object>();
   /** @internal */
   readonly namedQueues = new Set(["default"]);
   #client: Client | undefined;
@@ -137,9 +137,7 @@ export class Worker {
     const isSubscriber = options && "on" in options;
     if (options && !isSubscriber) this.schedule(name, job as string, undefined, options);
     if (typeof job !== "string" && job.defaults.queue) this.namedQueues.add(job.defaults.queue);
-    const { maxAttempts, retryDelaysMs } = withDefaults<JobDefaults>(job, isSubscriber ? options : {});
-    const limit = maxAttempts ?? (retryDelaysMs && retryDelaysMs.length + 1);
-    if (limit) this.#maxAttempts.set(name, limit);
+    if (typeof job !== "string" && !isSubscriber) this.#definitions.set(name, attemptOptions(job.defaults));
     if (isSubscriber) return this.#addSubscriber(new Subscriber(job, options), handler, decoded);
     return this.#register(this.#jobs, name, decoded);
   }
@@ -291,15 +289,6 @@ export class Worker {
     return this.#serve(["receive", ...given.flatMap(([name, value]) => (value ? `--${name}=${value}` : []))], options);
   }
 
-  #warnOfExtraAttempts({ job, number, isLast }: Attempt): void {
-    const limit = this.#maxAttempts.get(job);
-    if (!limit || number < limit || isLast) return;
-    this.#maxAttempts.delete(job);
-    this.logger.warn(`Job ${job} has more attempts than its definition allows (maxAttempts: ${limit}), because a job` +
-      " keeps the options with which it was created. Enqueue it with its definition, or set retry_delays on its" +
-      " route. This is logged once for each job name.");
-  }
-
   #register(handlers: Map<string, Handler>, name: string, handler: Handler): this {
     if (handlers.has(name)) throw new RangeError(`${name} already has a handler.`);
     handlers.set(name, handler);
@@ -314,7 +303,8 @@ export class Worker {
     const messages = [...this.#messages.keys()].filter((type) => !replies.includes(type));
     const all = { ...fields, jobs: [...this.#jobs.keys()], messages };
     const chosen = JSON.stringify(all).length <= MAX_BYTES_WITH_NAMES ? all : fields;
-    return Object.fromEntries(Object.entries(chosen).filter(([, list]) => list.length > 0));
+    const definitions = this.#definitions.size > 0 ? Object.fromEntries(this.#definitions) : undefined;
+    return { ...Object.fromEntries(Object.entries(chosen).filter(([, list]) => list.length > 0)), definitions };
   }
 
   async #serve(words: string[], options: WorkOptions & { broker?: string }, defaults?: string): Promise<void> {
@@ -330,7 +320,6 @@ export class Worker {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
         attempt.hasSeveralSubscribers = hasSeveralSubscribers;
-        this.#warnOfExtraAttempts(attempt);
         if (attempt.store) {
           const layout = session.stores;
           attempt.scope = { store: attempt.store, layout, isFollowed: Boolean(layout) || !qualified(this.#options) };
@@ -342,7 +331,6 @@ export class Worker {
       keepProcess,
       limitsQueues: Object.keys(queueConcurrency ?? {}).length > 0,
       needsSubscribers: words[0] === "worker" && this.subscribers.length + this.#retired.size > 0,
-      needsHalting: words[0] === "worker" && this.subscribers.some(({ halts }) => halts),
     });
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,

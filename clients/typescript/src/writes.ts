@@ -110,6 +110,7 @@ export function newJob(job: AnyJob, json: string, options: JobOptions): NewJob {
     throw new RangeError("uniqueKey with expiresAfterMs needs replace, or a job could be skipped for one that then " +
       "expires. A schedule can use a serialKey instead.");
   }
+  if (options.onFailed === "halt" && !serialKey) throw new RangeError('onFailed: "halt" needs a serialKey.');
   const policy = policyOf(options);
   const event = new Event(newId(), name, json, { ...headersOf(options), ...jitterHeader(options) });
   const isPlain = !replace && !needsStep17(name, options);

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A queue of RabbitMQ (AMQP 0-9-1) as consumer or as source of tasks, over rabbitmq-c: manual
-/// acknowledgement, bounded prefetch, nothing declared, nothing requeued.
+/// acknowledgement, bounded prefetch, nothing requeued.
 /// See docs/integrations/rabbitmq.md.
 
 #include <memory>
@@ -23,6 +23,8 @@ struct AmqpSourceOptions {
   milliseconds heartbeat{10'000};  ///< 1 s to 10 min
   /// Of each of connecting, login, opening the channel and asking for tickets. 1 ms to 10 min.
   milliseconds connect_timeout{5'000};
+  /// A receiver stands by while the queue has another consumer. Sources of tasks never do.
+  bool ordered = true;
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.
@@ -30,8 +32,7 @@ struct AmqpSourceOptions {
 
 /// Requires: the options pass `validate`. Nothing is connected before `open`.
 [[nodiscard]] std::unique_ptr<TaskSource> make_amqp_task_source(AmqpSourceOptions options);
-/// The same for a receiver. Several keep the order of aggregates only on a queue that was declared
-/// with `x-single-active-consumer`.
+/// The same for a receiver.
 [[nodiscard]] std::unique_ptr<Consumer> make_amqp_consumer(AmqpSourceOptions options);
 
 }  // namespace postrider

@@ -1,7 +1,6 @@
 #pragma once
 /// \file
-/// A client of a durable pull consumer of JetStream. Several clients of one consumer keep the order
-/// of the stream only if its max_ack_pending is 1: docs/integrations/nats.md.
+/// A client of a durable pull consumer of JetStream. See docs/integrations/nats.md.
 
 #include <memory>
 #include <string>
@@ -17,8 +16,8 @@ struct NatsConsumerOptions : NatsConnectionOptions {
   std::string consumer;  ///< must exist, with explicit acknowledgements
   /// At most a third of the consumer's ack_wait; 100 ms to 10 min.
   milliseconds progress_interval{1'000};
-  /// If `open` finds unacknowledged messages, nothing is read until they are due again, so that
-  /// their successors do not overtake them.
+  /// Only one client reads at a time. If it finds unacknowledged messages, it reads nothing until
+  /// they are due again, so that their successors do not overtake them.
   bool ordered = true;
 };
 

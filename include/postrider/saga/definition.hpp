@@ -53,8 +53,10 @@ struct SagaStep {
   /// How long one attempt may stay unanswered. Zero: for ever. At most 365 days, as all durations.
   milliseconds timeout = std::chrono::seconds(30);
   /// Waits before the second, third, … attempt. A retriable step repeats the last one for ever.
-  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1), std::chrono::seconds(5),
-                                            std::chrono::seconds(30)};
+  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1),  std::chrono::seconds(5),
+                                            std::chrono::seconds(30), std::chrono::minutes(2),
+                                            std::chrono::minutes(10), std::chrono::minutes(20),
+                                            std::chrono::minutes(30)};
   std::vector<milliseconds> undo_retry_delays = {std::chrono::seconds(5), std::chrono::seconds(30),
                                                  std::chrono::minutes(2), std::chrono::minutes(10)};
 };

@@ -54,8 +54,10 @@ struct StepFailed : Refused {
 };
 
 struct StepOptions {
-  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1), std::chrono::seconds(5),
-                                            std::chrono::seconds(30)};
+  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1),  std::chrono::seconds(5),
+                                            std::chrono::seconds(30), std::chrono::minutes(2),
+                                            std::chrono::minutes(10), std::chrono::minutes(20),
+                                            std::chrono::minutes(30)};
   /// After these, the saga is reported as undo_failed, and the undo is retried slowly.
   std::vector<milliseconds> undo_retry_delays = {std::chrono::seconds(5), std::chrono::seconds(30),
                                                  std::chrono::minutes(2), std::chrono::minutes(10)};

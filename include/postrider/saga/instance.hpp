@@ -62,12 +62,20 @@ enum class TimerKind : std::uint8_t { timeout, retry, deadline, resume };
 
 [[nodiscard]] std::string_view to_string(TimerKind kind) noexcept;
 
+/// The command whose reply a timeout waits for. The time counts only once the command has left.
+struct TimedCommand {
+  std::string event_id;
+  milliseconds timeout{0};
+  bool was_waiting = false;  ///< It had not left when the timer was last due.
+};
+
 /// A timer that is set. A timer event whose generation is not listed in its instance is stale.
 struct SagaTimer {
   TimerKind kind = TimerKind::timeout;
   std::string step;  ///< of a timeout or retry; in a process, the name of the timer
   std::int64_t generation = 0;
   Timestamp due_at;
+  std::optional<TimedCommand> command = {};
 };
 
 struct StepProgress {

@@ -103,6 +103,10 @@ class JobStoreConformance : public ::testing::TestWithParam<JobStoreCase> {
   std::vector<DeliveryId> plant_many(std::size_t count, const JobChange& change = {});
   /// Empty when a unique index refused the row.
   std::optional<DeliveryId> try_plant(const JobChange& change);
+  [[nodiscard]] std::optional<DeliveryId> try_plant_for(const NewEvent& event,
+                                                        const JobChange& change);
+  /// Plants the job that a route makes of an event with this delay.
+  DeliveryId plant_delayed_event(milliseconds delay, const JobChange& change);
 
   /// The id of a new start of a worker, which has said that it runs.
   WorkerId start_worker(const std::string& host = "host-1");

@@ -69,29 +69,12 @@ WHERE d.id = :id
   AND d.kind = 'job'
 {for_no_key_update};
 
--- name: job_share_visible_mariadb
+-- name: job_lock_visible_mariadb
 -- The open job with a unique key, if the snapshot has one. The subquery locks no gap, whereas an
 -- insert that meets the key would lock the end of the table. Index: outbox_jobs_unique.
-SELECT d.id
-FROM {prefix}outbox_deliveries AS d {by_primary_key}
-WHERE d.id = (
-    SELECT id FROM {prefix}outbox_deliveries WHERE job = :job AND open_unique_key = :unique_key)
-  AND d.status IN ('pending', 'dispatched')
-LOCK IN SHARE MODE;
-
--- name: job_lock_visible_mariadb
--- The same for a job that is about to be replaced.
-SELECT d.id
+SELECT d.id, d.status
 FROM {prefix}outbox_deliveries AS d {by_primary_key}
 WHERE d.id = (
     SELECT id FROM {prefix}outbox_deliveries WHERE job = :job AND open_unique_key = :unique_key)
   AND d.status IN ('pending', 'dispatched')
 FOR UPDATE;
-
--- name: job_share_latest_mariadb
--- The job that has prevented an insert, also if the snapshot lacks it. Index: outbox_jobs_unique.
-SELECT d.id
-FROM {prefix}outbox_deliveries AS d
-WHERE d.job = :job
-  AND d.open_unique_key = :unique_key
-LOCK IN SHARE MODE;

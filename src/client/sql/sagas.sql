@@ -10,6 +10,13 @@ VALUES (
   {now}, {now})
 {if_absent};
 
+-- name: saga_input
+-- The saga that has prevented an insert, also if the snapshot lacks it. Primary key.
+SELECT saga_data, progress
+FROM {schema}{prefix}saga_instances
+WHERE id = :id
+{latest_version};
+
 -- name: saga_add_row
 -- A signal, a cancellation, or a parent's request to undo. Primary key.
 INSERT INTO {schema}{prefix}saga_barrier (saga_id, step, state, round_no, code, reply, created_at)

@@ -57,7 +57,7 @@ Result<void> AmqpConsumer::open(std::size_t prefetch, Deadline deadline) {
                {options_.ca_file, options_.certificate_file, options_.key_file},
                options_.heartbeat,
                std::clamp(deadline.remaining(), milliseconds(1), options_.connect_timeout)};
-  auto opened = Subscription::open(settings_, options_.queue, prefetch, guard_);
+  auto opened = Subscription::open(settings_, options_.queue, prefetch, options_.ordered, guard_);
   if (!opened) return std::move(opened).error();
   subscription_ = std::move(opened).value();
   subscription_->keep_of_bodies(kept_bytes_);
@@ -74,6 +74,7 @@ Result<ConsumerBatch> AmqpConsumer::poll(Room room, Deadline deadline) {
 }
 
 Result<ConsumerBatch> AmqpConsumer::collect(Room room) {
+  POSTRIDER_TRY(subscription_->take_turn());
   ConsumerBatch batch;
   for (;;) {
     if (!read_ahead_) {
@@ -113,7 +114,8 @@ Result<void> AmqpConsumer::keep_alive() {
 }
 
 bool AmqpConsumer::await_frames(Deadline deadline) {
-  const auto patience = std::min(deadline.remaining(), options_.heartbeat / 4);
+  auto patience = std::min(deadline.remaining(), options_.heartbeat / 4);
+  if (subscription_->stands_by()) patience = std::min(patience, Subscription::standby_interval);
   std::array<pollfd, 2> waiting{pollfd{bell_.descriptor(), POLLIN, 0},
                                 pollfd{read_ahead_ ? -1 : subscription_->descriptor(), POLLIN, 0}};
   (void)::poll(waiting.data(), waiting.size(), static_cast<int>(patience.count()));
@@ -134,8 +136,7 @@ Result<void> AmqpConsumer::acknowledge(std::span<const MessageTag> tags, Deadlin
 Result<std::optional<std::int64_t>> AmqpConsumer::lag(Deadline /*deadline*/) {
   if (!subscription_) return not_open();
   if (!may_count_) return std::optional<std::int64_t>();
-  if (auto asked = checked(subscription_->ask_for_count(options_.queue)); !asked)
-    return asked.error();
+  if (auto asked = checked(subscription_->ask_for_count()); !asked) return asked.error();
   return subscription_->ready_count();
 }
 

@@ -43,6 +43,7 @@ Result<ConsumerSource> amqp_consumer(const std::string& url, const ConsumerOptio
   AmqpSourceOptions amqp;
   set_connection(amqp, url, given);
   amqp.queue = given.queue;
+  amqp.ordered = given.ordered;
   return validated_consumer(url, given.queue, amqp, make_amqp_consumer);
 }
 

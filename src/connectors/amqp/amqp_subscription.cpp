@@ -4,6 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "base/try.hpp"
+#include "base/utf8.hpp"
 #include "connectors/amqp/amqp_headers.hpp"
 
 namespace postrider::amqp {
@@ -48,25 +50,70 @@ Result<bool> is_stream(LinkSettings settings, const std::string& queue) {
 
 Result<std::unique_ptr<Subscription>> Subscription::open(LinkSettings& settings,
                                                          const std::string& queue,
-                                                         std::size_t prefetch, SocketGuard& guard) {
+                                                         std::size_t prefetch, bool alone,
+                                                         SocketGuard& guard) {
   auto link = Link::open(settings, guard);
   if (!link) return std::move(link).error();
-  std::unique_ptr<Subscription> opened(new Subscription(std::move(link).value()));
-  if (auto begun = opened->begin(queue, prefetch); !begun) return std::move(begun).error();
+  std::unique_ptr<Subscription> opened(new Subscription(std::move(link).value(), queue, prefetch));
+  POSTRIDER_TRY(opened->connect());
+  POSTRIDER_TRY(alone ? opened->take_turn() : opened->consume());
   return opened;
 }
 
-Result<void> Subscription::begin(const std::string& queue, std::size_t prefetch) {
+Result<void> Subscription::connect() {
   auto* const state = link_->state();
   const int tuned = amqp_tune_connection(state, amqp_get_channel_max(state),
                                          max_received_frame_bytes, amqp_get_heartbeat(state));
   if (tuned != AMQP_STATUS_OK) return link_->broken(tuned);
-  if (auto opened = link_->open_channel(); !opened) return opened;
+  return link_->open_channel();
+}
+
+// An exclusive consumer would not do: a quorum queue ignores it, and one with a single active
+// consumer refuses it. If the user may neither count nor lock, it reads as any other consumer.
+Result<void> Subscription::take_turn() {
+  if (!stands_by_ || !next_look_.passed()) return {};
+  next_look_ = Deadline::after(standby_interval);
+  if (POSTRIDER_TRY(has_other_consumer()) || !POSTRIDER_TRY(lock_queue())) return {};
+  return consume();
+}
+
+Result<bool> Subscription::has_other_consumer() {
+  const auto* const queue =
+      amqp_queue_declare(link_->state(), channel, bytes_of(queue_), /*passive=*/1, /*durable=*/0,
+                         /*exclusive=*/0, /*auto_delete=*/0, amqp_empty_table);
+  if (POSTRIDER_TRY(refusal())) return false;
+  ready_count_ = queue->message_count;
+  return queue->consumer_count > 0;
+}
+
+// Two receivers may count at the same time. Only one of them gets this empty, exclusive queue, which
+// ends with its connection.
+Result<bool> Subscription::lock_queue() {
+  constexpr std::string_view suffix = ".postrider-active";
+  constexpr std::size_t max_name_bytes = 255;
+  const auto name = std::string(utf8_prefix(queue_, max_name_bytes - suffix.size())).append(suffix);
+  amqp_queue_declare(link_->state(), channel, bytes_of(name), /*passive=*/0, /*durable=*/0,
+                     /*exclusive=*/1, /*auto_delete=*/0, amqp_empty_table);
+  return POSTRIDER_TRY(refusal()) != AMQP_RESOURCE_LOCKED;
+}
+
+Result<std::optional<int>> Subscription::refusal() {
+  const auto reply = amqp_get_rpc_reply(link_->state());
+  const auto answer = link_->answer_of(reply, ErrorSource::consumer);
+  if (answer) return std::optional<int>();
+  if (!link_->usable() || reply.reply.id != AMQP_CHANNEL_CLOSE_METHOD) return answer.error();
+  const int code = static_cast<const amqp_channel_close_t*>(reply.reply.decoded)->reply_code;
+  POSTRIDER_TRY(link_->open_channel());
+  return std::optional(code);
+}
+
+Result<void> Subscription::consume() {
+  stands_by_ = false;
   const auto count = static_cast<std::uint16_t>(
-      std::min<std::size_t>(prefetch, std::numeric_limits<std::uint16_t>::max()));
+      std::min<std::size_t>(prefetch_, std::numeric_limits<std::uint16_t>::max()));
   amqp_basic_qos(link_->state(), channel, /*prefetch_size=*/0, count, /*global=*/0);
   if (auto bounded = link_->last_answer(ErrorSource::consumer); !bounded) return bounded;
-  amqp_basic_consume(link_->state(), channel, bytes_of(queue), bytes_of(consumer_tag),
+  amqp_basic_consume(link_->state(), channel, bytes_of(queue_), bytes_of(consumer_tag),
                      /*no_local=*/0, /*no_ack=*/0, /*exclusive=*/0, amqp_empty_table);
   const auto code = code_by_text(amqp_get_rpc_reply(link_->state()));
   auto consuming = link_->last_answer(ErrorSource::consumer);
@@ -151,10 +198,10 @@ Result<void> Subscription::cancel(milliseconds patience) {
   return link_->last_answer(ErrorSource::consumer);
 }
 
-Result<void> Subscription::ask_for_count(const std::string& queue) {
-  if (std::exchange(count_asked_, true)) return {};
+Result<void> Subscription::ask_for_count() {
+  if (stands_by_ || std::exchange(count_asked_, true)) return {};
   amqp_queue_declare_t request{};
-  request.queue = bytes_of(queue);
+  request.queue = bytes_of(queue_);
   request.passive = 1;
   return sent(amqp_send_method(link_->state(), channel, AMQP_QUEUE_DECLARE_METHOD, &request));
 }

@@ -26,11 +26,17 @@ namespace postrider::amqp {
 /// more, as nothing is left to be done on one whose only channel is closed.
 class Subscription {
  public:
-  /// Reads `queue`, with at most `prefetch` messages unacknowledged. Declares nothing.
+  /// Reads `queue`, with at most `prefetch` messages unacknowledged. If it must read `alone`, it
+  /// stands by until the queue has no other consumer.
   [[nodiscard]] static Result<std::unique_ptr<Subscription>> open(LinkSettings& settings,
                                                                   const std::string& queue,
-                                                                  std::size_t prefetch,
+                                                                  std::size_t prefetch, bool alone,
                                                                   SocketGuard& guard);
+
+  /// While it stands by, this looks whether its turn has come, at most every `standby_interval`.
+  [[nodiscard]] Result<void> take_turn();
+  [[nodiscard]] bool stands_by() const { return stands_by_; }
+  static constexpr milliseconds standby_interval{500};
 
   void keep_of_bodies(std::size_t bytes) { kept_bytes_ = bytes; }
 
@@ -44,7 +50,7 @@ class Subscription {
   [[nodiscard]] Result<void> send_heartbeat();
   /// Asks how many messages are ready. It does not wait, because the answer comes behind all
   /// prefetched messages; `next` reads it.
-  [[nodiscard]] Result<void> ask_for_count(const std::string& queue);
+  [[nodiscard]] Result<void> ask_for_count();
   [[nodiscard]] std::optional<std::int64_t> ready_count() const { return ready_count_; }
   [[nodiscard]] bool awaits_count() const { return count_asked_; }
   void say_goodbye(milliseconds patience) { link_->say_goodbye(patience); }
@@ -53,9 +59,16 @@ class Subscription {
   [[nodiscard]] int descriptor() const { return link_->descriptor(); }
 
  private:
-  explicit Subscription(std::unique_ptr<Link> link) : link_(std::move(link)) {}
+  Subscription(std::unique_ptr<Link> link, std::string queue, std::size_t prefetch)
+      : link_(std::move(link)), queue_(std::move(queue)), prefetch_(prefetch) {}
 
-  [[nodiscard]] Result<void> begin(const std::string& queue, std::size_t prefetch);
+  [[nodiscard]] Result<void> connect();
+  [[nodiscard]] Result<bool> has_other_consumer();
+  /// Returns false if another receiver has the lock.
+  [[nodiscard]] Result<bool> lock_queue();
+  /// Returns the code with which the broker has refused the last call, and opens the channel again.
+  [[nodiscard]] Result<std::optional<int>> refusal();
+  [[nodiscard]] Result<void> consume();
   /// The message that `frame` completes.
   [[nodiscard]] Result<std::optional<IncomingMessage>> understand(const amqp_frame_t& frame);
   [[nodiscard]] Result<void> understand_method(const amqp_method_t& method);
@@ -65,6 +78,10 @@ class Subscription {
   [[nodiscard]] Result<void> sent(int status);
 
   std::unique_ptr<Link> link_;
+  std::string queue_;
+  std::size_t prefetch_;
+  bool stands_by_ = true;
+  Deadline next_look_ = Deadline::after({});
   std::size_t kept_bytes_ = 0;
   IncomingMessage message_;  // as far as it is read
   std::optional<std::int64_t> ready_count_;

@@ -26,6 +26,7 @@ class AmqpTaskSource final : public tasks::ConsumerTaskSource {
 }  // namespace
 
 std::unique_ptr<TaskSource> make_amqp_task_source(AmqpSourceOptions options) {
+  options.ordered = false;
   // One byte more is enough to see that a body is too large.
   return std::make_unique<AmqpTaskSource>(
       std::make_shared<amqp::AmqpConsumer>(std::move(options), tasks::most_task_bytes + 1));

@@ -16,11 +16,6 @@ bool is_redirect(int status) {
   return status >= 300 && status < 400;
 }
 
-// 521 to 523 are Cloudflare's statuses for an origin that it cannot connect to.
-bool reports_outage(int status) {
-  return (status >= 502 && status <= 504) || (status >= 521 && status <= 523);
-}
-
 // What a person can do about it.
 std::string_view advice(int status) {
   if (is_redirect(status)) return "Redirects are not followed; correct the URL of the route.";
@@ -41,6 +36,17 @@ std::string_view advice(int status) {
 
 }  // namespace
 
+// 521 to 523 are Cloudflare's statuses for an origin that it cannot connect to.
+bool reports_outage(int status) noexcept {
+  return (status >= 502 && status <= 504) || (status >= 521 && status <= 523);
+}
+
+// Frameworks also label a plain "OK" or an empty body as HTML.
+bool Answer::is_html_page() const {
+  const auto start = body_.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
+  return is_labelled_html_ && (start != std::string::npos ? body_[start] == '<' : truncated_);
+}
+
 void Answer::Field::take(std::string_view text) {
   // Two of them contradict each other, and neither counts.
   value = ++times == 1 ? text : std::string_view();
@@ -53,12 +59,15 @@ bool Answer::take_header(std::string_view line) {
   if (line.starts_with("HTTP/")) {  // an interim answer was before
     retry_after_ = {};
     date_ = {};
+    is_labelled_html_ = false;
     return true;
   }
   const auto colon = line.find(':');
   if (colon == std::string_view::npos) return true;
   const auto name = lower_case(line.substr(0, colon));
   if (name == "retry-after") retry_after_.take(trimmed(line.substr(colon + 1)));
+  if (name == "content-type")
+    is_labelled_html_ = lower_case(trimmed(line.substr(colon + 1))).starts_with("text/html");
   if (name == "date") date_.take(trimmed(line.substr(colon + 1)));
   return true;
 }

@@ -39,6 +39,7 @@ class Answer {
   [[nodiscard]] std::string excerpt() const { return body_.substr(0, max_excerpt_bytes); }
   /// Whether the body was longer than the limit. Then `body` is only its beginning.
   [[nodiscard]] bool truncated() const noexcept { return truncated_; }
+  [[nodiscard]] bool is_html_page() const;
 
  private:
   struct Field {
@@ -51,10 +52,14 @@ class Answer {
   std::size_t header_bytes_ = 0;
   bool has_all_headers_ = false;
   bool truncated_ = false;
+  bool is_labelled_html_ = false;
   std::string body_;
   Field retry_after_;
   Field date_;
 };
+
+/// Whether a proxy answers with this status for an endpoint that is down.
+[[nodiscard]] bool reports_outage(int status) noexcept;
 
 /// How long the endpoint asks to be left alone. A date counts from the answer's own `Date`, so that
 /// it does not matter whose clock is wrong; without one from `now`. At most `most`.

@@ -18,5 +18,5 @@ postrider_library(publisher_nats
   DEPENDS base values broker_nats publisher_common)
 
 postrider_library(consumer_nats
-  SOURCES nats_consumer.cpp
+  SOURCES nats_consumer.cpp reading_turn.hpp reading_turn.cpp
   DEPENDS base broker_nats consumer_pull)

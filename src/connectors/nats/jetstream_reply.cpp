@@ -110,6 +110,7 @@ Result<ConsumerState> consumer_state_of(const Packet& reply) {
                        .max_deliver = integer(config, "max_deliver"),
                        .max_ack_pending = integer(config, "max_ack_pending"),
                        .ack_pending = integer(document, "num_ack_pending"),
+                       .waiting_requests = integer(document, "num_waiting"),
                        .max_batch = integer(config, "max_batch"),
                        .max_expires = std::chrono::floor<milliseconds>(max_expires),
                        .filtered = !text(config, "filter_subject").empty() ||

@@ -39,6 +39,7 @@ struct ConsumerState {
   std::int64_t max_deliver = 0;  ///< not positive: no limit
   std::int64_t max_ack_pending = 0;
   std::int64_t ack_pending = 0;
+  std::int64_t waiting_requests = 0;
   std::int64_t max_batch = 0;   ///< of a pull request; 0: no limit
   milliseconds max_expires{0};  ///< likewise
   bool filtered = false;        ///< it skips some subjects of its stream

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "base/mutex.hpp"
@@ -22,8 +23,8 @@ constexpr std::size_t most_spent_bytes = 256U << 10U;
 
 }  // namespace
 
-/// Filled by a thread of libnats, which may outlive the connection; so the inbox keeps itself alive
-/// until that thread's last callback. It holds only replies, so the caller's window bounds it.
+/// Filled by threads of libnats, which may outlive the connection; so each of them shares the inbox
+/// until its last callback. It holds only replies, so the caller's window bounds it.
 class Connection::Inbox {
  public:
   static void on_packet(natsConnection* /*client*/, natsSubscription* /*subscription*/,
@@ -35,13 +36,13 @@ class Connection::Inbox {
   }
 
   static void on_end(void* closure) {
-    const auto inbox = std::move(static_cast<Inbox*>(closure)->self_);
-    const MutexLock lock(inbox->mutex_);
-    inbox->ended_ = true;
-    inbox->bell_.ring();
+    const std::unique_ptr<std::shared_ptr<Inbox>> owner(
+        static_cast<std::shared_ptr<Inbox>*>(closure));
+    auto& inbox = **owner;
+    const MutexLock lock(inbox.mutex_);
+    inbox.ended_ = true;
+    inbox.bell_.ring();
   }
-
-  void keep_alive(std::shared_ptr<Inbox> self) { self_ = std::move(self); }
 
   void wait(const Bell* other, milliseconds patience) const {
     std::array bells{pollfd{bell_.descriptor(), POLLIN, 0},
@@ -59,7 +60,6 @@ class Connection::Inbox {
   }
 
  private:
-  std::shared_ptr<Inbox> self_;
   Bell bell_;
   Mutex mutex_;
   std::vector<Packet> packets_ POSTRIDER_GUARDED_BY(mutex_);
@@ -67,38 +67,44 @@ class Connection::Inbox {
 };
 
 Connection::Connection(Client client)
-    : inbox_(std::make_shared<Inbox>()),
-      subscription_(nullptr, natsSubscription_Destroy),
-      client_(std::move(client)) {}
+    : inbox_(std::make_shared<Inbox>()), client_(std::move(client)) {}
 
 Result<Connection> Connection::open(const NatsConnectionOptions& options) {
   auto client = log_in(options);
   if (!client) return client.error();
   Connection connection(std::move(client).value());
-  if (const auto status = connection.subscribe(); status != NATS_OK) return error_of(status);
+  if (const auto status = connection.open_inbox(); status != NATS_OK) return error_of(status);
   // A denied inbox must be known before anything is published.
   const auto flushed = connection.flush(Deadline::after(options.connect_timeout));
   if (!flushed) return flushed.error();
   return connection;
 }
 
-natsStatus Connection::subscribe() {
+natsStatus Connection::open_inbox() {
   natsInbox* name = nullptr;
   if (const auto status = natsInbox_Create(&name); status != NATS_OK) return status;
   prefix_ = std::string(name) + '.';
   natsInbox_Destroy(name);
+  return subscribe(prefix_ + '*');
+}
 
+natsStatus Connection::subscribe(const std::string& subject) {
   natsSubscription* subscription = nullptr;
-  auto status = natsConnection_Subscribe(&subscription, client_.get(), (prefix_ + '*').c_str(),
+  auto status = natsConnection_Subscribe(&subscription, client_.get(), subject.c_str(),
                                          Inbox::on_packet, inbox_.get());
-  subscription_.reset(subscription);
+  subscriptions_.emplace_back(subscription, natsSubscription_Destroy);
   // Over its own limits libnats would drop replies.
   if (status == NATS_OK) status = natsSubscription_SetPendingLimits(subscription, -1, -1);
   if (status != NATS_OK) return status;
-  inbox_->keep_alive(inbox_);
-  status = natsSubscription_SetOnCompleteCB(subscription, Inbox::on_end, inbox_.get());
-  if (status != NATS_OK) inbox_->keep_alive(nullptr);
+  auto owner = std::make_unique<std::shared_ptr<Inbox>>(inbox_);
+  status = natsSubscription_SetOnCompleteCB(subscription, Inbox::on_end, owner.get());
+  if (status == NATS_OK) std::ignore = owner.release();
   return status;
+}
+
+Result<void> Connection::listen(const std::string& subject) {
+  if (const auto status = subscribe(subject); status != NATS_OK) return error_of(status);
+  return {};
 }
 
 natsStatus Connection::last_error() const {

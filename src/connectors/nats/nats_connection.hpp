@@ -27,6 +27,9 @@ class Connection {
   /// The request that `packet` replies to; nothing for any other subject.
   [[nodiscard]] std::optional<std::uint64_t> request_of(const Packet& packet) const;
 
+  /// From now on, `receive` also returns what is published to `subject`.
+  [[nodiscard]] Result<void> listen(const std::string& subject);
+
   /// Blocking: while the server does not read, up to `connect_timeout`.
   /// Errors: nothing of `packet` left. A write that fails is reported by `receive`.
   [[nodiscard]] Result<void> publish(Packet packet);
@@ -44,14 +47,16 @@ class Connection {
  private:
   class Inbox;
   explicit Connection(Client client);
-  [[nodiscard]] natsStatus subscribe();
+  using Subscription = std::unique_ptr<natsSubscription, void (*)(natsSubscription*)>;
+  [[nodiscard]] natsStatus open_inbox();
+  [[nodiscard]] natsStatus subscribe(const std::string& subject);
   void discard(Packet packet);
   [[nodiscard]] natsStatus last_error() const;
 
   std::shared_ptr<Inbox> inbox_;
   std::string prefix_;  // of reply subjects
-  // Before the client, so that it is destroyed after the close and has nothing to write.
-  std::unique_ptr<natsSubscription, void (*)(natsSubscription*)> subscription_;
+  // Before the client, so that they are destroyed after the close and have nothing to write.
+  std::vector<Subscription> subscriptions_;
   Client client_;
   natsStatus failure_ = NATS_OK;
   std::vector<Packet> spent_;  // published, and not yet destroyed

@@ -8,19 +8,21 @@
 #include <sstream>
 #include <utility>
 
+#include "base/derived_id.hpp"
+#include "base/try.hpp"
 #include "connectors/common/option_checks.hpp"
 #include "connectors/common/pull_consumer.hpp"
 #include "connectors/common/server_url.hpp"
 #include "connectors/nats/jetstream_reply.hpp"
 #include "connectors/nats/nats_connection.hpp"
 #include "connectors/nats/nats_errors.hpp"
+#include "connectors/nats/reading_turn.hpp"
 
 namespace postrider {
 namespace nats {
 namespace {
 
 constexpr milliseconds status_patience{1'000};  // beyond the expiry of a request
-constexpr milliseconds redelivery_slack{500};   // for the server's timer behind ack_wait
 constexpr int reports_per_ack_wait = 3;
 constexpr std::uint64_t state_request = 0;  // pull requests count from 1
 
@@ -124,10 +126,10 @@ class GapCounter {
   std::int64_t sequence_;
 };
 
-/// JetStream hands out new messages while those of a dead client wait for their ack_wait to pass.
-milliseconds wait_for_redeliveries(const ConsumerState& consumer) {
-  const bool could_overtake = consumer.ack_pending > 0 && consumer.max_ack_pending != 1;
-  return could_overtake ? consumer.ack_wait + redelivery_slack : milliseconds(0);
+/// The start of the subjects on which all clients of the consumer listen. It has the form of any
+/// other inbox, and only the server publishes there, so a user needs no further permission.
+std::string common_inbox(const NatsConsumerOptions& options) {
+  return "_INBOX." + derived_id(options.stream, options.consumer, "turn") + '.';
 }
 
 class PullSubscription final : public pull::Subscription {
@@ -137,7 +139,8 @@ class PullSubscription final : public pull::Subscription {
 
   Result<pull::Fetched> fetch(pull::Demand demand, const Bell& bell,
                               milliseconds patience) override {
-    if (demand.messages > 0 && awaited_ == 0 && (!options_.ordered || first_pull_.passed())) {
+    if (options_.ordered) POSTRIDER_TRY(announce());
+    if (demand.messages > 0 && awaited_ == 0 && (!options_.ordered || turn_.may_read())) {
       if (auto asked = ask(demand.messages); !asked) return asked.error();
     }
     std::vector<Packet> packets;
@@ -174,6 +177,12 @@ class PullSubscription final : public pull::Subscription {
   void leave(Deadline /*deadline*/) override {}
 
  private:
+  Result<void> announce() {
+    const auto announcement = turn_.announcement();
+    if (!announcement) return {};
+    return connection_.publish(Packet(api_subject("INFO", options_), common_ + *announcement, ""));
+  }
+
   Result<void> ask(std::size_t count) {
     if (consumer_.max_batch > 0)
       count = std::min(count, static_cast<std::size_t>(consumer_.max_batch));
@@ -192,6 +201,11 @@ class PullSubscription final : public pull::Subscription {
       const auto state = consumer_state_of(packet);
       if (!state) return state.error();
       undelivered_ = state->undelivered;
+      return {};
+    }
+    if (packet.reply().empty() && packet.subject().starts_with(common_)) {
+      turn_.on_heard(packet.subject().substr(common_.size()),
+                     POSTRIDER_TRY(consumer_state_of(packet)));
       return {};
     }
     if (packet.reply().empty()) {
@@ -218,7 +232,8 @@ class PullSubscription final : public pull::Subscription {
 
   const NatsConsumerOptions options_;
   const ConsumerState consumer_;
-  const Deadline first_pull_ = Deadline::after(wait_for_redeliveries(consumer_));
+  const std::string common_ = common_inbox(options_);
+  ReadingTurn turn_{std::to_string(system_random()->next()), options_.progress_interval, consumer_};
   Connection connection_;
   GapCounter gaps_{consumer_};
   std::int64_t undelivered_ = consumer_.undelivered;
@@ -260,6 +275,7 @@ Result<std::unique_ptr<pull::Subscription>> subscribe(const NatsConsumerOptions&
   if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
   auto connection = Connection::open(options);
   if (!connection) return connection.error();
+  if (options.ordered) POSTRIDER_TRY(connection->listen(common_inbox(options) + '*'));
   const auto consumer = look_up(*connection, options);
   if (!consumer) return consumer.error();
   if (auto fits = broker::require_none(mismatches(*consumer, options)); !fits) return fits.error();

@@ -50,6 +50,7 @@ Result<ConsumerSource> nats_consumer(const std::string& url, const ConsumerOptio
   nats.credentials_file = given.nats_credentials_file;
   nats.stream = given.queue;
   nats.consumer = given.group;
+  nats.ordered = given.ordered;
   return validated_consumer(url, given.queue, nats, make_nats_consumer);
 }
 

@@ -57,6 +57,7 @@ Result<ConsumerSource> redis_consumer(const std::string& url, const ConsumerOpti
   set_connection(redis, url, given);
   redis.stream = given.queue;
   redis.group = given.group;
+  redis.ordered = given.ordered;
   if (given.takeover_after > 0ms) redis.claim_after = given.takeover_after;
   return validated_consumer(url, given.queue, redis, make_redis_consumer);
 }

@@ -242,7 +242,7 @@ void JobKeeper::decide(const Job& job, const DispatchId& dispatch, const Attempt
 // The destination was at fault, so no attempt is used. A worker that has the task all the same
 // keeps it.
 void JobKeeper::take_back(const Attempt& attempt, std::string_view code) {
-  decide(attempt.job, attempt.dispatch_id, Interrupted{});
+  decide(attempt.job, attempt.dispatch_id, not_begun);
   auto& update = ends_.back().update;
   update.unless_started = true;
   update.interruptions = attempt.job.interruptions;

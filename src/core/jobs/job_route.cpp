@@ -34,7 +34,7 @@ JobRoute::JobRoute(const Route& route)
       unique_key_(EventTemplate::parse("unique_key", route.job->unique_key).value()),
       fairness_key_(EventTemplate::parse("fairness_key", route.job->fairness_key).value()) {
   pattern_.route = route.name;
-  if (is_subscriber(route)) own_key_prefix_ = own_key_prefix(route.name);
+  own_key_prefix_ = own_key_prefix(subscriber_route_name(route.job->job));
   pattern_.retry_delays = route.retry_delays;
   pattern_.timeout = route.timeout;
   pattern_.on_failed = route.on_failed;
@@ -52,7 +52,7 @@ NewDelivery JobRoute::delivery_of(const Event& event, DeliveryId id) const {
   const auto set_key = [&](std::string_view name, const EventTemplate& from, std::string& key) {
     key = fill_in(from, event);
     // Aggregates whose long ids begin alike then share a key, which still keeps each one's order.
-    if (!own_key_prefix_.empty() && key.starts_with(own_key_prefix_))
+    if (key.starts_with(own_key_prefix_))
       key.resize(utf8_prefix(key, own_key_prefix_.size() + own_key_bytes).size());
     if (key.size() <= JobPolicy::most_key_bytes) return;
     fail(delivery, job_code::key_too_long, too_long(name, key));

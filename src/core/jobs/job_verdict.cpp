@@ -10,7 +10,6 @@
 #include "core/jobs/job_expiry.hpp"
 #include "core/jobs/job_hooks.hpp"
 #include "core/jobs/job_isolation.hpp"
-#include "values/subscriber.hpp"
 
 namespace postrider::core {
 namespace {
@@ -20,6 +19,8 @@ constexpr milliseconds longest_release_delay{60'000};
 /// This is enough for `check` to report the job, and leaves its handler the other snoozes.
 constexpr int max_counted_refusals = 10;
 constexpr std::string_view suspect_detail = "its process crashed or froze; no attempt was used";
+constexpr std::string_view may_have_run_detail =
+    "its only attempt was cut short, and may have had its effect; check that before you retry it";
 constexpr std::string_view unasked_code = "cancelled_unasked";
 constexpr std::string_view unasked_detail = "the handler stopped although nobody had asked it to";
 
@@ -116,12 +117,14 @@ class Judgement {
   }
 
   void judge(const WorkerDeath& death) {
-    const auto failure = failure_of(death);
+    auto failure = failure_of(death);
     update_.result = std::string(failure.code);
     if (!failure.detail.empty()) update_.result += ":" + failure.detail;
     ++update_.deaths;
-    const bool may_retry =
-        job_->on_worker_death == OnWorkerDeath::retry && job_->deaths < job_->max_deaths;
+    const bool has_vanished = death == WorkerDeath{};
+    if (has_vanished && runs_only_once(*job_)) failure.detail = may_have_run_detail;
+    const bool may_retry = (job_->on_worker_death == OnWorkerDeath::retry || has_vanished) &&
+                           job_->deaths < job_->max_deaths;
     if (may_retry) return use_attempt(failure, std::nullopt);
     fail(failure);
   }
@@ -131,9 +134,10 @@ class Judgement {
     use_attempt({job_code::timed_out, "no result before the deadline"}, std::nullopt);
   }
 
-  void judge(const Interrupted&) {
+  void judge(const Interrupted& interrupted) {
     update_.result = job_code::interrupted;
     if (job_->cancel_requested) return cancel();
+    if (interrupted.may_have_begun && runs_only_once(*job_)) return fail_in_doubt();
     ++update_.interruptions;
     if (const int crashes = crashes_seen(*job_); crashes > 0)
       return wait(milliseconds::zero(), {suspect_code(crashes), std::string(suspect_detail)});
@@ -176,13 +180,12 @@ class Judgement {
 
   void snooze(milliseconds delay, const Failure& why) {
     if (job_->cancel_requested) return cancel();
-    // As a dead letter, it would be overtaken by the events that wait for its subscriber to return.
-    if (why.code == job_code::no_handler && is_subscriber(*job_)) {
+    // A deployment ends this wait, however long that takes.
+    if (why.code == job_code::no_handler || why.code == job_code::invalid_payload) {
       update_.snoozes = std::min(job_->snoozes + 1, max_counted_refusals);
       return wait(bounded(delay), why);
     }
-    if (why.code == job_code::invalid_payload && job_->snoozes >= JobOutcome::most_payload_snoozes)
-      return fail(why);
+    if (why.code == job_code::database_failed && runs_only_once(*job_)) return fail_in_doubt();
     if (job_->snoozes >= JobOutcome::most_snoozes) {
       return fail({job_code::snoozed_too_often,
                    std::to_string(job_->snoozes) + " times; use retry, or longer delays"});
@@ -206,6 +209,8 @@ class Judgement {
     ++update_.attempts;
     set_failure(failure);
   }
+
+  void fail_in_doubt() { fail({job_code::may_have_run, std::string(may_have_run_detail)}); }
 
   void cancel() {
     update_.status = DeliveryStatus::cancelled;
@@ -239,7 +244,7 @@ JobUpdate judge_job(const Job& job, const DispatchId& dispatch, const AttemptEnd
 
 JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
                         const std::optional<WorkerId>& worker) {
-  if (job.max_deaths == 0 && std::holds_alternative<WorkerDeath>(end))
+  if (!survives_crashes(job) && std::holds_alternative<WorkerDeath>(end))
     return judge_job(job, dispatch, end, worker);
   auto update = judge_job(job, dispatch, Interrupted{}, worker);
   if (update.status != DeliveryStatus::pending) return update;
@@ -254,7 +259,7 @@ JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const Attemp
 }
 
 JobUpdate judge_not_started(const Job& job, const DispatchId& dispatch, const WorkerId& worker) {
-  auto update = judge_job(job, dispatch, Interrupted{}, worker);
+  auto update = judge_job(job, dispatch, not_begun, worker);
   if (update.status != DeliveryStatus::pending) return update;
   update.result = job_code::not_started;
   update.interruptions = job.interruptions;

@@ -10,14 +10,25 @@
 
 namespace postrider::core {
 
+inline constexpr Interrupted not_begun{.may_have_begun = false};
+
+/// A job with a single attempt never starts a second time, unless its handler snoozes.
+[[nodiscard]] inline bool runs_only_once(const Job& job) {
+  return job.retry_delays.empty();
+}
+
+[[nodiscard]] inline bool survives_crashes(const Job& job) {
+  return job.max_deaths > 0 && !runs_only_once(job);
+}
+
 /// Judges how the attempt `dispatch` of `job` ended, which `worker` ran if that is known.
 ///
 /// - done completes; fail fails; cancelled, and any end but done after a cancel request, cancels.
 /// - retry, timed out and a refused hand-over use an attempt: pending after the next delay (or the
 ///   handler's own) while one is left, else failed.
-/// - snooze uses none, at most `JobOutcome::most_snoozes` times. With the code invalid_payload
-///   the job fails sooner, and keeps that code. With database_failed, repetitions wait longer.
-/// - interrupted uses none and is due at once.
+/// - snooze uses none, at most `JobOutcome::most_snoozes` times. The codes no_handler and
+///   invalid_payload have no limit. With database_failed, repetitions wait longer.
+/// - interrupted uses none and is due at once, unless the job `runs_only_once` and may have begun.
 /// - a death follows `on_worker_death`: failed, or an attempt is used while `max_deaths` lasts.
 ///   Codes: worker_died with the signal in the detail, oom_killed, exited_without_result.
 ///
@@ -27,8 +38,8 @@ namespace postrider::core {
                                   const std::optional<WorkerId>& worker = std::nullopt);
 
 /// Judges an attempt whose process crashed or froze, maybe by no fault of this job. It is charged
-/// nothing, and its code records the suspicion; see job_isolation.hpp. A job whose `max_deaths` is
-/// 0 must not run again after any crash, and fails.
+/// nothing, and its code records the suspicion; see job_isolation.hpp. A job that must not run
+/// again after any crash fails.
 [[nodiscard]] JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch,
                                       const AttemptEnd& end, const std::optional<WorkerId>& worker);
 

@@ -16,6 +16,7 @@ using Kind = InboxOutcome::Kind;
 constexpr int least_crashes = 2;
 // Other receivers leave a message alone for so long, in which its own takes the row's lock.
 constexpr milliseconds least_crash_delay{1'000};
+constexpr milliseconds missing_handler_delay{15'000};
 
 std::optional<milliseconds> next_delay(int attempts, const ReceiverOptions& options) {
   const auto index = static_cast<std::size_t>(attempts);
@@ -96,10 +97,10 @@ InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts, const Receiv
         return pending(again ? inbox_code::unfinished : job_code::crash_suspect, attempts);
       }
       return retried(outcome.code, outcome.delay, attempts, options);
+    case Kind::snoozed:
+      return pending(outcome.code.empty() ? inbox_code::snoozed : std::string_view(outcome.code),
+                     attempts, outcome.delay.value_or(missing_handler_delay));
     case Kind::rejected:
-      // A consumer seldom handles every type of its stream, and the others must not block it.
-      if (outcome.code == job_code::no_handler) return set_aside(outcome.code, attempts + 1);
-      break;
     case Kind::processed:
     case Kind::duplicate:
       break;

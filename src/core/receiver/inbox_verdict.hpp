@@ -27,6 +27,7 @@ struct InboxOutcome {
     content_conflict,     ///< another message had its id
     older_than_receipts,  ///< the purge may have deleted its receipt
     undecodable,
+    snoozed,   ///< the handler has put it off, or there is no handler yet
     refused,   ///< the handler may succeed later
     rejected,  ///< the handler never will
   };

@@ -195,7 +195,23 @@ void DeliveryResults::park(ItemId id) {
   ++pass_.report().parked;
   auto row = new_row(item, DeliveryStatus::pending);
   if (item.row_instead) row.available_in = item.row_instead->delay;
-  insert_row(id, std::move(row), true);
+  // A delayed event waits outside its lane. One with a version keeps its place, because a receiver
+  // would take its absence for a gap.
+  const bool steps_aside = row.available_in.count() > 0 && !item.event->aggregate_version;
+  if (steps_aside) row.ordering_key.reset();
+  insert_row(id, std::move(row), !steps_aside);
+}
+
+bool DeliveryResults::rejoin_lane(ItemId id) {
+  const auto& item = deliveries_.at(id);
+  if (item.key || !item.event->available_at || item.row->dispatch_id) return false;
+  auto update = new_update(item, DeliveryStatus::pending);
+  update.ordering_key = ordering_key(route_of(item).order, *item.event);
+  if (!update.ordering_key) return false;
+  update_row(id, std::move(update), false);
+  due_.poll_by(pass_.now());
+  if (!pass_.is_loop()) due_.require();
+  return true;
 }
 
 void DeliveryResults::leave_row(ItemId id) {

@@ -34,6 +34,10 @@ class DeliveryResults {
   void store_instead(ItemId id);
   /// Leaves the delivery in the database as a pending row, without using an attempt.
   void park(ItemId id);
+  /// If the row is that of a delayed event, which has waited outside its lane, this gives it its
+  /// key, forgets it and returns true. A later poll reads it in its turn.
+  /// Requires: the item has a row that is due, and is not queued.
+  bool rejoin_lane(ItemId id);
   /// Leaves a delivery that has a row in the database as it is.
   void leave_row(ItemId id);
   /// Lets a delivery that was sent await its outcome as a row, so that nothing else waits with it.

@@ -214,7 +214,6 @@ bool EventRouter::add_stored(std::vector<DueDelivery>& deliveries) {
 }
 
 void EventRouter::enqueue_stored(std::size_t route, DueDelivery& due) {
-  ++pass_.report().due;
   const auto bytes = ByteBudget::size_of(*due.event);
   auto& item =
       deliveries_.add(route, std::move(due.event), bytes, leases_.lease_for(route, due.partition));
@@ -223,6 +222,8 @@ void EventRouter::enqueue_stored(std::size_t route, DueDelivery& due) {
   item.attempts = due.delivery.attempts;
   item.ambiguous = item.maybe_duplicate = due.delivery.ambiguous;
   deliveries_.set_row(id, std::make_shared<const Delivery>(std::move(due.delivery)));
+  if (due.malformed.empty() && results_.rejoin_lane(id)) return;
+  ++pass_.report().due;
   if (!due.malformed.empty()) {
     const std::string_view code = due.event_missing ? "event_missing" : job_code::undecodable;
     hold_back(item, {Outcome::rejected(code, due.malformed)});

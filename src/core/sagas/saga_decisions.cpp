@@ -1,5 +1,6 @@
 #include "core/sagas/saga_decisions.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <postrider/codec.hpp>
@@ -152,6 +153,23 @@ Result<SagaChange> deliver(const DefinitionLookup& lookup, SagaInstance instance
   } else {
     drain_held(*lookup.definition, change);
   }
+  return change;
+}
+
+std::optional<SagaChange> extend_timeout(const SagaInstance& instance, const SagaTimer& timer,
+                                         std::optional<Timestamp> left_at, Timestamp now) {
+  auto command = timer.command.value();
+  // Nothing records when a route has sent what it was owed, so that time then starts now.
+  const auto start = left_at && !command.was_waiting ? std::min(*left_at, now) : now;
+  const auto rest = std::chrono::ceil<milliseconds>(start + command.timeout - now);
+  if (rest <= command.timeout / 10) return std::nullopt;  // Every command takes a moment to leave.
+  SagaChange change(instance, now);
+  change.result = SagaResult::held;
+  change.set_timer(TimerKind::timeout, timer.step, rest);
+  if (left_at) return change;
+  if (!std::exchange(command.was_waiting, true))
+    change.record("timer", timer.step, "the timeout starts when the command has left");
+  change.instance.progress.timers.back().command = std::move(command);
   return change;
 }
 

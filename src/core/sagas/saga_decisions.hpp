@@ -57,6 +57,13 @@ struct DefinitionLookup {
 Result<SagaChange> deliver(const DefinitionLookup& lookup, SagaInstance instance,
                            const SagaInput& input, Timestamp now);
 
+/// Sets a timeout that is due again, if its command has not had the whole time. `left_at` is empty
+/// if the command has not left. Requires: the timer has a command.
+[[nodiscard]] std::optional<SagaChange> extend_timeout(const SagaInstance& instance,
+                                                       const SagaTimer& timer,
+                                                       std::optional<Timestamp> left_at,
+                                                       Timestamp now);
+
 /// The input that a reply or a timer event stands for.
 [[nodiscard]] SagaInput reply_input(const Headers& headers, const std::string& payload);
 [[nodiscard]] SagaInput timer_input(const Headers& headers);

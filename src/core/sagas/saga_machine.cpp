@@ -34,7 +34,7 @@ void SagaChange::record(std::string_view what, std::string_view step, std::strin
                      clean_text(note, most_note_bytes)});
 }
 
-// No aggregate: on an ordered route a delayed timer would hold back everything behind it.
+// No aggregate: on an ordered route, one dead letter would hold back everything behind it.
 NewEvent& SagaChange::emit(std::string_view what) {
   auto& event = events.emplace_back();
   event.type = saga_event_type(instance.saga, what);
@@ -208,7 +208,10 @@ Result<void> SagaMachine::send(Index step, const StepFunctions& functions) {
   if (is(step, undo_failed)) {
     schedule_slow_undo(step);
   } else if (declared.timeout > milliseconds::zero()) {
+    const auto index = change_.events.size() - 1;
     change_.set_timer(TimerKind::timeout, declared.name, declared.timeout);
+    progress_.timers.back().command = TimedCommand{{}, declared.timeout};
+    change_.timed_commands[progress_.last_generation] = index;
   }
   return {};
 }
@@ -232,6 +235,9 @@ void SagaMachine::turn_back(std::string_view code) {
   change_.instance.finished_at.reset();
   std::erase_if(progress_.timers,
                 [](const SagaTimer& timer) { return timer.kind == TimerKind::deadline; });
+  // The undo of earlier steps must not wait for an action that cannot leave.
+  for (auto& timer : progress_.timers)
+    timer.command.reset();
   change_.enter(SagaState::compensating, "");
 }
 

@@ -19,6 +19,7 @@
 /// An operator's process lacks the definition's functions, so it does the first half only.
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,9 @@ struct SagaChange {
   SagaInstance instance;
   Timestamp now;
   std::vector<NewEvent> events;
+  /// For the generation of each new timer with a command, that command's index in `events`. Whoever
+  /// stores the change gives the event an id, and writes it into the timer.
+  std::map<std::int64_t, std::size_t> timed_commands;
   std::vector<SagaHistoryEntry> history;
   SagaResult result = SagaResult::applied;
 

@@ -5,6 +5,7 @@
 #include "core/jobs/job_isolation.hpp"
 #include "core/jobs/job_notices.hpp"
 #include "core/jobs/job_verdict.hpp"
+#include "values/unplanned_end.hpp"
 
 namespace postrider::core {
 namespace {
@@ -14,17 +15,28 @@ constexpr int kill_signal = 9;
 constexpr int terminate_signal = 15;
 // What a shell makes of a command that ended by a signal.
 constexpr int shell_signal_base = 128;
-// A job without a handler is snoozed for 15 seconds, so its warning comes every five minutes.
-constexpr int snoozes_per_warning = 20;
 
-// It says that it stopped because it was asked to; no operator has cancelled the job. After a stop
+// It may have stopped because it was asked to, and no operator has cancelled the job. After a stop
 // for an outage, any failure may be the outage's, such as a timeout of the handler's own pool.
 bool obeyed_stop(const AttemptFacts& attempt, const AttemptEnd& reported) {
   const auto* outcome = std::get_if<JobOutcome>(&reported);
   if (outcome == nullptr || !attempt.stop_asked || attempt.job.cancel_requested) return false;
-  const bool failed =
-      outcome->kind == JobOutcome::Kind::retry || outcome->kind == JobOutcome::Kind::fail;
-  return outcome->kind == JobOutcome::Kind::cancelled || (attempt.cut_off && failed);
+  return may_follow_from_stop(*outcome) ||
+         (attempt.cut_off && outcome->kind == JobOutcome::Kind::fail);
+}
+
+bool is_completion(const AttemptEnd& end) {
+  const auto* outcome = std::get_if<JobOutcome>(&end);
+  return outcome != nullptr && outcome->kind == JobOutcome::Kind::done;
+}
+
+// An endpoint that has broken off, or whose proxy has given up on it, may have done the work.
+bool may_have_reached_handler(const AttemptEnd& end) {
+  const auto* outcome = std::get_if<JobOutcome>(&end);
+  if (outcome == nullptr) return true;
+  const auto& code = outcome->code;
+  return code == "connection_lost" || code == "http_502" || code == "http_504" ||
+         code == "html_page";
 }
 
 bool ended_by_our_signal(const AttemptFacts& attempt, const AttemptEnd& reported) {
@@ -67,7 +79,7 @@ bool AttemptJudge::on_ended(AttemptFacts&& attempt, const AttemptEnd& end, EndCa
     return false;
   } else if (returned) {
     decide_not_started(attempt.job, attempt.about);
-  } else if (attempt.overdue && !attempt.lost) {
+  } else if (attempt.overdue && !attempt.lost && !is_completion(end)) {
     decide_unfinished(attempt, TimedOut{});
     if (reported && !attempt.logged_stale) results_.on_late_report(attempt.about);
   } else {
@@ -83,8 +95,9 @@ void AttemptJudge::decide_by_cause(AttemptFacts&& attempt, const AttemptEnd& end
     case EndCause::handler_unavailable:
       return blame_handler(attempt, end, milliseconds::zero());
     case EndCause::handler_suspect:
+      if (runs_only_once(job) && may_have_reached_handler(end)) break;
       // An endpoint is often stopped together with its worker.
-      if (phase_.shuts_down()) return decide(job, attempt.about, Interrupted{});
+      if (phase_.shuts_down()) return decide(job, attempt.about, not_begun);
       if (circuit_.blames_job(job.delivery_id, has_company)) break;
       return blame_handler(attempt, end, circuit_.suspect_delay(job));
     case EndCause::stop_signal:
@@ -108,7 +121,7 @@ void AttemptJudge::decide(const Job& job, Notice about, const AttemptEnd& end, b
   const auto* outcome = std::get_if<JobOutcome>(&end);
   if (outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze) {
     kind = Kind::snoozed;
-    if (outcome->code == job_code::no_handler && job.snoozes % snoozes_per_warning == 0) {
+    if (outcome->code == job_code::no_handler && job.snoozes == 0) {
       step_.log_about(about, NoticeKind::handler_missing,
                       "this worker has no handler for the job, which waits for one that has; check "
                       "the job's name, and that its handler is registered");
@@ -123,7 +136,7 @@ void AttemptJudge::decide(const Job& job, Notice about, const AttemptEnd& end, b
 // The report of a start can be lost in the crash, so a job that must never run twice is not spared.
 void AttemptJudge::decide_unfinished(const AttemptFacts& attempt, const AttemptEnd& end) {
   const bool crashed = std::holds_alternative<WorkerDeath>(end);
-  const bool may_have_run = crashed && attempt.job.max_deaths == 0;
+  const bool may_have_run = crashed && !survives_crashes(attempt.job);
   if (attempt.waits && !may_have_run) return decide_not_started(attempt.job, attempt.about);
   if (attempt.suspected) return decide_suspect(attempt, end);
   if (attempt.cut_off && !crashed)
@@ -155,7 +168,7 @@ void AttemptJudge::decide_stray(const StoredAttempt& stray) {
 void AttemptJudge::blame_handler(const AttemptFacts& attempt, const AttemptEnd& end,
                                  milliseconds delay) {
   const auto failure = judge_job(attempt.job, *attempt.about.dispatch_id, end);
-  auto update = judge_job(attempt.job, *attempt.about.dispatch_id, Interrupted{}, worker_);
+  auto update = judge_job(attempt.job, *attempt.about.dispatch_id, not_begun, worker_);
   if (update.status == DeliveryStatus::pending) {
     update.available_in = delay;
     if (!shares_process_ || crashes_seen(attempt.job) == 0)
@@ -168,7 +181,8 @@ void AttemptJudge::blame_handler(const AttemptFacts& attempt, const AttemptEnd& 
 }
 
 void AttemptJudge::release(JobUpdate&& update, Notice about) {
-  const auto kind = phase_.shuts_down() ? Kind::released_by_stop : Kind::released;
+  auto kind = phase_.shuts_down() ? Kind::released_by_stop : Kind::released;
+  if (update.status == DeliveryStatus::failed) kind = Kind::reported;
   results_.add(std::move(update), kind, std::move(about));
 }
 

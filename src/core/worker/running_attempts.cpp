@@ -32,7 +32,7 @@ void RunningAttempts::open(Task&& task, Instant fetched_at, bool by_ticket) {
   attempt.bytes = task_bytes(task);
   bytes_ += attempt.bytes;
   if (member_ != nullptr) member_->on_opened(task.job.queue, attempt.bytes, step_.now());
-  if (task.job.serial) plan_hold(attempt);
+  plan_hold(attempt);
   attempt.waits = abilities_.shares_process && suspicion_of(task.job) != JobSuspicion::none;
   if (!attempt.waits) return hand_over(attempt, std::move(task));
   attempt.hold_at = step_.now() + std::min(options_.heartbeat, attempt.timeout / 2);
@@ -104,7 +104,6 @@ void RunningAttempts::on_started(const worker_input::Started& report) {
   if (!waited) return;
   attempt->started_at = step_.now();
   if (*waited > StartLine::prompt) restart_timeout(*attempt, step_.now());
-  if (!attempt->postponed && !attempt->job.serial) attempt->hold_at = Instant::max();
   set_timer(*attempt);
 }
 
@@ -136,12 +135,12 @@ void RunningAttempts::on_extended(const worker_input::Extended& extended) {
   const auto stored = extended.asked_at + extended.until_timeout;
   if (attempt.postponed && stored < attempt.deadline) return;
   attempt.deadline = stored;
-  if (!attempt.overdue && attempt.job.serial) plan_hold(attempt);
+  if (!attempt.overdue) plan_hold(attempt);
   set_timer(attempt);
 }
 
-// A job reaper would end the attempt at its stored deadline, although it has begun late or has to
-// keep its serial key. Most attempts end long before that, and cost nothing here.
+// A job reaper would end the attempt at its stored deadline, and its retry would start beside it.
+// Most attempts end long before that, and cost nothing here.
 void RunningAttempts::plan_hold(Attempt& attempt) const {
   const auto left = attempt.deadline - step_.now();
   attempt.held = false;
@@ -200,11 +199,7 @@ void RunningAttempts::time_out(Attempt& attempt) {
   if (attempt.deadline > step_.now()) return;
   // In a frozen process the attempt may never have begun.
   if (!watch_.responsive()) on_process_failed();
-  if (attempt.job.serial) {
-    attempt.overdue = true;
-  } else {
-    decide(attempt, TimedOut{});
-  }
+  attempt.overdue = true;
   stop(attempt, options_.kill_grace);
 }
 

@@ -31,7 +31,7 @@ WorkerAbilities with_max_slots(WorkerAbilities abilities, std::size_t slots) {
 std::optional<AttemptEnd> end_before_start(const Task& task, Instant::duration age,
                                            bool may_start) {
   if (task.expired) return expired_outcome();
-  if (!may_start || task.job.cancel_requested) return Interrupted{};
+  if (!may_start || task.job.cancel_requested) return not_begun;
   if (age >= task.until_timeout) return TimedOut{};
   if (task.malformed.empty()) return std::nullopt;
   return JobOutcome{JobOutcome::Kind::fail, std::string(job_code::undecodable), task.malformed,

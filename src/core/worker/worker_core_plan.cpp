@@ -109,7 +109,7 @@ void WorkerCore::advance_suspect() {
   // It would wait for its own database, and meanwhile keep the other stores from working.
   const bool blocks_group = member_ != nullptr && calls_.store_fails();
   if (blocks_group || phase_.shuts_down() || !attempts_.suspect_may_wait()) {
-    worker_input::Ended given_back{suspect->dispatch_id, Interrupted{}};
+    worker_input::Ended given_back{suspect->dispatch_id, Interrupted{.may_have_begun = false}};
     on(given_back);
   } else if (suspect_start_at() <= step_.now()) {
     attempts_.start_suspect();

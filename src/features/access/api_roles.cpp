@@ -12,8 +12,9 @@ namespace {
 
 /// Returns the names of our tables, views and sequences, without the prefix and with commas.
 SqlParameters own_relations() {
-  // No role needs a privilege on the sequences of identity columns.
-  std::set<std::string> names{"inbox_messages_id_seq", "postrider_audit_id_seq"};
+  // No role needs a privilege on these.
+  std::set<std::string> names{"inbox_messages_id_seq", "outbox_aggregate_claims",
+                              "postrider_audit_id_seq"};
   for (const auto role : role_names) {
     for (const auto& right : rights_needed(role, SqlDialect::postgres))
       names.insert(right.table);

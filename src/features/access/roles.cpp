@@ -18,14 +18,14 @@ struct TableRights {
 // clang-format off
 constexpr TableRights rights_by_table[] = {
   //                           writer relay   worker inbox   saga    mon. read operator jobs
-  {"outbox_events",           {"si",  "SiuD", "Si",  "",     "i",    "s", "S", "SIUD", "SIu"}},
+  {"outbox_events",           {"si",  "SiuD", "Si",  "",     "si",   "s", "S", "SIUD", "SIu"}},
   {"outbox",                  {"i",   "",     "",    "",     "",     "",  "",  "",     "i"}},
   {"outbox_unrouted",         {"",    "S",    "",    "",     "",     "s", "S", "S",    ""}},
-  {"outbox_routed_ranges",    {"",    "SID",  "",    "",     "",     "S", "S", "SID",  ""}},
+  {"outbox_routed_ranges",    {"",    "SID",  "",    "",     "S",    "S", "S", "SID",  ""}},
   {"outbox_events_seq",       {"N",   "SN",   "N",   "",     "N",    "S", "S", "SN",   "N"}},
   {"outbox_aggregates",       {"SIU", "SIUD", "",    "",     "",     "",  "",  "SIUD", "SIU"}},
   {"outbox_keys",             {"SI",  "SUD",  "",    "",     "",     "",  "S", "SIUD", "SI"}},
-  {"outbox_deliveries",       {"",    "SIUD", "SU",  "",     "",     "S", "S", "SIUD", "SIU"}},
+  {"outbox_deliveries",       {"",    "SIUD", "SU",  "",     "s",    "S", "S", "SIUD", "SIU"}},
   {"outbox_partitions",       {"",    "SU",   "S",   "S",    "",     "S", "S", "SU",   "S"}},
   {"outbox_routes",           {"",    "SID",  "S",   "",     "",     "S", "S", "SID",  "S"}},
   {"outbox_route_health",     {"",    "SIUD", "",    "",     "",     "S", "S", "S",    ""}},
@@ -34,7 +34,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_route_absences",   {"",    "SIUD", "",    "",     "",     "S", "S", "SIUD", ""}},
   {"outbox_route_holders",    {"",    "SIUD", "",    "",     "",     "S", "S", "SIUD", ""}},
   {"outbox_route_gaps",       {"",    "SI",   "",    "",     "",     "",  "S", "SI",   ""}},
-  {"outbox_owed",             {"",    "SIUD", "",    "",     "",     "S", "S", "SIUD", ""}},
+  {"outbox_owed",             {"",    "SIUD", "",    "",     "S",    "S", "S", "SIUD", ""}},
   {"outbox_stored_routes",    {"",    "SIU",  "",    "",     "",     "S", "S", "SIU",  ""}},
   {"outbox_store_names",      {"",    "SIU",  "S",   "S",    "S",    "S", "S", "S",    "S"}},
   {"outbox_throttles",        {"",    "SIU",  "",    "",     "",     "S", "S", "SD",   ""}},
@@ -91,6 +91,8 @@ std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
       if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
+      if (table == "outbox_deliveries")
+        return {"event_seq", "kind", "status", "attempts", "finished_at"};
       if (table == "outbox_job_schedules")
         return {"name",           "cron",      "time_zone",    "job",         "queue",  "next_at",
                 "declared_until", "paused_at", "last_slot_at", "last_job_id", "problem"};

@@ -459,8 +459,15 @@ void AdoptionPreview::object_once(const AdoptionPlan& plan, std::string text) {
 }
 
 std::optional<std::string> order_problem(const AdoptedTable& table) {
-  if (!table.has("aggregate_id") || is_counted(table) || table.has_storage_order())
-    return std::nullopt;
+  if (!table.has("aggregate_id")) return std::nullopt;
+  if (const auto* key = table.column("key");
+      RowSql(table).order_field() == "key" && !key->counter) {
+    return fmt::format(
+        "The key {0} may come from blocks of numbers, so the events of one aggregate could change "
+        "places. If it always ascends, add --map order={0}. {1}",
+        key->name, counter_advice(table));
+  }
+  if (is_counted(table) || table.has_storage_order()) return std::nullopt;
   const auto scattering = table.scattering_column();
   return fmt::format(
       "{}, so the events of one aggregate could change places. {}",

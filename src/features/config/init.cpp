@@ -54,11 +54,10 @@ to = {to}   # file:PATH, stdout:, amqp://user@host/vhost, https://host/path
 # events = ["order.placed"]
 # job = "reserve_stock"         # The job's name, which selects its handler.
 # queue = "shipping"            # The queue in which the jobs wait.
-# retry_delays = ["1m", "10m"]
+# order = "aggregate"           # The jobs of one aggregate run in order, unless this is "none".
+# retry_delays = ["1m", "10m"]  # By default, a job is retried for a day.
 # timeout = "10m"
-# on_worker_death = "fail"      # After a worker crash: fail, or retry up to max_deaths times.
 # failed_event = "shipping.failed"   # An event that is written when the job fails permanently.
-# serial_key = "{{aggregate_id}}" # Jobs with the same key run one after another.
 
 [log]
 # level = "info"        # debug, info, warning or error

@@ -90,7 +90,7 @@ void add_receive(Command app) {
       "Types of messages that a client's inbox may commit together, or * for all");
   add("--timeout", chosen.timeout, "DURATION", "Timeout of one attempt [default: 10m]");
   add("--retry-delays", chosen.retry_delays, "LIST",
-      "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");
+      "Delay before each retry, or none [default: 1s,5s,30s,2m,10m,30m, then 1h for a day]");
   add("--sagas", chosen.sagas, "FILE",
       "Pass the messages to the sagas that this TOML file defines");
   add_handler_options(receive, chosen);

@@ -16,13 +16,34 @@ namespace {
 
 using observe::Backlog;
 
+/// During a rolling deployment, a message may briefly have no handler.
+constexpr milliseconds deployment_time = std::chrono::minutes(1);
+/// By default, a message has failed six times after so long.
+constexpr milliseconds failing_time = std::chrono::minutes(13);
+
 auto count_columns(StoredCounts& row) {
   return std::tie(row.consumer, row.source, row.pending, row.failed, row.behind,
-                  row.oldest_received_at, row.oldest_due_at, row.last_dead_letter);
+                  row.oldest_received_at, row.oldest_due_at, row.last_dead_letter, row.last_stuck);
 }
 
 void add_sentence(std::string& text, const std::string& sentence) {
   text += (text.empty() ? "" : " ") + sentence;
+}
+
+Result<void> add_stuck(std::int64_t id, BacklogSource& source, Backlog& backlog) {
+  const auto code =
+      POSTRIDER_TRY(source.tables.first<std::string>("inbox_failure_code", {{":id", id}}));
+  if (!code) return {};
+  backlog.blocked = true;
+  if (*code == job_code::no_handler) {
+    add_sentence(backlog.last_failure, fmt::format("Message {} waits for a handler.", id));
+    backlog.advice = "Deploy a handler for its type, or one for * that ignores such messages.";
+  } else {
+    add_sentence(backlog.last_failure,
+                 fmt::format("Message {} keeps failing with {}, and is still retried.", id, *code));
+    backlog.advice = fmt::format("`postrider inbox errors {}` shows why.", id);
+  }
+  return {};
 }
 
 Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backlog& backlog) {
@@ -31,6 +52,7 @@ Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backl
   if (counts.oldest_due_at)
     backlog.oldest_age =
         std::max(backlog.oldest_age, std::optional(source.age_of(*counts.oldest_due_at)));
+  if (counts.last_stuck) POSTRIDER_TRY(add_stuck(*counts.last_stuck, source, backlog));
   if (!counts.last_dead_letter) return {};
   const auto code = POSTRIDER_TRY(
       source.tables.first<std::string>("inbox_failure_code", {{":id", *counts.last_dead_letter}}));
@@ -69,14 +91,17 @@ void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog&
   backlog.advice = "`postrider inbox status` shows the receivers.";
   if (!is_overdue(*latest) && std::ranges::any_of(reports, is_up)) return;
   backlog.oldest_age = std::max(backlog.oldest_age, std::optional(latest->state_age));
-  backlog.blocked = is_overdue(*latest) || latest->state_age >= runtime::receiver_grace;
+  backlog.blocked |= is_overdue(*latest) || latest->state_age >= runtime::receiver_grace;
 }
 
 }  // namespace
 
 Result<std::vector<StoredCounts>> count_stored_messages(Tables& tables) {
   const auto now = POSTRIDER_TRY(tables.now());
-  auto all = POSTRIDER_TRY(tables.select("inbox_stored_counts", {{":now", now}}, count_columns));
+  auto all = POSTRIDER_TRY(tables.select(
+      "inbox_stored_counts",
+      {{":now", now}, {":failing", now - failing_time}, {":deployed", now - deployment_time}},
+      count_columns));
   for (auto& counts : all) {
     auto stored_under = split_inbox_source(counts.source);
     counts.source = std::move(stored_under.source);

@@ -23,6 +23,7 @@ struct StoredCounts {
   Timestamp oldest_received_at;
   std::optional<Timestamp> oldest_due_at;
   std::optional<std::int64_t> last_dead_letter;  ///< its id
+  std::optional<std::int64_t> last_stuck;  ///< the id of one that keeps failing or has no handler
 };
 
 Result<std::vector<StoredCounts>> count_stored_messages(Tables& tables);

@@ -158,6 +158,28 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
   return reported;
 }
 
+Result<void> add_failing_jobs(BacklogSource& source, Backlogs& backlogs) {
+  constexpr std::int64_t failures_until_reported = 6;  // By default, they take 13 minutes.
+  const auto rows =
+      POSTRIDER_TRY(source.tables.select<std::string, std::int64_t, std::int64_t, std::string>(
+          "jobs_failing", {{":since", source.now - refusal_window},
+                           {":until", source.now + default_retry_delays().back() + refusal_window},
+                           {":attempts", failures_until_reported}}));
+  for (const auto& [job, waiting, attempts, code] : rows) {
+    backlogs.push_back(
+        {.feature = "failing_jobs",
+         .name = job,
+         .waiting = waiting,
+         .blocked = true,
+         .last_failure = fmt::format("This job has failed {} times ({}), and is still retried.",
+                                     attempts, code),
+         .advice = fmt::format("`postrider job list --job {} --status pending` shows the jobs. Fix "
+                               "the cause, and `postrider job reschedule ID` runs one at once.",
+                               job)});
+  }
+  return {};
+}
+
 using QueueBacklogs = std::map<std::string, observe::Backlog>;
 
 Result<void> add_queue_counts(BacklogSource& source, QueueBacklogs& queues) {
@@ -192,7 +214,7 @@ auto live_worker_columns(LiveWorker& row) {
   return std::tie(row.queues, row.name, row.version);
 }
 
-/// Such a handler keeps its slot, and a job with a serial key is neither retried nor late.
+/// Such a handler keeps its slot, and its job is neither retried nor late.
 void add_stuck_handlers(const std::vector<LiveWorker>& workers, Backlogs& backlogs) {
   std::map<std::string, std::size_t> by_name;
   for (const auto& worker : workers) {
@@ -272,6 +294,7 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
 Result<Backlogs> read_job_backlogs(BacklogSource& source) {
   auto backlogs = read_queue_backlogs(source);
   auto refused = POSTRIDER_TRY(read_refused_jobs(source));
+  POSTRIDER_TRY(add_failing_jobs(source, refused));
   if (!backlogs) return backlogs;
   backlogs->insert(backlogs->end(), refused.begin(), refused.end());
   return backlogs;

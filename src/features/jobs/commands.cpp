@@ -49,7 +49,7 @@ void add_job_enqueue(Command job) {
              "unique_key",    "on_worker_death", "max_deaths",   "completed_event",
              "retry_event",   "failed_event",    "death_event",  "reason",
              "max_attempts",  "backoff",         "jitter",       "replace",
-             "fairness_key",  "expires_after"});
+             "fairness_key",  "expires_after",   "on_failed"});
   auto& chosen = job.flags<JobOptions>();
   enqueue.option("name", "JOB", chosen.name, "The job's name, which selects its handler")
       .required();
@@ -290,10 +290,11 @@ void add_job_filters(Command app, JobSearchOptions& chosen) {
 
 void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death) {
   app.option("--queue", "QUEUE", chosen.target_queue, "Queue to put the job in [default: default]");
-  const auto delays = app.option("--retry-delays", "LIST", chosen.retry_delays,
-                                 "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");
+  const auto delays = app.option(
+      "--retry-delays", "LIST", chosen.retry_delays,
+      "Delay before each retry, or none [default: 1s,5s,30s,2m,10m,30m, then 1h for a day]");
   app.number("--max-attempts", chosen.max_attempts, {1, Route::most_retry_delays + 1},
-             "Maximum number of attempts, 1 to 65 [default: 6]")
+             "Maximum number of attempts, 1 to 65 [default: 31]")
       .excludes(delays);
   app.option("--backoff", "FIRST[,MAX]", chosen.backoff,
              "Double the retry delay each time, from FIRST up to MAX or 1h")
@@ -311,8 +312,11 @@ void add_job_policy_options(Command app, JobOptions& chosen, const std::string& 
   app.number("--serial-limit", chosen.serial_limit, {1, JobPolicy::most_serial_limit},
              "Maximum number of concurrent jobs with the same serial key, 1 to 1000 [default: 1]")
       .needs(serial_key);
+  app.choice("--on-failed", "halt|skip", chosen.on_failed,
+             "Whether a dead letter holds up the later jobs of its serial key [default: halt if "
+             "the limit is 1, except for a schedule]");
   app.option("--unique-key", "KEY", chosen.unique_key,
-             "Do not enqueue the job while one with the same name and key is waiting or running");
+             "Do not enqueue the job while one with the same name and key is waiting");
   app.option("--fairness-key", "KEY", chosen.fairness_key,
              "Serve jobs with different keys, such as tenants, round robin");
   app.option("--expires-after", "DURATION", chosen.expires_after,

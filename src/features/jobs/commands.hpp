@@ -38,6 +38,7 @@ struct JobOptions {
   std::optional<int> priority;
   std::string serial_key;
   std::optional<int> serial_limit;
+  std::string on_failed;
   std::string unique_key;
   std::string fairness_key;
   std::optional<std::string> expires_after;

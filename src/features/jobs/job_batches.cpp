@@ -80,6 +80,7 @@ struct FinishedJob {
   EnqueueRequest request;
   store::JobOverrides overrides;
   std::string on_worker_death;
+  std::string on_failed;
   std::string retry_delays;
   std::string hooks;
   Aggregate aggregate;
@@ -94,7 +95,7 @@ auto finished_job_columns(FinishedJob& row) {
   return std::tie(policy.job, policy.queue, policy.priority, policy.serial_key, policy.serial_limit,
                   policy.unique_key, policy.fairness_key, policy.max_deaths, policy.timeout_limit,
                   row.request.timeout, row.on_worker_death, row.retry_delays, row.hooks,
-                  row.overrides.route, row.overrides.transport, row.overrides.on_failed,
+                  row.overrides.route, row.overrides.transport, row.on_failed,
                   row.request.event.type, row.request.event.content_type, row.aggregate.type,
                   row.aggregate.id, row.headers, row.text, row.bytes, row.erased_at);
 }
@@ -115,6 +116,7 @@ Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& 
   request.retry_delays = POSTRIDER_TRY(store::decode_durations(old.retry_delays));
   request.policy.on_worker_death =
       parse_on_worker_death(old.on_worker_death).value_or(OnWorkerDeath::fail);
+  request.on_failed = parse_on_failed(old.on_failed);
   if (!old.hooks.empty()) request.policy.hooks = POSTRIDER_TRY(store::decode_hooks(old.hooks));
   auto& event = request.event;
   event.id = EventId(new_id);

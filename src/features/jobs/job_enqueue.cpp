@@ -43,7 +43,7 @@ Error unusable_job_option(std::string message) {
 
 Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
   if (options.retry_delays) return delays_of(*options.retry_delays, "an entry of --retry-delays");
-  auto delays = Route{}.retry_delays;
+  auto delays = default_retry_delays();
   const auto retries =
       options.max_attempts ? static_cast<std::size_t>(*options.max_attempts - 1) : delays.size();
   if (!options.backoff) {
@@ -92,6 +92,7 @@ Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
     if (*word == OnWorkerDeath::fail) policy.max_deaths = options.max_deaths.value_or(0);
   }
   request.replace = options.replace;
+  request.on_failed = parse_on_failed(options.on_failed);
   request.timeout = JobPolicy::default_timeout;
   POSTRIDER_TRY(read_duration(options.timeout, "--timeout", request.timeout));
   policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);

@@ -6,4 +6,6 @@ postrider_feature(schema
     giving_way.hpp
     insert_mode.cpp
     migrate.cpp
-    source.cpp)
+    order_trigger.hpp order_trigger.cpp
+    source.cpp
+  SQL sql/order_trigger.sql)

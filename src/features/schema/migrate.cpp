@@ -22,6 +22,7 @@
 #include "features/adoption/adopt.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
+#include "features/schema/order_trigger.hpp"
 #include "runtime/integrity/losses.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
@@ -314,6 +315,12 @@ ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session,
   if (!closed) return console.fail("migrate", closed.error());
   for (const auto& role : *closed)
     console.print(fmt::format("revoked: the privileges of {} on the tables\n", harmless(role)));
+  const auto unordered = maintenance::add_order_trigger(session);
+  if (!unordered) return console.fail("migrate", unordered.error());
+  if (const auto& warning = *unordered) {
+    console.note(
+        fmt::format("postrider: warning: {} {} {}\n", warning->what, warning->why, warning->fix));
+  }
   if (*applied && session.settings().read.mark != Mark::row) {
     if (const auto packed = pack_event_pages(session); !packed)
       return console.fail("migrate", packed.error());

@@ -1,7 +1,7 @@
 # `status`, `check`, `doctor`, `top`, `dashboard` and `serve`, with the alerts and the data of the
 # dashboard's overview and charts.
 postrider_feature(status
-  USES access adoption config events jobs routes schedules
+  USES access adoption config events jobs routes schedules schema
   SOURCES
     backlogs.hpp backlogs.cpp
     check.cpp

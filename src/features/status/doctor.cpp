@@ -14,6 +14,7 @@
 #include "features/config/config_findings.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/routes/route_probe.hpp"
+#include "features/schema/order_trigger.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/halting_findings.hpp"
@@ -122,6 +123,12 @@ void examine_privileges(const Session& session, std::vector<Finding>& findings) 
   append(findings, found ? *found : std::vector{not_examined("privileges", found.error())});
 }
 
+void examine_order_trigger(const Session& session, std::vector<Finding>& findings) {
+  const auto missing = maintenance::find_missing_order_trigger(session);
+  if (!missing) return findings.push_back(not_examined("triggers", missing.error()));
+  if (*missing) findings.push_back(**missing);
+}
+
 void examine_losses(const Session& session, bool deep, std::vector<Finding>& findings) {
   using integrity::Depth;
   const auto losses = integrity::find_losses(session, deep ? Depth::all : Depth::sample);
@@ -210,6 +217,7 @@ ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStor
     append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
   if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
     examine_privileges(session, diagnosis->findings);
+    examine_order_trigger(session, diagnosis->findings);
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
     examine_housekeeping(session, diagnosis->findings);

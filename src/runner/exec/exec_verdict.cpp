@@ -32,7 +32,8 @@ bool ended_by_us(const ProcessEnd& end) {
 
 AttemptEnd judge_exit_code(const ProcessEnd& end, bool retry_all) {
   const int code = end.status.exit_code;
-  if (code == exit_done) return JobOutcome::done();
+  // A script may trap the signal and exit with 0 in the middle of its work.
+  if (code == exit_done) return end.stop_requested ? JobOutcome::cancelled() : JobOutcome::done();
   const auto word = fmt::format("exit_{}", code);
   const auto detail =
       fmt::format("The command ended with {} and wrote {} bytes of output", code, end.output_bytes);

@@ -59,6 +59,11 @@ HttpFault fault_of(const http::Response& response) {
 /// A body that is JSON is the job's result. Endpoints answer "OK" and the like, so only a body that
 /// begins like an object or an array counts as a dropped result.
 JobOutcome success_of(const http::Response& response) {
+  if (response.answer.is_html_page()) {
+    return JobOutcome::retry("html_page",
+                             "The endpoint answered with an HTML page, such as a login or error "
+                             "page. A handler must answer with no body, with text or with JSON.");
+  }
   const auto& body = response.answer.body();
   const bool is_whole = response.native_code == CURLE_OK && !response.answer.truncated();
   auto outcome = JobOutcome::done_with(is_whole ? std::string_view(body) : std::string_view());
@@ -113,7 +118,8 @@ class HttpExchanges::Impl {
 
   void start(HttpRequest request) {
     const auto id = request.id;
-    if (!post(std::move(request))) on_end_({{id, Interrupted{}, EndCause::job, {}}});
+    if (!post(std::move(request)))
+      on_end_({{id, Interrupted{.may_have_begun = false}, EndCause::job, {}}});
   }
 
   void stop(const DispatchId& id) { (void)post(id); }
@@ -149,7 +155,8 @@ class HttpExchanges::Impl {
       report_finished();
       for (const auto& response : client_.collect(std::chrono::minutes(1)))
         finish(response.attempt, end_of(response, client_.settings().authority), cause_of(response),
-               response.status >= 300 ? response.answer.excerpt() : "");
+               response.status >= 300 || response.answer.is_html_page() ? response.answer.excerpt()
+                                                                        : "");
       report_finished();
     }
     while (!running_.empty())

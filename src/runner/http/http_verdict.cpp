@@ -1,22 +1,20 @@
 #include "runner/http/http_verdict.hpp"
 
-#include <algorithm>
 #include <array>
 #include <string>
 
 #include <fmt/format.h>
 
 #include "base/http_fields.hpp"
+#include "connectors/http/http_answer.hpp"
+#include "connectors/http/http_statuses.hpp"
 
 namespace postrider::runner {
 namespace {
 
-// Beside 5xx: request timeout, conflict, too early, too many requests.
-constexpr std::array retried_statuses{408, 409, 425, 429};
-
-bool is_retried(int status) {
-  return status >= 500 || std::find(retried_statuses.begin(), retried_statuses.end(), status) !=
-                              retried_statuses.end();
+OutcomeKind kind_of(int status) {
+  static const auto table = http::StatusTable::make({}).value();
+  return table.kind_of(status);
 }
 
 }  // namespace
@@ -31,14 +29,14 @@ AttemptEnd judge_http(int status, std::string_view retry_after, Timestamp now) {
   if (status >= 200 && status < 300) return JobOutcome::done();
   const auto code = fmt::format("http_{}", status);
   const auto detail = fmt::format("The endpoint answered with status {}", status);
-  if (!is_retried(status)) return JobOutcome::fail(code, detail);
+  if (kind_of(status) == OutcomeKind::rejected) return JobOutcome::fail(code, detail);
   auto outcome = JobOutcome::retry(code, detail);
   outcome.delay = parse_retry_after(retry_after, now);
   return outcome;
 }
 
 EndCause cause_of_status(int status, std::string_view retry_after) noexcept {
-  const bool may_be_down = (status == 502 || status == 503) && retry_after.empty();
+  const bool may_be_down = http::reports_outage(status) && retry_after.empty();
   return may_be_down ? EndCause::handler_suspect : EndCause::job;
 }
 

@@ -36,7 +36,7 @@ void Conversation::cancel(const DispatchId& dispatch) {
   if (const auto attempt = find(dispatch); attempt != attempts_.end())
     outgoing_ += cancel_frame(attempt->first);
   if (std::erase_if(waiting_, [&](const Task& task) { return task.dispatch_id == dispatch; }) > 0)
-    effects_.reports.push_back({dispatch, Interrupted{}});
+    effects_.reports.push_back({dispatch, Interrupted{.may_have_begun = false}});
 }
 
 void Conversation::recall(const DispatchId& dispatch) {

@@ -132,7 +132,8 @@ HandlerFrame starts_of(const FrameFields& fields, bool started) {
 
 void read_handlers(FrameFields& fields, Hello& hello) {
   auto handlers = json::object();
-  for (const auto* const name : {"subscribers", "retired", "jobs", "messages", "unrouted"}) {
+  for (const auto* const name :
+       {"subscribers", "retired", "jobs", "messages", "unrouted", "definitions"}) {
     const auto* const field = fields.find(name);
     if (field == nullptr) continue;
     if (!is_nested_within(*field, max_schedule_levels))

@@ -165,10 +165,11 @@ class StdioRunner final : public JobRunner {
   }
 
   void connect() {
-    if (closing_ || parent_gone_) return disconnect(Interrupted{}, "The worker is shutting down.");
+    constexpr Interrupted not_sent{.may_have_begun = false};
+    if (closing_ || parent_gone_) return disconnect(not_sent, "The worker is shutting down.");
     auto link = guard_ ? HandlerLink::to_child(options_, *guard_)
                        : Result<HandlerLink>(HandlerLink::to_parent());
-    if (!link) return disconnect(Interrupted{}, link.error().message);
+    if (!link) return disconnect(not_sent, link.error().message);
     link_ = std::move(link).value();
     oom_mark_ = oom_.mark();
     hello_by_ = Deadline::after(options_.hello_timeout);

@@ -125,7 +125,6 @@ void ThreadRunner::start(Task task) {
   const bool needs_connection = pooled_.names.contains(task.job.job);
   const MutexLock lock(mutex_);
   POSTRIDER_ASSERT(!closing_ && running_.size() < slots_);
-  if (watcher_) watcher_(task.job);
   const auto [place, is_new] =
       running_.try_emplace(dispatch, std::make_shared<Running>(std::move(task), link_));
   POSTRIDER_ASSERT(is_new);

@@ -49,8 +49,6 @@ class ThreadRunner final : public JobRunner {
   /// The function tells whether attempts that ignore the request to stop hold all slots, all
   /// connections, or the limit of a queue. It may outlive the runner.
   [[nodiscard]] std::function<bool()> stuck_probe(WorkerOptions options) const;
-  /// Shows each job to `watcher` in `start`. Requires: no job has been started.
-  void watch_starts(std::function<void(const Job&)> watcher) { watcher_ = std::move(watcher); }
 
  private:
   class Link;
@@ -69,7 +67,6 @@ class ThreadRunner final : public JobRunner {
   const PooledJobs pooled_;
   const bool reports_starts_ = !pooled_.names.empty() && pooled_.connections < slots_;
   AttemptDesk& desk_;
-  std::function<void(const Job&)> watcher_;
   const std::shared_ptr<Link> link_;
   Mutex mutex_;
   Condition started_;

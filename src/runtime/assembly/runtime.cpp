@@ -125,8 +125,11 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
     return subscriber_jobs_.fit(task);
   });
   queues_ = options.queues;
+  const auto job_store = [this] {
+    return with_defined_options(session_.backend().job_store(), definitions_);
+  };
   worker_ = std::make_unique<engine::WorkerEngine>(
-      observe::metered(session_.backend().job_store, monitoring_.metrics, monitoring_.health,
+      observe::metered(JobStoreFactory(job_store), monitoring_.metrics, monitoring_.health,
                        copy_check(session_)),
       observe::metered(noting_slots, monitoring_.metrics), options, system_clock(), *worker_random_,
       observer_, source, task_store_of(session_), std::move(share),
@@ -141,6 +144,7 @@ Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOp
 
 Result<void> Runtime::add_handlers(const Declarations& declared, bool may_read) {
   add_service(handler_warnings_service(session_, declared, queues_, monitoring_.log));
+  definitions_ = declared.definitions;
   subscriber_jobs_.finish(declared.finishing);
   if (!declared.subscribers.empty() || !declared.finishing.empty()) add_service(diverted_jobs_);
   if (declared.subscribers.empty()) {

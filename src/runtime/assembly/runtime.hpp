@@ -125,6 +125,7 @@ class Runtime {
   bool reads_for_subscribers_ = false;
   std::future<void> first_look_;  ///< It is valid if a subscriber is to replace a job route.
   std::vector<QueueShare> queues_;
+  JobDefinitions definitions_;
   SubscriberJobs subscriber_jobs_{session_};
   std::shared_ptr<service::Service> diverted_jobs_;
   std::shared_ptr<service::Service> loss_watch_;

@@ -31,6 +31,7 @@ Result<MessageSource> open_message_source(const config::ReceiveSettings& setting
   options.queue = settings.queue;
   options.group = settings.group.empty() ? settings.consumer : settings.group;
   options.takeover_after = settings.takeover_after;
+  options.ordered = settings.ordered;
   options.ca_file = settings.ca_file;
   options.certificate_file = settings.certificate_file;
   options.key_file = settings.key_file;

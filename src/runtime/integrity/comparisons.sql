@@ -183,7 +183,7 @@ INSERT INTO {schema}{prefix}outbox_deliveries (
   id, event_seq, event_id, route, status, kind, transport, on_failed, job, queue, priority,
   available_at, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death, max_deaths{and_slot slot})
 SELECT e.id, e.seq, e.id, '@enqueue', 'pending', 'job', 'database', 'skip', e.type, :queue, 0,
-  {now}, '[1000,5000,30000,120000,600000]', 600000, 86400000, 'retry', 2{and_event_slot}
+  {now}, :retry_delays, 600000, 86400000, 'retry', 2{and_event_slot}
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.seq = :seq
 {or_keep route};

@@ -12,6 +12,7 @@
 
 #include "runtime/integrity/event_scan.hpp"
 #include "runtime/integrity/witnesses.hpp"
+#include "store/common/durations_codec.hpp"
 
 namespace postrider::integrity {
 namespace {
@@ -261,13 +262,14 @@ Result<std::int64_t> requeue_lost_jobs(const runtime::Session& session, const st
   auto evidence = POSTRIDER_TRY(read_evidence_for_change(session));
   POSTRIDER_TRY(judge_witnesses(session, evidence, true));  // The new rows would hide other losses.
   EventScan scan(evidence);
+  const auto delays = store::encode_durations(default_retry_delays());
   std::int64_t total = 0;
   const auto requeue = [&](const std::vector<LostJob>& lost) -> Result<void> {
     std::vector<SqlParameters> jobs;
     for (const auto& job : lost) {
       // A saga's timer or deadline must not come early.
       if (job.was_enqueued && !is_job_of_saga(job.name))
-        jobs.push_back({{":seq", job.seq}, {":queue", queue}});
+        jobs.push_back({{":seq", job.seq}, {":queue", queue}, {":retry_delays", delays}});
     }
     if (jobs.empty()) return {};
     total += std::ssize(jobs);

@@ -3,6 +3,7 @@ postrider_subject(subscribers
   USES housekeeping routes session
   SOURCES
     declarations.hpp declarations.cpp
+    defined_options.hpp defined_options.cpp
     diverted_jobs.hpp diverted_jobs.cpp
     handler_warnings.hpp handler_warnings.cpp
     pauses.hpp pauses.cpp

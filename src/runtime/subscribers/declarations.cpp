@@ -55,12 +55,14 @@ Result<void> read_subscriber(const nlohmann::json& object, Declarations& declare
   const auto options = declared_field(object, "options", nlohmann::json::object());
   if (const auto read = tables::read_job_options(options.dump(), "a subscriber", job); !read)
     return unusable_subscriber(job.policy.job, read.error().message);
-  const auto on_failed = parse_on_failed(declared_field<std::string>(object, "on_failed", "skip"));
-  if (!on_failed) return unusable_subscriber(job.policy.job, "on_failed must be skip or halt.");
+  const auto word = declared_field<std::string>(object, "on_failed", "");
+  const auto on_failed = word.empty() ? job.on_failed : parse_on_failed(word);
+  if (!word.empty() && !on_failed)
+    return unusable_subscriber(job.policy.job, "on_failed must be skip or halt.");
   return declared.subscribe(
       job,
       {object.at("on").get<std::vector<std::string>>(), declared_field(object, "ordered", true),
-       declared_field<std::string>(object, "renamed_from", ""), *on_failed});
+       declared_field<std::string>(object, "renamed_from", ""), on_failed});
 }
 
 Result<Declarations> read_declarations(nlohmann::json hello) {
@@ -70,6 +72,13 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
     POSTRIDER_TRY(read_subscriber(each, declared));
   for (const auto& job : declared_field(hello, "retired", Names()))
     POSTRIDER_TRY(declared.retire(job));
+  for (const auto& each : hello["definitions"].items()) {
+    auto& job = declared.definitions[each.key()];
+    if (const auto read = tables::read_job_options(each.value().dump(), "it", job); !read) {
+      return config_error(fmt::format("the definition of the job '{}' cannot be used: {}",
+                                      clean_text(each.key(), 255), read.error().message));
+    }
+  }
   if (!hello["jobs"].is_null()) declared.jobs = hello["jobs"].get<Names>();
   declared.messages = declared_field(hello, "messages", Names());
   if (hello["unrouted"].is_null()) return declared;
@@ -82,9 +91,11 @@ Result<Declarations> read_declarations(nlohmann::json hello) {
 
 Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription subscription) {
   auto [events, is_ordered, renamed_from, on_failed] = std::move(subscription);
-  auto policy = job.policy;
+  const auto& policy = job.policy;
+  const auto order = is_ordered ? Order::aggregate : Order::none;
   if (std::ranges::count(retired, subscriber_route_name(policy.job)) > 0) {
-    finishing.push_back(job_route(subscriber_route_name(policy.job), std::move(events), policy));
+    finishing.push_back(
+        job_route(subscriber_route_name(policy.job), std::move(events), policy, order));
     return {};
   }
   const auto name = POSTRIDER_TRY(unused_route_name(*this, policy.job));
@@ -93,24 +104,18 @@ Result<void> Declarations::subscribe(const EnqueueRequest& job, Subscription sub
         policy.job,
         fmt::format("a worker can have {}. Move some to another worker.", max_subscribers));
   }
-  if (is_ordered && policy.serial_key.empty())
-    policy.serial_key = own_key_prefix(name) + "{aggregate_type}/{aggregate_id}";
-  if (on_failed == OnFailed::halt && policy.serial_key.empty()) {
-    return unusable_subscriber(policy.job,
-                               "on_failed is halt, but an unordered subscriber has nothing to hold "
-                               "up. Let it be ordered, or remove on_failed.");
-  }
   std::ranges::sort(events);
   events.erase(std::unique(events.begin(), events.end()), events.end());
-  auto route = job_route(name, std::move(events), policy);
+  auto route = job_route(name, std::move(events), policy, order);
   route.retry_delays = job.retry_delays;
   route.timeout = job.timeout;
-  route.on_failed = on_failed;
+  route.on_failed = on_failed.value_or(route.on_failed);
   if (!renamed_from.empty())
     route.renamed_from = POSTRIDER_TRY(unused_route_name(*this, renamed_from));
   if (const auto faults = validate(route); !faults.empty())
     return unusable_subscriber(policy.job, faults.front());
   subscribers.push_back(std::move(route));
+  definitions.insert_or_assign(policy.job, job);
   return {};
 }
 

@@ -11,6 +11,8 @@
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 
+#include "runtime/subscribers/defined_options.hpp"
+
 namespace postrider::runtime {
 
 /// What makes a job a subscriber.
@@ -18,7 +20,7 @@ struct Subscription {
   std::vector<std::string> events;
   bool is_ordered = true;
   std::string renamed_from;
-  OnFailed on_failed = OnFailed::skip;
+  std::optional<OnFailed> on_failed = {};
 };
 
 struct Declarations {
@@ -28,6 +30,7 @@ struct Declarations {
   std::vector<std::string> messages;             ///< the types that only a receiver can feed
   std::optional<Unrouted> unrouted = {};         ///< It replaces the setting `relay.unrouted`.
   std::vector<Route> finishing = {};  ///< retired subscribers that the code still declares
+  JobDefinitions definitions = {};
 
   /// `job` has the name, the queue and the options. Errors of both: `config_invalid`.
   [[nodiscard]] Result<void> subscribe(const EnqueueRequest& job, Subscription subscription);

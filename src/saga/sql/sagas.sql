@@ -137,6 +137,21 @@ WHERE (saga = :saga OR length(:saga) = 0)
 ORDER BY started_at DESC, id DESC
 LIMIT :limit;
 
+-- name: saga_command_departure
+-- When an event was routed, when a stored delivery last sent it at the first attempt, and how many
+-- routes have yet to try it. Unique indexes, and that of outbox_owed.
+SELECT {routed_at},
+  (
+    SELECT max(d.finished_at)
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.event_seq = e.seq AND d.kind = 'publish' AND d.status = 'completed' AND d.attempts = 0),
+  {routes_owed_event} + (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.event_seq = e.seq AND d.kind = 'publish' AND d.status = 'pending' AND d.attempts = 0)
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.id = {event_id};
+
 -- name: saga_expired
 -- A parent may still undo its finished child, and a late undo that has failed needs an operator.
 -- Index: saga_instances_finished_idx.

@@ -34,7 +34,7 @@ struct TableColumn {
   bool required = false;
   bool primary = false;
   bool unique = false;
-  bool counter = false;   ///< The database numbers the rows in this column.
+  bool counter = false;   ///< The database numbers the rows in this column, in their order.
   bool has_zone = false;  ///< The time is an instant, and not the reading of a local clock.
   std::string index;      ///< an index that helps to search by this column; may be empty
   /// The columns in whose order an index gives the rows that have one value in this column.

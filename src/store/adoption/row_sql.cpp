@@ -417,9 +417,12 @@ std::string RowSql::mark_as_sent() const {
 
 std::string_view RowSql::order_field() const {
   if (table_->has("order")) return "order";
-  if (const auto* key = column("key"); key != nullptr && key->kind == ColumnKind::integer)
-    return "key";
-  return table_->has("created_at") ? "created_at" : "";
+  // Keys that each writer takes from a block of its own say nothing about the order.
+  const auto* key = column("key");
+  const bool has_number = key != nullptr && key->kind == ColumnKind::integer;
+  if (has_number && key->counter) return "key";
+  if (table_->has("created_at")) return "created_at";
+  return has_number ? "key" : "";
 }
 
 std::string RowSql::order() const {
@@ -437,6 +440,9 @@ std::string RowSql::order() const {
                   "CASE WHEN {0} = date_trunc('milliseconds', {0}) THEN age(t.xmin) END DESC",
                   value(*first))
             : "age(t.xmin) DESC");
+    // One transaction's numbers ascend, even if they come from a block.
+    if (const auto* key = column("key"); key != nullptr && key->kind == ColumnKind::integer)
+      terms.push_back(value(*key));
     terms.emplace_back("CAST(CAST(t.cmin AS text) AS bigint), t.ctid");
   } else {
     terms.push_back(table_->has_storage_order() ? "t.rowid" : value("key"));

@@ -22,6 +22,7 @@ nlohmann::json options_of(const EnqueueRequest& request) {
     options["serial_key"] = policy.serial_key;
     options["serial_limit"] = policy.serial_limit;
   }
+  if (request.on_failed) options["on_failed"] = to_string(*request.on_failed);
   if (!policy.unique_key.empty()) options["unique_key"] = policy.unique_key;
   if (!policy.fairness_key.empty()) options["fairness_key"] = policy.fairness_key;
   if (policy.expires_after.count() > 0) options["expires_after_ms"] = policy.expires_after.count();

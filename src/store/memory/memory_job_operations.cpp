@@ -232,7 +232,7 @@ class MemoryJobOperations final : public JobOperations {
     if (auto checked = postrider::check(request); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
     const auto* earlier = find_unique(request.policy);
-    if (earlier != nullptr && !request.replace) {
+    if (earlier != nullptr && earlier->status == DeliveryStatus::pending && !request.replace) {
       return EnqueueAnswer{database_->tables.generations_of(earlier->id).front()->id,
                            earlier->event_id, false};
     }
@@ -244,12 +244,13 @@ class MemoryJobOperations final : public JobOperations {
     event.routed_at = at;
     const auto delivery = delivery_of(request, *event.event, at);
     JobColumns job;
-    job.policy = stored_policy(request);
+    job.policy = stored_policy(earlier != nullptr ? as_successor(request) : request);
     job.expires_at = expiry_of(job.policy, delivery.available_at);
     if (earlier != nullptr) release_key(*earlier, job.policy.serial_key, at);
     tables.insert_job(delivery, std::move(job));
     tables.audit().push_back({at, "job_enqueue", delivery.id.value().to_string(), who});
-    return EnqueueAnswer{delivery.id, delivery.event_id, true, earlier != nullptr};
+    return EnqueueAnswer{delivery.id, delivery.event_id, true,
+                         earlier != nullptr && request.replace};
   }
 
   Result<JobAnswer> cancel(const DeliveryId& id, const Operator& who, std::optional<Timestamp> now,
@@ -407,7 +408,7 @@ class MemoryJobOperations final : public JobOperations {
     delivery.route = enqueue_route;
     delivery.retry_delays = request.retry_delays;
     delivery.timeout = request.timeout;
-    delivery.on_failed = OnFailed::skip;
+    delivery.on_failed = request.on_failed_or_default();
     delivery.available_at = request.due.at.value_or(now + request.due.in);
     return delivery;
   }

@@ -92,7 +92,7 @@ bool has_expired(const JobEntry& entry, Timestamp now) {
 bool halts_its_key(const Tables& tables, const JobEntry& entry) {
   const auto& row = *entry.delivery;
   return row.status == DeliveryStatus::failed && row.on_failed == OnFailed::halt &&
-         row.route != enqueue_route && tables.generations_of(row.id).back()->id == row.id;
+         tables.generations_of(row.id).back()->id == row.id;
 }
 
 store::WaitingJob to_waiting_job(const JobEntry& entry) {
@@ -249,6 +249,12 @@ class JobTaker {
     }
   }
 
+  [[nodiscard]] bool has_its_place(const Delivery& job) const {
+    const auto found = tables_.events().find(job.event_seq);
+    if (job.available_at <= now_ || found == tables_.events().end()) return true;
+    return found->second.event->available_at <= now_ || found->second.event->aggregate_version;
+  }
+
   /// Nothing while as many earlier ones of its key are open as may run at once, or one halts it.
   [[nodiscard]] std::optional<int> free_slot(const JobEntry& entry) const {
     const auto& policy = entry.job->policy;
@@ -266,7 +272,7 @@ class JobTaker {
       const bool open = status == DeliveryStatus::pending || status == DeliveryStatus::dispatched;
       if (halts_its_key(tables_, other) && other.delivery->event_seq < entry.delivery->event_seq)
         return std::nullopt;
-      if (open && place(other) < place(entry)) ++earlier;
+      if (open && has_its_place(*other.delivery) && place(other) < place(entry)) ++earlier;
       if (other.job->serial_slot) occupied.insert(*other.job->serial_slot);
     }
     int slot = 0;

@@ -166,6 +166,11 @@ std::vector<DeliveryCounts> count_deliveries(const Tables& tables, Timestamp now
     counts.route = delivery.route;
     count(counts, delivery, tables.is_superseded(key), now);
   }
+  for (const auto& [route, owed] : tables.routes().owed) {
+    if (owed.empty()) continue;
+    routes[route].route = route;
+    routes[route].due += std::ssize(owed);
+  }
   std::vector<DeliveryCounts> counted;
   counted.reserve(routes.size());
   for (auto& [route, counts] : routes)

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "store/common/finders/deferred_jobs.hpp"
 #include "store/memory/memory_database.hpp"
 #include "store/memory/memory_events.hpp"
 #include "values/event_bytes.hpp"
@@ -195,6 +196,7 @@ bool apply(Tables& tables, const DeliveryUpdate& update, Timestamp now) {
   delivery.failure_code = update.failure_code;
   delivery.failure_detail = update.failure_detail;
   delivery.ambiguous = update.ambiguous;
+  if (update.ordering_key) delivery.ordering_key = update.ordering_key;
   stamp(delivery, update.available_in, now);
   tables.write_delivery(std::move(delivery));
   return true;
@@ -326,6 +328,19 @@ class Settling {
       owed[event.route].erase(event.seq);
   }
 
+  void free_running_key(const NewDelivery& next) {
+    const auto& policy = next.job.value().policy;
+    for (const auto& [id, job] : tables_.jobs()) {
+      const auto& row = *tables_.find_delivery(id);
+      if (job.policy.job != policy.job || job.policy.unique_key != policy.unique_key ||
+          row.status != DeliveryStatus::dispatched || row.event_seq == next.event_seq)
+        continue;
+      auto freed = job;
+      freed.policy.unique_key.clear();
+      return tables_.write_job(row, std::move(freed));
+    }
+  }
+
   void store_deliveries() {
     const std::set<Seq> stale(result_.stale_events.begin(), result_.stale_events.end());
     for (const auto& delivery : request_.deliveries) {
@@ -336,6 +351,7 @@ class Settling {
         job.policy = delivery.job->policy;
         job.transport = delivery.job->transport;
         job.expires_at = delivery.job->expires_at;
+        if (store::claims_unique_key(delivery)) free_running_key(delivery);
         tables_.insert_job(to_delivery(delivery, now_), std::move(job));
       } else {
         tables_.insert_delivery(to_delivery(delivery, now_));

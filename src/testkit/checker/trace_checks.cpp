@@ -28,7 +28,8 @@ void TraceChecks::see(const Written& written) {
   event.deliveries.reserve(written.lanes.size());
   for (const auto& [route, key] : written.lanes) {
     auto* line = key ? &lines_[{route, *key}] : nullptr;
-    if (line != nullptr) line->insert(written.seq);
+    // A delayed event waits for its predecessors, but its successors need not wait for it.
+    if (line != nullptr && !written.available_at) line->insert(written.seq);
     event.deliveries.push_back({route, line});
   }
 }

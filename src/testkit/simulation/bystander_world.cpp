@@ -119,7 +119,7 @@ class BystanderWorld {
     if (bystander_ == Bystander::queue) {
       JobPolicy policy;
       policy.job = policy.queue = "work";
-      other = job_route("b", {"beside"}, policy);
+      other = job_route("b", {"beside"}, policy, Order::none);
     }
     return {troubled, other};
   }

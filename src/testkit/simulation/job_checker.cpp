@@ -47,10 +47,13 @@ void JobChecker::on_fetched(const Task& task, Timestamp now) {
 }
 
 void JobChecker::on_started(const Task& task) {
-  const auto& job = job_of(task.job.event_seq);
+  auto& job = job_of(task.job.event_seq);
   if (task.job.id() != job.first_id) violate("G26", job, "runs under another id");
   if (!fetched_in_time_.contains(task.dispatch_id))
     violate("G32", job, "runs although it was fetched after it had expired");
+  if (std::exchange(job.has_begun, true) && job.row->retry_delays.empty() &&
+      job.columns->snoozes == 0)
+    violate("G10", job, "starts again although it has a single attempt");
   if (attempts_.try_emplace(task.dispatch_id).second) return;
   history_.violate("G13", "one dispatch of job {} is run twice", task.job.event_seq.value());
 }
@@ -164,13 +167,14 @@ void JobChecker::check_death(SeenJob& job, bool handler_died) {
   const bool was_killed =
       worker_died && !handler_died && core::as_shared_process(*job.worker) == *job.worker;
   if (was_killed && job.columns->policy.on_worker_death == OnWorkerDeath::retry &&
-      job.deaths == 0 && job.columns->interruptions < 4) {
+      !job.row->retry_delays.empty() && job.deaths == 0 && job.columns->interruptions < 4) {
     violate("G14", job, "is charged with one of the first kills of its worker");
   }
   if (job.row->status != DeliveryStatus::pending) return;
   history_.reach(Situation::death_retried);
   const auto& policy = job.columns->policy;
-  if (policy.on_worker_death == OnWorkerDeath::fail || ++job.deaths > policy.max_deaths) {
+  if ((policy.on_worker_death == OnWorkerDeath::fail && !worker_died) ||
+      ++job.deaths > policy.max_deaths) {
     violate("G14", job, "survives more crashes than allowed");
   }
 }

@@ -55,6 +55,7 @@ class JobChecker {
     Timestamp retry_at = {};  // while it waits after a failure
     bool expired = false;     // It stays so if the clock jumps back.
     std::string code = {};    // with which it was dispatched
+    bool has_begun = false;
   };
 
   [[nodiscard]] SeenJob& job_of(Seq event);

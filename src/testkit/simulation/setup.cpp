@@ -44,7 +44,7 @@ std::vector<Route> draw_routes(Choices& choices) {
     JobPolicy policy;
     policy.job = "work";
     policy.queue = "work";
-    routes.push_back(job_route("jobs", {"*"}, policy));
+    routes.push_back(job_route("jobs", {"*"}, policy, Order::none));
   }
   return routes;
 }

@@ -70,7 +70,7 @@ void WorkerWorld::draw_route() {
   policy.on_worker_death = choices_.one_of({OnWorkerDeath::fail, OnWorkerDeath::retry});
   policy.max_deaths = 1;
   if (choices_.chance(15)) policy.hooks.completed_event = policy.hooks.failed_event = "ended";
-  route_ = job_route("jobs", {"*"}, policy);
+  route_ = job_route("jobs", {"*"}, policy, Order::none);
   route_.timeout = choices_.one_of({5s, 1s});
   route_.retry_delays.assign(choices_.one_of({3U, 1U, 0U}), 200ms);
   route_.window = choices_.one_of({4U, 1U});

@@ -46,6 +46,7 @@ Action ask_director(const std::string& item, const std::function<bool()>& should
   const std::string_view response(buffer.data());
   if (response.ends_with("crash")) ::kill(::getpid(), SIGKILL);
   if (stops) return Action::stop;
+  if (response.ends_with("error")) throw std::runtime_error("the service is down");
   return response.ends_with("done") ? Action::done : Action::fail;
 }
 
@@ -72,9 +73,14 @@ JobOutcome handle_message(const Transaction& tx, const postrider::JsonText& payl
 }
 
 postrider::StepOptions policy_of_cell() {
-  const auto delays = postrider::decode_payload<std::vector<int>>(variable("APP_RETRY_DELAYS_MS"));
-  return {.retry_delays = std::vector<milliseconds>(delays.value().begin(), delays.value().end()),
-          .timeout = milliseconds(std::stoi(variable("APP_TIMEOUT_MS")))};
+  postrider::StepOptions policy;
+  if (const auto given = variable("APP_RETRY_DELAYS_MS"); !given.empty()) {
+    const auto delays = postrider::decode_payload<std::vector<int>>(given).value();
+    policy.retry_delays = std::vector<milliseconds>(delays.begin(), delays.end());
+  }
+  if (const auto given = variable("APP_TIMEOUT_MS"); !given.empty())
+    policy.timeout = milliseconds(std::stoi(given));
+  return policy;
 }
 
 void take_steps(postrider::SagaRun<>& saga, const std::string& key) {
@@ -104,13 +110,19 @@ void add_job(App& app, const std::string& name, Handler handler) {
     return;
   }
   const auto policy = policy_of_cell();
-  const JobType<postrider::JsonText> type(
-      name, {.max_attempts = static_cast<int>(policy.retry_delays.size()) + 1,
-             .retry_delays = policy.retry_delays,
-             .timeout = policy.timeout});
-  using enum postrider::OnFailed;
-  app.on(type, handler,
-         {.events = {name + ".*"}, .on_failed = variable("APP_ON_FAILED") == "halt" ? halt : skip});
+  postrider::JobOptions options{.timeout = policy.timeout};
+  if (!variable("APP_RETRY_DELAYS_MS").empty()) {
+    options.max_attempts = static_cast<int>(policy.retry_delays.size()) + 1;
+    options.retry_delays = policy.retry_delays;
+  }
+  if (!variable("APP_ON_FAILED").empty()) options.on_failed = postrider::OnFailed::skip;
+  app.on(JobType<postrider::JsonText>(name, options), handler, {.events = {name + ".*"}});
+}
+
+/// The handler of a job that returns nothing, and so cannot say that it has stopped early.
+void return_at_stop(const postrider::JsonText& payload, postrider::Attempt& attempt, App& app) {
+  if (ask_for_job(item_of(payload), attempt).kind == JobOutcome::Kind::done)
+    app.transact([&](const Transaction& tx) { insert_item(tx, item_of(payload)); });
 }
 
 JobOutcome handle_job(const Transaction& tx, const postrider::JsonText& payload,
@@ -144,6 +156,10 @@ void add_handler(App& app, const std::string& column, const std::string& name) {
     app.message(name + ".item", handle_message);
   } else if (column == "saga") {
     app.saga(postrider::SagaType<std::string>(name), take_steps);
+  } else if (!variable("APP_RETURNS_AT_STOP").empty()) {
+    add_job(app, name, [&app](const postrider::JsonText& payload, postrider::Attempt& attempt) {
+      return_at_stop(payload, attempt, app);
+    });
   } else if (variable("APP_URL").starts_with("sqlite:")) {
     add_job(app, name, handler_for_sqlite(app));
   } else {

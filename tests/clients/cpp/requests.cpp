@@ -65,6 +65,7 @@ JobOptions job_options(const json& request) {
   take(request, "queue", options.queue);
   take(request, "priority", options.priority);
   take(request, "unique_key", options.unique_key);
+  if (request.contains("on_failed")) options.on_failed = OnFailed::skip;
   take(request, "replace", options.replace);
   take(request, "serial_key", options.serial_key);
   take(request, "serial_limit", options.serial_limit);

@@ -47,6 +47,7 @@ type request struct {
 	UniqueKey                                string `json:"unique_key"`
 	SerialKey                                string `json:"serial_key"`
 	MaxAttempts                              int    `json:"max_attempts"`
+	OnFailed                                 string `json:"on_failed"`
 }
 
 type traceKey struct{}

@@ -33,6 +33,8 @@ func askDirector(ctx context.Context, item string, failure error) error {
 		select {}
 	} else if string(action) == "fail" {
 		return failure
+	} else if string(action) == "error" {
+		return io.ErrUnexpectedEOF
 	}
 	return err
 }
@@ -43,13 +45,15 @@ func insertItem(ctx context.Context, tx *sql.Tx, item string) error {
 }
 
 func policyOfCell() (timeout time.Duration, delays []time.Duration, err error) {
-	if err = json.Unmarshal([]byte(os.Getenv("APP_RETRY_DELAYS_MS")), &delays); err != nil {
-		return 0, nil, err
+	if given := os.Getenv("APP_RETRY_DELAYS_MS"); given != "" {
+		if err = json.Unmarshal([]byte(given), &delays); err != nil {
+			return 0, nil, err
+		}
 	}
 	for index := range delays {
 		delays[index] *= time.Millisecond
 	}
-	timeout, err = time.ParseDuration(os.Getenv("APP_TIMEOUT_MS") + "ms")
+	timeout, err = time.ParseDuration("0" + os.Getenv("APP_TIMEOUT_MS") + "ms")
 	return timeout, delays, err
 }
 
@@ -88,6 +92,9 @@ func serveGuarantees(ctx context.Context) error {
 	})
 	handle := func(ctx context.Context, attempt *postrider.Attempt) error {
 		if err := askDirector(ctx, itemOf(attempt), postrider.Fail("refused", "")); err != nil {
+			if os.Getenv("APP_RETURNS_AT_STOP") != "" && ctx.Err() != nil {
+				return nil
+			}
 			return err
 		}
 		return insertOnce(ctx, attempt)

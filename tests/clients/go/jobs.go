@@ -45,7 +45,8 @@ func (r request) newJob(name string, payload any) postrider.NewJob {
 		TimeoutLimit: milliseconds(r.TimeoutLimitMs), MaxDeaths: r.MaxDeaths, OnWorkerDeath: r.OnWorkerDeath,
 		CompletedEvent: r.Hooks["completed_event"], RetryEvent: r.Hooks["retry_event"],
 		FailedEvent: r.Hooks["failed_event"], DeathEvent: r.Hooks["death_event"],
-		FairnessKey: r.FairnessKey, ExpiresAfter: milliseconds(r.ExpiresAfterMs)}
+		FairnessKey: r.FairnessKey, ExpiresAfter: milliseconds(r.ExpiresAfterMs),
+		OnFailed: postrider.FailurePolicy(r.OnFailed)}
 	if r.RetryDelaysMs != nil {
 		job.RetryDelays = []time.Duration{}
 	}

@@ -20,6 +20,9 @@ Postrider\Handlers::exec(fn (): array => ['*' => function (array $message): void
     if (str_ends_with($response, 'crash')) {
         posix_kill(getmypid(), SIGKILL);
     }
+    if (str_ends_with($response, 'error')) {
+        throw new RuntimeException('The service is down.');
+    }
     if (!str_ends_with($response, 'done')) {
         throw new Postrider\Exception\PermanentFailure('refused');
     }

@@ -99,7 +99,7 @@ class Starts(HandlerTest):
         self.assertIn("handlers that do not stop", self.worker.output())
 
     def test_a_job_that_keeps_losing_the_database_is_slowed_and_shown(self):
-        job = self.enqueue("report", "--retry-delays", "none")
+        job = self.enqueue("report", "--retry-delays", "1h")
         self.sql("UPDATE outbox_deliveries SET snoozes = 20, failure_code = 'database_failed'")
         self.connect()
 

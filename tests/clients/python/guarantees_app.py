@@ -14,9 +14,12 @@ from typing import Any
 import postrider
 
 COLUMN, URL = os.environ["APP_COLUMN"], urllib.parse.urlsplit(os.environ["APP_URL"])
-POLICY: dict[str, Any] = {"timeout": int(os.environ["APP_TIMEOUT_MS"]) / 1000,
-                          "retry_delays": [delay / 1000 for delay in json.loads(os.environ["APP_RETRY_DELAYS_MS"])]}
-ON_FAILED = {"on_failed": "halt"} if os.environ["APP_ON_FAILED"] == "halt" else {}
+POLICY: dict[str, Any] = {}
+if timeout_ms := os.environ["APP_TIMEOUT_MS"]:
+    POLICY["timeout"] = int(timeout_ms) / 1000
+if delays_ms := os.environ["APP_RETRY_DELAYS_MS"]:
+    POLICY["retry_delays"] = [delay / 1000 for delay in json.loads(delays_ms)]
+ON_FAILED = {"on_failed": "skip"} if os.environ["APP_ON_FAILED"] else {}
 worker = postrider.Worker()
 
 
@@ -40,6 +43,8 @@ def ask(item: str, should_stop: Callable[[], bool], failure: type[Exception]) ->
         response = director.recv(4096, socket.MSG_WAITALL)
     if response.endswith(b"crash"):
         os.kill(os.getpid(), signal.SIGKILL)
+    if response.endswith(b"error"):
+        raise ConnectionError("The service is down.")
     if not response.endswith(b"done"):
         raise failure("refused")
 
@@ -52,7 +57,12 @@ take_effect_once = postrider.inbox(connect)(lambda attempt, tx: take_effect(tx, 
 
 
 def handle(attempt: postrider.Attempt[str]) -> object:
-    ask(attempt.payload, lambda: attempt.cancelled, postrider.Fail)
+    try:
+        ask(attempt.payload, lambda: attempt.cancelled, postrider.Fail)
+    except postrider.Cancelled:
+        if os.environ["APP_RETURNS_AT_STOP"]:
+            return None
+        raise
     return take_effect_once(attempt)
 
 

@@ -7,10 +7,11 @@ import { type Attempt, Fail, inbox, Refused, type Saga, Worker } from "postrider
 
 const variable = (name: string) => process.env[name] ?? "";
 const [column, url] = [variable("APP_COLUMN"), variable("APP_URL")];
+const [timeoutMs, delaysMs] = [variable("APP_TIMEOUT_MS"), variable("APP_RETRY_DELAYS_MS")];
 const policy = {
-  timeoutMs: Number(variable("APP_TIMEOUT_MS")), retryDelaysMs: JSON.parse(variable("APP_RETRY_DELAYS_MS")) as number[],
+  ...(timeoutMs && { timeoutMs: Number(timeoutMs) }), ...(delaysMs && { retryDelaysMs: JSON.parse(delaysMs) as number[] }),
 };
-const onFailed = variable("APP_ON_FAILED") === "halt" ? { onFailed: "halt" as const } : {};
+const onFailed = variable("APP_ON_FAILED") ? { onFailed: "skip" as const } : {};
 
 async function openPool(): Promise<unknown> {
   if (url.startsWith("sqlite:")) return new (await import("better-sqlite3")).default(url.slice(7), { timeout: 60_000 });
@@ -25,6 +26,7 @@ async function ask(item: string, signal: AbortSignal, failure: Error): Promise<v
   director.write(`GET /${item} HTTP/1.0\r\n\r\n`);
   const response = await text(director);
   if (response.endsWith("crash")) process.kill(process.pid, "SIGKILL");
+  if (response.endsWith("error")) throw new Error("The service is down.");
   if (!response.endsWith("done")) throw failure;
 }
 
@@ -37,7 +39,12 @@ const pool = await openPool() as pg.Pool;
 const takeEffectOnce = inbox(pool, (attempt: Attempt<string>, tx) => takeEffect(tx, attempt.payload));
 
 async function handle(attempt: Attempt<string>): Promise<unknown> {
-  await ask(attempt.payload, attempt.signal, new Fail("refused"));
+  try {
+    await ask(attempt.payload, attempt.signal, new Fail("refused"));
+  } catch (error) {
+    if (variable("APP_RETURNS_AT_STOP") && attempt.signal.aborted) return undefined;
+    throw error;
+  }
   return takeEffectOnce(attempt);
 }
 

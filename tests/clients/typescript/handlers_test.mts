@@ -61,7 +61,8 @@ export function mistakes(db: Sqlite.Database, worker: Worker): string {
 
 test("a definition gives its defaults to the job, and its schema's output to the handler", async () => {
   const db = await database();
-  const [first, second] = [enqueue(db, mail, ADA), enqueue(db, mail, ADA, { queue: "slow", backoff: { jitter: 0 } })];
+  const [first, second] = [enqueue(db, mail, ADA), enqueue(db, mail, ADA, { queue: "slow", backoff: { jitter: 0 },
+    maxAttempts: 6 })];
   assert.deepEqual(db.prepare("SELECT queue, retry_delays FROM outbox_deliveries ORDER BY id").raw().all(),
     [["mail", "[5000]"], ["slow", "[1000,2000,4000,8000,16000]"]]);
   const worker = new Worker().job(mail, ({ payload }) => [payload.copies, payload.on.getUTCFullYear()]);

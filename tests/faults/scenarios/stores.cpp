@@ -5,6 +5,7 @@
 #include <postrider/testing/memory_store.hpp>
 
 #include "faults/scenarios/world.hpp"
+#include "store/memory/memory_database.hpp"
 #include "stores/reused_database.hpp"
 
 #ifdef WITH_sqlite
@@ -37,7 +38,12 @@ class Harness : public testing::StoreHarness {
 std::unique_ptr<testing::StoreHarness> memory_store(std::int32_t partitions) {
   using Memory = Harness<std::shared_ptr<testing::MemoryDatabase>, testing::make_memory_store,
                          testing::make_memory_operations, testing::make_memory_purger>;
-  return std::make_unique<Memory>(testing::make_memory_database(partitions));
+  auto database = testing::make_memory_database(partitions);
+  {
+    const MutexLock lock(database->mutex);
+    database->tables.routes().in_use = true;  // The SQL stores always keep owed events.
+  }
+  return std::make_unique<Memory>(std::move(database));
 }
 
 /// Holds its database until the scenario is over.

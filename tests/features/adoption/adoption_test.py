@@ -37,6 +37,18 @@ class Adoption:
         self.assertNotIn("INDEX", self.adopt(table="outbox"))
         self.assertEqual(self.findings(), {})
 
+    def test_a_key_that_may_come_from_blocks_does_not_order_the_rows(self):
+        columns = "id bigint PRIMARY KEY, event_type text, aggregate_id text, payload text, sent_at timestamp NULL"
+        self.sql(f"CREATE TABLE untimed ({columns})")
+        self.assertIn("may come from blocks", self.cli("migrate", "--adopt", "untimed", code=65))
+
+        self.sql(f"CREATE TABLE timed ({columns}, created_at timestamp NULL)")
+        for price, key in enumerate((51, 1, 52, 2)):
+            self.sql("INSERT INTO timed (id, event_type, aggregate_id, payload, created_at)"
+                     f" VALUES ({key}, 'order.priced', '1', '{price}', '2026-01-01 00:00:0{price}')")
+        self.adopt("--yes", table="timed")
+        self.assertEqual(self.relay(), ["0", "1", "2", "3"])
+
     def test_an_index_that_finds_the_unsent_rows_but_gives_no_order_is_not_enough(self):
         self.sql(f"""CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, event_type varchar(99), payload {self.JSON},
                        created_at {self.TIME} NULL, published_at {self.TIME} NULL)""")

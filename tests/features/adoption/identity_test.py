@@ -18,7 +18,7 @@ class Identity:
         self.sql("""CREATE TABLE app_outbox (n bigint PRIMARY KEY, event_id varchar(36), type text, payload text,
                       aggregate_id text, sent boolean)""")
         self.assertIn("--map id=event_id", self.adopt("--dry-run", "--map", "order=n"))
-        self.assertIn("is the UUID in event_id. A row without one gets", self.adopt("--map", "id=event_id"))
+        self.assertIn("is the UUID in event_id. A row without one gets", self.adopt("--map", "id=event_id,order=n"))
 
     def write(self, number, event_id=ID, payload="1", aggregate=None):
         self.sql("INSERT INTO app_outbox VALUES (?, ?, 'order.a', ?, ?, false)", number, event_id, payload, aggregate)

@@ -708,7 +708,7 @@ TEST_F(AppOnSqlite, An_older_replica_routes_the_events_of_a_newer_one) {
   EXPECT_THAT(notes_of(newer), UnorderedElementsAre(1, 2));
 }
 
-TEST_F(AppOnSqlite, The_jobs_of_a_forgotten_type_do_not_delay_their_aggregate) {
+TEST_F(AppOnSqlite, The_job_of_a_forgotten_type_becomes_a_dead_letter_that_halts_its_aggregate) {
   open().message(note).message("pay", note).transact([](sqlite3* db) {
     add_all(db, std::vector<Pay>{{1}, {2}}, {.aggregate = {"order", "a"}});
   });
@@ -718,9 +718,10 @@ TEST_F(AppOnSqlite, The_jobs_of_a_forgotten_type_do_not_delay_their_aggregate) {
   app.transact([](sqlite3* db) { execute(db, "DELETE FROM outbox_stored_routes"); });
   open().message(note).subscribe();
   const auto runs = run_jobs(app, {.advance = 1h, .throw_failures = false});
-  EXPECT_EQ(runs.at(1).outcome.code, "handler_retired");
-  EXPECT_EQ(runs.at(1).status, DeliveryStatus::failed);
-  EXPECT_THAT(notes_of(app), ElementsAre(3));
+  ASSERT_THAT(runs, ::testing::SizeIs(1));
+  EXPECT_EQ(runs.at(0).outcome.code, "handler_retired");
+  EXPECT_EQ(runs.at(0).status, DeliveryStatus::failed);
+  EXPECT_THAT(notes_of(app), ::testing::SizeIs(0));
 }
 
 TEST_F(AppOnSqlite, An_unnamed_app_may_change_its_types) {
@@ -833,22 +834,21 @@ TEST_F(AppOnSqlite, It_warns_if_a_rename_keeps_it_from_registering_a_subscriber)
   EXPECT_THAT(lines, ElementsAre(HasSubstr("subscriber_not_registered")));
 }
 
-TEST_F(AppOnSqlite, It_warns_once_of_jobs_with_more_attempts_than_their_definition) {
-  std::atomic<int> warnings = 0;
-  App app({.store = url, .log = [&](Severity, std::string_view line) {
-             if (line.find("job_exceeds_definition") != std::string_view::npos) ++warnings;
-           }});
-  app.migrate();
+TEST_F(AppOnSqlite, A_job_that_is_enqueued_by_name_gets_the_single_attempt_of_its_definition) {
+  auto app = open();
+  std::atomic<int> runs = 0;
   const JobType<Placed> once{"note", {.queue = "notes", .max_attempts = 1}};
-  auto running = in_background(app.job(once, note));
-  app.transact([&](const Transaction& tx) { return enqueue(tx, once, {1}).id; });
-  ASSERT_TRUE(comes_true([&] { return notes_of(app).size() == 1; }));
-  EXPECT_EQ(warnings, 0);
-  enqueue_note(app, 2);
-  enqueue_note(app, 3);
-  ASSERT_TRUE(comes_true([&] { return notes_of(app).size() == 3; }));
-  running = {};
-  EXPECT_EQ(warnings, 1);
+  const auto running = in_background(app.job(once, [&](const Placed& /*order*/) {
+    ++runs;
+    throw std::runtime_error("the bank has not answered");
+  }));
+  const JobType<Placed> by_name{"note", {.queue = "notes"}};
+  const auto id = app.transact([&](const Transaction& tx) { return enqueue(tx, by_name, {1}).id; });
+  ASSERT_TRUE(comes_true([&] {
+    return app.transact([&](const Transaction& tx) { return get_job(tx, id).value().status; }) ==
+           DeliveryStatus::failed;
+  }));
+  EXPECT_EQ(runs, 1);
 }
 
 TEST_F(AppOnSqlite, A_named_app_does_not_replace_an_unnamed_one_in_its_own_process) {
@@ -935,6 +935,10 @@ TEST_P(AppTest, Two_consumers_each_get_every_message) {
 
 TEST_F(AppOnSqlite, A_question_is_answered_for_a_command_that_never_ran) {
   auto app = open();
+  Route lossy;
+  lossy.name = "lossy";
+  lossy.events = {"pay"};
+  app.route(lossy, make_local_publisher([](const Event&, Deadline) { return Result<void>(); }));
   const auto running = in_background(app.saga(payment()).answers<Placed>());
   app.transact([](sqlite3* db) { start_saga(db, payment(), {1}); });
   const auto is_barred = [](const Transaction& tx) {

@@ -67,7 +67,7 @@ struct WithNote {
 POSTRIDER_STRUCT(WithNote, id, note)
 
 const SagaType<int> flow{"flow"};
-const JobType<> chore{"chore", {.max_attempts = 1}};
+const JobType<> chore{"chore", {.retry_delays = {1h}}};
 const Before order{1, {"c4n4ry"}};
 
 class Habits : public ::testing::Test {

@@ -188,7 +188,7 @@ class OnSqlite(OnEachDatabase, administered.OnSqlite):
     ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"
 
     def test_an_exception_that_obeys_a_stop_uses_no_attempt(self) -> None:
-        self.cli("job", "enqueue", "obey", "--max-attempts", "1")
+        self.cli("job", "enqueue", "obey")
         service = self.serve("run", POSTRIDER_WORKER_GRACE="1ms")
         eventually(lambda: "obeying" in service.log())
         self.end(service)
@@ -215,14 +215,12 @@ class OnPostgres(OnServer, administered.OnPostgres):
     SESSION = "SELECT CAST(pg_backend_pid() AS text)"
     SESSIONS = "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database()"
 
-    def test_under_the_default_timeout_an_overdue_message_is_reported_and_runs_on(self) -> None:
-        service = self.receive(("held", "a", ["hold", self.effect("late")]), first="shorten the default timeout")
+    def test_the_default_timeout_is_enforced_too(self) -> None:
+        service = self.receive(("held", "a", ["hold"]), first="shorten the default timeout",
+                               POSTRIDER_RECEIVE_RETRY_DELAYS="1h")
         self.await_overdue(service, 1)
-        self.assertIn("Set receive.timeout", service.log())
-        self.cli("check", code=1)
-        self.tell(service, "go on")
-        eventually(lambda: self.effects() == ["held", "late"], 0.1)
-        self.assertEqual(self.sql.count("inbox_messages"), 0)
+        eventually(lambda: self.sql.count("inbox_messages WHERE failure_code = 'timed_out'"), 0.1)
+        self.assertEqual(self.effects(), [])
 
     def test_a_handler_that_hangs_in_a_shared_transaction_holds_up_no_other_message(self) -> None:
         others = [(f"other{number}", str(number), []) for number in range(6)]

@@ -526,7 +526,7 @@ TEST_F(CliTest, a_route_with_a_job_is_shown_as_one_and_its_queue_is_what_can_be_
 
   const auto shown = shop_.run({"config", "show"}).out;
   EXPECT_THAT(shown, HasSubstr("routes.ship.serial_limit"));
-  EXPECT_THAT(shown, Not(HasSubstr("routes.ship.order")));
+  EXPECT_THAT(shown, HasSubstr("routes.ship.order"));
   EXPECT_THAT(shown, HasSubstr("routes.out.order"));
   EXPECT_THAT(shown, Not(HasSubstr("routes.out.serial_limit")));
   for (const auto& value : Json::parse(shop_.run({"config", "show", "--format", "json"}).out)) {

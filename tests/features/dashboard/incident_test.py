@@ -19,8 +19,8 @@ class Incident(Browser):
         return payload
 
     def test_a_retry_warns_of_later_jobs_and_a_halted_key_is_released_from_the_job_that_waits(self):
-        self.configure(JOB_ROUTE + 'serial_key = "{aggregate_id}"\nretry_delays = []\n' + JOB_ROUTE.replace(
-            "ship", "bill") + 'serial_key = "bill-{aggregate_id}"\nretry_delays = []\non_failed = "halt"')
+        self.configure(JOB_ROUTE + 'serial_key = "{aggregate_id}"\nretry_delays = []\non_failed = "skip"\n'
+                       + JOB_ROUTE.replace("ship", "bill") + 'serial_key = "bill-{aggregate_id}"\nretry_delays = []')
         for kind in ("parcel.lost", "parcel.found", "parcel.sent"):
             self.write(7, kind)
         relay = self.start("relay", "--loop")

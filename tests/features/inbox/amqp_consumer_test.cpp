@@ -38,7 +38,9 @@ AmqpSourceOptions source_at(const std::string& url) {
 
 class AmqpHarness final : public ConsumerHarness {
  public:
-  AmqpHarness() { session().declare_queue(queue, {{"x-single-active-consumer", "true"}}); }
+  explicit AmqpHarness(const QueueArguments& arguments = {}) {
+    session().declare_queue(queue, arguments);
+  }
   ~AmqpHarness() override { session().delete_queue(queue); }
 
   std::unique_ptr<Publisher> publisher() override {
@@ -85,6 +87,42 @@ INSTANTIATE_TEST_SUITE_P(
                       with_inbox_in<MariadbDatabase>("mariadb", why_no_mariadb)),
     ::testing::PrintToStringParamName());
 #endif
+
+TEST(AmqpConsumer, A_second_member_stands_by_on_every_kind_of_queue_unless_order_is_off) {
+  need_rabbitmq();
+  if (IsSkipped() || HasFailure()) return;
+  const auto bodies_of = [](Consumer& member, milliseconds patience) {
+    std::string bodies;
+    const auto batch = member.poll({1, 1000}, Deadline::after(patience)).value();
+    for (const auto& message : batch.messages)
+      bodies += message.body;
+    return bodies;
+  };
+  const auto opened = [](bool ordered) {
+    auto options = source_at(shared_rabbitmq().url());
+    options.ordered = ordered;
+    auto member = make_amqp_consumer(options);
+    EXPECT_TRUE(member->open(1, Deadline::after(process_patience)).ok());
+    return member;
+  };
+  for (const auto& arguments : std::vector<QueueArguments>{
+           {}, {{"x-queue-type", "quorum"}}, {{"x-single-active-consumer", "true"}}}) {
+    AmqpHarness harness(arguments);
+    publish_confirmed(*harness.publisher(), {event_of_order("1", "a"), event_of_order("1", "b")});
+    const auto active = opened(true);
+    EXPECT_EQ(bodies_of(*active, process_patience), "a");
+    const auto standby = opened(true);
+    EXPECT_EQ(bodies_of(*standby, milliseconds(600)), "");
+    if (arguments.empty()) {
+      EXPECT_EQ(bodies_of(*opened(false), process_patience), "b");
+    }
+
+    active->close(Deadline::after(process_patience));
+
+    EXPECT_EQ(bodies_of(*standby, process_patience), "a");
+    standby->close(Deadline::after(process_patience));
+  }
+}
 
 class AmqpReceiver : public ::testing::Test {
  protected:

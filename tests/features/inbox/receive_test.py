@@ -98,18 +98,18 @@ class EveryStore:
         self.assertEqual(sorted(self.attempted(), key=lambda each: each[0]), ["a1", "a2", "a3", "b1", "b2", "b3"])
         self.eventually(lambda: [each["processed"] for each in self.cli_json("inbox", "status")["receivers"]] == [4])
 
-    def test_retried_messages_that_had_no_handler_wait_for_each_other(self):
+    def test_a_message_without_a_handler_waits_with_its_key_and_uses_no_attempt(self):
         _, url = self.listen(*STDIO)
-        for name in ("a1", "a2"):
-            self.post(url, name, "a", unknown_without="fix", fail_without="second fix")
-        self.eventually(lambda: len(self.stored("failed")) == 2)
+        self.post(url, "a1", "a", unknown_without="fix")
+        self.post(url, "a2", "a")
+        self.eventually(lambda: [each["failure_code"] for each in self.stored()] == ["no_handler", "behind"])
+        self.assertEqual(self.count("inbox_messages WHERE attempts = 0"), 2)
         (self.folder / "fix").touch()
 
-        self.cli("inbox", "retry", "--all", "--yes")
+        self.cli("inbox", "retry", str(self.stored()[0]["id"]))
 
-        self.eventually(lambda: self.stored()[0]["failure_code"] == "refused")
-        self.eventually(lambda: self.count("inbox_messages WHERE available_at > '2100-01-01'") == 1)
-        self.assertEqual(self.attempted(), ["a1", "a2", "a1"])
+        self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["a1", "a1", "a2"])
 
     def listen_as(self, consumer, *words):
         receiver = self.spawn(PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", consumer, *words, *STDIO)

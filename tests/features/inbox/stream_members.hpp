@@ -10,13 +10,14 @@
 
 namespace postrider::testing {
 
-inline std::unique_ptr<Consumer> nats_member(const std::string& url) {
+inline std::unique_ptr<Consumer> nats_member(const std::string& url,
+                                             milliseconds progress_interval = milliseconds(100)) {
   NatsConsumerOptions options;
   options.url = url;
   options.connect_timeout = std::chrono::minutes(1);
   options.stream = "order";
   options.consumer = "readers";
-  options.progress_interval = milliseconds(100);
+  options.progress_interval = progress_interval;
   return make_nats_consumer(options);
 }
 

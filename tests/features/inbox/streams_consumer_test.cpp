@@ -40,11 +40,7 @@ class NatsGroup final : public ConsumerHarness {
     return make_nats_publisher(options);
   }
   std::unique_ptr<Consumer> consumer() override { return nats_member(server.url()); }
-  /// Processes must keep the order, and get the setting that the documents name for that.
-  std::vector<std::string> program() override {
-    recreate(milliseconds(500), R"(,"max_ack_pending":1)");
-    return {receiver, server.url()};
-  }
+  std::vector<std::string> program() override { return {receiver, server.url()}; }
   void remove() const { server.api("CONSUMER.DELETE.order.readers"); }
   void recreate(milliseconds ack_wait, const std::string& more = "") const {
     remove();
@@ -184,6 +180,29 @@ TEST_F(NatsConsumer, Nothing_new_is_read_while_the_messages_of_a_dead_client_are
   publish("b");
 
   EXPECT_TRUE(Reader(group_->consumer()).consumer->poll({1, 1}, Deadline::after(briefly))->empty());
+}
+
+TEST_F(NatsConsumer, Of_two_members_that_start_together_one_reads_until_it_leaves) {
+  group_->recreate(std::chrono::seconds(3));
+  publish("a");
+  publish("b");
+  Reader one(nats_member(group_->server.url(), std::chrono::seconds(1)));
+  Reader other(nats_member(group_->server.url(), std::chrono::seconds(1)));
+  for (const auto deadline = soon(); one.bodies.size() + other.bodies.size() < 2;) {
+    ASSERT_FALSE(deadline.passed());
+    one.poll();
+    other.poll();
+  }
+  auto& active = one.bodies.empty() ? other : one;
+  auto& standby = one.bodies.empty() ? one : other;
+  EXPECT_THAT(active.bodies, ElementsAre("a", "b"));
+
+  const std::array tags{active.messages.at(0).tag, active.messages.at(1).tag};
+  ASSERT_TRUE(active.consumer->acknowledge(tags, soon()).ok());
+  active.consumer->close(soon());
+  publish("c");
+
+  EXPECT_EQ(standby.await(1).body, "c");
 }
 
 TEST_F(NatsConsumer, A_restart_is_reported_and_loses_nothing) {

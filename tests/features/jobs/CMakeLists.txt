@@ -93,8 +93,8 @@ postrider_database_test(job_expiry_test.OnSqlite)
 postrider_database_test(job_results_test.OnSqlite)
 postrider_database_test(job_schedules_test.OnSqlite)
 postrider_database_test(job_incident_test.OnSqlite)
-foreach(module dead_letter_order_test job_expiry_test job_incident_test job_results_test
-               job_schedules_test locked_jobs_test)
+foreach(module dead_letter_order_test job_defaults_test job_expiry_test job_incident_test
+               job_results_test job_schedules_test locked_jobs_test)
   if(POSTRIDER_HAS_POSTGRES)
     postrider_database_test(${module}.OnPostgres)
   endif()

@@ -194,8 +194,8 @@ class Findings(Advised):
         text = self.finding("unknown_jobs_blocked")
         self.assertNotIn("cancel", text)
         self.follow(text, "route forget subscriber.invoice --type b.new")
-        self.await_booked("invoice", 0)
         self.follow(self.finding("failed"), "dead discard")
+        self.await_booked("invoice", 0)
         self.await_pass()
 
     def test_a_withdrawn_version_has_registered_a_pattern(self) -> None:
@@ -205,6 +205,7 @@ class Findings(Advised):
         self.write(0)
         self.await_refusals()
         self.follow(self.finding("unknown_jobs_blocked"), "route forget subscriber.invoice --type 'b.*'")
+        self.follow(self.finding("failed"), "dead discard")
         self.await_booked("invoice", 0)
 
     def test_the_only_worker_lacks_a_subscriber(self) -> None:

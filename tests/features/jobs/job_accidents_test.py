@@ -122,7 +122,7 @@ class JobAccidents(Deployment):
         self.await_completed(2)
 
     def test_a_stop_signal_to_every_process_gives_jobs_back(self):
-        self.make_jobs(2)
+        self.make_jobs(2, JOB_ROUTE)
         worker = self.worker("--exec", self.handler(WAIT_FOR_GO))
         pids = self.await_pids(2)
         worker.process.terminate()
@@ -205,7 +205,7 @@ class JobAccidents(Deployment):
         self.assertEqual([json.loads(payload)["delivery_id"] for payload, in hooks], [job] * 3)
 
     def test_dead_retry_takes_the_current_policy_and_says_what_it_skips(self):
-        route = NO_RETRIES + 'unique_key = "one"\n'
+        route = NO_RETRIES + 'unique_key = "one"\non_failed = "skip"\n'
         worker = self.worker("--exec", "false")
         for count in (1, 2):
             self.make_jobs(1, route)

@@ -126,7 +126,7 @@ class LockedJobs:
 
     def abandon(self):
         """Returns a job that a dead worker has left behind."""
-        job = self.enqueue("lost", "--queue", "unserved")
+        job = self.enqueue("lost", "--queue", "unserved", "--on-worker-death", "fail")
         self.sql("""UPDATE outbox_deliveries SET dispatch_id = id, worker = id, dispatched_at = '2001-01-01',
                     deaths = 1, delivery_timeout_at = '2001-01-02', status = 'dispatched' WHERE id = ?""", job)
         return job

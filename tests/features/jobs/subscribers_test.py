@@ -181,6 +181,7 @@ class Moves(Subscribed):
         self.assert_counts_across_a_move({"serial_key": "books/{aggregate_id}"})
 
     def assert_counts_across_a_move(self, options):
+        options = options | {"on_failed": "skip"}
         (self.folder / "invoice.refuses.0").touch()
         old = self.worker({"invoice": ALL | options})
         self.write(0, 3, 6)

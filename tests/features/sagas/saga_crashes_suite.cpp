@@ -125,7 +125,10 @@ TEST_F(SagaCrashes, ST33_after_a_kill_in_any_state_the_saga_goes_on_without_an_o
     EXPECT_GT(crash_through(message), 0);
     EXPECT_EQ(state(), expected);
   };
-  const auto timer = [&] { return events("saga.cart.timer").back(); };
+  const auto timer = [&] {
+    mark_commands_as_sent();
+    return events("saga.cart.timer").back();
+  };
   start(definition);
   deploy({});
   leads_to(reply_to("a"), "needs_version");

@@ -61,7 +61,16 @@ Event SagaSuite::with_id(const NewEvent& event) {
   return made;
 }
 
+void SagaSuite::mark_commands_as_sent() {
+  sql({"route",
+       "UPDATE shop_outbox_events SET routed_at = :at "
+       "WHERE routed_at IS NULL AND headers LIKE '%saga-kind%'",
+       {{":at", Timestamp() + 24h}},
+       {}});
+}
+
 Result<SagaResult> SagaSuite::handle(const Event& message) {
+  if (message.type.ends_with(".timer")) mark_commands_as_sent();
   return within(*connection_, [&](Tx tx) { return sagas_.handle(tx, message); });
 }
 

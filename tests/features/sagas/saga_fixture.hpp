@@ -125,6 +125,8 @@ class SagaSuite : public ::testing::Test {
   void succeed(std::string_view steps);
   /// Moves the clock, and delivers every timer at its time, stale ones too.
   void advance(milliseconds duration);
+  /// The test is the transport, and has taken each command at once.
+  void mark_commands_as_sent();
   /// Instead of the test as the transport: one pass of a real relay, which retries once after 1 s.
   PassReport relay_pass(std::unique_ptr<Publisher> to, const std::vector<std::string>& types);
   /// Everything to the orchestrator.

@@ -45,10 +45,10 @@ class HttpParticipant : public SagaSuite {
 
 TEST_F(HttpParticipant, ST23_an_undo_without_its_action_does_nothing_and_bars_the_action) {
   start(cart_saga().then(undoable("a").retry({})).build());
-  advance(10s);
+  must(intervene(SagaAction::cancel));
   post("undo", secret_);
   must(handle(events("saga.cart.reply").at(0)));
-  EXPECT_EQ(state(), "compensated");
+  EXPECT_EQ(state(), "cancelled");
   post("do", secret_);
   EXPECT_EQ(events("saga.cart.reply").at(1).headers.at(saga_header::answer), "refused");
   EXPECT_EQ(effects(), "");

@@ -38,6 +38,31 @@ TEST_F(SagaSuite, ST38_a_failure_of_the_first_step_ends_without_an_undo_for_good
   EXPECT_EQ(show().instance.row_version, version);
 }
 
+TEST_F(SagaSuite, A_timeout_starts_when_its_command_has_left) {
+  start(four_steps());
+  const auto fire_timer = [&] {
+    clock_.advance(10s);
+    const auto timer = events("saga.cart.timer").back();
+    return must(within(*connection_, [&](Tx tx) { return sagas_.handle(tx, timer); }));
+  };
+  for (int turn = 0; turn < 5; ++turn)
+    EXPECT_EQ(fire_timer(), SagaResult::held);
+  EXPECT_EQ(sent(), "do a");
+
+  advance(19s);  // The command leaves within the first ten seconds.
+  EXPECT_EQ(show().instance.progress.steps.at(0).code, "");
+  advance(2s);
+  EXPECT_EQ(sent(), "do a, do a");
+}
+
+TEST_F(SagaSuite, A_deadline_ends_the_wait_for_a_command_that_cannot_leave) {
+  start(four_steps(5s));
+  clock_.advance(10s);
+  for (const auto& timer : events("saga.cart.timer"))
+    must(within(*connection_, [&](Tx tx) { return sagas_.handle(tx, timer); }));
+  EXPECT_EQ(sent(), "do a, undo a");
+}
+
 TEST_F(SagaSuite, ST01_a_timeout_after_its_answer_is_dropped_and_counted) {
   start(four_steps());
   advance(5s);

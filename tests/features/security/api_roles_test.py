@@ -42,6 +42,7 @@ class OnPostgres(servers.Postgres):
             UNION ALL
             SELECT proname FROM pg_proc
             WHERE pronamespace = 'api'::regnamespace AND prosecdef AND has_function_privilege(?, oid, 'EXECUTE')
+              AND proname NOT LIKE '%outbox_claim_aggregate'  -- It runs only within a trigger.
             """, role, role, role)}
 
     def open_to(self) -> dict[str, str]:
@@ -69,6 +70,7 @@ class OnPostgres(servers.Postgres):
             session.execute(f"SET ROLE {role}")
             self.assertEqual(self.may(session, "SELECT api.postrider_enqueue('mail', 'send', '{}')"),
                              role in self.own_roles)
+            self.assertFalse(self.may(session, "SELECT api.outbox_claim_aggregate('order/1', false)"))
 
     def test_S41_every_table_of_the_printed_steps_is_closed(self) -> None:
         """If this fails for a new table, its step must call postrider_revoke_api_privileges."""

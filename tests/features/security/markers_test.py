@@ -32,6 +32,9 @@ PASSWORD = "c4n4ry-password"
 # These neither open a store nor read the configuration.
 WITHOUT_DATA = ["completion bash", "completion fish", "completion zsh", "flow export", "flow graph", "flow merge",
                 "init", "simulate", "token", "version"]
+# The manual allows these places, but the store of this test has nothing that they would show.
+WITHOUT_SUCH_DATA = {"POST inbox/{id}/errors", "inbox errors", "inbox show", "job list --by-cause", "route test --send",
+                     "saga show"}
 # The methods of the test start these.
 STARTED = ["dashboard", "receive", "relay", "serve", "worker"]
 # Each runs with every flag and in every format. A word in braces stands for all members of that collection.
@@ -43,7 +46,7 @@ READING = """
     route list | route plan | route show all | route test | route test all --event {events} | saga errors {sagas}
     saga graph place_order | saga list | saga locks | saga show {sagas} | saga trace {sagas} | saga values {sagas}
     saga versions | schedule list | schedule show nightly | status | target list | top --iterations 1
-    verify --save written/records"""
+    verify --save written/records | worker list"""
 ENDLESS_FLAGS = {"--follow", "--wait"}
 # These run as they are written, in this order.
 CHANGING = """
@@ -212,7 +215,7 @@ class OnPostgres(servers.Postgres):
 
     def members(self) -> dict[str, list[str]]:
         """Returns ids by collection. Of the many events and jobs, one of each type and state is enough."""
-        deliveries = """SELECT DISTINCT ON (e.type, d.status) d.id FROM outbox_deliveries AS d
+        deliveries = """SELECT DISTINCT ON (e.type, d.status, d.queue) d.id FROM outbox_deliveries AS d
                         JOIN outbox_events AS e ON e.seq = d.event_seq"""
         queries = {"events": """SELECT DISTINCT ON (type, x.event_id) id FROM outbox_events
                                 LEFT JOIN outbox_excerpts AS x ON x.event_id::text = id::text""",
@@ -313,5 +316,8 @@ class OnPostgres(servers.Postgres):
         self.note("the audit log", str(self.sql("SELECT * FROM postrider_audit")))
         self.assertEqual(set(pages), commands | {*WITHOUT_DATA, *STARTED})
         self.maxDiff = None
-        self.assertEqual({marker: sorted(self.seen[marker]) for marker in ROWS.values()},
-                         {marker: sorted(places) for marker, places in places_in_the_manual().items()})
+        allowed = places_in_the_manual()
+        self.assertEqual({marker: self.seen[marker] - set(places) for marker, places in allowed.items()},
+                         {marker: set() for marker in ROWS.values()})
+        unseen = {place for marker, places in allowed.items() for place in set(places) - self.seen[marker]}
+        self.assertLessEqual(unseen, WITHOUT_SUCH_DATA)

@@ -291,7 +291,7 @@ TEST(SubscriberShares, No_number_of_refusals_fails_a_job_or_uses_up_its_snoozes)
   const auto update = judge_job(task.job, task.dispatch_id, lacks_handler());
 
   EXPECT_EQ(update.status, DeliveryStatus::pending);
-  EXPECT_LT(update.snoozes, JobOutcome::most_payload_snoozes);
+  EXPECT_LT(update.snoozes, JobOutcome::most_snoozes);
 }
 
 }  // namespace

@@ -159,8 +159,9 @@ TEST(WorkerFaults, A_frozen_process_gets_no_jobs_and_its_timeouts_charge_nobody)
   EXPECT_EQ(worker.told(NoticeKind::handler_unresponsive).size(), 1U);
 
   worker.live_for(minutes(1));
-  EXPECT_EQ(worker.recorded_codes(), (Codes{"crash_suspect/0", "crash_suspect/0"}));
+  EXPECT_EQ(worker.core_.unrecorded(), 0U) << "their retries would run beside them";
   worker.live_for(seconds(5));
+  EXPECT_EQ(worker.recorded_codes(), (Codes{"crash_suspect/0", "crash_suspect/0"}));
   worker.beat_until_done();
   EXPECT_TRUE(worker.take<worker_action::Done>().error.has_value());
 }
@@ -175,16 +176,14 @@ TEST(WorkerFaults, A_process_that_answers_again_gets_jobs_again) {
   EXPECT_EQ(worker.core_.info().state, WorkerState::running);
 }
 
-TEST(WorkerFaults, A_serial_job_times_out_only_when_its_handler_has_ended) {
-  auto task = task_after(1);
-  task.job.serial = true;
-  SharedProcess worker({task}, false);
+TEST(WorkerFaults, A_job_times_out_only_when_its_handler_has_ended) {
+  SharedProcess worker({task_after(1)}, false);
   worker.live_for(minutes(11));
   EXPECT_TRUE(worker.asked<worker_action::RequestStop>(1));
   EXPECT_EQ(worker.told(NoticeKind::handler_stuck).size(), 1U);
   EXPECT_EQ(worker.core_.unrecorded(), 0U);
 
-  worker.end(1);
+  worker.end(1, JobOutcome::retry("late"));
   EXPECT_EQ(worker.recorded_codes(), Codes{"timed_out/1"});
 }
 

@@ -768,13 +768,13 @@ TEST(WorkerCore, J_18_the_second_stop_skips_to_the_request) {
   EXPECT_TRUE(script.asked<Kill>(1));
 }
 
-TEST(WorkerCore, A_stop_that_an_attempt_reports_itself_is_recorded_as_it_says) {
+TEST(WorkerCore, An_error_after_the_request_to_stop_uses_no_attempt_but_a_crash_counts) {
   WorkerScript script;
   script.run({1, 2});
   script.give(worker_input::Stop{});
   script.give(worker_input::Stop{});
   script.end(1, JobOutcome::retry("stopped_halfway"));
-  EXPECT_EQ(script.record()[0].attempts, 1);
+  EXPECT_EQ(script.record()[0].attempts, 0);
   script.end(2, WorkerDeath{11, std::nullopt, false});
   EXPECT_EQ(script.record()[0].deaths, 1) << "another signal than ours is a death";
 }

@@ -247,6 +247,7 @@ class RunningAttemptsTest : public AttemptJudgeTest {
 TEST_F(RunningAttemptsTest, An_overdue_attempt_is_stopped_and_killed_once_and_keeps_its_slot) {
   RunningAttempts attempts(step_, options_, {}, judge_, nullptr);
   attempts.open(task_numbered(1), step_.now(), false);
+  fire(attempts);  // It is held from now on.
   fire(attempts);
   attempts.stop_all(1s);
   EXPECT_EQ(asked<worker_action::RequestStop>(), 1);

@@ -8,8 +8,8 @@ namespace Postrider\Internal;
 final class JobWriter
 {
     private const OPEN = "status IN ('pending', 'dispatched')";
-    /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
-    private const FIRST_ID = 'SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r
+    /** It also selects the id under which a job was enqueued. An operator's retry gives it a new row. */
+    private const HOLDER = 'SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r
         JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route
         WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ';
 
@@ -19,7 +19,7 @@ final class JobWriter
 
     /**
      * @param list<array<string, mixed>> $rows
-     * @return list<string> The ids. For a job that was skipped, it is that of the open job with its unique key.
+     * @return list<string> The ids. For a job that was skipped, it is that of the waiting job with its unique key.
      */
     public function write(array $rows): array
     {
@@ -32,7 +32,7 @@ final class JobWriter
                 $values = [Values::json($jobs), Values::json(array_filter($options, fn ($value) => isset($value)))];
                 $ids[] = array_column($this->sql->rows('SELECT id FROM @postrider_enqueue_jobs(?, ?)', $values), 0);
             } elseif (isset($options['unique_key'])) {
-                $ids[] = [$options['replace'] ? $this->replace($chunk[0]) : $this->insertUnlessOpen($chunk[0])];
+                $ids[] = [$this->insertUnique($chunk[0])];
             } else {
                 $this->events->insert($chunk, ofJobs: true);
                 $this->insert(array_column($chunk, 'id'), $options);
@@ -49,36 +49,35 @@ final class JobWriter
             JOIN @outbox_events AS e ON e.seq = d.event_seq WHERE e.id = ? ORDER BY d.generation', [$event]) ?? $event;
     }
 
-    /** @param array<string, mixed> $row */
-    private function insertUnlessOpen(array $row): string
+    /**
+     * Takes the unique key from a running job, and with `replace` also from a waiting one.
+     *
+     * @param array<string, mixed> $row
+     */
+    private function insertUnique(array $row): string
     {
         $key = [$row['type'], $row['options']['unique_key']];
-        // On MySQL, an insert that meets the key would block the writers of other jobs.
-        $query = self::FIRST_ID . $this->hasKey(inSnapshot: true) . ' LOCK IN SHARE MODE';
-        if ($this->sql->isMysql && $open = $this->sql->value($query, $key)) {
-            return $open;
-        }
-        $isNew = $this->sql->atomically(function () use ($row): bool {
-            $this->events->insert([$row], ofJobs: true);
-            return $this->insert([$row['id']], $row['options']);
-        });
-        return $isNew ? $row['id'] : $this->sql->existing(self::FIRST_ID . $this->hasKey(inSnapshot: false), $key)[0];
-    }
-
-    /** @param array<string, mixed> $row */
-    private function replace(array $row): string
-    {
-        $options = ['serial_limit' => 1] + $row['options'];
-        $key = [$row['type'], $options['unique_key']];
-        $options['serial_key'] ??= 'replace:' . EventWriter::lockHash(implode(' ', $key));
+        $successor = ['serial_limit' => 1] + $row['options'];
+        $successor['serial_key'] ??= 'replace:' . EventWriter::lockHash(implode(' ', $key));
         $this->events->lock([implode(' ', $key)]);
-        $this->events->insert([$row], ofJobs: true);
+        if (!$this->sql->isMysql) { // SQLite waits for its write lock only in a transaction that has not read yet.
+            $this->sql->run('UPDATE @outbox_deliveries SET unique_key = NULL WHERE 0');
+        }
         for ($tries = 0; $tries < 10; $tries++) {
-            $query = 'SELECT id, status FROM @outbox_deliveries WHERE ' . $this->hasKey(inSnapshot: $tries === 0);
-            foreach ($this->sql->rows($query . $this->sql->onMysql(' FOR UPDATE'), $key) as [$id, $status]) {
+            $query = self::HOLDER . $this->hasKey(inSnapshot: $tries === 0) . $this->sql->onMysql(' FOR UPDATE');
+            $options = $row['options']['replace'] ? $successor : $row['options'];
+            foreach ($this->sql->rows($query, $key) as [$id, $status, $firstId]) {
+                if ($status === 'pending' && !$options['replace']) {
+                    return $firstId;
+                }
+                $options = isset($options['serial_key']) ? $options : $successor;
                 $this->releaseKey($id, $status, $options['serial_key']);
             }
-            if ($this->insert([$row['id']], $options)) {
+            $isNew = $this->sql->atomically(function () use ($row, $options): bool {
+                $this->events->insert([$row], ofJobs: true);
+                return $this->insert([$row['id']], $options);
+            });
+            if ($isNew) {
                 return $row['id'];
             }
         }
@@ -121,9 +120,9 @@ final class JobWriter
         $marks = fn (array $list): string => implode(', ', array_fill(0, count($list), '?'));
         $expiry = $expiryMs ? $this->sql->time($at, ($delayMs ?? 0) + $expiryMs) : 'NULL';
         $index = $this->sql->onMysql("FORCE INDEX ({$this->sql->prefix}outbox_events_id_key)"); // A scan would lock.
-        $insert = "INSERT INTO @outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed,
+        $insert = "INSERT INTO @outbox_deliveries (id, event_seq, event_id, route, status, kind, transport,
               available_at, expires_at, $columns)
-            SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip',
+            SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database',
               {$this->sql->time($at, $delayMs ?? 0)}, $expiry, {$marks($options)}
             FROM @outbox_events $index WHERE id IN ({$marks($ids)})";
         return isset($options['unique_key']) ? $this->sql->insertIfAbsent($insert, $values)

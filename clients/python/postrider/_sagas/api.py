@@ -36,7 +36,7 @@ T = TypeVar("T")
 Method = TypeVar("Method", bound=Callable[..., Awaitable[object]])
 Delays = Sequence[Duration]
 
-RETRY_DELAYS: Delays = (1, 5, 30)
+RETRY_DELAYS: Delays = (1, 5, 30, 120, 600, 1200, 1800)
 UNDO_RETRY_DELAYS: Delays = (5, 30, 120, 600)
 
 

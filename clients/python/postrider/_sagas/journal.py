@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple, cast
 
 from .._deferral import SET
+from .._errors import KeyReused
 from .._event import Event, current_cause, new_id, to_json
 from .._merging import Script
 from .._statements import COMMIT_GUARD, Due, Reply, Statement, Statements, Steps, text_of
@@ -59,6 +60,11 @@ class Journal:
                 f" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, {self.now}, {self.now}, {self.now})",
                 (id, name, version, key, parent_id, input, to_json(progress), *self.now_values * 3))):
             yield from self.enqueue_turn(name, id, queue)
+        elif parent_id is None:
+            earlier, progress = (json.loads(text_of(each)) for each in (yield from self.sql.select_latest(
+                f"SELECT saga_data, progress FROM {self.sql.tables}saga_instances WHERE id = ?", (id,))))
+            if earlier != json.loads(input) and not progress.get("erased"):
+                raise KeyReused("A saga with this name and key was started with other input. Use a new key.")
         return id
 
     def send(self, name: str, id: str, row: Row, queue: str) -> Steps[SendOutcome]:
@@ -95,7 +101,7 @@ class Journal:
                                  {"queue": instance.progress["queue"], "delay": delay_ms / 1000})
 
     def _enqueue(self, name: str, payload: dict[str, object], options: dict[str, object]) -> Steps[None]:
-        policy = {"retry_delays": JOB_RETRY_DELAYS, "max_deaths": len(JOB_RETRY_DELAYS)}
+        policy = {"retry_delays": JOB_RETRY_DELAYS, "max_deaths": len(JOB_RETRY_DELAYS), "on_failed": "skip"}
         yield from self.client._enqueue(f"saga.{name}", payload, cast(Any, options | policy))(self.sql)
 
     def emit(self, type: str, body: str, headers: dict[str, str]) -> Steps[None]:

@@ -3,7 +3,7 @@
 import json
 import uuid
 from collections.abc import AsyncIterator, Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeVar
 
@@ -11,7 +11,7 @@ from .._async_drivers import ASYNC
 from .._attempt import Attempt, Handler
 from .._client import Client
 from .._drivers import SYNC, Operation, adapt, try_adapt
-from .._errors import Duration, Refused, Retry
+from .._errors import Duration, KeyReused, Refused, Retry
 from .._made_up import Caller, acall, make_attempt
 from .._policy import duration_ms
 from .._run_jobs import arun_jobs, run_jobs
@@ -172,7 +172,8 @@ class _Rehearsal:
 
     async def run(self, input: object, signals: Signals, advance: Duration) -> SagaRun:
         client, left = self.test.client, duration_ms("advance", advance, 0, 3650) / 1000
-        await self.test.sql(client._start(self.saga, self.key, input, None))
+        with suppress(KeyReused):  # A second call goes on with the first input.
+            await self.test.sql(client._start(self.saga, self.key, input, None))
         for name, value in signals.items() if isinstance(signals, Mapping) else signals:
             await self.test.sql(client._signal(self.saga, self.key, name, value, None, None))
         await self.test.sql(self.resume_if_stuck)

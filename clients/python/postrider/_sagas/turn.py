@@ -345,7 +345,7 @@ class Turn:
                      " Restore that step, and make the change under `patched` or a new version.")
 
     def _check_time(self) -> None:
-        if self.runtime.attempt.cancelled.is_set():
+        if self.runtime.attempt.cancelled.peek():
             raise Interrupted(Cancelled())
         if time.monotonic() > self._ends_at:
             raise Interrupted(Postponed("long_turn", 0.001))
@@ -357,7 +357,7 @@ class Turn:
     def _stop_for(self, error: BaseException, step: str, subject: str) -> Stop:
         if isinstance(error, Stop):
             return error
-        if self.runtime.attempt.cancelled.is_set():
+        if self.runtime.attempt.cancelled.peek():
             return Interrupted(Cancelled())
         return Stuck("handler_failed", step, f"{subject} has raised {type(error).__name__}. The worker's log has the"
                                              " details.", error)

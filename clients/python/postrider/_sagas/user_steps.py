@@ -179,7 +179,7 @@ class UserCode(Step):
             except BaseException as error:  # Such as the CancelledError of a timeout around the step.
                 if self.turn.stopped:  # The user's code has replaced the stop.
                     raise self.turn.stopped from None
-                if ledger.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
+                if ledger.runtime.attempt.cancelled.peek() and not isinstance(error, Refused):
                     raise Interrupted(Cancelled()) from None
                 if is_loop_closing() and not isinstance(error, Refused):
                     raise Interrupted(Postponed("loop_closed", 0.1)) from None

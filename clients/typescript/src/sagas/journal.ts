@@ -1,5 +1,7 @@
 /** The statements of docs/reference/saga-journal.md. Like those of `Statements`, they do no input or output. */
 
+import { isDeepStrictEqual } from "node:util";
+import { KeyReused } from "../errors.js";
 import { addCause, currentCause, Event, newId } from "../event.js";
 import { type NewJob, type Statements, textOf } from "../statements.js";
 import type { Statement, Steps } from "../steps.js";
@@ -29,7 +31,8 @@ const INITIAL_PROGRESS = {
   steps: [], timers: [], last_generation: 0, history_size: 0, turned_back: false, cancelled: false, overdue: false,
   parked: "", held: [], locks: [], parent_undoes: false, queue: "default", entries: 0,
 };
-const JOB_POLICY = { retryDelaysMs: Array.from({ length: 64 }, (_, at) => (at < 16 ? 1000 : 30_000)), maxDeaths: 64 };
+const JOB_POLICY: JobOptions =
+  { retryDelaysMs: Array.from({ length: 64 }, (_, at) => (at < 16 ? 1000 : 30_000)), maxDeaths: 64, onFailed: "skip" };
 const BARRIER_COLUMNS = "saga_id, step, state, round_no, code, reply, created_at";
 export const DEADLINE_TIMER = -1;
 const RECENT_EVENTS = 100_000;
@@ -88,8 +91,13 @@ export class Journal {
       stuck_reason, row_version, started_at, updated_at, next_timer_at`;
     const values: Statement = [`?, ?, ${version}, 'code', ?, ?, 'running', ?, ?, '', '', 1, ${now}, ${now}, ${now}`,
       [id, name, key, parentId, input, JSON.stringify({ ...INITIAL_PROGRESS, queue, cause: currentCause() })]];
-    yield* this.sql.insertWithJob("saga_instances", columns, values, ["id = ?", [id]], this.turn(name, id, queue));
-    return id;
+    const turn = this.turn(name, id, queue);
+    const isNew = yield* this.sql.insertWithJob("saga_instances", columns, values, ["id = ?", [id]], turn);
+    if (isNew || parentId !== null) return id;
+    const query = `SELECT saga_data, progress FROM ${this.sql.tables}saga_instances WHERE id = ?`;
+    const [earlier, progress] = (yield* this.sql.selectLatest(query, [id])).map((each) => parseStored(textOf(each)));
+    if (isDeepStrictEqual(earlier, parseStored(input)) || (progress as Progress).erased) return id;
+    throw new KeyReused("A saga with this name and key was started with other input. Use a new key.");
   }
 
   /** `queue` applies if the saga has not started, or if this transaction cannot see it yet. */

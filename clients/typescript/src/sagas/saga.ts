@@ -13,7 +13,7 @@ import {
   type SagaDefinition, type StepInfo, type Stored,
 } from "./values.js";
 
-const RETRY_DELAYS_MS = [1000, 5000, 30_000];
+const RETRY_DELAYS_MS = [1000, 5000, 30_000, 120_000, 600_000, 1_200_000, 1_800_000];
 const UNDO_RETRY_DELAYS_MS = [5000, 30_000, 120_000, 600_000];
 const STEP_OPTIONS = ["undo", "retryDelaysMs", "undoRetryDelaysMs"];
 

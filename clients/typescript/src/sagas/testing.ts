@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { Transaction } from "../drivers.js";
-import { Refused, Retry } from "../errors.js";
+import { KeyReused, Refused, Retry } from "../errors.js";
 import type { Exactly } from "../jobs.js";
 import { msUntilDue } from "../local_queue.js";
 import { makeAttempt } from "../made_up.js";
@@ -254,7 +254,11 @@ class Rehearsal {
 
   private *begin(journal: Journal, input: unknown): Steps<void> {
     const { runner, key, id, options: { signals = [] } } = this;
-    yield* startSaga(journal, runner, key, input, {});
+    try {
+      yield* startSaga(journal, runner, key, input, {});
+    } catch (error) {
+      if (!(error instanceof KeyReused)) throw error; // A second call goes on with the first input.
+    }
     for (const [name, value] of Array.isArray(signals) ? signals : Object.entries(signals)) {
       yield* sendSignal(journal, runner, key, name, value, {});
     }

@@ -68,7 +68,7 @@ export class Turn {
   }
 
   get signal(): AbortSignal {
-    return this.ledger.runtime.attempt.signal;
+    return this.ledger.runtime.attempt.ownSignal;
   }
 
   // The course of a turn.

@@ -272,7 +272,7 @@ export class OutsideStep extends UserStep {
   private async callInTime(entry: Entry, isUndo: boolean, info: StepInfo): Promise<unknown> {
     const { timeoutMs } = this;
     if (timeoutMs === undefined) return this.as(info, () => this.call(entry, isUndo));
-    if (timeoutMs > ALWAYS_ALLOWED_MS) await this.ledger.runtime.attempt.update({ extendMs: timeoutMs + 60_000 });
+    if (timeoutMs > ALWAYS_ALLOWED_MS) await this.ledger.runtime.attempt.ownUpdate({ extendMs: timeoutMs + 60_000 });
     const controller = new AbortController();
     const stopWithJob = () => controller.abort(info.signal.reason);
     info.signal.addEventListener("abort", stopWithJob);

@@ -80,3 +80,23 @@ WHERE d.status = 'pending'
     SELECT q.queue FROM {schema}{prefix}outbox_queues AS q WHERE q.paused_at IS NOT NULL)
 GROUP BY d.queue
 ORDER BY d.queue;
+
+-- piece: waiting_after_failures
+SELECT d.job, d.attempts, d.failure_code
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.status = 'pending'
+  AND d.available_at > :since
+  AND d.available_at < :until
+  AND d.attempts >= CAST(:attempts AS {integer})
+
+-- name: jobs_failing
+-- Jobs that keep failing and have retries left, by name. An index of pending jobs limits the search
+-- to those that are due within the longest default delay.
+SELECT r.job, count(*), max(r.attempts), max(r.failure_code)
+FROM (
+  {{waiting_after_failures}} AND d.transport = 'database'
+  UNION ALL
+  {{waiting_after_failures}} AND d.transport = 'broker') AS r
+GROUP BY r.job
+ORDER BY r.job
+LIMIT 20;

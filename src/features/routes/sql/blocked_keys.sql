@@ -14,7 +14,6 @@ FROM (
   SELECT {{blocking_columns}}
   FROM {schema}{prefix}outbox_deliveries AS d {by_failed_index}
   WHERE d.status = 'failed' AND {current} AND d.on_failed = 'halt' AND d.serial_key IS NOT NULL
-    AND d.route <> '@enqueue'
   LIMIT :rows) AS halted
 UNION ALL
 SELECT retried.*

@@ -61,6 +61,24 @@ SELECT
         OR strpos(pg_get_expr(i.indpred, c.oid), CAST(a.attname AS text)) > 0)) AS index_name,
   CASE
     WHEN CAST('timestamptz' AS regtype) IN (t.oid, t.typbasetype) THEN 'instant'
+    -- Each session takes a block of numbers from a sequence that has a cache, and Hibernate does so
+    -- from one with a larger step.
+    WHEN EXISTS (
+      SELECT
+      FROM pg_sequence AS s
+      WHERE (s.seqcache > 1 OR s.seqincrement <> 1)
+        AND s.seqrelid IN (
+          SELECT o.objid
+          FROM pg_depend AS o
+          WHERE o.classid = CAST('pg_class' AS regclass)
+            AND o.refobjid = c.oid
+            AND o.refobjsubid = a.attnum
+          UNION ALL
+          SELECT o.refobjid
+          FROM pg_attrdef AS d
+            INNER JOIN pg_depend AS o
+              ON o.classid = CAST('pg_attrdef' AS regclass) AND o.objid = d.oid
+          WHERE d.adrelid = c.oid AND d.adnum = a.attnum)) THEN NULL
     WHEN a.attidentity <> '' OR EXISTS (
       SELECT
       FROM pg_attrdef AS d
@@ -404,7 +422,7 @@ FROM {prefix}outbox_adoptions
 WHERE table_name = :table AND method = :method AND mapping = :mapping;
 
 -- name: adoption_skip_ordering
--- For MariaDB. No table.
+-- For MariaDB and MySQL. No table.
 SET @postrider_ordering = 'off';
 
 -- name: adoption_skip_row

@@ -7,11 +7,6 @@ namespace {
 
 constexpr milliseconds key_suspicion_time{5000};
 
-bool claims_unique_key(const NewDelivery& row) {
-  return row.job && row.status == DeliveryStatus::pending && !row.job->policy.unique_key.empty() &&
-         row.failure_code != deferred_job_code;
-}
-
 void defer_job(NewDelivery& row) {
   row.route = deferred_route(row.route);
   row.failure_code = deferred_job_code;
@@ -20,6 +15,11 @@ void defer_job(NewDelivery& row) {
 }
 
 }  // namespace
+
+bool claims_unique_key(const NewDelivery& row) {
+  return row.job && row.status == DeliveryStatus::pending && !row.job->policy.unique_key.empty() &&
+         row.failure_code != deferred_job_code;
+}
 
 std::string deferred_route(std::string_view route) {
   return "@deferred:" + std::string(route);

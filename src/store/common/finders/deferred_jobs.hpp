@@ -23,6 +23,8 @@ namespace postrider::store {
 inline constexpr std::string_view deferred_job_code = "unique_key_locked";
 
 [[nodiscard]] std::string deferred_route(std::string_view route);
+/// Such a job takes its key from a running one, and is dropped for a waiting one.
+[[nodiscard]] bool claims_unique_key(const NewDelivery& row);
 
 class JobDeferral {
  public:

@@ -70,6 +70,8 @@ Result<RouteLines::Runs> RouteLines::read_lines(const DuePoll& poll, const std::
   if (!keyed) return keyed.error();
   auto keyless = ids.empty() ? OpenRows() : poll.reader.of_ids(ids);
   if (!keyless) return keyless.error();
+  // A delayed event's row has joined a line, in which the cursor meets it again.
+  std::erase_if(*keyless, [](const OpenRow& row) { return !row.key.empty(); });
   std::ranges::sort(*keyed, {}, &OpenRow::seq);
   for (auto* rows : {&*keyed, &*keyless}) {
     for (auto& row : *rows) {

@@ -374,12 +374,12 @@ Result<std::unique_ptr<Link>> MariadbConnection::connect(const Address& address,
 
 /// Continues a SET statement. It also undoes what an earlier borrower has set.
 std::string MariadbConnection::own_settings() const {
-  if (mysql_) return ", sort_buffer_size = DEFAULT";
-  return fmt::format(
-      ", sort_buffer_size = DEFAULT, lock_wait_timeout = DEFAULT, idle_transaction_timeout = {},"
-      " @postrider_ordering = {}",
-      silence_limit_s_ > 0 ? std::to_string(silence_limit_s_) : "DEFAULT",
+  auto common = fmt::format(
+      ", sort_buffer_size = DEFAULT, lock_wait_timeout = DEFAULT, @postrider_ordering = {}",
       orders_events_ ? "NULL" : "'off'");
+  if (mysql_) return common;
+  return fmt::format("{}, idle_transaction_timeout = {}", common,
+                     silence_limit_s_ > 0 ? std::to_string(silence_limit_s_) : "DEFAULT");
 }
 
 /// Past its packet limit the server cuts the connection, which would look like a network that fails

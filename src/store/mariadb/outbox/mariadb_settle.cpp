@@ -202,7 +202,10 @@ class Settling {
 
   Result<void> store_deliveries() { return store_all(statements::deliveries_insert, false); }
 
-  Result<void> store_jobs() { return store_all(statements::deliveries_insert_jobs, true); }
+  Result<void> store_jobs() {
+    if (auto freed = free_running_keys(connection_, request_); !freed) return freed;
+    return store_all(statements::deliveries_insert_jobs, true);
+  }
 
   Result<void> store_all(std::string_view statement, bool jobs) {
     if (request_.deliveries.empty()) return {};

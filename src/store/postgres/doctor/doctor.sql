@@ -170,15 +170,15 @@ WHERE i.indrelid IN (
     SELECT to_regclass('{schema}{prefix}' || n.name)
     FROM unnest(ARRAY[
       'inbox_horizons', 'inbox_messages', 'inbox_receipts', 'inbox_receivers', 'inbox_versions',
-      'outbox_adoption_skips', 'outbox_adoptions', 'outbox_deliveries', 'outbox_events',
-      'outbox_excerpts', 'outbox_housekeeping', 'outbox_job_errors', 'outbox_job_failures',
-      'outbox_job_results', 'outbox_job_schedules', 'outbox_keys', 'outbox_owed',
-      'outbox_partitions', 'outbox_queues', 'outbox_replays', 'outbox_route_absences',
-      'outbox_route_gaps', 'outbox_route_health', 'outbox_route_history', 'outbox_route_holders',
-      'outbox_route_leases', 'outbox_routed_ranges', 'outbox_routes', 'outbox_schedule_slots',
-      'outbox_schedules', 'outbox_service_failures', 'outbox_store_names', 'outbox_stored_routes',
-      'outbox_targets', 'outbox_throttles', 'outbox_witnesses', 'outbox_workers',
-      'postrider_audit', 'postrider_schema',
+      'outbox_adoption_skips', 'outbox_adoptions', 'outbox_aggregate_claims', 'outbox_deliveries',
+      'outbox_events', 'outbox_excerpts', 'outbox_housekeeping', 'outbox_job_errors',
+      'outbox_job_failures', 'outbox_job_results', 'outbox_job_schedules', 'outbox_keys',
+      'outbox_owed', 'outbox_partitions', 'outbox_queues', 'outbox_replays',
+      'outbox_route_absences', 'outbox_route_gaps', 'outbox_route_health', 'outbox_route_history',
+      'outbox_route_holders', 'outbox_route_leases', 'outbox_routed_ranges', 'outbox_routes',
+      'outbox_schedule_slots', 'outbox_schedules', 'outbox_service_failures', 'outbox_store_names',
+      'outbox_stored_routes', 'outbox_targets', 'outbox_throttles', 'outbox_witnesses',
+      'outbox_workers', 'postrider_audit', 'postrider_schema',
       'saga_barrier', 'saga_definitions', 'saga_history', 'saga_instances', 'saga_keys',
       'saga_locks']) AS n (name))
   AND NOT i.indisvalid

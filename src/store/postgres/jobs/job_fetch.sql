@@ -68,7 +68,7 @@ WHERE u.queue = k.queue AND u.serial_key = k.serial_key AND u.serial_slot IS NOT
 -- planner walks an index of event_seq when one key has most rows. Index: outbox_jobs_serial_idx.
 FROM {schema}{prefix}outbox_deliveries AS h
 WHERE h.queue = k.queue AND h.serial_key BETWEEN k.serial_key AND k.serial_key
-  AND h.status IN ('pending', 'dispatched')
+  AND h.status IN ('pending', 'dispatched') AND {has_its_place h}
 ORDER BY h.serial_key, h.event_seq, h.id OFFSET k.serial_limit - 1 LIMIT 1
 
 -- piece: name_of_key

@@ -103,6 +103,18 @@ FROM events AS c, unnest(
     unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks, fairness_key, expires_at, event)
 WHERE c.slots[n.event] >= 0
 
+-- name: deliveries_free_running_keys
+-- $1 jobs, $2 unique keys, $3 the events of the new jobs, for which running jobs make room.
+-- Only here: it works on sets. Index: outbox_jobs_unique_key.
+UPDATE {schema}{prefix}outbox_deliveries AS d
+SET unique_key = NULL
+FROM unnest($1::text[], $2::text[], $3::bigint[]) AS n (job, unique_key, event_seq)
+WHERE d.job = n.job
+  AND d.unique_key = n.unique_key
+  AND d.unique_key IS NOT NULL
+  AND d.status = 'dispatched'
+  AND d.event_seq <> n.event_seq;
+
 -- name: deliveries_insert_jobs
 -- Left alone is a row that an earlier try has stored, a job that this event has made in this queue,
 -- and one whose unique key an open job has. In one order of keys, so that two settles do not wait for
@@ -147,12 +159,13 @@ SET status = n.status,
   END,
   failure_code = n.failure_code,
   failure_detail = n.failure_detail,
-  ambiguous = n.ambiguous
+  ambiguous = n.ambiguous,
+  ordering_key = coalesce(n.ordering_key, d.ordering_key)
 FROM unnest(
     $2::uuid[], $3::text[], $4::uuid[], $5::text[], $6::bigint[], $7::uuid[], $8::bigint[],
-    $9::text[], $10::text[], $11::boolean[]) AS n (
+    $9::text[], $10::text[], $11::boolean[], $12::text[]) AS n (
     id, expected_status, expected_dispatch_id, status, attempts, dispatch_id, available_in_ms,
-    failure_code, failure_detail, ambiguous)
+    failure_code, failure_detail, ambiguous, ordering_key)
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
 WHERE d.id = ANY (ARRAY[n.id])
   AND coalesce(d.current, false)

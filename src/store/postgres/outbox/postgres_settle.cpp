@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "store/common/durations_codec.hpp"
+#include "store/common/finders/deferred_jobs.hpp"
 #include "store/common/hooks_codec.hpp"
 #include "store/postgres/connection/postgres_rows.hpp"
 #include "store/postgres/outbox/postgres_read_mark.hpp"
@@ -268,7 +269,19 @@ class Settling {
     calls_.back().parameters.uuids(column(rows, [](const auto& row) { return row.id.value(); }));
   }
 
+  void add_freed_keys() {
+    auto rows = jobs_;
+    std::erase_if(rows, [](const auto* row) { return !claims_unique_key(*row); });
+    if (rows.empty()) return;
+    add("deliveries_free_running_keys");
+    auto& parameters = calls_.back().parameters;
+    parameters.texts(column(rows, [](const auto& row) { return row.job->policy.job; }));
+    parameters.texts(column(rows, [](const auto& row) { return row.job->policy.unique_key; }));
+    parameters.integers(column(rows, [](const auto& row) { return row.event_seq.value(); }));
+  }
+
   void add_jobs() {
+    add_freed_keys();
     expects_no_conflict_ = !has_met_conflict_ && !may_conflict(jobs_);
     add(expects_no_conflict_ ? "deliveries_insert_new_jobs" : "deliveries_insert_jobs");
     auto& parameters = calls_.back().parameters;
@@ -362,6 +375,8 @@ class Settling {
         column(rows, [](const auto& row) { return std::string(to_string(row.status)); }));
     parameters.integers(column(rows, [](const auto& row) { return std::int64_t{row.attempts}; }));
     add_result_columns(parameters, rows);
+    parameters.optional_texts(column(
+        rows, [](const auto& row) -> std::optional<std::string_view> { return row.ordering_key; }));
   }
 
   void add_completed() {

@@ -40,7 +40,8 @@ Result<void> return_to_line(Session& session, std::int64_t id) {
 }
 
 Result<void> make_due(Session& session, const InboxEntry& entry) {
-  // Unlike the others that leave their line, these are real steps of their aggregate.
+  // Unlike the others that leave their line, these are real steps of their aggregate. Versions
+  // before 0.8.0 have stored such dead letters with no_handler.
   const bool is_step = entry.failure_code == job_code::no_handler ||
                        entry.failure_code == inbox_code::older_than_receipts;
   if (entry.place.ordering_key.empty() && is_step) {

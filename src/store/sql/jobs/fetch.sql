@@ -191,7 +191,7 @@ SELECT @postrider_key;
 -- The first open jobs of a serial key, whatever their lane. Indexes: outbox_jobs_serial,
 -- outbox_jobs_halted.
 SELECT {{waiting_job_columns}}, {is_halted d}
-{{with_serial_key}} AND d.{open_serial_key} = :key
+{{with_serial_key}} AND d.{open_serial_key} = :key AND {has_its_place d}
 ORDER BY d.event_seq, d.id
 LIMIT :limit;
 
@@ -201,7 +201,7 @@ SELECT j.*, {is_halted j}
 FROM unnest(:keys) AS k (name)
   CROSS JOIN LATERAL (
     SELECT {{waiting_job_columns}}
-    {{with_serial_key}} AND d.serial_key BETWEEN k.name AND k.name
+    {{with_serial_key}} AND d.serial_key BETWEEN k.name AND k.name AND {has_its_place d}
     ORDER BY d.serial_key, d.event_seq, d.id
     LIMIT :limit) AS j;
 
@@ -209,7 +209,7 @@ FROM unnest(:keys) AS k (name)
 -- The open jobs of several serial keys; see key_lists.hpp. Indexes: outbox_jobs_serial,
 -- outbox_jobs_halted.
 SELECT {{waiting_job_columns}}, {is_halted d}, d.serial_slot
-{{with_serial_key}} AND d.open_serial_key {in :keys}
+{{with_serial_key}} AND d.open_serial_key {in :keys} AND {has_its_place d}
 ORDER BY d.open_serial_key, d.event_seq, d.id
 LIMIT :limit;
 
@@ -260,7 +260,7 @@ LIMIT min(:jobs, :limit);
 SELECT f.event_seq, f.id, NULL
 FROM (
   SELECT d.event_seq, d.id, {is_halted d} AS is_halted
-  {{with_serial_key}} AND d.{open_serial_key} = :key
+  {{with_serial_key}} AND d.{open_serial_key} = :key AND {has_its_place d}
   ORDER BY d.event_seq, d.id
   LIMIT :limit) AS f
 WHERE NOT f.is_halted

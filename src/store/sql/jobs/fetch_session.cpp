@@ -31,15 +31,15 @@ constexpr Placeholder is_halted_by_index{
         AND x.event_seq < @.event_seq))",
     R"(((SELECT true FROM {schema}{prefix}outbox_deliveries AS x
         WHERE coalesce(x.status = 'failed' AND x.on_failed = 'halt' AND x.current
-          AND x.serial_key IS NOT NULL, false) AND x.route <> {enqueued}
+          AND x.serial_key IS NOT NULL, false)
         ORDER BY x.serial_key LIMIT 1) IS TRUE
       AND (SELECT x.event_seq FROM {schema}{prefix}outbox_deliveries AS x
         WHERE x.serial_key BETWEEN @.serial_key AND @.serial_key AND x.queue = @.queue
           AND coalesce(x.status = 'failed' AND x.on_failed = 'halt' AND x.current
-            AND x.serial_key IS NOT NULL, false) AND x.route <> {enqueued}
+            AND x.serial_key IS NOT NULL, false)
         ORDER BY x.serial_key, x.queue, x.event_seq LIMIT 1) < @.event_seq) IS TRUE)",
     R"(((SELECT 1 FROM {prefix}outbox_deliveries AS x {only_by_index outbox_jobs_halted}
-      WHERE x.halted_serial_key = @.serial_key AND x.queue = @.queue AND x.route <> {enqueued}
+      WHERE x.halted_serial_key = @.serial_key AND x.queue = @.queue
         AND x.event_seq < @.event_seq
       LIMIT 1) IS NOT NULL))"};
 
@@ -48,9 +48,15 @@ constexpr std::string_view is_halted_by_search = R"(CASE WHEN @.on_failed = 'hal
     SELECT 1 FROM {schema}{prefix}outbox_deliveries AS x
     WHERE x.serial_key = @.serial_key AND x.queue = @.queue AND {halts_its_key x}
       AND x.event_seq < @.event_seq) ELSE 1 = 0 END)";
-// An enqueued job has `halt` only if hand-written SQL has left it the column's default.
 constexpr std::string_view halts_its_key =
-    "@.status = 'failed' AND @.current = {true} AND @.on_failed = 'halt' AND @.route <> {enqueued}";
+    "@.status = 'failed' AND @.current = {true} AND @.on_failed = 'halt'";
+
+// Whether an open job counts among those of its serial key. That of a delayed event does so only
+// once it is due, unless the event has a version.
+constexpr std::string_view has_its_place = R"(CASE WHEN @.available_at > {fetch_time} THEN (
+    SELECT {event_available_at} > {fetch_time} AND e.aggregate_version IS NULL
+    FROM {schema}{prefix}outbox_events AS e {by_seq}
+    WHERE e.seq = @.event_seq) IS NOT TRUE ELSE 1 = 1 END)";
 
 }  // namespace
 
@@ -59,7 +65,6 @@ std::vector<Placeholder> fetch_words(bool for_broker, bool has_halt_index) {
       has_halt_index ? is_halted_by_index
                      : either_word("{is_halted}", true, is_halted_by_search, {}),
       either_word("{halts_its_key}", true, halts_its_key, {}),
-      either_word("{enqueued}", true, "'@enqueue'", {}),
       either_word("{has_halt_index}", has_halt_index, "1 = 1", "{has_step 'index_halted_jobs'}"),
       either_word("{lane_transport}", for_broker, "'broker'", "'database'"),
       either_word("{lane_name}", for_broker, "d.route", "d.queue"),
@@ -68,6 +73,7 @@ std::vector<Placeholder> fetch_words(bool for_broker, bool has_halt_index) {
                   "{only_by_index outbox_jobs_take}"),
       {"{fetch_time}", ":now", "coalesce(:now, {now})",
        "coalesce(CAST(:now AS DATETIME(6)), {now})"},
+      either_word("{has_its_place}", true, has_its_place, {}),
       // PostgreSQL hashes the result of a subquery, but searches an array from its start.
       {"{in_long_list}", "{in @}", "IN (SELECT unnest(@))", "{in @}"}};
 }

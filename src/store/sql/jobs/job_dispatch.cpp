@@ -155,7 +155,7 @@ class JobDispatch {
       slots_.ask_for(job.waiting);
       if (job.has_limits) queues.insert(job.waiting.queue);
     }
-    POSTRIDER_TRY(slots_.read(session_));
+    POSTRIDER_TRY(slots_.read(session_, plan_.now));
     return lock_limits(queues);
   }
 

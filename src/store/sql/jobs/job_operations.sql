@@ -75,13 +75,26 @@ WHERE d.id = :id
   AND d.kind = 'job';
 
 -- name: jobs_find_unique
--- The open job with a unique key. Index: outbox_jobs_unique.
-SELECT d.id, d.event_id, {first_job_id}
+-- The open job with a unique key. The lock keeps it from starting before the transaction ends.
+-- Index: outbox_jobs_unique.
+SELECT d.id, d.status, d.event_id, {first_job_id}
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.job = :job
   AND d.{open_unique_key} = :unique_key
   AND d.unique_key IS NOT NULL
-  AND d.status IN ('pending', 'dispatched');
+  AND d.status IN ('pending', 'dispatched')
+{for_no_key_update};
+
+-- name: jobs_free_running_key
+-- Makes room for the job of another event. Index: outbox_jobs_unique.
+UPDATE {schema}{prefix}outbox_deliveries
+SET unique_key = NULL
+WHERE job = :job
+  AND {open_unique_key} = :unique_key
+  AND unique_key IS NOT NULL
+  AND status IN ('pending', 'dispatched')
+  AND status = 'dispatched'
+  AND event_seq <> :event_seq;
 
 -- name: jobs_release_unique_key
 -- For a job that is being replaced: cancels it if it waits, and otherwise only takes its key.
@@ -140,6 +153,20 @@ SELECT coalesce(:id, e.id), e.seq, e.id, :route, 'pending', :retry_delays, :time
   coalesce(:expires_at, {now_plus_ms :expires_in_ms}){and_event_slot}
 FROM {schema}{prefix}outbox_events AS e {by_index outbox_events_id_key}
 WHERE e.id {in :event_ids};
+
+-- name: jobs_change_options
+-- For a job that has just been dispatched, and has not begun. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
+SET retry_delays = :retry_delays,
+  timeout_ms = :timeout_ms,
+  timeout_limit_ms = :timeout_limit_ms,
+  delivery_timeout_at = {now_plus_ms :until_timeout_ms},
+  on_worker_death = :on_worker_death,
+  max_deaths = :max_deaths,
+  hooks = coalesce(hooks, :hooks)
+WHERE id = :id
+  AND status = 'dispatched'
+  AND dispatch_id = :dispatch_id;
 
 -- name: jobs_cancel
 -- Ends a waiting job, or asks for the end of one that runs; nothing when that was asked for before.

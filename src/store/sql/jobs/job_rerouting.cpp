@@ -46,10 +46,14 @@ Result<std::vector<std::string>> find_misrouted(Connection& connection,
 struct DeferredJob {
   Uuid id;
   bool is_duplicate = false;
+  std::string name;
+  std::string unique_key;
+  std::int64_t event_seq = 0;
 };
 
 DeferredJob read_deferred_job(const Query& row) {
-  return {id_in<DeliveryId>(row, 0).value_or(DeliveryId()).value(), !row.is_null(1)};
+  return {id_in<DeliveryId>(row, 0).value_or(DeliveryId()).value(), !row.is_null(1), row.text(2),
+          row.text(3), row.integer(4)};
 }
 
 /// Errors: `busy` if a key is still locked, and `already_exists` if one has just been taken.
@@ -57,7 +61,12 @@ Result<void> release_deferred_jobs(Connection& connection, const RerouteRequest&
                                    std::span<const DeferredJob> jobs, Deadline deadline) {
   const BriefLockWaits waits(connection);
   return connection.write(deadline, [&]() -> Result<void> {
-    for (const auto& [id, is_duplicate] : jobs) {
+    for (const auto& [id, is_duplicate, name, unique_key, event_seq] : jobs) {
+      if (!is_duplicate) {
+        auto running = connection.named("jobs_free_running_key");
+        running.bind(":job", name).bind(":unique_key", unique_key).bind(":event_seq", event_seq);
+        POSTRIDER_TRY(running.run_queued());
+      }
       auto row = connection.named(is_duplicate ? "jobs_delete_deferred" : "jobs_release_deferred");
       row.bind_id(":id", id).bind(":code", deferred_job_code);
       if (!is_duplicate)

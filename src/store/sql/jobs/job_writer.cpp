@@ -4,6 +4,7 @@
 
 #include "base/try.hpp"
 #include "store/common/durations_codec.hpp"
+#include "store/common/hooks_codec.hpp"
 #include "store/sql/rows.hpp"
 #include "values/job_expiry.hpp"
 #include "values/job_replacing.hpp"
@@ -18,16 +19,22 @@ std::vector<Uuid> event_ids_of(std::span<const NewEvent> events) {
   return ids;
 }
 
-/// The open job with the unique key: its row if it is to be replaced, and else its first id.
-Result<std::optional<EnqueueAnswer>> find_key_holder(Session& session,
-                                                     const EnqueueRequest& request) {
-  if (request.policy.unique_key.empty()) return std::optional<EnqueueAnswer>();
+struct KeyHolder {
+  DeliveryId row;
+  bool runs = false;
+  EnqueueAnswer skipped;
+};
+
+Result<std::optional<KeyHolder>> find_key_holder(Session& session, const JobPolicy& policy) {
+  if (policy.unique_key.empty()) return std::optional<KeyHolder>();
   auto open = session.named("jobs_find_unique");
-  open.bind(":job", request.policy.job).bind(":unique_key", request.policy.unique_key);
-  return open.first([&](const Query& row) {
-    return EnqueueAnswer{
-        id_in<DeliveryId>(row, request.replace || row.is_null(2) ? 0 : 2).value_or(DeliveryId()),
-        id_in<EventId>(row, 1).value_or(EventId()), false};
+  open.bind(":job", policy.job).bind(":unique_key", policy.unique_key);
+  return open.first([](const Query& row) {
+    const auto id = id_in<DeliveryId>(row, 0).value_or(DeliveryId());
+    const auto first_id = row.is_null(3) ? id : id_in<DeliveryId>(row, 3).value_or(id);
+    return KeyHolder{id,
+                     row.text(1) == "dispatched",
+                     {first_id, id_in<EventId>(row, 2).value_or(EventId()), false}};
   });
 }
 
@@ -47,16 +54,18 @@ Result<bool> take_unique_key(Session& session, const Uuid& id, const std::string
 
 Result<EnqueueAnswer> write_jobs(Session& session, const EnqueueRequest& request,
                                  std::span<const NewEvent> events, const JobOverrides& overrides) {
-  const auto holder = POSTRIDER_TRY(find_key_holder(session, request));
-  if (holder && !request.replace) return *holder;
+  const auto holder = POSTRIDER_TRY(find_key_holder(session, request.policy));
+  if (holder && !holder->runs && !request.replace) return holder->skipped;
   const auto& event_id = events.front().id.value();
   EnqueueAnswer made{DeliveryId(overrides.id.value_or(event_id.value())), event_id};
-  if (holder) {
-    made.replaced = POSTRIDER_TRY(take_unique_key(
-        session, holder->delivery_id.value(), stored_policy(request).serial_key, overrides.now));
+  const auto successor = holder ? std::optional(as_successor(request)) : std::nullopt;
+  if (holder && successor) {
+    const auto taken = POSTRIDER_TRY(take_unique_key(
+        session, holder->row.value(), stored_policy(*successor).serial_key, overrides.now));
+    made.replaced = taken && request.replace;
   }
   POSTRIDER_TRY(insert_routed_events(session, events, overrides.now));
-  POSTRIDER_TRY(insert_jobs(session, request, events, overrides));
+  POSTRIDER_TRY(insert_jobs(session, successor ? *successor : request, events, overrides));
   return made;
 }
 
@@ -75,7 +84,8 @@ Result<void> insert_jobs(Session& session, const EnqueueRequest& request,
   bind_job_policy(rows.bind_ids(":event_ids", event_ids_of(events)), policy);
   rows.bind(":retry_delays", encode_durations(request.retry_delays));
   rows.bind(":timeout_ms", request.timeout.count()).bind(":route", overrides.route);
-  rows.bind(":transport", overrides.transport).bind(":on_failed", overrides.on_failed);
+  rows.bind(":transport", overrides.transport);
+  rows.bind(":on_failed", to_string(request.on_failed_or_default()));
   if (overrides.id) rows.bind_id(":id", *overrides.id);
   if (const auto& due = request.due; due.at || overrides.now) {
     const auto at = due.at ? *due.at : *overrides.now + due.in;
@@ -88,6 +98,19 @@ Result<void> insert_jobs(Session& session, const EnqueueRequest& request,
   }
   // A caller may want to go on after a unique key was taken, so it needs that answer at once.
   return policy.unique_key.empty() ? rows.run_queued() : rows.run();
+}
+
+Result<void> write_options(Session& session, const Task& task) {
+  const auto& job = task.job;
+  auto row = session.named("jobs_change_options");
+  row.bind_id(":id", job.delivery_id.value()).bind_id(":dispatch_id", task.dispatch_id.value());
+  row.bind(":retry_delays", encode_durations(job.retry_delays));
+  row.bind(":timeout_ms", job.timeout.count()).bind(":timeout_limit_ms", job.timeout_limit.count());
+  row.bind(":until_timeout_ms", task.until_timeout.count());
+  row.bind(":on_worker_death", to_string(job.on_worker_death));
+  row.bind(":max_deaths", std::int64_t{job.max_deaths});
+  if (job.hooks) row.bind_if(":hooks", encode_hooks(job.hooks->hooks));
+  return row.run_queued();
 }
 
 }  // namespace postrider::store::jobs

@@ -28,4 +28,7 @@ Result<void> insert_routed_events(Session& session, std::span<const NewEvent> ev
 Result<void> insert_jobs(Session& session, const EnqueueRequest& request,
                          std::span<const NewEvent> events, const JobOverrides& overrides = {});
 
+/// Stores the retry delays, timeouts, crash options and hooks of a task that has not begun.
+Result<void> write_options(Session& session, const Task& task);
+
 }  // namespace postrider::store::jobs

@@ -248,13 +248,13 @@ WHERE id {in :ids}
 
 -- name: jobs_deferred
 -- The jobs that a settle has set aside; see deferred_jobs.hpp. The second column is not null for a
--- duplicate of a committed job. Indexes: outbox_jobs_hand_out, outbox_jobs_unique.
+-- duplicate of a waiting job. Indexes: outbox_jobs_hand_out, outbox_jobs_unique.
 SELECT d.id, (
   SELECT o.id
   FROM {schema}{prefix}outbox_deliveries AS o {by_index outbox_jobs_unique_key}
   WHERE o.job = d.failure_detail AND o.{open_unique_key} = d.unique_key
-    AND o.unique_key IS NOT NULL AND o.status IN ('pending', 'dispatched')
-  LIMIT 1)
+    AND o.unique_key IS NOT NULL AND o.status IN ('pending', 'dispatched') AND o.status = 'pending'
+  LIMIT 1), d.failure_detail, d.unique_key, d.event_seq
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
 WHERE d.status = 'pending'
   AND d.transport = 'broker'

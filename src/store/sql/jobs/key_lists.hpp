@@ -25,7 +25,8 @@ struct ListedKeys {
 /// nothing is read and every key is cut off.
 template <class Row, class Read>
 Result<ListedKeys<Row>> list_open_jobs(FetchSession& session, const std::string& queue,
-                                       const std::vector<std::string>& keys, const Read& read) {
+                                       const std::vector<std::string>& keys, Timestamp now,
+                                       const Read& read) {
   constexpr std::size_t jobs_per_key = 4;
   constexpr int key_column = 3;
   const auto dialect = session.dialect();
@@ -35,6 +36,7 @@ Result<ListedKeys<Row>> list_open_jobs(FetchSession& session, const std::string&
   const auto limit = jobs_per_key * keys.size();
   auto rows = session.named("fetch_open_jobs");
   rows.bind(":queue", queue).bind_list(":keys", keys).bind(":limit", as_limit(limit));
+  rows.bind(":now", now);
   ListedKeys<Row> listed;
   std::string last_key;
   std::size_t count = 0;

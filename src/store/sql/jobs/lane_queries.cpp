@@ -196,7 +196,7 @@ LaneQueries::Row LaneQueries::read_row(const Query& row, KeyKind kind) const {
 Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_serial_keys(
     const std::string& queue, const std::vector<std::string>& keys, std::size_t limit) {
   const auto read = [this](const Query& row) { return read_row(row, KeyKind::serial); };
-  auto listed = POSTRIDER_TRY(list_open_jobs<Row>(session_, queue, keys, read));
+  auto listed = POSTRIDER_TRY(list_open_jobs<Row>(session_, queue, keys, now_, read));
   auto found = POSTRIDER_TRY(rows_of_keys(KeyKind::serial, queue, listed.cut_off, limit));
   for (auto& [key, rows] : listed.jobs) {
     rows.resize(std::min(rows.size(), limit));
@@ -213,10 +213,10 @@ Result<std::vector<LaneQueries::Row>> LaneQueries::rows_of_keys(
   std::vector<Row> found;
   const auto bind = [&](AnyQuery& rows, std::size_t i) {
     at_once ? rows.bind_list(":keys", keys) : rows.bind(":key", keys[i]);
-    rows.bind(":queue", queue).bind(":limit", as_limit(limit));
+    rows.bind(":queue", queue).bind(":limit", as_limit(limit)).bind(":now", now_);
     if (kind == KeyKind::serial) return;
     rows.bind(":transport", lane_.is_route ? "broker" : "database");
-    rows.bind(":priority", priority_).bind(":now", now_);
+    rows.bind(":priority", priority_);
   };
   const auto read = [&](Query& rows, std::size_t) {
     while (rows.next())

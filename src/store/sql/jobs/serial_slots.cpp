@@ -16,7 +16,7 @@ void SerialSlots::ask_for(const WaitingJob& job) {
   line.is_read = false;
 }
 
-Result<void> SerialSlots::read_lists(FetchSession& session) {
+Result<void> SerialSlots::read_lists(FetchSession& session, Timestamp now) {
   struct OpenJob {
     std::pair<std::int64_t, std::string> place;
     bool is_halted = false;
@@ -34,7 +34,7 @@ Result<void> SerialSlots::read_lists(FetchSession& session) {
     if (!line.is_read) unread[key.first].push_back(key.second);
   }
   for (const auto& [queue, keys] : unread) {
-    const auto listed = POSTRIDER_TRY(list_open_jobs<OpenJob>(session, queue, keys, read_job));
+    const auto listed = POSTRIDER_TRY(list_open_jobs<OpenJob>(session, queue, keys, now, read_job));
     for (const auto& [key, jobs] : listed.jobs) {
       auto& line = lines_.at({queue, key});
       line.is_read = true;
@@ -49,8 +49,8 @@ Result<void> SerialSlots::read_lists(FetchSession& session) {
   return {};
 }
 
-Result<void> SerialSlots::read(FetchSession& session) {
-  POSTRIDER_TRY(read_lists(session));
+Result<void> SerialSlots::read(FetchSession& session, Timestamp now) {
+  POSTRIDER_TRY(read_lists(session, now));
   std::vector<decltype(lines_)::pointer> unread;
   for (auto& entry : lines_) {
     if (!std::exchange(entry.second.is_read, true)) unread.push_back(&entry);
@@ -58,6 +58,7 @@ Result<void> SerialSlots::read(FetchSession& session) {
   const auto bind = [&](AnyQuery& rows, std::size_t i) {
     const auto& [key, line] = *unread[i];
     rows.bind(":queue", key.first).bind(":key", key.second).bind(":limit", line.limit);
+    rows.bind(":now", now);
   };
   const auto read_line = [&](Query& rows, std::size_t i) {
     auto& line = unread[i]->second;

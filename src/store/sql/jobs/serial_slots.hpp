@@ -22,7 +22,7 @@ class SerialSlots {
   /// Notes the job's key, if it has one, for the next `read`.
   void ask_for(const WaitingJob& job);
   /// Reads all keys that were asked for: in one round trip for each queue, and one more.
-  Result<void> read(FetchSession& session);
+  Result<void> read(FetchSession& session, Timestamp now);
   /// Returns nothing if the job has to wait. Requires: its key has been read.
   std::optional<std::int64_t> take(const WaitingJob& job);
 
@@ -35,7 +35,7 @@ class SerialSlots {
     std::set<std::int64_t> occupied;
   };
 
-  Result<void> read_lists(FetchSession& session);
+  Result<void> read_lists(FetchSession& session, Timestamp now);
 
   std::map<std::pair<std::string, std::string>, Line> lines_;  ///< by queue and key
 };

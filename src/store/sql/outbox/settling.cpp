@@ -1,10 +1,13 @@
 #include "store/sql/outbox/settling.hpp"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "store/common/durations_codec.hpp"
+#include "store/common/finders/deferred_jobs.hpp"
 #include "store/sql/outbox/owed_events.hpp"
 #include "store/sql/rows.hpp"
 
@@ -50,6 +53,7 @@ Result<void> apply_updates(Session& session, std::span<const DeliveryUpdate> upd
     const auto& update = updates[i];
     row.bind(":expected_status", to_string(update.expected_status));
     row.bind_if(":expected_dispatch_id", id_text(update.expected_dispatch_id));
+    row.bind_if(":ordering_key", update.ordering_key);
     bind_outcome(row, update, now);
     bind_dispatch(row, update, now);
     if (bound) bound = bind_timeout(session, row, update, now);
@@ -96,6 +100,19 @@ void bind_new_delivery(Query& row, const NewDelivery& delivery, Timestamp now) {
   if (delivery.status == DeliveryStatus::dispatched) {
     row.bind(":delivery_timeout_at", now + delivery.timeout);
   }
+}
+
+Result<void> free_running_keys(Session& session, const SettleRequest& request) {
+  std::set<std::pair<std::string_view, std::string_view>> freed;
+  for (const auto& delivery : request.deliveries) {
+    if (!delivery.job || !claims_unique_key(delivery)) continue;
+    const auto& policy = delivery.job->policy;
+    if (!freed.emplace(policy.job, policy.unique_key).second) continue;
+    auto row = session.named("jobs_free_running_key");
+    row.bind(":job", policy.job).bind(":unique_key", policy.unique_key);
+    POSTRIDER_TRY(row.bind(":event_seq", delivery.event_seq.value()).run_queued());
+  }
+  return {};
 }
 
 Result<void> settle_changes(Session& session, const SettleRequest& request, Timestamp now,

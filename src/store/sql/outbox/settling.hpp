@@ -57,6 +57,9 @@ void assert_leases(const SettleRequest& request);
 /// Binds the parameters of `deliveries_insert`, or of `deliveries_insert_jobs` for a job.
 void bind_new_delivery(Query& row, const NewDelivery& delivery, Timestamp now);
 
+/// Takes the unique keys of the new jobs from the jobs that run. It precedes their insert.
+Result<void> free_running_keys(Session& session, const SettleRequest& request);
+
 /// Applies the updates, released holds, stopped routes, throttles, suspicions and owed events.
 Result<void> settle_changes(Session& session, const SettleRequest& request, Timestamp now,
                             SettleResult& result);

@@ -74,7 +74,8 @@ SET status = :status,
   finished_at = :finished_at,
   failure_code = :failure_code,
   failure_detail = :failure_detail,
-  ambiguous = :ambiguous
+  ambiguous = :ambiguous,
+  ordering_key = coalesce(:ordering_key, ordering_key)
 WHERE id = :id
   AND status = :expected_status
   AND dispatch_id IS :expected_dispatch_id;

@@ -90,6 +90,7 @@ class Settling {
   }
 
   Result<void> store_deliveries() {
+    if (auto freed = free_running_keys(connection_, request_); !freed) return freed;
     for (const auto& delivery : request_.deliveries) {
       if (stale_.contains(delivery.event_seq.value())) continue;
       if (auto done = delete_displaced(delivery); !done) return done;

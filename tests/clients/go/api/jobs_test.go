@@ -81,9 +81,11 @@ func TestTheJobsOfABatchKeepTheirOwnOptions(t *testing.T) {
 	enqueued, err := db.client.EnqueueMany(ctx, tx, jobs)
 	is(t, err, nil)
 	equal(t, enqueued[3], postrider.Enqueued{ID: enqueued[2].ID, Skipped: true})
-	const backoff = "[1000,2000,4000,8000,16000]"
+	backoff := "[1000,2000,4000,8000,16000,32000,64000,128000,256000,512000,1024000,2048000" +
+		strings.Repeat(",3600000", 18) + "]"
+	byDefault := "[1000,5000,30000,120000,600000,1800000" + strings.Repeat(",3600000", 24) + "]"
 	equal(t, column(t, tx, "SELECT retry_delays FROM "+db.tables+"outbox_deliveries ORDER BY event_seq"),
-		[]string{backoff, backoff, "[1000,5000,30000,120000,600000]", "[]"})
+		[]string{backoff, backoff, byDefault, "[]"})
 	second, last := db.job(tx, enqueued[1].ID), db.job(tx, enqueued[4].ID)
 	equal(t, []any{second.Queue, string(second.Payload), second.RunAt.Sub(second.CreatedAt).Round(time.Minute)},
 		[]any{"mail", `{"to":"b"}`, time.Minute})

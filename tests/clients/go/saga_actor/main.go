@@ -349,6 +349,8 @@ func (a actor[Tx]) serveRequests(ctx context.Context) error {
 			result, err := a.respond(ctx, tx, next)
 			if response = (object{"result": result}); errors.Is(err, postrider.ErrInvalid) {
 				response, err = object{"error": "invalid"}, nil // This commits, to show that nothing was written.
+			} else if errors.Is(err, postrider.ErrKeyReused) {
+				response, err = object{"error": "key_reused"}, nil
 			}
 			if err == nil && next.Rollback {
 				return errRollback

@@ -251,7 +251,7 @@ TEST_F(KeeperTest, R_209_a_pass_ends_the_job_of_a_worker_that_was_seen_to_be_gon
   worker.die();
   pass();
 
-  EXPECT_EQ(only_job().status, Status::failed);
+  EXPECT_EQ(only_job().status, Status::pending);
   EXPECT_EQ(only_job().failure_code, job_code::worker_died);
   const auto* const told = notices_.find(NoticeKind::worker_died);
   ASSERT_NE(told, nullptr);

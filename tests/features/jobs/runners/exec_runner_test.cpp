@@ -195,7 +195,7 @@ TEST_F(ExecRunner, a_stop_request_is_a_SIGTERM_that_a_command_may_answer) {
     return words_of(end);
   };
   EXPECT_EQ(end_after_stop(":"), "interrupted");  // SIGTERM ends it
-  EXPECT_EQ(end_after_stop("trap 'exit 0' TERM"), "done");
+  EXPECT_EQ(end_after_stop("trap 'exit 0' TERM"), "cancelled cancelled");
   EXPECT_EQ(end_after_stop("trap 'exit 75' TERM"), "retry exit_75");
   EXPECT_EQ(end_after_stop("trap 'exit 143' TERM"), "interrupted");
   EXPECT_EQ(end_after_stop("trap 'kill -SEGV $$' TERM; ulimit -c 0"), "died of signal 11");

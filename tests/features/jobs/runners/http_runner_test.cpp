@@ -99,10 +99,10 @@ TEST(HttpRunner, a_line_break_in_a_name_adds_no_header) {
 TEST(HttpRunner, the_status_is_the_answer) {
   EXPECT_EQ(end_of_status(200), "done");
   EXPECT_EQ(end_of_status(202), "done");
-  EXPECT_EQ(end_of_status(302), "fail http_302");
+  EXPECT_EQ(end_of_status(302), "retry http_302");
   EXPECT_EQ(end_of_status(400), "fail http_400");
-  EXPECT_EQ(end_of_status(404), "fail http_404");
-  EXPECT_EQ(end_of_status(410), "fail http_410");
+  EXPECT_EQ(end_of_status(404), "retry http_404");
+  EXPECT_EQ(end_of_status(410), "retry http_410");
   EXPECT_EQ(end_of_status(408), "retry http_408");
   EXPECT_EQ(end_of_status(409), "retry http_409");
   EXPECT_EQ(end_of_status(425), "retry http_425");
@@ -114,7 +114,7 @@ TEST(HttpRunner, the_status_is_the_answer) {
 TEST(HttpRunner, Retry_After_is_the_delay_of_the_retry) {
   const auto end = end_of_answer({"HTTP/1.1 503 Busy\r\nRetry-After: 30\r\n\r\n"});
   EXPECT_EQ(std::get<JobOutcome>(end).delay, milliseconds(30'000));
-  const auto final = end_of_answer({"HTTP/1.1 404 Gone\r\nRetry-After: 30\r\n\r\n"});
+  const auto final = end_of_answer({"HTTP/1.1 400 Bad Request\r\nRetry-After: 30\r\n\r\n"});
   EXPECT_EQ(std::get<JobOutcome>(final).delay, std::nullopt);
 }
 

@@ -110,7 +110,7 @@ TEST(ExecVerdict, a_kill_of_ours_is_no_death_and_one_of_others_is) {
   end.killed = true;
   EXPECT_EQ(words_of(runner::judge_exec(end)), "interrupted");
   end.status = {0, 0};  // it ended by itself just before
-  EXPECT_EQ(words_of(runner::judge_exec(end)), "done");
+  EXPECT_EQ(words_of(runner::judge_exec(end)), "cancelled cancelled");
   end.killed = false;
   end.status = {0, -1};  // somebody else has waited for it
   EXPECT_EQ(words_of(runner::judge_exec(end)), "died of signal 0");

@@ -49,7 +49,9 @@ class Steps(Case):
     def test_a_start_commits_with_its_transaction_and_happens_once(self):
         flow = self.flow(transaction("a")).start(rollback=True)
         self.assertIsNone(flow.request("get"))
-        flow.start().start(input={"flow": "the first input counts"}).ends("completed")
+        flow.start().start().ends("completed")
+        with self.assertRaisesRegex(ValueError, "key_reused"):
+            flow.start(input={"flow": "other input"})
         flow.start().settles()
         self.assertEqual(flow.effects, ["a"])
 

@@ -6,13 +6,9 @@ from stage import Case, eventually
 
 
 class Successors(Case):
-    def test_only_a_successor_that_is_skipped_for_its_own_predecessor_is_warned_of(self):
-        for own, key, replace, count in (("a", "a", True, 0), ("b", "a", False, 0), ("c", "c", False, 1)):
+    def test_a_successor_can_have_the_unique_key_of_its_predecessor(self):
+        for key, replace in (("a", True), ("b", False)):
             payload = json.dumps({"key": key, "replace": replace})
-            job = self.db.cli("job", "enqueue", "chain", "--queue=default", f"--unique-key={own}",
-                              f"--payload={payload}").strip()
-            eventually(lambda job=job: self.db.sql(
-                "SELECT 1 FROM @outbox_deliveries WHERE id = ? AND status = 'completed'", job))
-            warnings = [line for line in self.shared_worker.log.read_text().splitlines() if "successor" in line]
-            self.assertEqual(len(warnings), count)
-        self.assertRegex(warnings[0], f"chain {job} .*[Rr]eplace")
+            self.db.cli("job", "enqueue", "chain", "--queue=default", f"--unique-key={key}", f"--payload={payload}")
+            eventually(lambda key=key: self.db.sql(
+                "SELECT 1 FROM @outbox_deliveries WHERE unique_key = ? AND serial_key LIKE 'replace:%'", key))

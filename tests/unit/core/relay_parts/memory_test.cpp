@@ -14,7 +14,9 @@ Route job_route_with_key(const std::string& serial_key) {
   JobPolicy policy;
   policy.job = policy.queue = "stock";
   policy.serial_key = serial_key;
-  return job_route("stock", {"*"}, policy);
+  auto route = job_route("stock", {"*"}, policy);
+  route.job->serial_key = serial_key;
+  return route;
 }
 
 void place_and_cancel(Parts& relay) {

@@ -89,7 +89,8 @@ json respond_on(Connection& connection, const json& request) {
     response["result"] = respond(connection.tx(), request);
   } catch (const Exception& failure) {
     if (failure.error().disposition != Disposition::reject) throw;
-    response = {{"error", "invalid"}};  // This commits, to show that nothing was written.
+    // This commits, to show that nothing was written.
+    response = {{"error", failure.code() == ErrorCode::key_reused ? "key_reused" : "invalid"}};
   }
   request.value("rollback", false) ? connection.roll_back() : connection.commit();
   return response;

@@ -292,6 +292,8 @@ async def serve_requests():
                     await done((stack.enter_async_context if IS_ASYNC else stack.enter_context)(transaction))
                     try:
                         response = {"result": await respond(db, request)}
+                    except postrider.KeyReused:
+                        response = {"error": "key_reused"}
                     except (TypeError, ValueError):
                         response = {"error": "invalid"}
                     if request.get("rollback"):

@@ -6,8 +6,8 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import {
-  Client, type Database, Fail, type Orm, Refused, type Saga, SagaFailed, type SagaFilter, SagaNotFound, StepFailed,
-  type SignalOptions, type Transaction, WaitTimeout, Worker,
+  Client, type Database, Fail, KeyReused, type Orm, Refused, type Saga, SagaFailed, type SagaFilter, SagaNotFound,
+  StepFailed, type SignalOptions, type Transaction, WaitTimeout, Worker,
 } from "postrider";
 import { fromDrizzle } from "postrider/adapters";
 
@@ -258,6 +258,7 @@ async function serveRequests(): Promise<void> {
     await backend.begin(async (tx) => {
       response = await respond(tx, request).then((result) => ({ result: result ?? null }), (error) => {
         if (error instanceof TypeError || error instanceof RangeError) return { error: "invalid" };
+        if (error instanceof KeyReused) return { error: "key_reused" };
         throw error;
       });
       if (request.rollback) throw rollBack;

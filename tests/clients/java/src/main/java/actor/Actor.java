@@ -146,6 +146,7 @@ public final class Actor {
     with("on_worker_death", value -> job.failOnWorkerDeath());
     with("max_deaths", value -> job.maxDeaths(value.asInt()));
     with("serial_key", value -> job.serialKey(value.asString()));
+    with("on_failed", value -> job.onFailed(NewJob.OnFailed.SKIP));
     with("serial_limit", value -> job.serialLimit(value.asInt()));
     with("unique_key", value -> job.uniqueKey(value.asString()));
     with("fairness_key", value -> job.fairnessKey(value.asString()));

@@ -44,7 +44,8 @@ final class Guarantees {
     if (response.endsWith("crash")) {
       Runtime.getRuntime().halt(1);
     }
-    exchange.sendResponseHeaders(response.endsWith("done") ? takeEffect(receipt, item) : 422, -1);
+    int failure = response.endsWith("error") ? 500 : 422;
+    exchange.sendResponseHeaders(response.endsWith("done") ? takeEffect(receipt, item) : failure, -1);
     exchange.close();
   }
 

@@ -10,15 +10,17 @@ import java.util.Map;
 
 /** The statements of docs/reference/job-contracts.md that write jobs. */
 record JobWriter(Sql sql) {
-  private static final int MAX_REPLACE_TRIES = 10;
+  private static final int MAX_UNIQUE_KEY_TRIES = 10;
   private static final String HAS_KEY = "job = ? AND open_unique_key = ?";
-  /** Finds a unique key on MySQL without locking a gap of its index. */
+  /** Finds a unique key on MySQL without locking a gap of its index, but misses newer jobs. */
   private static final String HAS_KEY_IN_SNAPSHOT =
       "id = (SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY + ") AND status IN ('pending', 'dispatched')";
-  /** Selects the id under which a job was enqueued. An operator's retry gives it a new row. */
-  private static final String SELECT_FIRST_ID = "SELECT coalesce((SELECT g.id FROM @outbox_deliveries AS r"
+  private static final String SELECT_HOLDER = "SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r"
       + " JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route"
       + " WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ";
+
+  /** The open job with a unique key. An operator's retry gives a job a new row, but it keeps its first id. */
+  private record Holder(String id, boolean waits, String firstId) {}
 
   record Row(Event event, Options options) {}
 
@@ -69,6 +71,7 @@ record JobWriter(Sql sql) {
     fields.put("max_deaths", options.maxDeaths());
     fields.put("serial_key", options.serialKey());
     fields.put("serial_limit", options.serialKey() == null ? null : options.serialLimit());
+    fields.put("on_failed", options.onFailed());
     fields.put("unique_key", options.uniqueKey());
     fields.put("replace", options.replace() ? true : null);
     fields.put("fairness_key", options.fairnessKey());
@@ -83,7 +86,7 @@ record JobWriter(Sql sql) {
     while (written.size() < jobs.size()) {
       Row first = jobs.get(written.size());
       if (first.options().uniqueKey() != null) {
-        written.add(first.options().replace() ? replace(first) : insertUnlessOpen(first));
+        written.add(insertUnique(first));
         continue;
       }
       List<Row> alike = jobs.subList(written.size(), jobs.size()).stream()
@@ -97,49 +100,52 @@ record JobWriter(Sql sql) {
     return written;
   }
 
-  private Enqueued insertUnlessOpen(Row job) throws SQLException {
-    Object[] key = {job.event().type(), job.options().uniqueKey()};
-    // An insert that meets the key would lock the end of the table.
-    List<String> open = sql.strings(SELECT_FIRST_ID + HAS_KEY_IN_SNAPSHOT + " LOCK IN SHARE MODE", key);
-    if (!open.isEmpty()) {
-      return new Enqueued(open.get(0), true);
-    }
-    Enqueued inserted = sql.atomically(() -> {
-      insertEvents(List.of(job));
-      return insertJobs(List.of(job), job.options().serialKey()) ? new Enqueued(job.event().id(), false) : null;
-    });
-    return inserted != null ? inserted
-        : sql.latest(row -> new Enqueued(row.getString(1), true), SELECT_FIRST_ID + HAS_KEY, key);
-  }
-
-  private Enqueued replace(Row job) throws SQLException {
-    String lock = job.event().type() + " " + job.options().uniqueKey();
-    String serialKey = job.options().serialKey() != null ? job.options().serialKey() : "replace:" + Sql.lockHash(lock);
-    sql.lockAggregates(List.of(lock));
-    insertEvents(List.of(job));
-    for (int tries = 0; tries < MAX_REPLACE_TRIES; tries++) {
-      releaseUniqueKey(job, tries == 0 ? HAS_KEY_IN_SNAPSHOT : HAS_KEY, serialKey);
-      if (insertJobs(List.of(job), serialKey)) {
-        return new Enqueued(job.event().id(), false);
+  /** Takes the unique key from a running job, and with {@code replace} also from a waiting one. */
+  private Enqueued insertUnique(Row job) throws SQLException {
+    sql.lockAggregates(List.of(lockOf(job)));
+    for (int tries = 0; tries < MAX_UNIQUE_KEY_TRIES; tries++) {
+      List<Holder> open = sql.query(
+          row -> new Holder(row.getString(1), row.getString(2).equals("pending"), row.getString(3)),
+          SELECT_HOLDER + (tries == 0 ? HAS_KEY_IN_SNAPSHOT : HAS_KEY) + " FOR UPDATE", job.event().type(),
+          job.options().uniqueKey());
+      if (!open.isEmpty() && open.get(0).waits() && !job.options().replace()) {
+        return new Enqueued(open.get(0).firstId(), true);
+      }
+      Enqueued inserted = sql.atomically(() -> insertAfter(open, job));
+      if (inserted != null) {
+        return inserted;
       }
     }
     throw new SQLException("Other writers keep taking the unique key. Roll back and repeat.", "40001");
   }
 
-  /** Cancels the job that has the key if it waits. If it runs, it gets the serial key for which its successor waits. */
-  private void releaseUniqueKey(Row job, String condition, String serialKey) throws SQLException {
-    for (String[] open : sql.query(row -> new String[] {row.getString(1), row.getString(2)},
-        "SELECT id, status FROM @outbox_deliveries WHERE " + condition + " FOR UPDATE", job.event().type(),
-        job.options().uniqueKey())) {
-      if (open[1].equals("pending")) {
-        sql.update("UPDATE @outbox_deliveries SET finished_at = utc_timestamp(6), failure_code = 'replaced',"
-            + " failure_detail = '', status = 'cancelled' WHERE id = ?", open[0]);
-      } else {
-        sql.update("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", open[0]);
-        sql.update("UPDATE IGNORE @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0"
-            + " WHERE id = ? AND serial_key IS NULL", serialKey, open[0]);
-      }
+  private static String lockOf(Row job) {
+    return job.event().type() + " " + job.options().uniqueKey();
+  }
+
+  /** Returns null if another job has the unique key. */
+  private Enqueued insertAfter(List<Holder> open, Row job) throws SQLException {
+    String serialKey = job.options().serialKey();
+    if (serialKey == null && (job.options().replace() || !open.isEmpty())) {
+      serialKey = "replace:" + Sql.lockHash(lockOf(job));
     }
+    for (Holder holder : open) {
+      releaseUniqueKey(holder, serialKey);
+    }
+    insertEvents(List.of(job));
+    return insertJobs(List.of(job), serialKey) ? new Enqueued(job.event().id(), false) : null;
+  }
+
+  /** Cancels a job that waits. One that runs gets the serial key for which its successor waits. */
+  private void releaseUniqueKey(Holder holder, String serialKey) throws SQLException {
+    if (holder.waits()) {
+      sql.update("UPDATE @outbox_deliveries SET finished_at = utc_timestamp(6), failure_code = 'replaced',"
+          + " failure_detail = '', status = 'cancelled' WHERE id = ?", holder.id());
+      return;
+    }
+    sql.update("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", holder.id());
+    sql.update("UPDATE IGNORE @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0"
+        + " WHERE id = ? AND serial_key IS NULL", serialKey, holder.id());
   }
 
   /** Stores the events as routed, because no relay has to route them. */
@@ -159,9 +165,9 @@ record JobWriter(Sql sql) {
     Collections.addAll(values, options.timeoutMs(), options.timeoutLimitMs(), options.onWorkerDeath(),
         options.maxDeaths(), options.hooks() == null ? null : Json.write(options.hooks()), options.queue(),
         Json.write(options.retryDelays()), options.priority(), options.uniqueKey(), serialKey,
-        serialKey == null ? null : options.serialLimit());
+        serialKey == null ? null : options.serialLimit(), options.onFailed());
     String columns = "timeout_ms, timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority,"
-        + " unique_key, serial_key, serial_limit, available_at";
+        + " unique_key, serial_key, serial_limit, on_failed, available_at";
     String expressions = Sql.repeated("?", values.size()) + ", " + sql.time(options.due(), values);
     if (options.fairnessKey() != null || options.expiresAfterMs() != null) { // Older schemas lack these columns.
       Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
@@ -171,8 +177,8 @@ record JobWriter(Sql sql) {
     }
     jobs.forEach(job -> values.add(job.event().id()));
     // A scan would lock other events.
-    String target = "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, "
-        + columns + ") SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type, " + expressions
+    String target = "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, job, "
+        + columns + ") SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', type, " + expressions
         + " FROM @outbox_events FORCE INDEX (" + sql.prefix + "outbox_events_id_key) WHERE id IN ("
         + Sql.repeated("?", jobs.size()) + ")";
     return options.uniqueKey() != null ? sql.insertIfAbsent(target, values.toArray())

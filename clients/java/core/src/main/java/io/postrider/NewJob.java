@@ -14,15 +14,19 @@ public final class NewJob extends NewRow<NewJob> {
   /** The changes of a job's state for which Postrider can write an event. */
   public enum Hook { COMPLETED, RETRY, FAILED, DEATH }
 
+  /** Whether the later jobs of a serial key wait behind a dead letter until it is retried or discarded, or pass it. */
+  public enum OnFailed { HALT, SKIP }
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:-]{1,255}");
   private static final Pattern QUEUE = Pattern.compile("[a-z0-9_.-]{1,64}");
   private static final String JITTER = "postrider-retry-jitter";
   private static final long DAY_MS = 86_400_000;
+  private static final int DEFAULT_ATTEMPTS = 31;
 
   private String queue = "default";
   private int priority;
-  private List<Long> delaysMs = List.of(1000L, 5000L, 30_000L, 120_000L, 600_000L);
-  private int listedAttempts = 6;
+  private List<Long> delaysMs = List.of(1000L, 5000L, 30_000L, 120_000L, 600_000L, 1_800_000L, 3_600_000L);
+  private int listedAttempts = DEFAULT_ATTEMPTS;
   private Integer maxAttempts;
   private long timeoutMs = 600_000;
   private Long timeoutLimitMs;
@@ -30,6 +34,7 @@ public final class NewJob extends NewRow<NewJob> {
   private Integer maxCrashes;
   private String serialKey;
   private int serialLimit = 1;
+  private OnFailed onFailed;
   private String uniqueKey;
   private boolean replaces;
   private String fairnessKey;
@@ -75,7 +80,7 @@ public final class NewJob extends NewRow<NewJob> {
     return this;
   }
 
-  /** The default is 1 s, 5 s, 30 s, 2 min and 10 min. */
+  /** The default grows from a second to an hour, and lasts for a day. */
   public NewJob retryDelays(Duration... delays) {
     listedAttempts = Checks.range("The number of retry delays", delays.length, 0, 64) + 1;
     delaysMs = Stream.of(delays).map(delay -> Checks.millis("A retry delay", delay, 1, 30)).toList();
@@ -90,7 +95,7 @@ public final class NewJob extends NewRow<NewJob> {
     Checks.require(factor >= 1 && factor <= 100 && jitter >= 0 && jitter <= 1,
         "The factor must be from 1 to 100, and the jitter from 0 to 1.");
     delaysMs = IntStream.range(0, 64).mapToObj(n -> Math.round(Math.min(first * Math.pow(factor, n), last))).toList();
-    listedAttempts = 6;
+    listedAttempts = DEFAULT_ATTEMPTS;
     return header(JITTER, Long.toString(Math.round(jitter * 100)));
   }
 
@@ -130,6 +135,12 @@ public final class NewJob extends NewRow<NewJob> {
     return this;
   }
 
+  /** The default is {@code HALT} for a serial key with the limit 1. */
+  public NewJob onFailed(OnFailed policy) {
+    onFailed = policy;
+    return this;
+  }
+
   /** While a job with this name and key waits or runs, a new one is skipped. */
   public NewJob uniqueKey(String key) {
     uniqueKey = Checks.name("The unique key", key);
@@ -164,7 +175,7 @@ public final class NewJob extends NewRow<NewJob> {
   /** The options with their defaults. Jobs whose options are equal can share a statement. */
   record Options(String queue, int priority, Due due, List<Long> retryDelays, long timeoutMs, long timeoutLimitMs,
       String onWorkerDeath, int maxDeaths, String serialKey, int serialLimit, String uniqueKey, boolean replace,
-      String fairnessKey, Long expiresAfterMs, Map<String, String> hooks) {}
+      String fairnessKey, Long expiresAfterMs, Map<String, String> hooks, String onFailed) {}
 
   /** Checks the rules that concern several options. */
   Options options() {
@@ -178,10 +189,13 @@ public final class NewJob extends NewRow<NewJob> {
         "A unique key with an expiry needs replace(), or a job could be skipped for one that then expires.");
     Checks.require(serialLimit == 1 || serialKey != null && !replaces,
         "A serial limit needs a serial key, and with replace() it must be 1, so that the newest job runs last.");
+    Checks.require(onFailed != OnFailed.HALT || serialKey != null, "OnFailed.HALT needs a serial key.");
+    boolean halts = onFailed == null ? serialKey != null && serialLimit == 1 : onFailed == OnFailed.HALT;
     List<Long> delays = IntStream.range(0, retries).mapToObj(n -> delaysMs.get(Math.min(n, delaysMs.size() - 1)))
         .toList();
     return new Options(queue, priority, due == null ? Due.NOW : due, delays, timeoutMs, limitMs,
         failsAfterCrash ? "fail" : "retry", maxCrashes != null ? maxCrashes : failsAfterCrash ? 0 : 2, serialKey,
-        serialLimit, uniqueKey, replaces, fairnessKey, expiresAfterMs, hooks.isEmpty() ? null : new TreeMap<>(hooks));
+        serialLimit, uniqueKey, replaces, fairnessKey, expiresAfterMs, hooks.isEmpty() ? null : new TreeMap<>(hooks),
+        halts ? "halt" : "skip");
   }
 }

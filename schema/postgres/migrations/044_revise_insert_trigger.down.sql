@@ -1,4 +1,4 @@
--- Restores the functions of steps 036 and 017.
+-- Restores the functions of steps 036 and 017, and drops the claims of aggregates.
 --
 -- Locks: none.
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_events_before_insert()
@@ -189,3 +189,9 @@ BEGIN
   RETURN written;
 END
 $$;
+
+DROP FUNCTION {schema}{prefix}outbox_claim_aggregate(text, boolean);
+
+DROP TABLE {schema}{prefix}outbox_aggregate_claims;
+
+DROP FUNCTION {schema}{prefix}outbox_end_claim();

@@ -1,9 +1,93 @@
--- Refuses headers that a relay cannot decode, and lets postrider_emit_events take created_at.
+-- Refuses headers that a relay cannot decode, keeps the order of a transaction with more than 512
+-- aggregates, and lets postrider_emit_events take created_at.
 --
 -- Oldest version: 0.7.0
 -- Locks: none.
 
--- The same as in step 036, except for the headers. They come first, so that no job skips the check.
+-- A row is a lock on an aggregate that needs no room in the server's lock table. It is deleted before
+-- its transaction commits, and until then a second insert waits at the primary key.
+CREATE TABLE {schema}{prefix}outbox_aggregate_claims (
+  aggregate_hash bigint NOT NULL,
+  CONSTRAINT {prefix}outbox_aggregate_claims_pkey PRIMARY KEY (aggregate_hash)
+);
+
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_end_claim()
+RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off
+AS $$
+BEGIN
+  DELETE FROM {schema}{prefix}outbox_aggregate_claims WHERE aggregate_hash = NEW.aggregate_hash;
+  RETURN NULL;
+END
+$$;
+
+CREATE CONSTRAINT TRIGGER outbox_aggregate_claims_end
+AFTER INSERT ON {schema}{prefix}outbox_aggregate_claims
+DEFERRABLE INITIALLY DEFERRED
+FOR EACH ROW EXECUTE FUNCTION {schema}{prefix}outbox_end_claim();
+
+ALTER TABLE {schema}{prefix}outbox_aggregate_claims
+  ENABLE ALWAYS TRIGGER outbox_aggregate_claims_end;
+
+-- A transaction that has used up its advisory locks claims each further aggregate, and shows that by
+-- sharing the lock 1349743992. While one does so, every other writer claims its aggregates too. Those
+-- that have locked earlier have not, so it also takes the advisory locks that they held at that time.
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_claim_aggregate(name text, is_locked boolean)
+RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER
+SET search_path = pg_catalog, pg_temp
+SET enable_seqscan = off
+AS $$
+DECLARE
+  store integer := '{schema}{prefix}outbox_events'::regclass::integer;
+  own_key integer := hashtext(name) # store;
+  hash bigint := hashtextextended(name, 0);
+  setting text := 'postrider.earlier_locks_' || store::oid;
+  earlier text := current_setting(setting, true);
+BEGIN
+  IF pg_trigger_depth() = 0 THEN
+    RAISE EXCEPTION 'permission denied: only an insert into the outbox calls this function'
+    USING ERRCODE = 'insufficient_privilege';
+  END IF;
+  IF is_locked THEN
+    -- The caller may only have met another writer's look at that lock.
+    IF pg_try_advisory_lock(1349743992, store) AND pg_advisory_unlock(1349743992, store) THEN
+      RETURN;
+    END IF;
+  ELSE
+    IF (earlier <> '') IS NOT TRUE THEN
+      PERFORM pg_advisory_xact_lock_shared(1349743992, store);
+      SELECT set_config(setting, concat(' ', string_agg(l.objid::integer || ' ', '')), true)
+      INTO earlier
+      FROM pg_locks AS l
+      WHERE l.locktype = 'advisory'
+        AND l.classid = 1349743988
+        AND l.pid IS DISTINCT FROM pg_backend_pid();
+    END IF;
+    IF strpos(earlier, concat(' ', own_key, ' ')) > 0 THEN
+      PERFORM pg_advisory_xact_lock(1349743988, own_key);
+    END IF;
+  END IF;
+  INSERT INTO {schema}{prefix}outbox_aggregate_claims (aggregate_hash)
+  SELECT hash
+  WHERE NOT EXISTS (
+    SELECT FROM {schema}{prefix}outbox_aggregate_claims AS c WHERE c.aggregate_hash = hash);
+END
+$$;
+
+-- Every writer's insert may call it. It refuses to run outside a trigger.
+GRANT EXECUTE ON FUNCTION {schema}{prefix}outbox_claim_aggregate TO PUBLIC;
+
+DO $$
+BEGIN
+  PERFORM {schema}{prefix}postrider_revoke_api_privileges(ARRAY['outbox_aggregate_claims']);
+END
+$$;
+
+-- The same as in step 036, except for the claims and the headers. Those come first, so that no job
+-- skips the check.
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_events_before_insert()
 RETURNS trigger
 LANGUAGE plpgsql
@@ -14,7 +98,7 @@ DECLARE
   broken_rule text;
   held text;
   entry text;
-  done boolean;
+  is_locked boolean;
 BEGIN
   IF NEW.headers IS NOT NULL THEN
     IF pg_catalog.starts_with(NEW.headers, '\x7b') THEN
@@ -127,7 +211,9 @@ BEGIN
     AND pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NOT NULL
     AND pg_catalog.set_config(
       'postrider.aggregate_locks', (own_key - 6000000000)::text, true)
-      IS NOT NULL THEN
+      IS NOT NULL
+    AND pg_catalog.pg_try_advisory_lock(1349743992, TG_RELID::integer)
+    AND pg_catalog.pg_advisory_unlock(1349743992, TG_RELID::integer) THEN
     NEW.xid := pg_catalog.pg_current_xact_id();
     NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer::smallint;
     NEW.seq := pg_catalog.nextval('{schema}{prefix}outbox_events_seq'::regclass);
@@ -136,16 +222,19 @@ BEGIN
 
   IF name IS NULL THEN
     name := NEW.id::text;
-  ELSIF pg_catalog.current_setting('postrider.aggregate_locks', true)
-    IS DISTINCT FROM (own_key - 6000000000)::text THEN
+  ELSIF pg_catalog.current_setting('postrider.ordering', true) IS DISTINCT FROM 'off' THEN
     -- This repeats outbox_lock_aggregate, which a writer may lack the privilege to call.
     held := coalesce(pg_catalog.current_setting('postrider.aggregate_locks', true), '');
     entry := (own_key - 6000000000)::text;
-    done := pg_catalog.strpos(held, entry) > 0
-      OR pg_catalog.length(held) >= 11 * 512
-      OR pg_catalog.current_setting('postrider.ordering', true) IS NOT DISTINCT FROM 'off'
-      OR pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NULL
-      OR pg_catalog.set_config('postrider.aggregate_locks', held || entry, true) IS NULL;
+    is_locked := pg_catalog.strpos(held, entry) > 0
+      OR (pg_catalog.length(held) < 11 * 512
+        AND pg_catalog.pg_advisory_xact_lock(1349743988, own_key) IS NOT NULL
+        AND pg_catalog.set_config('postrider.aggregate_locks', held || entry, true) IS NOT NULL);
+    IF NOT (is_locked
+      AND pg_catalog.pg_try_advisory_lock(1349743992, TG_RELID::integer)
+      AND pg_catalog.pg_advisory_unlock(1349743992, TG_RELID::integer)) THEN
+      PERFORM {schema}{prefix}outbox_claim_aggregate(name, is_locked);
+    END IF;
   END IF;
   NEW.slot := ('x' || pg_catalog.md5(name))::bit(14)::integer;
 
