@@ -242,6 +242,10 @@ DECLARE
   setting text := 'postrider.earlier_locks_' || store::oid;
   earlier text := current_setting(setting, true);
 BEGIN
+  IF pg_trigger_depth() = 0 THEN
+    RAISE EXCEPTION 'permission denied: only an insert into the outbox calls this function'
+    USING ERRCODE = 'insufficient_privilege';
+  END IF;
   IF is_locked THEN
     -- The caller may only have met another writer's look at that lock.
     IF pg_try_advisory_lock(1349743992, store) AND pg_advisory_unlock(1349743992, store) THEN
