@@ -158,8 +158,9 @@ std::size_t EventRouter::add_owed(std::size_t route, const HeldBatch& page) {
     entry.event_partition = claimed.partition;
     const auto found = unrouted.find(claimed.event->seq);
     if (found != unrouted.end() && !leases_.is_leased(route)) entry.claimed_entry = found->second;
-    enqueue(id, claimed, open_heads);
-    if (deliveries_.queue(route).blocked(deliveries_.at(id).key)) ++blocked;
+    enqueue(id, claimed, open_heads);  // A delayed event may leave its lane at once.
+    const auto key = ordering_key(senders_[route].route().order, *claimed.event);
+    if (deliveries_.queue(route).blocked(key)) ++blocked;
   }
   return blocked;
 }

@@ -46,14 +46,17 @@ void JobChecker::on_fetched(const Task& task, Timestamp now) {
     fetched_in_time_.insert(task.dispatch_id);
 }
 
-void JobChecker::on_started(const Task& task) {
+void JobChecker::on_begun(const Task& task) {
   auto& job = job_of(task.job.event_seq);
+  if (std::exchange(job.has_begun, true) && job.row->retry_delays.empty())
+    violate("G10", job, "begins again although it has a single attempt");
+}
+
+void JobChecker::on_started(const Task& task) {
+  const auto& job = job_of(task.job.event_seq);
   if (task.job.id() != job.first_id) violate("G26", job, "runs under another id");
   if (!fetched_in_time_.contains(task.dispatch_id))
     violate("G32", job, "runs although it was fetched after it had expired");
-  if (std::exchange(job.has_begun, true) && job.row->retry_delays.empty() &&
-      job.columns->snoozes == 0)
-    violate("G10", job, "starts again although it has a single attempt");
   if (attempts_.try_emplace(task.dispatch_id).second) return;
   history_.violate("G13", "one dispatch of job {} is run twice", task.job.event_seq.value());
 }
@@ -138,8 +141,9 @@ void JobChecker::check_end(SeenJob& job, Timestamp now) {
   if (died) check_death(job, std::get_if<WorkerDeath>(end) != nullptr);
   const bool stopped_unasked = code == "cancelled_unasked" && reported != nullptr &&
                                reported->kind == JobOutcome::Kind::cancelled;
-  if (died || stopped_unasked || code == job_code::handler_error || code == job_code::timed_out ||
-      code == job_code::send_refused) {
+  const bool is_in_doubt = code == job_code::may_have_run && row.retry_delays.empty();
+  if (died || stopped_unasked || is_in_doubt || code == job_code::handler_error ||
+      code == job_code::timed_out || code == job_code::send_refused) {
     ++job.failures;
     const bool retried = row.status == DeliveryStatus::pending;
     if (retried && row.available_at <= now) violate("G11", job, "is retried without a delay");
@@ -162,12 +166,13 @@ void JobChecker::check_death(SeenJob& job, bool handler_died) {
       job.worker && tables_.workers().at(*job.worker).info.state == WorkerState::dead;
   if (!handler_died && !worker_died)
     violate("G14", job, "is charged with a crash that never happened");
-  if (!worker_died && shared_crashes_.contains(job.dispatch.value()))
+  const bool has_retries = !job.row->retry_delays.empty();
+  if (has_retries && !worker_died && shared_crashes_.contains(job.dispatch.value()))
     violate("G14", job, "is charged with a crash that another job may have caused");
   const bool was_killed =
       worker_died && !handler_died && core::as_shared_process(*job.worker) == *job.worker;
-  if (was_killed && job.columns->policy.on_worker_death == OnWorkerDeath::retry &&
-      !job.row->retry_delays.empty() && job.deaths == 0 && job.columns->interruptions < 4) {
+  if (was_killed && job.columns->policy.max_deaths > 0 && has_retries && job.deaths == 0 &&
+      job.columns->interruptions < 4) {
     violate("G14", job, "is charged with one of the first kills of its worker");
   }
   if (job.row->status != DeliveryStatus::pending) return;

@@ -31,6 +31,10 @@ class JobChecker {
   void on_commit(Timestamp now);
   void on_fetched(const Task& task, Timestamp now);
   void on_started(const Task& task);
+  /// The handler has been called.
+  void on_begun(const Task& task);
+  /// The handler has snoozed, or was not reached after all.
+  void on_postponed(const Task& task) { job_of(task.job.event_seq).has_begun = false; }
   /// The handler has reported, or has died without its worker's doing.
   void on_ended(const DispatchId& dispatch, const AttemptEnd& end) { attempts_[dispatch] = end; }
   /// The attempt's process has crashed while it ran another one, too.

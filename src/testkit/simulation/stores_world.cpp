@@ -124,6 +124,7 @@ class StoresWorld {
     job.last_code = last_code;
     job.on_worker_death = OnWorkerDeath::retry;
     job.max_deaths = 100;
+    job.retry_delays = {1s};
     run_.history.note("store {} gets {} jobs in {} {}", store.member.id(), count, job.queue,
                       last_code);
     for (; count > 0 && open_jobs_ < max_jobs; --count, ++open_jobs_) {

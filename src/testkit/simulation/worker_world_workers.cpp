@@ -187,7 +187,10 @@ void WorkerWorld::report_starts(WorkerProcess& worker) {
     const bool may_begin =
         !attempt.begun_at && begun < transactions_ &&
         (!abilities_.reports_starts || !(attempt.recalled || attempt.stop_asked));
-    if (may_begin) attempt.begun_at = run_.now();
+    if (may_begin) {
+      attempt.begun_at = run_.now();
+      checker_.on_begun(attempt.task);
+    }
     begun += attempt.begun_at ? 1U : 0U;
     const bool is_news = !std::exchange(attempt.reported, true) || may_begin;
     if (!is_news || !abilities_.reports_starts) continue;
@@ -206,6 +209,9 @@ void WorkerWorld::end_attempt(WorkerProcess& worker, std::size_t index) {
   }
   if (!attempt.killed) checker_.on_ended(attempt.task.dispatch_id, end);
   const auto* const reported = std::get_if<JobOutcome>(&end);
+  if (reported != nullptr &&
+      (reported->kind == JobOutcome::Kind::snooze || reported->code == unreachable_handler))
+    checker_.on_postponed(attempt.task);
   const std::string_view unreported = attempt.killed ? "killed" : "died";
   history_.note("job {} ends on {}: {}", attempt.task.job.event_seq.value(), worker.name,
                 reported != nullptr ? to_string(reported->kind) : unreported);

@@ -103,8 +103,9 @@ TEST(WalMode, Held_and_delayed_events_become_rows_that_keep_the_order_and_free_t
   wal.set_routes("[[routes]]\nname = 'all'\nevents = ['order.*']\nto = 'file:events.jsonl'\n");
   const auto relay = wal.start_streaming();
   wal.sql(
-      "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, available_at) VALUES "
-      "('order', '0', 'order.later', now() + '1 day'), ('user', '1', 'user.unrouted', NULL)");
+      "INSERT INTO outbox_events (aggregate_type, aggregate_id, aggregate_version, type, "
+      "available_at) VALUES ('order', '0', 1, 'order.later', now() + '1 day'), "
+      "('user', '1', NULL, 'user.unrouted', NULL)");
   ASSERT_TRUE(wal.slot_catches_up());
 
   wal.write(2, 2);
