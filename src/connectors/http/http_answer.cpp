@@ -42,9 +42,9 @@ bool reports_outage(int status) noexcept {
 }
 
 // Frameworks also label a plain "OK" or an empty body as HTML.
-bool Answer::is_html_page() const {
+bool Answer::is_html_page(bool is_whole) const {
   const auto start = body_.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
-  return is_labelled_html_ && (start != std::string::npos ? body_[start] == '<' : truncated_);
+  return is_labelled_html_ && (start != std::string::npos ? body_[start] == '<' : !is_whole);
 }
 
 void Answer::Field::take(std::string_view text) {
@@ -66,8 +66,10 @@ bool Answer::take_header(std::string_view line) {
   if (colon == std::string_view::npos) return true;
   const auto name = lower_case(line.substr(0, colon));
   if (name == "retry-after") retry_after_.take(trimmed(line.substr(colon + 1)));
-  if (name == "content-type")
-    is_labelled_html_ = lower_case(trimmed(line.substr(colon + 1))).starts_with("text/html");
+  if (name == "content-type") {
+    const auto type = lower_case(trimmed(line.substr(colon + 1)));
+    is_labelled_html_ = type.starts_with("text/html") || type.starts_with("application/xhtml");
+  }
   if (name == "date") date_.take(trimmed(line.substr(colon + 1)));
   return true;
 }

@@ -39,7 +39,9 @@ class Answer {
   [[nodiscard]] std::string excerpt() const { return body_.substr(0, max_excerpt_bytes); }
   /// Whether the body was longer than the limit. Then `body` is only its beginning.
   [[nodiscard]] bool truncated() const noexcept { return truncated_; }
-  [[nodiscard]] bool is_html_page() const;
+  [[nodiscard]] bool is_labelled_html() const noexcept { return is_labelled_html_; }
+  /// `is_whole` says whether the body has arrived up to its end.
+  [[nodiscard]] bool is_html_page(bool is_whole) const;
 
  private:
   struct Field {

@@ -252,7 +252,10 @@ std::size_t Transfer::on_header(char* bytes, std::size_t size, std::size_t count
   auto& transfer = *static_cast<Transfer*>(self);
   if (!transfer.answer_.take_header({bytes, total})) return 0;
   if (transfer.answer_.has_all_headers() && transfer.status() >= first_final_status) {
-    transfer.set_deadline(transfer.settings_.body_timeout);
+    // Only the body tells a page, which may be streamed, from a plain "OK" with the same label.
+    constexpr milliseconds page_timeout{5000};
+    const auto timeout = transfer.settings_.body_timeout;
+    transfer.set_deadline(timeout && transfer.answer_.is_labelled_html() ? page_timeout : timeout);
   }
   return total;
 }

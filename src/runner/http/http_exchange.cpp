@@ -56,16 +56,24 @@ HttpFault fault_of(const http::Response& response) {
   return row.fault == http::Fault::bad_answer ? HttpFault::bad_answer : HttpFault::connection_lost;
 }
 
+bool has_whole_body(const http::Response& response) {
+  return response.native_code == CURLE_OK && !response.answer.truncated();
+}
+
+bool is_html_page(const http::Response& response) {
+  return response.answer.is_html_page(has_whole_body(response));
+}
+
 /// A body that is JSON is the job's result. Endpoints answer "OK" and the like, so only a body that
 /// begins like an object or an array counts as a dropped result.
 JobOutcome success_of(const http::Response& response) {
-  if (response.answer.is_html_page()) {
+  if (is_html_page(response)) {
     return JobOutcome::retry("html_page",
                              "The endpoint answered with an HTML page, such as a login or error "
                              "page. A handler must answer with no body, with text or with JSON.");
   }
   const auto& body = response.answer.body();
-  const bool is_whole = response.native_code == CURLE_OK && !response.answer.truncated();
+  const bool is_whole = has_whole_body(response);
   auto outcome = JobOutcome::done_with(is_whole ? std::string_view(body) : std::string_view());
   if (response.answer.truncated()) outcome.code = job_code::result_too_large;
   if (!body.starts_with('{') && !body.starts_with('[')) outcome.code.clear();
@@ -155,8 +163,7 @@ class HttpExchanges::Impl {
       report_finished();
       for (const auto& response : client_.collect(std::chrono::minutes(1)))
         finish(response.attempt, end_of(response, client_.settings().authority), cause_of(response),
-               response.status >= 300 || response.answer.is_html_page() ? response.answer.excerpt()
-                                                                        : "");
+               response.status >= 300 || is_html_page(response) ? response.answer.excerpt() : "");
       report_finished();
     }
     while (!running_.empty())
