@@ -104,6 +104,7 @@ TEST(JobRoute, Every_broken_rule_is_one_fault_that_names_what_is_wrong) {
        }},
       {"serial_limit is 2 without a serial_key",
        [](auto& r) {
+         r.on_failed = OnFailed::skip;
          r.job->serial_key.clear();
          r.job->serial_limit = 2;
        }},

@@ -44,7 +44,8 @@ std::string_view suspect_code(int crashes) {
 }
 
 bool is_forgiven(const Job& job, const WorkerDeath& death) {
-  return job.on_worker_death == OnWorkerDeath::retry && job.max_deaths > 0 &&
+  const bool has_vanished = death == WorkerDeath{};
+  return (job.on_worker_death == OnWorkerDeath::retry || has_vanished) && job.max_deaths > 0 &&
          suspicion_of(job) != JobSuspicion::strong && may_come_from_outside(death);
 }
 

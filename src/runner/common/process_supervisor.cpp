@@ -1,5 +1,6 @@
 #include "runner/common/process_supervisor.hpp"
 
+#include <poll.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
@@ -258,6 +259,8 @@ void ProcessSupervisor::read_result(Running& process) {
 void ProcessSupervisor::stop_group(const DispatchId& id) {
   const auto found = running_.find(id);
   if (found == running_.end()) return;
+  // A process that has already ended has not seen the request, so its exit code still counts.
+  if (pollfd ended{found->second->child.exit.get(), POLLIN, 0}; poll(&ended, 1, 0) > 0) return;
   found->second->end.stop_requested = true;
   signal_group(found->second->child, SIGTERM);
   signal_group(found->second->child, SIGCONT);  // One that was stopped hears nothing.

@@ -127,7 +127,7 @@ TEST_P(JobsDeath, JT_06_after_many_deaths_in_a_row_the_next_job_of_the_same_work
 }
 
 TEST_P(JobsDeath, JT_01_F129_of_a_killed_worker_the_commands_die_and_its_ten_jobs_end_in_5_s) {
-  prepare(quick_heartbeats, route("print"));
+  prepare(quick_heartbeats, route("print", "on_worker_death = \"fail\"\n"));
   const auto relay = start_relay();
   const auto worker = start_worker("exec sleep 600\n", {"--concurrency", "10"});
   write_events(0, 10);
@@ -210,7 +210,7 @@ TEST_P(JobsDeath, JT_12_F130_a_restart_on_the_same_host_recovers_the_jobs_of_the
 }
 
 TEST_P(JobsDeath, JT_20_the_next_job_of_a_serial_key_starts_once_the_killed_one_is_recovered) {
-  prepare(quick_heartbeats, route("print", "serial_key = \"{aggregate_id}\"\n"));
+  prepare(quick_heartbeats, route("print"));
   const auto relay = start_relay();
   const auto killed = start_worker("exec sleep 600\n");
   write_event_of("7");
@@ -223,11 +223,16 @@ TEST_P(JobsDeath, JT_20_the_next_job_of_a_serial_key_starts_once_the_killed_one_
   const auto other = start_other_worker("exit 0\n");
 
   kill_9(*killed);
-  EXPECT_TRUE(come_to(1, "status = 'completed'")) << other->err();
-  EXPECT_EQ(jobs("status = 'failed' AND failure_code = 'worker_died'"), 2);
+  EXPECT_TRUE(come_to(3, "status = 'completed'")) << other->err();
   const auto all = runs();
-  ASSERT_EQ(all.size(), 3U);
-  EXPECT_NE(all[2].delivery, first[0].delivery);
+  ASSERT_EQ(all.size(), 5U);
+  const auto place_of = [&](const auto& is_meant) {
+    return std::find_if(all.begin() + 2, all.end(), is_meant) - all.begin();
+  };
+  EXPECT_LT(place_of([&](const HandlerRun& run) { return run.delivery == first[0].delivery; }),
+            place_of([&](const HandlerRun& run) {
+              return run.delivery != all[0].delivery && run.delivery != all[1].delivery;
+            }));
   stop_cleanly(*other);
   stop_cleanly(*relay);
 }

@@ -137,7 +137,7 @@ TEST_P(JobsHooks, J_22_JT_25_each_death_is_told_once_however_many_look_for_it) {
 
 TEST_P(JobsHooks, A_hook_that_feeds_its_own_job_comes_to_an_end) {
   prepare("", route("print",
-                    "events = [\"*\"]\nretry_delays = []\n"
+                    "events = [\"*\"]\nretry_delays = []\non_failed = \"skip\"\n"
                     "failed_event = \"print.failed\"\n"));
   const auto relay = start_relay();
   const auto worker = start_worker("exit 1\n");

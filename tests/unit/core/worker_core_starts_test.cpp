@@ -184,9 +184,7 @@ bool stops_after_its_handlers_hang(std::size_t queue_limit, std::uint64_t hangin
   worker.answer_take(tasks);
   for (const auto& task : tasks)
     worker.give(worker_input::Started{task.dispatch_id, true});
-  worker.live_for(seconds(1));
-  worker.record();
-  worker.live_for(seconds(6));
+  worker.live_for(seconds(7));
   if (queue_limit == 0) {
     worker.advance(seconds(1));
     worker.settle_beats();
@@ -227,22 +225,24 @@ TEST(WorkerStarts, A_job_that_is_given_back_unasked_is_counted) {
   EXPECT_EQ(worker.record().at(0).snoozes, 1);
 }
 
-TEST(WorkerStarts, A_timeout_counts_from_the_start_and_only_a_late_one_moves_the_stored_deadline) {
+TEST(WorkerStarts, A_timeout_counts_from_the_start) {
   Reporting worker;
   worker.fetch(seconds(2));
   worker.report(1, 1, true);
   worker.report(2, 4, false);
   worker.advance(seconds(1));
-  EXPECT_EQ(worker.take<worker_action::Beat>().holds.size(), 3U);
+  EXPECT_EQ(worker.take<worker_action::Beat>().holds.size(), 4U);
   worker.give(worker.alive());
   worker.live_for(milliseconds(1500));
+  EXPECT_TRUE(worker.asked<worker_action::RequestStop>(1));
+  worker.end(1, JobOutcome::cancelled());
   EXPECT_EQ(worker.record().at(0).failure_code, "timed_out");
 
   worker.report(2, 2, true);
   worker.live_for(milliseconds(1999));
-  EXPECT_EQ(worker.core_.unrecorded(), 0U);
+  EXPECT_FALSE(worker.asked<worker_action::RequestStop>(2));
   worker.live_for(milliseconds(1));
-  EXPECT_EQ(worker.record().at(0).dispatch_id, dispatch_numbered(2));
+  EXPECT_TRUE(worker.asked<worker_action::RequestStop>(2));
 }
 
 TEST(WorkerStarts, A_job_that_freezes_the_process_before_it_is_reported_still_times_out) {
@@ -252,6 +252,11 @@ TEST(WorkerStarts, A_job_that_freezes_the_process_before_it_is_reported_still_ti
   worker.live_for(seconds(1));
   worker.give(worker_input::Responsive{false});
   worker.live_for(seconds(2));
+  std::vector<WorkerInput> ends;
+  for (std::uint64_t number = 1; number <= 4; ++number)
+    ends.emplace_back(worker_input::Ended{dispatch_numbered(number), killed});
+  EXPECT_TRUE(worker.asked<worker_action::RequestStop>(1));
+  worker.give(std::move(ends));
   const auto updates = worker.record();
   ASSERT_EQ(updates.size(), 4U);
   for (const auto& update : updates)

@@ -505,7 +505,7 @@ TEST(WorkerCore, R_212_a_second_report_of_one_attempt_changes_nothing) {
 
 // ---- deadlines
 
-TEST(WorkerCore, F126_at_its_deadline_an_attempt_is_recorded_asked_to_stop_and_then_killed) {
+TEST(WorkerCore, F126_at_its_deadline_an_attempt_is_asked_to_stop_killed_and_only_then_recorded) {
   WorkerScript script;
   script.run({1});
   script.live_for(minutes(10) - milliseconds(1));
@@ -513,32 +513,30 @@ TEST(WorkerCore, F126_at_its_deadline_an_attempt_is_recorded_asked_to_stop_and_t
   script.advance(milliseconds(1));
   script.settle_beats();
   EXPECT_TRUE(script.asked<RequestStop>(1));
+  EXPECT_EQ(script.core_.running(), 1U) << "its slot is not free";
+  script.live_for(seconds(5));
+  EXPECT_TRUE(script.asked<Kill>(1));
+  EXPECT_FALSE(script.wants<Record>()) << "its retry would start beside it";
+  script.end(1, killed);
   const auto updates = script.record();
   EXPECT_EQ(updates[0].failure_code, job_code::timed_out);
   EXPECT_EQ(updates[0].status, Status::pending);
   EXPECT_EQ(updates[0].attempts, 1);
-  EXPECT_EQ(script.core_.running(), 1U) << "its slot is not free";
-  script.live_for(seconds(5));
-  EXPECT_TRUE(script.asked<Kill>(1));
-  script.end(1, killed);
-  EXPECT_FALSE(script.wants<Record>()) << "killed by us, it is no dead worker";
-  EXPECT_TRUE(script.told(NoticeKind::worker_died).empty());
+  EXPECT_TRUE(script.told(NoticeKind::worker_died).empty()) << "we have killed it";
   EXPECT_TRUE(script.told(NoticeKind::result_stale).empty());
 }
 
-TEST(WorkerCore, F131_a_late_result_changes_nothing_and_is_one_warning) {
-  for (const bool answered_first : {true, false}) {
+TEST(WorkerCore, F131_a_late_success_counts_unless_the_store_has_ended_the_attempt) {
+  for (const auto answer : {RecordAnswer::recorded, RecordAnswer::stale}) {
     WorkerScript script;
     script.run({1});
     script.live_for(minutes(10));
-    if (answered_first) (void)script.record(RecordAnswer::stale);  // a relay saw the deadline, too
     script.end(1, JobOutcome::done());
-    if (!answered_first) (void)script.record(RecordAnswer::stale);
+    EXPECT_EQ(script.record(answer).at(0).status, Status::completed);
     EXPECT_FALSE(script.wants<Record>());
-    const auto notices = script.told(NoticeKind::result_stale);
-    ASSERT_EQ(notices.size(), 1U);
-    EXPECT_EQ(notices[0].dispatch_id, dispatch_numbered(1));
-    EXPECT_EQ(script.stop_and_report().stale, 1U);
+    const std::size_t warnings = answer == RecordAnswer::stale ? 1 : 0;
+    EXPECT_EQ(script.told(NoticeKind::result_stale).size(), warnings);
+    EXPECT_EQ(script.stop_and_report().stale, warnings);
   }
 }
 
@@ -574,6 +572,7 @@ TEST(WorkerCore, An_extension_of_what_is_over_changes_nothing) {
   WorkerScript script;
   script.run({1});
   script.live_for(minutes(10));
+  script.end(1, killed);
   (void)script.record();
   script.give(worker_input::Extended{dispatch_numbered(1), minutes(10), script.clock_.steady()});
   script.give(worker_input::Extended{dispatch_numbered(7), minutes(10), script.clock_.steady()});
@@ -796,8 +795,8 @@ TEST(WorkerCore, An_attempt_that_obeys_at_its_deadline_has_no_late_result_to_war
   script.run({1});
   script.live_for(minutes(10));
   EXPECT_TRUE(script.asked<RequestStop>(1));
-  EXPECT_EQ(script.record()[0].failure_code, job_code::timed_out);
   script.end(1, JobOutcome::cancelled());
+  EXPECT_EQ(script.record()[0].failure_code, job_code::timed_out);
   EXPECT_TRUE(script.told(NoticeKind::result_stale).empty());
 }
 
@@ -904,10 +903,10 @@ TEST(WorkerCore, A_deadline_during_the_stop_is_a_deadline) {
   script.give(worker_input::Stop{});
   script.live_for(seconds(10));
   EXPECT_TRUE(script.asked<RequestStop>(1));
-  EXPECT_EQ(script.record()[0].failure_code, job_code::timed_out);
   script.live_for(seconds(5));
   EXPECT_TRUE(script.asked<Kill>(1));
   script.end(1, killed);
+  EXPECT_EQ(script.record()[0].failure_code, job_code::timed_out);
   script.beat_until_done();
   EXPECT_TRUE(script.take<Done>().report.clean());
 }
