@@ -64,7 +64,7 @@ constexpr TableRights rights_by_table[] = {
   {"saga_definitions",        {"",    "S",    "",    "",     "SI",   "",  "S", "SI",   ""}},
   {"saga_instances",          {"",    "SUD",  "",    "",     "SIUD", "s", "S", "SIUD", ""}},
   {"saga_keys",               {"",    "SD",   "",    "",     "SIUD", "",  "S", "SIUD", ""}},
-  {"saga_history",            {"",    "SD",   "",    "",     "SID",  "",  "S", "SID",  ""}},
+  {"saga_history",            {"",    "SD",   "",    "",     "SID",  "s", "S", "SID",  ""}},
   {"saga_locks",              {"",    "",     "",    "",     "SID",  "",  "S", "SID",  ""}},
   {"saga_barrier",            {"",    "SD",   "",    "",     "SIU",  "",  "S", "SIUD", ""}},
   {"postrider_audit",         {"",    "I",    "",    "",     "",     "",  "S", "SI",   ""}},
@@ -90,7 +90,9 @@ const char* privilege_of(char letter) {
 std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
-      if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
+      if (table == "saga_instances")
+        return {"id", "saga", "state", "stuck_reason", "next_timer_at"};
+      if (table == "saga_history") return {"instance_id", "seq", "what", "note"};
       if (table == "outbox_deliveries")
         return {"event_seq", "kind", "status", "attempts", "finished_at"};
       if (table == "outbox_job_schedules")

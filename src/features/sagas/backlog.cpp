@@ -5,10 +5,33 @@
 
 #include <postrider/saga/operations.hpp>
 
+#include "base/try.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/sagas/commands.hpp"
 
 namespace postrider::cli {
+namespace {
+
+Result<void> add_failing_sagas(BacklogSource& source, Backlogs& backlogs) {
+  const auto rows = source.tables.select<std::string, std::int64_t>(
+      "sagas_failing", {{":overdue", Timestamp(source.now - saga_timer_grace)}});
+  // A monitoring role that was granted by hand may not read the history.
+  if (!rows) return is_table_unavailable(rows.error()) ? Result<void>() : rows.error();
+  for (const auto& [saga, waiting] : *rows) {
+    backlogs.push_back(
+        {.feature = "failing_sagas",
+         .name = saga,
+         .waiting = waiting,
+         .blocked = true,
+         .last_failure = "A step has failed six times or more, and is still retried.",
+         .advice = fmt::format("`postrider saga list --saga {}` shows the sagas, and `postrider "
+                               "saga show ID` the error.",
+                               saga)});
+  }
+  return {};
+}
+
+}  // namespace
 
 Result<Backlogs> read_saga_backlogs(BacklogSource& source) {
   const auto rows = POSTRIDER_TRY(
@@ -28,6 +51,7 @@ Result<Backlogs> read_saga_backlogs(BacklogSource& source) {
     backlog.last_failure =
         fmt::format("An instance is stuck ({}).", reason.empty() ? "timer_overdue" : reason);
   }
+  POSTRIDER_TRY(add_failing_sagas(source, backlogs));
   return backlogs;
 }
 

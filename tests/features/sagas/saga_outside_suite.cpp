@@ -46,6 +46,9 @@ class HttpParticipant : public SagaSuite {
 TEST_F(HttpParticipant, ST23_an_undo_without_its_action_does_nothing_and_bars_the_action) {
   start(cart_saga().then(undoable("a").retry({})).build());
   must(intervene(SagaAction::cancel));
+  clock_.advance(10s);
+  const auto timer = events("saga.cart.timer").back();
+  must(within(*connection_, [&](Tx tx) { return sagas_.handle(tx, timer); }));
   post("undo", secret_);
   must(handle(events("saga.cart.reply").at(0)));
   EXPECT_EQ(state(), "cancelled");

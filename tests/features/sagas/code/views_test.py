@@ -186,6 +186,19 @@ class Views(Case):
         hold.release()
         queued.ends("completed")
 
+    def test_check_reports_a_step_that_keeps_failing_before_its_retries_end(self):
+        def is_reported():
+            return "failing_sagas" in db.cli("check", codes=(0, 1))
+
+        db = self.db
+        flow = self.flow(step("a", retry_ms=[0] * 4 + [3_600_000] * 3)).plan("a", *["error"] * 6).start()
+        for failures in (5, 6):
+            flow.until(lambda _, failures=failures: any(f"attempt {failures}:" in line for line in flow.history))
+            self.assertEqual(is_reported(), failures == 6)
+            db.hurry()
+        flow.ends("completed")
+        self.assertFalse(is_reported())
+
     def test_a_saga_whose_undo_keeps_crashing_its_worker_is_stuck_until_it_goes_on(self):
         def stuck():
             listed = json.loads(db.cli("saga", "list", "--stuck", "--format=json"))
