@@ -1,5 +1,7 @@
 """Plain SQL keeps the order on MySQL, or `migrate` and `doctor` say that it does not."""
 
+import subprocess
+
 import administered
 
 TRIGGER = "outbox_events_lock_aggregate"
@@ -11,6 +13,10 @@ class OnMysql(administered.OnMysql):
         self.set_up(self.database.url("tester"))
         self.cli("migrate")
 
+    def output(self, *words):
+        return subprocess.run([administered.PROGRAM, *words], cwd=self.folder, text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
     def test_a_second_writer_of_an_aggregate_waits_for_the_first(self):
         self.sql.run("BEGIN")
         self.write(0)
@@ -20,19 +26,19 @@ class OnMysql(administered.OnMysql):
             with self.assertRaisesRegex(Exception, "Lock wait timeout"):
                 self.write(0, session=other)
         self.sql.run("COMMIT")
-        self.assertNotIn("plain_sql_unordered", self.run_program("doctor").stdout)
+        self.assertNotIn("plain_sql_unordered", self.output("doctor"))
 
     def test_a_user_who_may_not_create_the_trigger_is_told_what_follows(self):
         self.sql.run(f"DROP TRIGGER {TRIGGER}")
-        self.assertIn("plain_sql_unordered", self.run_program("doctor").stdout)
+        self.assertIn("plain_sql_unordered", self.output("doctor"))
         user = self.database.name
         self.sql.run(f"CREATE USER {user}")
         self.addCleanup(self.sql.run, f"DROP USER {user}")
         self.sql.run(f"GRANT SELECT, INSERT, UPDATE, DELETE ON {self.database.name}.* TO {user}")
 
-        limited = self.run_program("migrate", "--store", f"mysql://{user}@127.0.0.1:{self.database.port}/{user}")
+        limited = "--store", f"mysql://{user}@127.0.0.1:{self.database.port}/{user}"
 
-        self.assertEqual(limited.returncode, 0, limited.stderr)
-        self.assertIn("plain SQL have no order", limited.stderr)
-        self.assertNotIn("plain SQL", self.run_program("migrate").stderr)
-        self.assertNotIn("plain_sql_unordered", self.run_program("doctor").stdout)
+        self.cli("migrate", *limited)
+        self.assertIn("plain SQL have no order", self.output("migrate", *limited))
+        self.assertNotIn("plain SQL", self.output("migrate"))
+        self.assertNotIn("plain_sql_unordered", self.output("doctor"))

@@ -42,7 +42,7 @@ class OnPostgres(servers.Postgres):
             UNION ALL
             SELECT proname FROM pg_proc
             WHERE pronamespace = 'api'::regnamespace AND prosecdef AND has_function_privilege(?, oid, 'EXECUTE')
-              AND proname NOT LIKE '%outbox_claim_aggregate'  -- It runs only within a trigger.
+              AND proname !~ 'outbox_claim_aggregate$'  -- It runs only within a trigger.
             """, role, role, role)}
 
     def open_to(self) -> dict[str, str]:

@@ -64,7 +64,9 @@ class OnPostgres(servers.Postgres):
         attacker.execute("INSERT INTO public.legacy VALUES (gen_random_uuid(), 'order', '1', 'placed', '{}')")
 
         self.assertEqual(self.sql("SELECT type FROM outbox_events"), [("placed",)])
+        # Every writer's trigger calls outbox_claim_aggregate, which refuses to run anywhere else.
         definers = self.sql("""SELECT DISTINCT proconfig[1], has_function_privilege('public', oid, 'EXECUTE')
+                                 AND proname <> 'outbox_claim_aggregate'
                                FROM pg_proc WHERE prosecdef""")
         self.assertEqual(definers, [("search_path=pg_catalog, pg_temp", False)])
 
