@@ -9,10 +9,9 @@ import (
 
 const maxUniqueKeyTries = 10
 
-// selectHolder also selects the ID under which a job was enqueued. An operator's retry gives it a new row.
-const selectHolder = "SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r JOIN @outbox_deliveries AS g" +
-	" ON g.event_seq = r.event_seq AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id)" +
-	" FROM @outbox_deliveries AS d WHERE " + isOpen + " AND "
+// selectHolder selects the status "new" for a job that has not begun.
+const selectHolder = "SELECT id, CASE WHEN dispatch_id IS NULL AND generation = 1 THEN 'new' ELSE status END" +
+	" FROM @outbox_deliveries WHERE " + isOpen + " AND "
 
 func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
 	enqueued, jobs := Enqueued{ID: job.event.ID}, []preparedJob{job}
@@ -24,7 +23,7 @@ func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
 	return enqueued
 }
 
-// insertUnique takes the unique key from a running job, and with Replace also from a waiting one.
+// insertUnique takes the unique key from a job that has begun, and with Replace from any job.
 func (s *statements) insertUnique(job preparedJob) Enqueued {
 	hash, jobs := aggregateHash(job.Name+" "+job.UniqueKey), []preparedJob{job}
 	successorKey, serialKey := orDefault(job.SerialKey, "replace:"+hash), job.SerialKey
@@ -35,14 +34,14 @@ func (s *statements) insertUnique(job preparedJob) Enqueued {
 	s.exec(s.pick("", lockingInsert([]string{hash}), "UPDATE @outbox_deliveries SET unique_key = NULL WHERE 0"))
 	for try := 0; try < maxUniqueKeyTries && s.err == nil; try++ {
 		for _, holder := range s.lockHolder(job, try == 0) {
-			if JobStatus(holder[1]) == JobPending && !job.Replace {
+			if holder[1] == "new" && !job.Replace {
 				if try > 0 {
 					s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
 				}
-				return Enqueued{holder[2], true}
+				return Enqueued{holder[0], true}
 			}
 			serialKey = successorKey
-			s.releaseUniqueKey(holder[0], JobStatus(holder[1]), serialKey)
+			s.releaseUniqueKey(holder[0], job.Replace && holder[1] != "dispatched", serialKey)
 		}
 		if try == 0 {
 			s.insertJobEvents(jobs)
@@ -65,16 +64,16 @@ func (s *statements) lockHolder(job preparedJob, inSnapshot bool) [][]string {
 	return s.query(selectHolder+hasKey+s.pick("", " FOR UPDATE", ""), job.Name, job.UniqueKey)
 }
 
-// releaseUniqueKey cancels a job that waits. One that runs gets the serial key for which its successor waits.
-func (s *statements) releaseUniqueKey(id string, status JobStatus, serialKey string) {
-	if status == JobPending {
+// releaseUniqueKey cancels a job, or gives it the serial key for which its successor waits.
+func (s *statements) releaseUniqueKey(id string, cancels bool, serialKey string) {
+	if cancels {
 		s.exec("UPDATE @outbox_deliveries SET finished_at = "+s.now()+", failure_code = 'replaced', failure_detail = '',"+
 			" status = 'cancelled' WHERE id = ?", id)
 		return
 	}
 	s.exec("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", id)
 	s.exec("UPDATE "+s.pick("", "IGNORE", "OR IGNORE")+" @outbox_deliveries SET serial_key = ?, serial_limit = 1,"+
-		" serial_slot = 0 WHERE id = ? AND serial_key IS NULL", serialKey, id)
+		" serial_slot = CASE status WHEN 'dispatched' THEN 0 END WHERE id = ? AND serial_key IS NULL", serialKey, id)
 }
 
 // insertJobEvents stores the events as routed, because no relay has to route them.

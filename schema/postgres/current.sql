@@ -954,25 +954,20 @@ CREATE FUNCTION public.outbox_take_unique_key(job_name text, job_key text, repla
 DECLARE
   holder record;
 BEGIN
-  SELECT d.id, d.status, d.event_seq, d.route INTO holder
+  SELECT d.id, d.status, d.dispatch_id IS NOT NULL OR d.generation > 1 AS has_begun INTO holder
   FROM "public".outbox_deliveries AS d
   WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched')
   FOR NO KEY UPDATE;
-  taken := FOUND AND (replaces OR holder.status = 'dispatched');
+  taken := FOUND AND (replaces OR holder.has_begun);
   IF FOUND AND NOT taken THEN
-    waiting := coalesce(
-      (
-        SELECT g.id
-        FROM "public".outbox_deliveries AS g
-        WHERE g.event_seq = holder.event_seq AND g.route = holder.route AND g.generation = 1),
-      holder.id);
+    waiting := holder.id;
     RETURN;
   END IF;
   IF replaces OR taken THEN
     chain := coalesce(chain, 'replace:' || pg_catalog.left(pg_catalog.encode(
       pg_catalog.sha256(pg_catalog.convert_to(job_name || ' ' || job_key, 'UTF8')), 'hex'), 32));
   END IF;
-  IF taken AND holder.status = 'pending' THEN
+  IF taken AND replaces AND holder.status = 'pending' THEN
     UPDATE "public".outbox_deliveries AS d
     SET finished_at = pg_catalog.clock_timestamp(), failure_code = 'replaced', failure_detail = '',
       status = 'cancelled'
@@ -980,11 +975,12 @@ BEGIN
   ELSIF taken THEN
     UPDATE "public".outbox_deliveries AS d SET unique_key = NULL WHERE d.id = holder.id;
     UPDATE "public".outbox_deliveries AS d
-    SET serial_key = chain, serial_limit = 1, serial_slot = 0
+    SET serial_key = chain, serial_limit = 1,
+      serial_slot = CASE d.status WHEN 'dispatched' THEN 0 END
     WHERE d.id = holder.id AND d.serial_key IS NULL
-      AND NOT EXISTS (
+      AND (d.status = 'pending' OR NOT EXISTS (
         SELECT FROM "public".outbox_deliveries AS o
-        WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
+        WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0));
   END IF;
 END
 $$;

@@ -87,24 +87,18 @@ class JobWriter {
     auto row =
         in_snapshot ? statement(session_, "job_lock_visible") : session_.named("jobs_find_unique");
     row.bind(":job", policy_.job).bind(":unique_key", policy_.unique_key);
-    const auto found = row.first([](const store::Query& job) {
-                            return std::pair(store::id_in<JobId>(job, 0), job.text(1) == "pending");
-                          })
-                           .value();
+    const auto found = row.first(store::jobs::read_key_holder).value();
     if (!found) return true;
-    const auto& [open, waits] = *found;
-    if (waits && !request_.replace) {
-      holder_ = open;
+    if (!found->has_begun && !request_.replace) {
+      holder_ = JobId(found->id);
       return false;
     }
     const auto serial_key = stored_policy(successor_.emplace(as_successor(request_))).serial_key;
-    const auto now = session_.now(std::nullopt).value();
-    auto release = session_.named("jobs_release_unique_key");
-    release.bind_id(":id", open.value().value()).bind(":now", now).run().value();
+    if (!store::jobs::release_unique_key(session_, *found, request_.replace).value()) return true;
     auto join = session_.dialect() == store::Dialect::sqlite
                     ? session_.named("jobs_join_serial_key")
                     : statement(session_, "job_join_serial_key");
-    join.bind_id(":id", open.value().value()).bind(":serial_key", serial_key).run().value();
+    join.bind_id(":id", found->id).bind(":serial_key", serial_key).run().value();
     return true;
   }
 

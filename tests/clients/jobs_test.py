@@ -361,6 +361,18 @@ class FirstDriver(EveryDriver):
             self.await_status(successor, "completed")
         self.assertEqual(self.started(), ["first", "second"])
 
+    def test_a_job_that_has_begun_and_waits_again_gets_one_successor_too(self):
+        begun = self.enqueue({"fail_until": 2}, unique_key="a", retry_delays_ms=[HOUR_MS])
+        with self.handlers("work", **EAGER):
+            eventually(lambda: self.column(begun, "attempts") == 1)
+            successor, skipped = (self.enqueue(unique_key="a") for _ in range(2))
+            self.assertEqual((successor != begun, skipped), (True, successor))
+            self.await_status(self.enqueue(), "completed")
+            self.assertEqual(self.column(successor, "status"), "pending")
+            db.cli("job", "reschedule", begun)
+            self.await_status(successor, "completed")
+        self.assertEqual(self.column(begun, "status"), "completed")
+
     @unittest.skipIf(contract_test.DIALECT == "sqlite", "there a writer keeps the worker out")
     def test_a_job_does_not_start_before_a_transaction_that_was_skipped_for_it_has_ended(self):
         waiting = self.enqueue(unique_key="a")

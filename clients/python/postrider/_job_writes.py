@@ -125,7 +125,7 @@ def _lock(sql: Statements, hashes: Sequence[str]) -> str:
 
 
 def _write_unique(sql: Statements, job: NewJob) -> Steps[str]:
-    """Returns the id of the waiting job if that keeps the unique key."""
+    """Returns the id of a job that has not begun, if that keeps the unique key."""
     digest = _hash_of(" ".join((job.event.type, job.unique_key or "")))
     successor = job if job.serial_key is not None else dataclasses.replace(
         job, serial_key=f"replace:{digest}", policy=job.policy._replace(serial_limit=1, on_failed="skip"))
@@ -134,13 +134,14 @@ def _write_unique(sql: Statements, job: NewJob) -> Steps[str]:
     yield (_lock(sql, [digest]) if sql.dialect == "mysql"
            else f"UPDATE {sql.tables}outbox_deliveries SET unique_key = NULL WHERE 0"), ()
     for tries in range(MAX_UNIQUE_KEY_TRIES):
-        for holder, status, first_id in (yield _lock_holder(sql, job, in_snapshot=tries == 0)):
-            if text_of(status) == "pending" and not job.replace:
+        for row in (yield _lock_holder(sql, job, in_snapshot=tries == 0)):
+            holder, state = map(text_of, row)
+            if state == "new" and not job.replace:
                 if tries > 0:
                     yield "ROLLBACK TO SAVEPOINT postrider_write", ()
-                return text_of(first_id)
+                return holder
             written = successor
-            yield from _release(sql, text_of(holder), successor)
+            yield from _release(sql, holder, successor, cancels=job.replace and state != "dispatched")
         if tries == 0:
             yield sql.events_insert([job.event], "routed_at", Due())
         if (yield from sql.insert_if_absent(*sql.jobs_target(written, [job.event.id]))):
@@ -154,20 +155,19 @@ def _lock_holder(sql: Statements, job: NewJob, in_snapshot: bool) -> Statement:
     has_key = f"job = ? AND {'open_' * is_mysql}unique_key = ?"
     if is_mysql and in_snapshot:
         has_key = f"id = (SELECT id FROM {jobs} WHERE {has_key})"
-    return (f"SELECT id, status, coalesce((SELECT g.id FROM {jobs} AS r JOIN {jobs} AS g ON g.event_seq = r.event_seq"
-            f" AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id) FROM {jobs} AS d WHERE {has_key}"
-            f" AND status IN ('pending', 'dispatched'){' FOR UPDATE' * is_mysql}", (job.event.type, job.unique_key))
+    return (f"SELECT id, CASE WHEN dispatch_id IS NULL AND generation = 1 THEN 'new' ELSE status END FROM {jobs}"
+            f" WHERE {has_key} AND status IN ('pending', 'dispatched'){' FOR UPDATE' * is_mysql}",
+            (job.event.type, job.unique_key))
 
 
-def _release(sql: Statements, earlier: str, job: NewJob) -> Steps[None]:
-    """Cancels a job that waits. One that runs gives up its unique key, and makes the new job wait for it."""
-    now, now_values = sql.time(Due())
-    yield (f"UPDATE {sql.job_by_id} SET finished_at = CASE status WHEN 'pending' THEN {now} END,"
-           " failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,"
-           " failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,"
-           " unique_key = CASE status WHEN 'pending' THEN unique_key END,"
-           " status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END"
-           " WHERE id = ? AND status IN ('pending', 'dispatched')", (*now_values, earlier))
+def _release(sql: Statements, earlier: str, job: NewJob, cancels: bool) -> Steps[None]:
+    """Cancels the earlier job, or takes its unique key and makes the new job wait for it."""
+    if cancels:
+        now, now_values = sql.time(Due())
+        yield (f"UPDATE {sql.job_by_id} SET finished_at = {now}, failure_code = 'replaced', failure_detail = '',"
+               " status = 'cancelled' WHERE id = ?", (*now_values, earlier))
+        return
+    yield f"UPDATE {sql.job_by_id} SET unique_key = NULL WHERE id = ?", (earlier,)
     yield (f"UPDATE {'IGNORE' if sql.dialect == 'mysql' else 'OR IGNORE'} {sql.job_by_id}"
-           " SET serial_key = ?, serial_limit = 1, serial_slot = 0"
-           " WHERE id = ? AND status = 'dispatched' AND serial_key IS NULL", (job.serial_key, earlier))
+           " SET serial_key = ?, serial_limit = 1, serial_slot = CASE status WHEN 'dispatched' THEN 0 END"
+           " WHERE id = ? AND serial_key IS NULL", (job.serial_key, earlier))

@@ -266,7 +266,7 @@ export function rescheduleJob(sql: Statements, id: string, due: Due): Steps<bool
 }
 
 /**
- * Takes the unique key from a running job, and with `replace` also from a waiting one. Otherwise it returns the id of
+ * Takes the unique key from a job that has begun, and with `replace` from any job. Otherwise it returns the id of
  * that job. This is for MySQL and SQLite, and a function does the same on PostgreSQL.
  */
 export function* writeUniqueJob(sql: Statements, given: NewJob): Steps<string> {
@@ -283,18 +283,24 @@ export function* writeUniqueJob(sql: Statements, given: NewJob): Steps<string> {
     const holder = !isMysql ? "job = ? AND unique_key = ?"
       : tries === 0 ? `id = (SELECT id FROM ${jobs} WHERE job = ? AND open_unique_key = ?)`
       : "job = ? AND open_unique_key = ?";
-    const [row] = yield [`${sql.selectHolder} WHERE ${holder} AND ${OPEN} ${sql.forUpdate}`, [event.type, uniqueKey]];
-    const [id, status, firstId = ""] = row?.map(textOf) ?? [];
-    if (status === "pending" && !given.replace) return firstId;
+    const [row] = yield [
+      `SELECT id, CASE WHEN dispatch_id IS NULL AND generation = 1 THEN 'new' ELSE status END AS state FROM ${jobs}
+       WHERE ${holder} AND ${OPEN} ${sql.forUpdate}`,
+      [event.type, uniqueKey],
+    ];
+    const [id = "", state] = row?.map(textOf) ?? [];
+    if (state === "new" && !given.replace) return id;
     const job = given.replace || id ? { ...given, serialKey, policy } : given;
-    if (status === "dispatched") {
+    if (id && (state === "dispatched" || !given.replace)) {
       yield [
-        `UPDATE ${isMysql ? "" : "OR"} IGNORE ${jobs} SET serial_key = ?, serial_limit = 1, serial_slot = 0
-         WHERE id = ? AND status = 'dispatched' AND serial_key IS NULL`,
+        `UPDATE ${isMysql ? "" : "OR"} IGNORE ${jobs} SET serial_key = ?, serial_limit = 1,
+           serial_slot = CASE status WHEN 'dispatched' THEN 0 END
+         WHERE id = ? AND serial_key IS NULL`,
         [serialKey, id],
       ];
     }
-    const set = ending(sql, "replaced", "unique_key = CASE status WHEN 'pending' THEN unique_key END");
+    const set = given.replace ? ending(sql, "replaced", "unique_key = CASE status WHEN 'pending' THEN unique_key END")
+      : "SET unique_key = NULL";
     const release: Statement[] =
       id ? [[`UPDATE ${sql.jobById} ${set} WHERE ${PROCEED} AND id = ? AND ${OPEN}`, [id]]] : [];
     const [eventInsert, jobInsert] = sql.jobInserts(job);

@@ -414,13 +414,6 @@ export class Statements {
     return [`INSERT INTO ${this.tables}${target} ON CONFLICT DO NOTHING`, values];
   }
 
-  /** It also selects the id under which a job was enqueued. An operator's retry gives it a new row. */
-  get selectHolder(): string {
-    const jobs = `${this.tables}outbox_deliveries`;
-    return `SELECT id, status, coalesce((SELECT g.id FROM ${jobs} AS r JOIN ${jobs} AS g ON g.event_seq = r.event_seq
-      AND g.route = r.route WHERE r.id = d.id AND g.generation = 1), d.id) AS first_id FROM ${jobs} AS d`;
-  }
-
   private get keyColumn(): string {
     return this.dialect === "mysql" ? "`key`" : "key";
   }

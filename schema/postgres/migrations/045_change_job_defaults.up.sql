@@ -1,5 +1,5 @@
 -- A new job is retried for a day, its dead letter holds up its serial key, and it takes its unique key
--- from a running job. The functions also take the option on_failed.
+-- from a job that has begun. The functions also take the option on_failed.
 --
 -- Oldest version: 0.7.0
 -- Locks: none.
@@ -119,8 +119,9 @@ END
 $$;
 
 -- Makes room for a job with this name and unique key, unless `waiting` is the job that keeps the
--- key. That one is locked, so that it cannot start before the caller has committed. `chain` is the
--- serial key that makes the new job wait for a running one, which could otherwise finish last.
+-- key. That one is locked, so that it cannot start before the caller has committed. A job that has
+-- begun cannot keep it, because its checkpoint or its receipt may make it skip the new work. `chain`
+-- is the serial key that makes the new job wait for such a job, which could otherwise finish last.
 CREATE FUNCTION {schema}{prefix}outbox_take_unique_key(
   job_name text, job_key text, replaces boolean, INOUT chain text, OUT waiting uuid,
   OUT taken boolean)
@@ -129,25 +130,20 @@ AS $$
 DECLARE
   holder record;
 BEGIN
-  SELECT d.id, d.status, d.event_seq, d.route INTO holder
+  SELECT d.id, d.status, d.dispatch_id IS NOT NULL OR d.generation > 1 AS has_begun INTO holder
   FROM {schema}{prefix}outbox_deliveries AS d
   WHERE d.job = job_name AND d.unique_key = job_key AND d.status IN ('pending', 'dispatched')
   FOR NO KEY UPDATE;
-  taken := FOUND AND (replaces OR holder.status = 'dispatched');
+  taken := FOUND AND (replaces OR holder.has_begun);
   IF FOUND AND NOT taken THEN
-    waiting := coalesce(
-      (
-        SELECT g.id
-        FROM {schema}{prefix}outbox_deliveries AS g
-        WHERE g.event_seq = holder.event_seq AND g.route = holder.route AND g.generation = 1),
-      holder.id);
+    waiting := holder.id;
     RETURN;
   END IF;
   IF replaces OR taken THEN
     chain := coalesce(chain, 'replace:' || pg_catalog.left(pg_catalog.encode(
       pg_catalog.sha256(pg_catalog.convert_to(job_name || ' ' || job_key, 'UTF8')), 'hex'), 32));
   END IF;
-  IF taken AND holder.status = 'pending' THEN
+  IF taken AND replaces AND holder.status = 'pending' THEN
     UPDATE {schema}{prefix}outbox_deliveries AS d
     SET finished_at = pg_catalog.clock_timestamp(), failure_code = 'replaced', failure_detail = '',
       status = 'cancelled'
@@ -155,11 +151,12 @@ BEGIN
   ELSIF taken THEN
     UPDATE {schema}{prefix}outbox_deliveries AS d SET unique_key = NULL WHERE d.id = holder.id;
     UPDATE {schema}{prefix}outbox_deliveries AS d
-    SET serial_key = chain, serial_limit = 1, serial_slot = 0
+    SET serial_key = chain, serial_limit = 1,
+      serial_slot = CASE d.status WHEN 'dispatched' THEN 0 END
     WHERE d.id = holder.id AND d.serial_key IS NULL
-      AND NOT EXISTS (
+      AND (d.status = 'pending' OR NOT EXISTS (
         SELECT FROM {schema}{prefix}outbox_deliveries AS o
-        WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0);
+        WHERE o.queue = d.queue AND o.serial_key = chain AND o.serial_slot = 0));
   END IF;
 END
 $$;

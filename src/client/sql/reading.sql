@@ -72,7 +72,7 @@ WHERE d.id = :id
 -- name: job_lock_visible_mariadb
 -- The open job with a unique key, if the snapshot has one. The subquery locks no gap, whereas an
 -- insert that meets the key would lock the end of the table. Index: outbox_jobs_unique.
-SELECT d.id, d.status
+SELECT d.id, d.status, d.event_id, d.dispatch_id IS NOT NULL OR d.generation > 1
 FROM {prefix}outbox_deliveries AS d {by_primary_key}
 WHERE d.id = (
     SELECT id FROM {prefix}outbox_deliveries WHERE job = :job AND open_unique_key = :unique_key)

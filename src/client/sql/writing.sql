@@ -37,9 +37,8 @@ VALUES (unhex(left(sha2(:name, 256), 32)))
 UPDATE IGNORE {prefix}outbox_deliveries {by_primary_key}
 SET serial_key = :serial_key,
   serial_limit = 1,
-  serial_slot = 0
+  serial_slot = CASE status WHEN 'dispatched' THEN 0 END
 WHERE id = :id
-  AND status = 'dispatched'
   AND serial_key IS NULL;
 
 -- name: write_schedule

@@ -105,6 +105,11 @@ struct RouteTables {
   }
 };
 
+/// Whether a job has ever been dispatched, so that it gives up its unique key to a successor.
+[[nodiscard]] inline bool has_begun(const Delivery& job) {
+  return job.dispatch_id || job.generation > 1;
+}
+
 /// Requires: every function is called by one thread at a time; `MemoryDatabase` sees to that.
 class Tables {
  public:

@@ -232,10 +232,8 @@ class MemoryJobOperations final : public JobOperations {
     if (auto checked = postrider::check(request); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
     const auto* earlier = find_unique(request.policy);
-    if (earlier != nullptr && earlier->status == DeliveryStatus::pending && !request.replace) {
-      return EnqueueAnswer{database_->tables.generations_of(earlier->id).front()->id,
-                           earlier->event_id, false};
-    }
+    if (earlier != nullptr && !has_begun(*earlier) && !request.replace)
+      return EnqueueAnswer{earlier->id, earlier->event_id, false};
     const auto at = database_->time_of(now);
     const auto ids = insert_events(*database_, {&request.event, 1});
     if (!ids) return ids.error();
@@ -246,7 +244,7 @@ class MemoryJobOperations final : public JobOperations {
     JobColumns job;
     job.policy = stored_policy(earlier != nullptr ? as_successor(request) : request);
     job.expires_at = expiry_of(job.policy, delivery.available_at);
-    if (earlier != nullptr) release_key(*earlier, job.policy.serial_key, at);
+    if (earlier != nullptr) release_key(*earlier, job.policy.serial_key, request.replace, at);
     tables.insert_job(delivery, std::move(job));
     tables.audit().push_back({at, "job_enqueue", delivery.id.value().to_string(), who});
     return EnqueueAnswer{delivery.id, delivery.event_id, true,
@@ -357,17 +355,17 @@ class MemoryJobOperations final : public JobOperations {
     delivery.failure_detail.clear();
   }
 
-  void release_key(Delivery delivery, const std::string& serial_key, Timestamp now)
+  void release_key(Delivery delivery, const std::string& serial_key, bool replace, Timestamp now)
       POSTRIDER_REQUIRES(database_->mutex) {
     auto job = *database_->tables.find_job(delivery.id);
-    if (delivery.status == DeliveryStatus::pending) {
+    if (replace && delivery.status == DeliveryStatus::pending) {
       end_as_cancelled(delivery, now);
       delivery.failure_code = job_code::replaced;
     } else {
       job.policy.unique_key.clear();
       if (job.policy.serial_key.empty()) {
         job.policy.serial_key = serial_key;
-        job.serial_slot = 0;
+        if (delivery.status == DeliveryStatus::dispatched) job.serial_slot = 0;
       }
     }
     database_->tables.write_job(std::move(delivery), std::move(job));

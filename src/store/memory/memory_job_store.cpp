@@ -393,6 +393,9 @@ RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) 
   job.snoozes = update.snoozes;
   job.interruptions = update.interruptions;
   job.serial_slot.reset();
+  if (update.status == DeliveryStatus::failed && delivery.on_failed == OnFailed::halt &&
+      !job.policy.serial_key.empty())
+    job.policy.unique_key.clear();
   job.result = update.result;
   if (update.keeps_failure) keep_failure(job.failures, update, now);
   if (update.status == DeliveryStatus::pending) {

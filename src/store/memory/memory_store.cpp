@@ -333,7 +333,7 @@ class Settling {
     for (const auto& [id, job] : tables_.jobs()) {
       const auto& row = *tables_.find_delivery(id);
       if (job.policy.job != policy.job || job.policy.unique_key != policy.unique_key ||
-          row.status != DeliveryStatus::dispatched || row.event_seq == next.event_seq)
+          row.finished_at || !has_begun(row) || row.event_seq == next.event_seq)
         continue;
       auto freed = job;
       freed.policy.unique_key.clear();

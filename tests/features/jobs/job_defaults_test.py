@@ -1,6 +1,7 @@
 """Job routes and commands do the right thing without any option. tests/guarantees has the common troubles."""
 
 import json
+import time
 
 import servers
 from harness import Deployment, Receiver, eventually
@@ -22,6 +23,7 @@ class MaintenancePage(Receiver.Handler):
         self.send_header("Content-Type", "text/html; charset=utf-8")
         self.send_header("Content-Length", "15")
         self.end_headers()
+        time.sleep(0.3)  # A streamed page comes long after its headers.
         self.wfile.write(b"<!doctype html>")
 
 
@@ -61,6 +63,29 @@ class Defaults:
         self.assertEqual(self.started(), ["p1", "p9"])
         self.finish()
         self.assertEqual(self.started(), ["p1", "p9", "p2"])
+
+    def test_an_interrupted_job_of_a_route_gets_a_successor_too(self):
+        self.configure('[worker]\ngrace = "50ms"' + ROUTE + 'unique_key = "total"')
+        self.write("a", "p1")
+        worker = self.start("worker", "--queue", "default", *GATED)
+        eventually(self.started)
+        worker.stop()
+        self.write("a", "p2", "p3")
+        self.start("worker", "--queue", "default", *GATED)
+        self.finish()
+        self.assertEqual(self.started(), ["p1", "p1", "p2"])
+
+    def test_a_dead_letter_can_be_retried_while_its_twin_waits_behind_it(self):
+        self.configure(ROUTE + 'unique_key = "{aggregate_id}"')
+        self.write("a", "p1")
+        worker = self.start("worker", "--queue", "default", "--exec", "false")
+        eventually(lambda: self.jobs("status") == [("failed",)])
+        worker.stop()
+        self.write("a", "p2")
+        self.cli("job", "retry", "--job", "copy", "--yes")
+        (self.folder / "go").touch()
+        self.start("worker", "--queue", "default", *GATED)
+        eventually(lambda: self.started() == ["p1", "p2"])
 
     def test_a_single_attempt_that_a_deployment_cuts_short_may_have_run(self):
         self.configure('[worker]\ngrace = "50ms"')

@@ -9,9 +9,8 @@ final class JobWriter
 {
     private const OPEN = "status IN ('pending', 'dispatched')";
     /** It also selects the id under which a job was enqueued. An operator's retry gives it a new row. */
-    private const HOLDER = 'SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r
-        JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route
-        WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ';
+    private const HOLDER = "SELECT id, CASE WHEN dispatch_id IS NULL AND generation = 1 THEN 'new' ELSE status END
+        FROM @outbox_deliveries WHERE ";
 
     public function __construct(private readonly Sql $sql, private readonly EventWriter $events)
     {
@@ -50,7 +49,7 @@ final class JobWriter
     }
 
     /**
-     * Takes the unique key from a running job, and with `replace` also from a waiting one.
+     * Takes the unique key from a job that has begun, and with `replace` from any job.
      *
      * @param array<string, mixed> $row
      */
@@ -66,12 +65,12 @@ final class JobWriter
         for ($tries = 0; $tries < 10; $tries++) {
             $query = self::HOLDER . $this->hasKey(inSnapshot: $tries === 0) . $this->sql->onMysql(' FOR UPDATE');
             $options = $row['options']['replace'] ? $successor : $row['options'];
-            foreach ($this->sql->rows($query, $key) as [$id, $status, $firstId]) {
-                if ($status === 'pending' && !$options['replace']) {
-                    return $firstId;
+            foreach ($this->sql->rows($query, $key) as [$id, $status]) {
+                if ($status === 'new' && !$options['replace']) {
+                    return $id;
                 }
                 $options = isset($options['serial_key']) ? $options : $successor;
-                $this->releaseKey($id, $status, $options['serial_key']);
+                $this->releaseKey($id, $options['replace'] && $status !== 'dispatched', $options['serial_key']);
             }
             $isNew = $this->sql->atomically(function () use ($row, $options): bool {
                 $this->events->insert([$row], ofJobs: true);
@@ -84,17 +83,18 @@ final class JobWriter
         throw new \RuntimeException('Other writers keep taking the unique key. Roll back and repeat.');
     }
 
-    /** Cancels a job that waits. One that runs gets the serial key for which its successor waits. */
-    private function releaseKey(string $id, string $status, string $serialKey): void
+    /** Cancels a job, or gives it the serial key for which its successor waits. */
+    private function releaseKey(string $id, bool $cancels, string $serialKey): void
     {
-        if ($status === 'pending') {
+        if ($cancels) {
             $this->sql->run("UPDATE @outbox_deliveries SET finished_at = {$this->sql->time()},
                 failure_code = 'replaced', failure_detail = '', status = 'cancelled' WHERE id = ?", [$id]);
             return;
         }
         $ignore = $this->sql->isMysql ? 'IGNORE' : 'OR IGNORE';
         $this->sql->run('UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?', [$id]);
-        $this->sql->run("UPDATE $ignore @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0
+        $this->sql->run("UPDATE $ignore @outbox_deliveries SET serial_key = ?, serial_limit = 1,
+            serial_slot = CASE status WHEN 'dispatched' THEN 0 END
             WHERE id = ? AND serial_key IS NULL", [$serialKey, $id]);
     }
 

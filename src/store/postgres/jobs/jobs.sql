@@ -131,6 +131,8 @@ SET status = n.status,
   finished_at = CASE WHEN n.status <> 'pending' THEN n.now END,
   worker = CASE WHEN n.status <> 'pending' THEN d.worker END,
   serial_slot = NULL,
+  unique_key = CASE
+    WHEN n.status <> 'failed' OR d.on_failed <> 'halt' OR d.serial_key IS NULL THEN d.unique_key END,
   failure_code = n.failure_code,
   failure_detail = n.failure_detail,
   result = n.result

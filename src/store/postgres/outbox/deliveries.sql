@@ -104,7 +104,7 @@ FROM events AS c, unnest(
 WHERE c.slots[n.event] >= 0
 
 -- name: deliveries_free_running_keys
--- $1 jobs, $2 unique keys, $3 the events of the new jobs, for which running jobs make room.
+-- $1 jobs, $2 unique keys, $3 the events of the new jobs, for which jobs that have begun make room.
 -- Only here: it works on sets. Index: outbox_jobs_unique_key.
 UPDATE {schema}{prefix}outbox_deliveries AS d
 SET unique_key = NULL
@@ -112,7 +112,8 @@ FROM unnest($1::text[], $2::text[], $3::bigint[]) AS n (job, unique_key, event_s
 WHERE d.job = n.job
   AND d.unique_key = n.unique_key
   AND d.unique_key IS NOT NULL
-  AND d.status = 'dispatched'
+  AND d.status IN ('pending', 'dispatched')
+  AND (d.dispatch_id IS NOT NULL OR d.generation > 1)
   AND d.event_seq <> n.event_seq;
 
 -- name: deliveries_insert_jobs

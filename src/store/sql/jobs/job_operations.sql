@@ -75,9 +75,10 @@ WHERE d.id = :id
   AND d.kind = 'job';
 
 -- name: jobs_find_unique
--- The open job with a unique key. The lock keeps it from starting before the transaction ends.
--- Index: outbox_jobs_unique.
-SELECT d.id, d.status, d.event_id, {first_job_id}
+-- The open job with a unique key, and whether it has begun. The lock keeps it from starting before
+-- the transaction ends. Index: outbox_jobs_unique.
+SELECT d.id, d.status, d.event_id,
+  CASE WHEN d.dispatch_id IS NOT NULL OR d.generation > 1 THEN 1 ELSE 0 END
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.job = :job
   AND d.{open_unique_key} = :unique_key
@@ -86,39 +87,38 @@ WHERE d.job = :job
 {for_no_key_update};
 
 -- name: jobs_free_running_key
--- Makes room for the job of another event. Index: outbox_jobs_unique.
+-- A job that has begun makes room for the job of another event. Index: outbox_jobs_unique.
 UPDATE {schema}{prefix}outbox_deliveries
 SET unique_key = NULL
 WHERE job = :job
   AND {open_unique_key} = :unique_key
   AND unique_key IS NOT NULL
   AND status IN ('pending', 'dispatched')
-  AND status = 'dispatched'
+  AND (dispatch_id IS NOT NULL OR generation > 1)
   AND event_seq <> :event_seq;
 
--- name: jobs_release_unique_key
--- For a job that is being replaced: cancels it if it waits, and otherwise only takes its key.
--- MariaDB assigns from left to right, so status is last. Primary key.
+-- name: jobs_cancel_replaced
+-- Requires: the job is locked. Primary key.
 UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
-SET finished_at = CASE status WHEN 'pending' THEN :now END,
-  failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,
-  failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,
-  unique_key = CASE status WHEN 'pending' THEN unique_key END,
-  status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END
-WHERE id = :id
-  AND status IN ('pending', 'dispatched');
+SET finished_at = :now, failure_code = 'replaced', failure_detail = '', status = 'cancelled'
+WHERE id = :id;
+
+-- name: jobs_release_unique_key
+-- Primary key.
+UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
+SET unique_key = NULL
+WHERE id = :id;
 
 -- name: jobs_join_serial_key
--- Gives a running job the serial key of the job that replaces it, unless it has one or another job
--- runs under that key. MySQL needs the derived table. Primary key; index: outbox_jobs_serial_slot.
+-- Gives a job the serial key of its successor, unless it has one or would run beside another job
+-- under that key. MySQL needs the derived table. Primary key; index: outbox_jobs_serial_slot.
 UPDATE {schema}{prefix}outbox_deliveries {by_primary_key}
 SET serial_key = :serial_key,
   serial_limit = 1,
-  serial_slot = 0
+  serial_slot = CASE status WHEN 'dispatched' THEN 0 END
 WHERE id = :id
-  AND status = 'dispatched'
   AND serial_key IS NULL
-  AND NOT EXISTS (
+  AND (status = 'pending' OR NOT EXISTS (
     SELECT 1
     FROM (
       SELECT o.id
@@ -127,7 +127,7 @@ WHERE id = :id
       WHERE d.id = :id
         AND o.serial_key = :serial_key
         AND o.serial_slot = 0
-      LIMIT 1) AS running);
+      LIMIT 1) AS running));
 
 -- name: jobs_enqueue_event
 -- Marks the events of jobs that are enqueued, as no relay is to route them. The equal times tell

@@ -19,50 +19,46 @@ std::vector<Uuid> event_ids_of(std::span<const NewEvent> events) {
   return ids;
 }
 
-struct KeyHolder {
-  DeliveryId row;
-  bool runs = false;
-  EnqueueAnswer skipped;
-};
-
 Result<std::optional<KeyHolder>> find_key_holder(Session& session, const JobPolicy& policy) {
   if (policy.unique_key.empty()) return std::optional<KeyHolder>();
   auto open = session.named("jobs_find_unique");
   open.bind(":job", policy.job).bind(":unique_key", policy.unique_key);
-  return open.first([](const Query& row) {
-    const auto id = id_in<DeliveryId>(row, 0).value_or(DeliveryId());
-    const auto first_id = row.is_null(3) ? id : id_in<DeliveryId>(row, 3).value_or(id);
-    return KeyHolder{id,
-                     row.text(1) == "dispatched",
-                     {first_id, id_in<EventId>(row, 2).value_or(EventId()), false}};
-  });
-}
-
-/// Returns whether the job was still open.
-Result<bool> take_unique_key(Session& session, const Uuid& id, const std::string& serial_key,
-                             std::optional<Timestamp> now) {
-  const auto at = POSTRIDER_TRY(session.now(now));
-  auto release = session.named("jobs_release_unique_key");
-  auto released = session.changed_by(release.bind_id(":id", id).bind(":now", at));
-  if (!released || !*released) return released;
-  auto join = session.named("jobs_join_serial_key");
-  POSTRIDER_TRY(join.bind_id(":id", id).bind(":serial_key", serial_key).run());
-  return true;
+  return open.first(read_key_holder);
 }
 
 }  // namespace
 
+KeyHolder read_key_holder(const Query& row) {
+  return {.id = id_in<DeliveryId>(row, 0).value_or(DeliveryId()).value(),
+          .event_id = id_in<EventId>(row, 2).value_or(EventId()),
+          .is_running = row.text(1) == "dispatched",
+          .has_begun = row.integer(3) != 0};
+}
+
+Result<bool> release_unique_key(Session& session, const KeyHolder& holder, bool replace,
+                                std::optional<Timestamp> now) {
+  const bool goes_on = holder.is_running || !replace;
+  const auto at = POSTRIDER_TRY(session.now(now));
+  auto change = session.named(goes_on ? "jobs_release_unique_key" : "jobs_cancel_replaced");
+  if (!goes_on) change.bind(":now", at);
+  POSTRIDER_TRY(change.bind_id(":id", holder.id).run());
+  return goes_on;
+}
+
 Result<EnqueueAnswer> write_jobs(Session& session, const EnqueueRequest& request,
                                  std::span<const NewEvent> events, const JobOverrides& overrides) {
   const auto holder = POSTRIDER_TRY(find_key_holder(session, request.policy));
-  if (holder && !holder->runs && !request.replace) return holder->skipped;
+  if (holder && !holder->has_begun && !request.replace)
+    return EnqueueAnswer{DeliveryId(holder->id), holder->event_id, false};
   const auto& event_id = events.front().id.value();
   EnqueueAnswer made{DeliveryId(overrides.id.value_or(event_id.value())), event_id};
+  made.replaced = holder && request.replace;
   const auto successor = holder ? std::optional(as_successor(request)) : std::nullopt;
-  if (holder && successor) {
-    const auto taken = POSTRIDER_TRY(take_unique_key(
-        session, holder->row.value(), stored_policy(*successor).serial_key, overrides.now));
-    made.replaced = taken && request.replace;
+  if (holder && successor &&
+      POSTRIDER_TRY(release_unique_key(session, *holder, request.replace, overrides.now))) {
+    auto join = session.named("jobs_join_serial_key");
+    join.bind_id(":id", holder->id).bind(":serial_key", stored_policy(*successor).serial_key);
+    POSTRIDER_TRY(join.run());
   }
   POSTRIDER_TRY(insert_routed_events(session, events, overrides.now));
   POSTRIDER_TRY(insert_jobs(session, successor ? *successor : request, events, overrides));

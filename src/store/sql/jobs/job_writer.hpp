@@ -31,4 +31,20 @@ Result<void> insert_jobs(Session& session, const EnqueueRequest& request,
 /// Stores the retry delays, timeouts, crash options and hooks of a task that has not begun.
 Result<void> write_options(Session& session, const Task& task);
 
+/// The open job that has a unique key.
+struct KeyHolder {
+  Uuid id;
+  EventId event_id;
+  bool is_running = false;
+  /// Such a job gets a successor, because its checkpoint or receipt may make it skip the new work.
+  bool has_begun = false;
+};
+
+/// Reads a row of `jobs_find_unique`.
+[[nodiscard]] KeyHolder read_key_holder(const Query& row);
+
+/// Takes the unique key from a locked job. Returns false if `replace` has cancelled the job.
+[[nodiscard]] Result<bool> release_unique_key(Session& session, const KeyHolder& holder,
+                                              bool replace, std::optional<Timestamp> now = {});
+
 }  // namespace postrider::store::jobs

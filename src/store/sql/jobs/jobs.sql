@@ -51,7 +51,8 @@ WHERE id = :id
 
 -- name: jobs_record
 -- Applies equal ends to jobs that are locked. A job that is pending again keeps its dispatch id and
--- its result, so that a repeated report is recognised. Primary key.
+-- its result, so that a repeated report is recognised. A dead letter that halts its serial key gives
+-- up its unique key, or it could not be retried while a twin waits behind it. Primary key.
 UPDATE {prefix}outbox_deliveries {by_id}
 SET status = :status,
   attempts = :attempts,
@@ -66,6 +67,8 @@ SET status = :status,
   failure_detail = :failure_detail,
   worker = CASE WHEN :status = 'pending' THEN NULL ELSE worker END,
   serial_slot = NULL,
+  unique_key = CASE
+    WHEN :status <> 'failed' OR on_failed <> 'halt' OR serial_key IS NULL THEN unique_key END,
   result = :result
 WHERE id {in :ids};
 
@@ -248,12 +251,13 @@ WHERE id {in :ids}
 
 -- name: jobs_deferred
 -- The jobs that a settle has set aside; see deferred_jobs.hpp. The second column is not null for a
--- duplicate of a waiting job. Indexes: outbox_jobs_hand_out, outbox_jobs_unique.
+-- duplicate of a job that has not begun. Indexes: outbox_jobs_hand_out, outbox_jobs_unique.
 SELECT d.id, (
   SELECT o.id
   FROM {schema}{prefix}outbox_deliveries AS o {by_index outbox_jobs_unique_key}
   WHERE o.job = d.failure_detail AND o.{open_unique_key} = d.unique_key
-    AND o.unique_key IS NOT NULL AND o.status IN ('pending', 'dispatched') AND o.status = 'pending'
+    AND o.unique_key IS NOT NULL AND o.status IN ('pending', 'dispatched')
+    AND o.dispatch_id IS NULL AND o.generation = 1
   LIMIT 1), d.failure_detail, d.unique_key, d.event_seq
 FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
 WHERE d.status = 'pending'

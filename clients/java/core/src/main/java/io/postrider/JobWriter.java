@@ -15,12 +15,11 @@ record JobWriter(Sql sql) {
   /** Finds a unique key on MySQL without locking a gap of its index, but misses newer jobs. */
   private static final String HAS_KEY_IN_SNAPSHOT =
       "id = (SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY + ") AND status IN ('pending', 'dispatched')";
-  private static final String SELECT_HOLDER = "SELECT id, status, coalesce((SELECT g.id FROM @outbox_deliveries AS r"
-      + " JOIN @outbox_deliveries AS g ON g.event_seq = r.event_seq AND g.route = r.route"
-      + " WHERE r.id = d.id AND g.generation = 1), d.id) FROM @outbox_deliveries AS d WHERE ";
+  private static final String SELECT_HOLDER =
+      "SELECT id, status, dispatch_id IS NOT NULL OR generation > 1 FROM @outbox_deliveries WHERE ";
 
-  /** The open job with a unique key. An operator's retry gives a job a new row, but it keeps its first id. */
-  private record Holder(String id, boolean waits, String firstId) {}
+  /** The open job with a unique key. */
+  private record Holder(String id, boolean waits, boolean hasBegun) {}
 
   record Row(Event event, Options options) {}
 
@@ -100,16 +99,16 @@ record JobWriter(Sql sql) {
     return written;
   }
 
-  /** Takes the unique key from a running job, and with {@code replace} also from a waiting one. */
+  /** Takes the unique key from a job that has begun, and with {@code replace} from any job. */
   private Enqueued insertUnique(Row job) throws SQLException {
     sql.lockAggregates(List.of(lockOf(job)));
     for (int tries = 0; tries < MAX_UNIQUE_KEY_TRIES; tries++) {
       List<Holder> open = sql.query(
-          row -> new Holder(row.getString(1), row.getString(2).equals("pending"), row.getString(3)),
+          row -> new Holder(row.getString(1), row.getString(2).equals("pending"), row.getBoolean(3)),
           SELECT_HOLDER + (tries == 0 ? HAS_KEY_IN_SNAPSHOT : HAS_KEY) + " FOR UPDATE", job.event().type(),
           job.options().uniqueKey());
-      if (!open.isEmpty() && open.get(0).waits() && !job.options().replace()) {
-        return new Enqueued(open.get(0).firstId(), true);
+      if (!open.isEmpty() && !open.get(0).hasBegun() && !job.options().replace()) {
+        return new Enqueued(open.get(0).id(), true);
       }
       Enqueued inserted = sql.atomically(() -> insertAfter(open, job));
       if (inserted != null) {
@@ -130,22 +129,23 @@ record JobWriter(Sql sql) {
       serialKey = "replace:" + Sql.lockHash(lockOf(job));
     }
     for (Holder holder : open) {
-      releaseUniqueKey(holder, serialKey);
+      releaseUniqueKey(holder, holder.waits() && job.options().replace(), serialKey);
     }
     insertEvents(List.of(job));
     return insertJobs(List.of(job), serialKey) ? new Enqueued(job.event().id(), false) : null;
   }
 
-  /** Cancels a job that waits. One that runs gets the serial key for which its successor waits. */
-  private void releaseUniqueKey(Holder holder, String serialKey) throws SQLException {
-    if (holder.waits()) {
+  /** Cancels a job, or gives it the serial key for which its successor waits. */
+  private void releaseUniqueKey(Holder holder, boolean cancels, String serialKey) throws SQLException {
+    if (cancels) {
       sql.update("UPDATE @outbox_deliveries SET finished_at = utc_timestamp(6), failure_code = 'replaced',"
           + " failure_detail = '', status = 'cancelled' WHERE id = ?", holder.id());
       return;
     }
     sql.update("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", holder.id());
-    sql.update("UPDATE IGNORE @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0"
-        + " WHERE id = ? AND serial_key IS NULL", serialKey, holder.id());
+    sql.update("UPDATE IGNORE @outbox_deliveries SET serial_key = ?, serial_limit = 1,"
+        + " serial_slot = CASE status WHEN 'dispatched' THEN 0 END WHERE id = ? AND serial_key IS NULL",
+        serialKey, holder.id());
   }
 
   /** Stores the events as routed, because no relay has to route them. */
