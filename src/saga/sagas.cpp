@@ -12,6 +12,7 @@
 
 #include <postrider/saga.hpp>
 
+#include "base/digest.hpp"
 #include "base/mutex.hpp"
 #include "base/try.hpp"
 #include "core/sagas/saga_decisions.hpp"
@@ -80,10 +81,22 @@ std::optional<std::string> trace_header(const Headers& headers, std::string_view
   return value;
 }
 
-/// `duplicate` when the key is taken.
+/// A second start event is a duplicate only if it has the data of the first.
+Result<SagaResult> judge_second_start(SagaTables& tables, const SagaInstance& second) {
+  if (!second.progress.input_hash) return SagaResult::duplicate;
+  const auto first = POSTRIDER_TRY(tables.lock_by_key(second.saga, second.key));
+  if (first.progress.input_hash.value_or(*second.progress.input_hash) == second.progress.input_hash)
+    return SagaResult::duplicate;
+  return Error{ErrorCode::key_reused, Disposition::reject,
+               fmt::format("saga {} has this key, and was started with other input. Use a new key.",
+                           first.id),
+               "saga", ""};
+}
+
+/// `duplicate` when the key is taken. `input_hash` is that of a start event.
 Result<SagaResult> create(SagaTables& tables, const Registered& registered,
                           const core::SagaStart& start, const Headers& headers,
-                          const std::string& cause) {
+                          const std::string& cause, std::optional<std::string> input_hash = {}) {
   const auto& graph = registered.definition.graph;
   if (auto same = tables.check_unchanged(graph, registered.fingerprint); !same) return same.error();
   const auto now = tables.now();
@@ -95,9 +108,10 @@ Result<SagaResult> create(SagaTables& tables, const Registered& registered,
   progress.traceparent = trace_header(headers, "traceparent");
   if (progress.traceparent) progress.tracestate = trace_header(headers, "tracestate");
   if (!cause.empty()) progress.cause = cause;
+  progress.input_hash = std::move(input_hash);
   const auto claimed = tables.claim_key(change->instance, graph.reuse_key);
   if (!claimed) return claimed.error();
-  if (!*claimed) return SagaResult::duplicate;
+  if (!*claimed) return judge_second_start(tables, change->instance);
   if (auto added = tables.add_graph(graph, registered.fingerprint, registered.graph_json); !added)
     return added.error();
   if (auto saved = tables.save(*change); !saved) return saved.error();
@@ -290,8 +304,9 @@ class Sagas::Impl {
     const auto first = claim(tables, registered.definition.graph, message);
     if (!first) return first.error();
     if (!*first) return SagaResult::duplicate;
+    const ContentHash hash{sha256({POSTRIDER_TRY(json_codec().encode(*saga_data))})};
     return create(tables, registered, {next_id(), *saga_data}, message.headers,
-                  cause_of(message.headers, message.aggregate));
+                  cause_of(message.headers, message.aggregate), to_string(hash).substr(0, 16));
   }
 
   Result<SagaResult> on_signal(SagaTables& tables, const SagaGraph& graph, const SagaKeyOf& key_of,

@@ -54,7 +54,7 @@ POSTRIDER_STRUCT(SagaInput, kind, subject, content)
 POSTRIDER_STRUCT(ProcessProgress, state, since, deferred)
 POSTRIDER_STRUCT(SagaProgress, steps, timers, last_generation, history_size, turned_back, cancelled,
                  overdue, parked, held, locks, parent, parent_undoes, failing_since, process,
-                 traceparent, tracestate, cause)
+                 traceparent, tracestate, cause, input_hash)
 
 namespace {
 

@@ -123,6 +123,8 @@ struct SagaProgress {
   std::optional<std::string> tracestate = {};
   /// The aggregate that started the saga, as TYPE/ID. Erasing that aggregate erases the saga too.
   std::optional<std::string> cause = {};
+  /// A short hash of the data with which an event has started it.
+  std::optional<std::string> input_hash = {};
 };
 
 struct SagaInstance {

@@ -100,6 +100,20 @@ TEST_F(SagaSuite, a_received_event_starts_one_saga_whatever_the_form_of_its_id) 
   }
 }
 
+TEST_F(SagaSuite, A_second_start_event_with_other_input_is_rejected) {
+  deploy({four_steps()});
+  EXPECT_EQ(must(handle(event(Cart{"1", 10}))), SagaResult::applied);
+  id_ = list().at(0).id;
+  succeed("a");
+  EXPECT_EQ(must(handle(event(Cart{"1", 10}))), SagaResult::duplicate);
+
+  const auto other = handle(event(Cart{"1", 99}));
+
+  ASSERT_FALSE(other.ok());
+  EXPECT_EQ(other.error().code, ErrorCode::key_reused);
+  EXPECT_EQ(other.error().disposition, Disposition::reject);
+}
+
 TEST_F(SagaSuite, ST41_a_replayed_event_starts_nothing) {
   deploy({four_steps()});
   auto replayed = event(Cart{"1"});

@@ -44,14 +44,13 @@ class HttpParticipant : public SagaSuite {
 };
 
 TEST_F(HttpParticipant, ST23_an_undo_without_its_action_does_nothing_and_bars_the_action) {
-  start(cart_saga().then(undoable("a").retry({})).build());
-  must(intervene(SagaAction::cancel));
+  start(cart_saga().deadline(5s).then(undoable("a").retry({})).build());
   clock_.advance(10s);
-  const auto timer = events("saga.cart.timer").back();
-  must(within(*connection_, [&](Tx tx) { return sagas_.handle(tx, timer); }));
+  for (const auto& timer : events("saga.cart.timer"))
+    must(within(*connection_, [&](Tx tx) { return sagas_.handle(tx, timer); }));
   post("undo", secret_);
   must(handle(events("saga.cart.reply").at(0)));
-  EXPECT_EQ(state(), "cancelled");
+  EXPECT_EQ(state(), "compensated");
   post("do", secret_);
   EXPECT_EQ(events("saga.cart.reply").at(1).headers.at(saga_header::answer), "refused");
   EXPECT_EQ(effects(), "");
