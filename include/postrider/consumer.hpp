@@ -83,6 +83,9 @@ class Consumer {
     return std::optional<std::int64_t>();
   }
 
+  /// Whether it leaves the whole queue to another consumer for now, to keep the order.
+  [[nodiscard]] virtual bool stands_by() const { return false; }
+
   /// Leaves the group after the acknowledgements have reached the broker. Idempotent.
   virtual void close(Deadline deadline) noexcept = 0;
 

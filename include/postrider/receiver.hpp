@@ -45,6 +45,7 @@ struct SourceState {
   bool connected = false;
   std::optional<Error> failure = {};     ///< why it is not connected
   std::optional<std::int64_t> lag = {};  ///< messages that the broker has not delivered yet
+  bool stands_by = false;                ///< another consumer reads the queue
 };
 
 class Receiver {

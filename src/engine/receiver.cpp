@@ -265,7 +265,7 @@ Result<void> Receiver::Impl::measure_lag() {
   const auto lag = consumer_->lag(broker_deadline());
   if (!lag) return lag.error();
   const MutexLock lock(mutex_);
-  source_ = {true, std::nullopt, *lag};
+  source_ = {true, std::nullopt, *lag, consumer_->stands_by()};
   return {};
 }
 

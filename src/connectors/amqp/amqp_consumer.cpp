@@ -140,6 +140,10 @@ Result<std::optional<std::int64_t>> AmqpConsumer::lag(Deadline /*deadline*/) {
   return subscription_->ready_count();
 }
 
+bool AmqpConsumer::stands_by() const {
+  return subscription_ && subscription_->stands_by();
+}
+
 Result<void> AmqpConsumer::reject(const MessageTag& tag) {
   if (!subscription_) return not_open();
   unacknowledged_.erase(tag);

@@ -32,6 +32,7 @@ class AmqpConsumer final : public Consumer {
   Result<void> acknowledge(std::span<const MessageTag> tags, Deadline deadline) override;
   Result<void> report_progress(Deadline /*deadline*/) override { return {}; }
   Result<std::optional<std::int64_t>> lag(Deadline deadline) override;
+  [[nodiscard]] bool stands_by() const override;
   void close(Deadline deadline) noexcept override;
   void wake() noexcept override { bell_.ring(); }
   void cut() noexcept override;

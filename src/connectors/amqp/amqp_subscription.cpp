@@ -86,8 +86,8 @@ Result<bool> Subscription::has_other_consumer() {
   return queue->consumer_count > 0;
 }
 
-// Two receivers may count at the same time. Only one of them gets this empty, exclusive queue, which
-// ends with its connection.
+// Two receivers may count at the same time. Only one of them gets this empty, exclusive queue,
+// which ends with its connection.
 Result<bool> Subscription::lock_queue() {
   constexpr std::string_view suffix = ".postrider-active";
   constexpr std::size_t max_name_bytes = 255;

@@ -48,6 +48,7 @@ class PullConsumer final : public Consumer {
     if (!waiting) return fail(waiting.error());
     return waiting;
   }
+  [[nodiscard]] bool stands_by() const override { return is_open() && subscription_->stands_by(); }
   void close(Deadline deadline) noexcept override {
     if (is_open()) subscription_->leave(deadline);
     forget();

@@ -51,6 +51,8 @@ class Subscription {
   virtual Result<std::set<Handle>> keep(const std::vector<Handle>& handles, Deadline deadline) = 0;
   /// As `Consumer::lag`.
   virtual Result<std::optional<std::int64_t>> lag(Deadline deadline) = 0;
+  /// As `Consumer::stands_by`.
+  [[nodiscard]] virtual bool stands_by() const { return false; }
   /// Before an orderly end.
   virtual void leave(Deadline deadline) = 0;
 };

@@ -173,6 +173,8 @@ class PullSubscription final : public pull::Subscription {
     return std::optional(undelivered_);
   }
 
+  [[nodiscard]] bool stands_by() const override { return options_.ordered && turn_.stands_by(); }
+
   // What is left comes again after ack_wait. A -NAK could hand it to our own outstanding request.
   void leave(Deadline /*deadline*/) override {}
 

@@ -3,8 +3,8 @@
 /// Decides which of several clients of one pull consumer reads, as JetStream has no exclusive one.
 ///
 /// The clients listen to a common subject. The one that reads announces itself there regularly, and
-/// the others are silent. One that has heard nothing for a while announces a claim, and reads unless
-/// it is contradicted. Whoever hears a lower announcement than its own stands by.
+/// the others are silent. One that has heard nothing for a while announces a claim, and reads
+/// unless it is contradicted. Whoever hears a lower announcement than its own stands by.
 ///
 /// Thread safety: one thread at a time.
 
@@ -28,6 +28,7 @@ class ReadingTurn {
   /// Takes each announcement on the common subject, with the state of the consumer at that time.
   void on_heard(std::string_view announced, const ConsumerState& consumer);
   [[nodiscard]] bool may_read() const { return role_ == Role::reading && first_pull_.passed(); }
+  [[nodiscard]] bool stands_by() const { return role_ == Role::standing_by; }
 
  private:
   /// In the order of precedence.

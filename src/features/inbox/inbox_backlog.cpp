@@ -66,7 +66,7 @@ Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backl
 
 /// A queue is held up for as long as none of its receivers has worked. No other receiver can take
 /// over from an overdue handler, so one of those is enough.
-void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog& backlog) {
+void add_receivers(std::vector<runtime::ReceiverReport> reports, Backlog& backlog) {
   // A Kafka receiver knows the lag of its own partitions, and the others that of the whole queue.
   const bool is_partitioned = reports.front().queue.starts_with("kafka:");
   std::int64_t lag = 0;
@@ -80,6 +80,13 @@ void add_receivers(const std::vector<runtime::ReceiverReport>& reports, Backlog&
   const auto is_overdue = [](const runtime::ReceiverReport& each) {
     return each.state == runtime::receiver_state::overdue;
   };
+  // A standby matters only if messages wait for a consumer that is none of these receivers.
+  if (lag == 0 || std::ranges::any_of(reports, is_up)) {
+    std::erase_if(reports, [](const runtime::ReceiverReport& each) {
+      return each.state == runtime::receiver_state::standby;
+    });
+    if (reports.empty()) return;
+  }
   const auto latest =
       std::ranges::min_element(reports, {}, [&](const runtime::ReceiverReport& each) {
         if (is_overdue(each)) return milliseconds::min();

@@ -15,7 +15,8 @@ namespace postrider::runtime {
 
 namespace receiver_state {
 inline constexpr std::string_view up = "up";
-inline constexpr std::string_view down = "down";  ///< It cannot read from its broker.
+inline constexpr std::string_view standby = "standby";  ///< Another consumer reads its queue.
+inline constexpr std::string_view down = "down";        ///< It cannot read from its broker.
 inline constexpr std::string_view handler_down = "handler_down";
 inline constexpr std::string_view overdue = "overdue";  ///< A handler has outlasted its timeout.
 inline constexpr std::string_view silent = "silent";    ///< It has stopped reporting. Never stored.

@@ -146,6 +146,11 @@ void ReceiverWatch::observe(const Receiver& receiver, HandlerState handlers, Ins
     detail =
         "A handler still runs after receive.timeout. See the log event handler_overdue or "
         "handler_stuck.";
+  } else if (source.stands_by) {
+    state = receiver_state::standby;
+    detail =
+        "It stands by while another consumer reads the queue. To share the queue without order, "
+        "set receive.ordered = false.";
   }
   const MutexLock lock(mutex_);
   if (report_.state != state) state_since_ = now;

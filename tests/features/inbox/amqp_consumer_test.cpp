@@ -113,6 +113,7 @@ TEST(AmqpConsumer, A_second_member_stands_by_on_every_kind_of_queue_unless_order
     EXPECT_EQ(bodies_of(*active, process_patience), "a");
     const auto standby = opened(true);
     EXPECT_EQ(bodies_of(*standby, milliseconds(600)), "");
+    EXPECT_TRUE(standby->stands_by() && !active->stands_by());
     if (arguments.empty()) {
       EXPECT_EQ(bodies_of(*opened(false), process_patience), "b");
     }

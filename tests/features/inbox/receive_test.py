@@ -329,6 +329,19 @@ class Sqlite(EveryStore, ReceiveTest):
         self.assertEqual(states(), [])
         self.cli("check")
 
+    def test_check_fails_if_messages_wait_while_every_receiver_stands_by(self):
+        def report(name, state, lag):
+            self.execute(f"""REPLACE INTO inbox_receivers VALUES ('{name}', 'crm', 'amqp:orders', 'host/1', '{state}',
+                'It stands by.', '2020-01-01T00:00:00.000000Z', {lag}, 0, 0, 0, NULL,
+                strftime('%Y-%m-%dT%H:%M:%f000Z', 'now'))""")
+
+        report("a", "standby", lag=0)
+        self.cli("check")
+        report("a", "standby", lag=19)
+        self.cli("check", code=1)
+        report("b", "up", lag=19)
+        self.cli("check")
+
     def test_a_receipt_that_the_database_refuses_stops_nothing_else_and_repeats_nothing(self):
         self.execute("CREATE TRIGGER refuse BEFORE INSERT ON inbox_receipts WHEN new.message_id = 'bad' "
                      "BEGIN SELECT raise(ABORT, 'refused'); END")
