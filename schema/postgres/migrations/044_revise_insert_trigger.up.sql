@@ -23,6 +23,8 @@ BEGIN
 END
 $$;
 
+REVOKE ALL ON FUNCTION {schema}{prefix}outbox_end_claim() FROM PUBLIC;
+
 CREATE CONSTRAINT TRIGGER outbox_aggregate_claims_end
 AFTER INSERT ON {schema}{prefix}outbox_aggregate_claims
 DEFERRABLE INITIALLY DEFERRED
