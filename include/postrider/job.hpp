@@ -125,8 +125,8 @@ struct JobPolicy {
   friend bool operator==(const JobPolicy&, const JobPolicy&) = default;
 };
 
-/// The default for jobs and messages: 1 s, 5 s, 30 s, 2 min, 10 min, 30 min, and then every hour for
-/// a day.
+/// The default for jobs and messages: 1 s, 5 s, 30 s, 2 min, 10 min, 30 min, and then every hour
+/// for a day.
 [[nodiscard]] std::vector<milliseconds> default_retry_delays();
 
 /// A header of a job's event: a percentage from 0 to 100. The worker shortens each retry delay of

@@ -417,7 +417,8 @@ class Contract(Fixture):
         with self.handlers("work"):
             eventually(lambda: len(self.effects()) == 3)
         jobs = self.events("aggregate_id, headers", "type = 'follow_up'")
-        self.assertCountEqual([(aggregate, json.loads(headers or "{}").get("postrider-cause")) for aggregate, headers in jobs],
+        self.assertCountEqual([(aggregate, json.loads(headers or "{}").get("postrider-cause"))
+                               for aggregate, headers in jobs],
                               [(None, "order/7"), (None, "order/8"), (None, None)])
         self.assertEqual(self.events("headers", "type = 'effect.done'"), [(None,)] * 3)
 

@@ -455,7 +455,8 @@ class FirstDriver(EveryDriver):
     @except_in_java
     @except_in_cpp  # app_test.cpp has this test.
     def test_a_job_that_is_enqueued_by_name_gets_the_attempts_of_its_definition_unless_it_has_its_own(self):
-        jobs = [self.actor.write("enqueue", "mail", payload={}, queue="mail", **own) for own in ({}, {"max_attempts": 2})]
+        jobs = [self.actor.write("enqueue", "mail", payload={}, queue="mail", **own)
+                for own in ({}, {"max_attempts": 2})]
         self.run_jobs(ACTOR_CRON=NEW_YEAR, **EAGER)
         self.assertEqual([json.loads(self.column(job, "retry_delays")) for job in jobs], [[], [1000]])
 

@@ -294,19 +294,19 @@ TEST_P(JobOperationsConformance, G26_every_generation_runs_and_reports_under_the
   }
 }
 
-TEST_P(JobOperationsConformance, An_enqueue_that_is_skipped_returns_the_first_id_of_a_retried_job) {
+TEST_P(JobOperationsConformance, A_retried_dead_letter_with_a_unique_key_gets_one_successor) {
   const auto unique = request([](auto& each) { each.policy.unique_key = "invoice 4"; });
   const auto id = value_of(try_enqueue(unique)).delivery_id;
-  for (int retries = 0; retries < 2; ++retries) {
-    record(take_one(), failed, [](auto& end) { fails_with(end, "down"); });
-    ASSERT_THAT(value_of(harness_->open_operations()->dead_retry({}, janitor, now(), soon())),
-                SizeIs(1));
+  record(take_one(), failed, [](auto& end) { fails_with(end, "down"); });
+  ASSERT_THAT(value_of(harness_->open_operations()->dead_retry({}, janitor, now(), soon())),
+              SizeIs(1));
 
-    const auto skipped = value_of(try_enqueue(unique));
+  const auto successor = value_of(try_enqueue(unique));
 
-    EXPECT_FALSE(skipped.inserted);
-    EXPECT_EQ(skipped.delivery_id, id);
-  }
+  EXPECT_TRUE(successor.inserted);
+  EXPECT_EQ(value_of(try_enqueue(unique)).delivery_id, successor.delivery_id);
+  EXPECT_EQ(take_one().job.id(), id);
+  EXPECT_TRUE(take().empty());
 }
 
 TEST_P(JobOperationsConformance, The_history_goes_with_its_job) {

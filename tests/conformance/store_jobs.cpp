@@ -244,9 +244,10 @@ TEST_P(StoreConformance, A_dead_job_gets_a_next_generation_that_is_a_job_again) 
   EXPECT_EQ(rows[0].delivery.retry_delays, dead_row.retry_delays);
   relay.lease();
   EXPECT_THAT(relay.due({"ship"}).deliveries, IsEmpty()) << "it is no publish delivery";
-  // It has taken its unique key again.
+  // It has begun before, so its unique key lets one successor in.
   store_delivery(*store_, relay, order_event("1"), job("order/1"));
-  EXPECT_THAT(rows_of(*harness_, everything(), clock_.wall()), SizeIs(2));
+  store_delivery(*store_, relay, order_event("1"), job("order/1"));
+  EXPECT_THAT(rows_of(*harness_, everything(), clock_.wall()), SizeIs(3));
 }
 
 TEST_P(StoreConformance, A_dead_job_whose_unique_key_is_taken_stays_dead) {

@@ -111,7 +111,8 @@ DIFFERENCES = [
     Difference("returns_at_a_stop", "message", None,
                "An App's handler of messages has no stop token.", runners="cpp"),
     Difference("is_killed_in_its_only_attempt", "route message saga", None,
-               "Only a job can be limited to one start. Events, messages and steps have ids that make a repetition safe."),
+               "Only a job can be limited to one start. Events, messages and steps have ids that make a "
+               "repetition safe."),
 
     # Sagas
     Difference("times_out crashes", "saga", Promise(STUCK_SAGA, "a2", "a1 a2"),

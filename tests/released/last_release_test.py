@@ -150,7 +150,8 @@ class Upgrade:
             return sorted(map(int, numbers), key=lambda number: number % 4)
         payments = range(self.payments())
         effects = [f"{sale} {effect}" for sale in range(self.sales) for effect in ("invoiced", "counted", "charged")]
-        eventually(lambda: len(set(self.receiver.accepted)) == len(payments) and set(self.lines("effects")) == set(effects)
+        eventually(lambda: len(set(self.receiver.accepted)) == len(payments)
+                   and set(self.lines("effects")) == set(effects)
                    and len(self.posted("post") + self.posted("notify")) >= 2 * len(payments), 0.2)
         for arrived in self.receiver.accepted, self.posted("post"), self.posted("notify"):
             self.assertEqual(by_account(arrived), by_account(payments))

@@ -303,7 +303,8 @@ class Bank:
     def check_recorded_state(self) -> None:
         """The dead letter of payment 3 halts 5 and 7, and `notify` is paused since payment 5."""
         equal, query = self.deployment.assertEqual, self.deployment.query
-        equal(self.statuses("post"), ["completed", "completed", "failed", "completed", "pending", "completed", "pending"])
+        equal(self.statuses("post"),
+              ["completed", "completed", "failed", "completed", "pending", "completed", "pending"])
         equal(sorted(self.postings("notify")), [0, 1, 2, 3, 4])
         equal(query("SELECT route FROM outbox_routes"), ["subscriber.notify"])
         equal(self.statuses("report"), ["completed", "pending"])

@@ -13,7 +13,7 @@ from ._event_types import Aggregate, EventType, type_of
 from ._job_writes import Enqueued
 from ._jobs import Job, event_of, new_job, options_of
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
-from ._statements import Due, Key, NewJob, Steps, check_names
+from ._statements import Due, Key, NewJob, check_names
 from ._stores import Tables, check_table_names, current_scope
 from ._values import encode
 

@@ -49,7 +49,7 @@ Result<std::vector<std::string>> close_open_tables(const runtime::Session& sessi
   auto reading = runtime::tables_of(session);
   if (reading.dialect() != SqlDialect::postgres) return std::vector<std::string>();
   // Most deployments have nothing to revoke, and may run without the right to write.
-  const auto roles = reading.values<std::string>("api_roles_with_all_tables");
+  auto roles = reading.values<std::string>("api_roles_with_all_tables");
   if (!roles || roles->empty()) return roles;
   return runtime::transact(session, [](Tables& tables) {
     return tables.values<std::string>("api_roles_revoke", own_relations());

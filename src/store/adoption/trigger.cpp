@@ -126,8 +126,8 @@ std::string forwarding_insert(const AdoptedTable& table, bool in_trigger) {
       forwarded_time(table, row));
 }
 
-/// MySQL may have no trigger on `outbox_events`, so this one takes the lock that the clients take. It is
-/// a statement of its own, because an INSERT draws its number before it waits.
+/// MySQL may have no trigger on `outbox_events`, so this one takes the lock that the clients take.
+/// It is a statement of its own, because an INSERT draws its number before it waits.
 std::string mysql_aggregate_lock(const AdoptedTable& table) {
   const RowSql row(table, "NEW");
   return fmt::format(

@@ -31,12 +31,12 @@ class OnMysql(administered.OnMysql):
     def test_a_user_who_may_not_create_the_trigger_is_told_what_follows(self):
         self.sql.run(f"DROP TRIGGER {TRIGGER}")
         self.assertIn("plain_sql_unordered", self.output("doctor"))
-        user = self.database.name
+        user = self.database.name[:32]
         self.sql.run(f"CREATE USER {user}")
         self.addCleanup(self.sql.run, f"DROP USER {user}")
         self.sql.run(f"GRANT SELECT, INSERT, UPDATE, DELETE ON {self.database.name}.* TO {user}")
 
-        limited = "--store", f"mysql://{user}@127.0.0.1:{self.database.port}/{user}"
+        limited = "--store", f"mysql://{user}@127.0.0.1:{self.database.port}/{self.database.name}"
 
         self.cli("migrate", *limited)
         self.assertIn("plain SQL have no order", self.output("migrate", *limited))

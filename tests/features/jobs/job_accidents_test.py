@@ -253,7 +253,7 @@ class JobAccidents(Deployment):
         self.cli("saga", "reply", answered, "--command-id", headers["saga-command-id"],
                  "--answer", "ok")
         self.sql("UPDATE outbox_deliveries SET available_at = '2020-01-01T00:00:00.000000Z'")
-        self.sql("UPDATE outbox_events SET routed_at = '2020-01-01T00:00:00.000000Z' WHERE type = 'stock.reserve'")
+        self.sql("DELETE FROM outbox_events WHERE type = 'stock.reserve'")  # They have left long ago.
 
         self.start("relay", "--loop")
 

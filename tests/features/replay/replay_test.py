@@ -224,7 +224,8 @@ class OnSqlite(Replays):
         self.assertEqual(replayed("--archive"), ["cache.cleared"])
 
         # Version 0.7.0 wrote no `erased_at`, and also archived jobs.
-        archive.write_text(archive.read_text().replace('"erased_at":null,', "").replace('"payload":""', '"payload":"1"'))
+        archive.write_text(archive.read_text().replace('"erased_at":null,', "")
+                           .replace('"payload":""', '"payload":"1"'))
         plan = self.replay("--route", "billing", "--archive", "--dry-run")
         self.assertEqual((plan["total"], plan["left_out"]["possible_jobs"]), (0, 1))
         self.assertEqual(replayed("--archive", "--type", "cache.cleared"), ["cache.cleared"])

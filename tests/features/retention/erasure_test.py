@@ -63,8 +63,8 @@ class Erasure(Shop):
                    and self.count("inbox_messages WHERE status = 'failed'") == 2, 0.1)
         self.await_rest()
         places = self.tables_with(BOB)
-        self.assertGreaterEqual(places, {"outbox_events", "outbox_deliveries", "outbox_job_results", "outbox_job_errors",
-                                         "inbox_messages", "saga_instances", "saga_barrier"})
+        self.assertGreaterEqual(places, {"outbox_events", "outbox_deliveries", "outbox_job_results",
+                                         "outbox_job_errors", "inbox_messages", "saga_instances", "saga_barrier"})
 
         with self.other_customers_moving():
             self.assertRegex(self.cli(*ERASE_ADA, "--dry-run", "--yes"), r"would be erased.\n  \S+ \(customer.moved\)")
@@ -87,7 +87,8 @@ class Erasure(Shop):
         self.configure_only_jobs()
         self.start_worker()
         addresses = [ADA, BOB, "Zo\u00eb's Way 3", "Ash Court 4"]
-        ids = [self.cli("job", "enqueue", job, "--queue", "default", "--payload", json.dumps({"address": address})).strip()
+        ids = [self.cli("job", "enqueue", job, "--queue", "default",
+                        "--payload", json.dumps({"address": address})).strip()
                for job, address in zip(["mail", "print", "print", "print"], addresses, strict=True)]
         self.await_rest()
 
@@ -97,10 +98,12 @@ class Erasure(Shop):
         self.cli("erase", "--job", "print", "--status", "failed", "--yes")
         self.assertEqual(kept(), addresses)
         for count, selection in enumerate([("--payload-contains", "Elm Street"), (ids[1],),
-                                           ("--job", "print", "--payload-contains", "Zo\u00eb"), ("--queue", "default")], 1):
+                                           ("--job", "print", "--payload-contains", "Zo\u00eb"),
+                                           ("--queue", "default")], 1):
             self.cli("erase", *selection, "--yes")
             self.assertEqual(kept(), addresses[count:])
-        self.assertIn("whose payload was erased", self.run_program("sh", "-c", '"$POSTRIDER" job rerun --all --yes 2>&1'))
+        self.assertIn("whose payload was erased",
+                      self.run_program("sh", "-c", '"$POSTRIDER" job rerun --all --yes 2>&1'))
 
     def test_an_archive_or_a_schedule_that_has_the_data_is_named(self):
         self.configure('[retention]\narchive_file = "archive.jsonl"')

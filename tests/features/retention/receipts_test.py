@@ -35,7 +35,8 @@ class Receipts(Shop):
         eventually(lambda: self.count("outbox_deliveries WHERE status = 'completed'") == 2, 0.1)
         self.assertEqual(self.count("bookings"), 2)
 
-        eventually(lambda: self.cli("purge", "--events", "--older-than", "1ms") and not self.count("outbox_events"), 0.1)
+        eventually(lambda: self.cli("purge", "--events", "--older-than", "1ms")
+                   and not self.count("outbox_events"), 0.1)
         self.purge_receipts()
         self.assertEqual(self.count("inbox_receipts"), 0)
 

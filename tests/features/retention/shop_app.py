@@ -1,4 +1,4 @@
-"""The application of erasure_test.py and receipts_test.py. It copies a customer's address to every place that it can."""
+"""The application of erasure_test.py and receipts_test.py. It copies a customer's address wherever it can."""
 
 import contextlib
 import logging

@@ -64,8 +64,8 @@ CHANGING = """
     saga signal {sagas} packing | saga resume {sagas} | saga migrate {sagas} --to 1
     saga reply {sagas} --command-id 01890a5d-ac96-774b-bcce-b302099a8057 --answer ok
     saga repair cancel --saga enrol --stuck --dry-run | saga cancel {sagas} | saga compensate {sagas}
-    saga abandon {sagas} | saga purge --older-than 1d | erase --older-than 1ms --yes | purge | migrate | source create notify
-    source drop notify"""
+    saga abandon {sagas} | saga purge --older-than 1d | erase --older-than 1ms --yes | purge | migrate
+    source create notify | source drop notify"""
 # The parameters without which an endpoint refuses the request. Flags are added as for commands.
 PARAMETERS: dict[str, dict[str, Any]] = {
     "dead discard": {"all": True}, "dead retry": {"all": True}, "emit": {"type": "note"},
