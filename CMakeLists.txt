@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(postrider_parent_version "${CMAKE_PROJECT_VERSION}")
 project(postrider VERSION 0.8.0
         DESCRIPTION "Reliable events and jobs out of a SQL database"
@@ -9,6 +9,13 @@ if(NOT PROJECT_IS_TOP_LEVEL AND postrider_parent_version STREQUAL "")
   foreach(part IN ITEMS "" _MAJOR _MINOR _PATCH _TWEAK)
     unset(CMAKE_PROJECT_VERSION${part} CACHE)
   endforeach()
+endif()
+
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+   OR (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "Postrider needs GCC 16 or Clang 22, but ${CMAKE_CXX_COMPILER} has the version "
+                      "${CMAKE_CXX_COMPILER_VERSION}. Name a newer compiler in the variable CXX, and "
+                      "use a new build folder.")
 endif()
 
 # Only the library is for macOS too.
@@ -35,9 +42,10 @@ option(POSTRIDER_BUILD_EXAMPLES "Build the examples, and with them the demo" ${p
 option(POSTRIDER_BUILD_TESTS "Build the tests and the benchmarks" ${postrider_everything})
 option(POSTRIDER_INSTALL "Let `cmake --install` install Postrider" ${PROJECT_IS_TOP_LEVEL})
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and scanned files stay out of unity builds.
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 endif()
@@ -46,11 +54,6 @@ endif()
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
-endif()
-
-# Tests pass an empty PART, about which CMake 3.31 would warn each time.
-if(POLICY CMP0174)
-  cmake_policy(SET CMP0174 NEW)
 endif()
 
 # Modules are loaded by their paths, because a parent project may have its own with these names.

@@ -97,6 +97,7 @@ ifdef T
 	$(MAKE) test-all PRESET=$(daily)
 else
 	scripts/toolchain choose build/$(daily) run build quick
+	$(with_daily_tools) scripts/fetch-python
 	$(with_daily_tools) cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
 	$(with_daily_tools) cmake --build --preset $(daily) --target tests_quick
 	$(with_daily_tools) scripts/run-tests --build-dir build/$(daily) --quick
@@ -105,11 +106,12 @@ endif
 test-deps: ## Install the packages, servers and drivers that `make test-all` needs
 	scripts/run-tests --check-labels $(T)
 	scripts/install-deps run build test dist lint
+	scripts/fetch-python
 	scripts/fetch-kafka
 	scripts/fetch-mysql
 	scripts/fetch-clients
 	scripts/build-java --fetch clients/java tests/clients/java
-	scripts/fetch-orms || [ $$? = 69 ] # 69: no micromamba, so a skip
+	scripts/fetch-orms
 	scripts/fetch-moto
 	scripts/fetch-venv producers
 	scripts/fetch-mermaid
@@ -144,10 +146,6 @@ endef
 part-%:
 	$(call run_part,$*)
 
-part-packaging:
-	scripts/install-deps recipes
-	$(call run_part,packaging)
-
 part-php:
 	scripts/install-deps php
 	$(call run_part,php)
@@ -169,6 +167,7 @@ with_conda := scripts/toolchain run build/portable
 
 part-portable:
 	POSTRIDER_DEPS=conda scripts/toolchain choose build/portable run build quick
+	$(with_conda) scripts/fetch-python
 	$(with_conda) cmake --preset dev -B build/portable -DPOSTRIDER_PORTABLE_SYSTEM=ON \
 	  -DPOSTRIDER_WITH_SQLITE=ON -DPOSTRIDER_WITH_POSTGRES=ON -DPOSTRIDER_WITH_MARIADB=ON
 	$(with_conda) cmake --build build/portable --target tests_app values_unit_test
@@ -219,22 +218,25 @@ part-current-brokers: current-servers
 
 soak: ## Run relays and workers under random faults, then check the guarantees; MINUTES=60
 	scripts/install-deps run build test
+	scripts/fetch-python
 	$(configure_tests)
 	$(build_targets) postrider chaos-proxy postgres-supervisor
 	cd tests/faults && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
-	  PYTHONPATH=../support/python POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest \
+	  PYTHONPATH=../support/python POSTRIDER_SOAK_MINUTES=$(MINUTES) ../../build/python/bin/python3 -B -m unittest \
 	  chaos_test redeployment_test.OnPostgres
 
 # Runs tests in the mode in which they write what they otherwise compare.
 regenerate = CI=true POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(daily) --output-on-failure -R
 
 reference: ## Generate docs/reference and the tables of metrics from the source
+	scripts/fetch-python
 	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
 	cmake --build --preset $(daily) --target test_tools
 	$(regenerate) 'the_reference_is_current|lists_exactly_the_exported'
 
 schema: ## Generate all that follows from the migrations: current.sql, the clients' files, golden files
 	scripts/install-deps run build test
+	scripts/fetch-python
 	scripts/fetch-mysql
 	scripts/fetch-clients
 	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
@@ -247,6 +249,7 @@ docs: ## Build the documentation site, with search and the clients' reference: b
 
 bench: ## Measure against pollers and bare clients; B="--only writer" for one block
 	scripts/install-deps run build test
+	scripts/fetch-python
 	scripts/fetch-kafka
 	scripts/fetch-mysql
 	scripts/fetch-venv producers
@@ -256,14 +259,16 @@ bench: ## Measure against pollers and bare clients; B="--only writer" for one bl
 	scripts/bench-report build/$(PRESET)/bench/results.json
 
 bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B="jobs" for one block
-	scripts/install-deps run build test go
+	scripts/install-deps run build test
+	scripts/fetch-python
 	scripts/fetch-kafka
 	$(configure_tests)
 	$(build_targets) postrider bench-worker bench-consumer bench-app-sagas bench-example
-	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
+	POSTRIDER=build/$(PRESET)/bin/postrider build/python/bin/python3 -B bench/peers/run $(B)
 
 analyze: ## Sanitizers on core, engine, services, runners and stores, and clang's warnings on core and engine
 	scripts/install-deps run build test lint
+	scripts/fetch-python
 	scripts/analyze
 
 lint: ## Check structure, documents and format, and lint the files that are new since the release
@@ -277,7 +282,7 @@ format: ## Format all C++ files in place
 asan: ## Build with address and undefined-behaviour sanitizers and run the fast tests
 	$(MAKE) test PRESET=asan T=$(sanitized_labels)
 
-# Where addresses are randomised over more bits than ThreadSanitizer of clang 14 can map, it aborts at
+# Where addresses are randomised over more bits than ThreadSanitizer can map, it aborts at
 # start; setarch -R switches that off for the tests.
 tsan: ## Build with the thread sanitizer and run the fast tests
 	setarch -R $(MAKE) test PRESET=tsan T=$(sanitized_labels)

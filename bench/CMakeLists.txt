@@ -58,7 +58,7 @@ exec \"$('${PROJECT_SOURCE_DIR}/scripts/fetch-venv' producers --where)\" -B '${C
 foreach(script bystander quiet)
   file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-${script}"
        CONTENT "#!/bin/sh
-exec /usr/bin/python3 -B '${CMAKE_CURRENT_SOURCE_DIR}/${script}.py' \"$@\"
+exec '${POSTRIDER_PYTHON}' -B '${CMAKE_CURRENT_SOURCE_DIR}/${script}.py' \"$@\"
 "
        FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 endforeach()
@@ -113,7 +113,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
                        PROPERTIES TIMEOUT 120 SKIP_RETURN_CODE 77)
 endif()
 
-add_test(NAME bench_report COMMAND /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
+add_test(NAME bench_report COMMAND "${POSTRIDER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
 set_tests_properties(bench_report PROPERTIES TIMEOUT 120)
 
 # A few hundred events through every program: no speed is asserted.

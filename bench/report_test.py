@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Tests scripts/bench-report on invented results and a copy of bench/README.md."""
 
 import json

@@ -20,7 +20,7 @@ endif()
 # tests to g++.
 if(POSTRIDER_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT POSTRIDER_SANITIZE
    AND NOT CMAKE_CROSSCOMPILING AND NOT DEFINED CACHE{POSTRIDER_TEST_CLANG})
-  find_program(POSTRIDER_TEST_CLANG clang++ NO_CACHE)
+  find_program(POSTRIDER_TEST_CLANG clang++-22 NO_CACHE)
 endif()
 
 # Directory-wide and not per target: a program in which only some objects are instrumented reports
@@ -49,6 +49,7 @@ function(postrider_compile_flags target)
               -Wno-subobject-linkage>
             # The analysis of the annotated Mutex (base/mutex.hpp) exists in Clang only.
             $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
+            $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions> # base/try.hpp uses __COUNTER__.
             "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
   file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
   if(POSTRIDER_TEST_CLANG AND folder MATCHES "^tests/")

@@ -35,10 +35,8 @@ set(postrider_linked_libraries
     "cli11      CLI11          CLI11::CLI11           CLI11            libcli11-dev"
     "pqxx       libpqxx        libpqxx::pqxx          libpqxx          libpqxx-dev")
 
-# CMake 3.30 dropped its own module for Boost in favour of the package's configuration file.
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)
-endif()
+# An application may have older policies, with which CMake would look for its former module for Boost.
+cmake_policy(SET CMP0167 NEW)
 
 # postrider_linked_library(<name> <prefix>)
 #

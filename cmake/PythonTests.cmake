@@ -1,8 +1,7 @@
 # Tests that use the program from outside. They are in Python, so that they share no code with it.
 # Each runs in the folder of its declaration, and can import the modules of tests/support/python.
 
-# Debian's own, because another one in PATH would lack the drivers that apt has installed.
-set(POSTRIDER_PYTHON /usr/bin/python3 CACHE FILEPATH "The Python that runs the tests")
+set(POSTRIDER_PYTHON "${PROJECT_SOURCE_DIR}/build/python/bin/python3") # from scripts/fetch-python
 
 function(postrider_add_unittest test name modules)
   cmake_parse_arguments(PARSE_ARGV 3 arg "" "PART;AGAIN_IN" "FIXTURES")

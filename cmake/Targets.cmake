@@ -52,7 +52,7 @@ endmacro()
 function(postrider_library_flags target level)
   postrider_compile_flags(${target})
   postrider_harden(${target})
-  target_compile_features(${target} PUBLIC cxx_std_20)
+  target_compile_features(${target} PUBLIC cxx_std_23)
   # Applications link the archives into shared libraries too. Nobody replaces our functions at load
   # time, so the compiler may still inline them.
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
@@ -213,6 +213,7 @@ function(postrider_test_flags target)
                                               "${PROJECT_SOURCE_DIR}/include")
   target_compile_definitions(
     ${target} PRIVATE "POSTRIDER_TEST_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\""
+                      "POSTRIDER_TEST_PYTHON=\"${POSTRIDER_PYTHON}\""
                       "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
 endfunction()
 

@@ -6,7 +6,6 @@ if(NOT CMAKE_CXX_COMPILER)
   set(CMAKE_CXX_COMPILER "${conda}/bin/g++")
 endif()
 set(POSTRIDER_TEST_CLANG OFF CACHE FILEPATH "One compiler builds everything")
-set(POSTRIDER_PYTHON "${conda}/bin/python3")
 
 # Clang 14 does not know where conda-forge keeps the headers of GCC 12.4's standard library.
 file(GLOB CMAKE_CXX_STANDARD_INCLUDE_DIRECTORIES

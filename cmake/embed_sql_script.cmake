@@ -25,7 +25,7 @@
 # Text that several statements share, such as a list of columns, is written once under a line
 # `-- piece: job_columns` in any file of the same target. It replaces each {{job_columns}}.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # SQL is full of semicolons and brackets, which CMake's lists do not survive. So text is handled
 # only as whole strings, and only file names are ever in a list.

@@ -4,9 +4,9 @@ add_link_options($<$<BOOL:${POSTRIDER_HAS_MOLD}>:-fuse-ld=mold>)
 
 # The checks of structure and documents in `make lint` are programs of ours as well.
 add_test(NAME lint_tree_self_test
-         COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-tree" --self-test)
+         COMMAND "${POSTRIDER_PYTHON}" "${PROJECT_SOURCE_DIR}/scripts/lint-tree" --self-test)
 add_test(NAME lint_docs_self_test
-         COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-docs" --self-test)
+         COMMAND "${POSTRIDER_PYTHON}" "${PROJECT_SOURCE_DIR}/scripts/lint-docs" --self-test)
 add_test(NAME control_table_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/control-table" --self-test)
 add_test(NAME find_unregistered_self_test

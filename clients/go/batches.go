@@ -237,10 +237,7 @@ func (s *statements) lockAggregatesOf(events []preparedEvent) {
 	}
 	sort.Strings(hashes)
 	for len(hashes) > 0 {
-		count := len(hashes)
-		if count > maxChunkRows {
-			count = maxChunkRows
-		}
+		count := min(len(hashes), maxChunkRows)
 		s.lockAggregates(hashes[:count])
 		hashes = hashes[count:]
 	}

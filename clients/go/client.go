@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"strings"
 	"sync"
@@ -207,9 +208,7 @@ func (c *Client[Tx]) traced(ctx context.Context, cause *Event, headers map[strin
 	if c.Inject != nil {
 		c.Inject(ctx, result)
 	}
-	for name, value := range headers {
-		result[name] = value
-	}
+	maps.Copy(result, headers)
 	return result
 }
 

@@ -34,7 +34,7 @@ func checkCron(expression string) error {
 	}
 	var values [5]uint64
 	for i, field := range cronFields {
-		for _, part := range strings.Split(words[i], ",") {
+		for part := range strings.SplitSeq(words[i], ",") {
 			bits := field.read(part)
 			if values[i] |= bits; bits == 0 {
 				return invalid(fmt.Sprintf("the %s %q of Cron must be *, N or N-M from %d to %d, with or without a /STEP",

@@ -26,8 +26,7 @@ func errorTextOf(err error) *errorText {
 
 // describeError returns the causes of an error, with the stack of a panic or of an error that prints one.
 func describeError(err error) string {
-	var panicked *PanicError
-	if errors.As(err, &panicked) {
+	if panicked, ok := errors.AsType[*PanicError](err); ok {
 		return fmt.Sprintf("%v\n\n%s", err, panicked.Stack)
 	}
 	text := fmt.Sprintf("%+v", err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"sync/atomic"
 )
 
@@ -50,8 +51,8 @@ func (w *Worker) invoke(ctx context.Context, attempt *Attempt, handler Handler) 
 		failure.Store(&err)
 		return err
 	}
-	for i := len(w.middleware) - 1; i >= 0; i-- {
-		wrapped = w.middleware[i](wrapped)
+	for _, wrap := range slices.Backward(w.middleware) {
+		wrapped = wrap(wrapped)
 	}
 	err = wrapped(ctx, attempt)
 	if own := failure.Load(); own == nil || *own == nil {

@@ -10,13 +10,13 @@ import (
 )
 
 var ownCodecs = []reflect.Type{
-	reflect.TypeOf((*json.Marshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem(),
-	reflect.TypeOf((*json.Unmarshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()}
+	reflect.TypeFor[json.Marshaler](), reflect.TypeFor[encoding.TextMarshaler](),
+	reflect.TypeFor[json.Unmarshaler](), reflect.TypeFor[encoding.TextUnmarshaler]()}
 
 // checkPayloadType refuses a type whose data encoding/json would drop without an error. An unexported
 // field beside exported ones passes, because that is how a Go type keeps its private state.
 func checkPayloadType[T any]() error {
-	return checkType(reflect.TypeOf((*T)(nil)).Elem(), map[reflect.Type]bool{})
+	return checkType(reflect.TypeFor[T](), map[reflect.Type]bool{})
 }
 
 func checkType(kind reflect.Type, seen map[reflect.Type]bool) error {
@@ -45,12 +45,12 @@ func checkType(kind reflect.Type, seen map[reflect.Type]bool) error {
 // validation. The checks that a write makes while it encodes the value are then enough.
 func isPlainPayload[P any]() bool {
 	_, validates := any((*P)(nil)).(validator)
-	kind := reflect.TypeOf((*P)(nil)).Elem()
+	kind := reflect.TypeFor[P]()
 	return !validates && kind.Kind() != reflect.Pointer && isPlainType(kind, map[reflect.Type]bool{})
 }
 
 func isPlainType(kind reflect.Type, seen map[reflect.Type]bool) bool {
-	if seen[kind] || kind == reflect.TypeOf(time.Time{}) {
+	if seen[kind] || kind == reflect.TypeFor[time.Time]() {
 		return true
 	}
 	seen[kind] = true
@@ -67,8 +67,8 @@ func isPlainType(kind reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Pointer, reflect.Slice, reflect.Array:
 		return isPlainType(kind.Elem(), seen)
 	case reflect.Struct:
-		for i := 0; i < kind.NumField(); i++ {
-			if field := kind.Field(i); field.Anonymous || field.IsExported() && !isPlainType(field.Type, seen) {
+		for field := range kind.Fields() {
+			if field.Anonymous || field.IsExported() && !isPlainType(field.Type, seen) {
 				return false
 			}
 		}
@@ -85,8 +85,7 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 		var tagged, untagged []reflect.StructField
 		for _, each := range level {
 			visited[each] = true
-			for i := 0; i < each.NumField(); i++ {
-				field := each.Field(i)
+			for field := range each.Fields() {
 				tag := field.Tag.Get("json")
 				name, isEmbedded := jsonNameOf(field)
 				switch {

@@ -75,7 +75,7 @@ func programCommand(ctx context.Context, words []string, schema, prefix, store s
 // logAppliedSteps takes the output of `postrider migrate`.
 func logAppliedSteps(output string) {
 	var steps []string
-	for _, line := range strings.Split(output, "\n") {
+	for line := range strings.SplitSeq(output, "\n") {
 		if words := strings.Fields(line); len(words) > 1 && words[0] == "applied" {
 			steps = append(steps, words[1])
 		}

@@ -15,8 +15,7 @@ func (w *Worker) resultOf(attempt *Attempt, err error) *outgoing {
 		}
 		return &outgoing{Outcome: "done"}
 	}
-	var chosen *outcome
-	if errors.As(err, &chosen) {
+	if chosen, ok := errors.AsType[*outcome](err); ok {
 		result := &outgoing{Outcome: chosen.kind, Code: clip(chosen.code, 200), Detail: clip(chosen.detail, 200),
 			DelayMs: chosen.delay.Milliseconds(), isUnreadable: chosen.isUnreadable}
 		if err != error(chosen) { // The outcome is wrapped, to say more.

@@ -168,8 +168,8 @@ func (s *runScanner) nextField() bool {
 // untilQuote returns what precedes the next quote, which may be an escaped one. It does not advance.
 func (s *runScanner) untilQuote() []byte {
 	rest := s.line[s.at:]
-	if length := bytes.IndexByte(rest, '"'); length >= 0 {
-		return rest[:length]
+	if before, _, ok := bytes.Cut(rest, []byte{'"'}); ok {
+		return before
 	}
 	s.hasFailed = true
 	return nil

@@ -3,6 +3,7 @@ package postrider
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"strconv"
 	"strings"
@@ -19,7 +20,7 @@ type differences struct {
 func differencesOf[T any](stored string) (found differences) {
 	var value any
 	if found.problem = decodeExactly(stored, &value); found.problem == nil {
-		found.compare(value, reflect.TypeOf((*T)(nil)).Elem())
+		found.compare(value, reflect.TypeFor[T]())
 	}
 	return found
 }
@@ -34,16 +35,14 @@ func checkForeignValue[T any](t *sagaTurn, position int, stored string) error {
 		return found.problem
 	}
 	counts := map[string]int{}
-	for earlier, count := range progress.UnknownFields {
-		counts[earlier] = count
-	}
+	maps.Copy(counts, progress.UnknownFields)
 	counts[key], progress.UnknownFields = found.unknownFields, counts
 	return nil
 }
 
 func (d *differences) compare(value any, kind reflect.Type) {
 	kind = pointee(kind)
-	if reflect.PointerTo(kind).Implements(reflect.TypeOf((*json.Unmarshaler)(nil)).Elem()) {
+	if reflect.PointerTo(kind).Implements(reflect.TypeFor[json.Unmarshaler]()) {
 		return
 	}
 	items, _ := value.([]any)

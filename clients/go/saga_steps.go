@@ -344,8 +344,7 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 	if entry.Undo, entry.Repeated = t.entries[u.name].Undo, t.entries[u.name].Repeated && !isUndo; isUndo {
 		entry.Undo = "started"
 	}
-	var refused refusal
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[refusal](err); ok {
 		return t.fenced(oldWork, func(j *journal) error { return u.refuse(j, entry, isUndo, cleanCode(string(refused))) })
 	} else if t.ctx.Err() != nil {
 		return interrupted(t.ctx.Err())

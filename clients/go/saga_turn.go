@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -175,13 +176,12 @@ func (t *sagaTurn) replay() (result string, ending error) {
 	}
 	t.goroutine = currentGoroutine()
 	var value any
-	var refused refusal
 	if err := protect(func() (err error) {
 		value, err = t.handler.call(t)
 		return err
 	}); err == nil {
 		result, ending = t.encodeResult("", value)
-	} else if errors.As(err, &refused) {
+	} else if refused, ok := errors.AsType[refusal](err); ok {
 		ending = refused
 	} else {
 		ending = t.stopFor(err, t.lastReached, "The function")
@@ -206,8 +206,8 @@ func (t *sagaTurn) conclude(result string, ending error) error {
 			return err
 		}
 	}
-	for i := len(t.order) - 1; i >= 0; i-- {
-		if err := t.undo(t.entries[t.order[i]]); err != nil {
+	for _, key := range slices.Backward(t.order) {
+		if err := t.undo(t.entries[key]); err != nil {
 			return err
 		}
 	}
@@ -541,8 +541,7 @@ func (t *sagaTurn) checkSize(step, result string) error {
 }
 
 func (t *sagaTurn) logError(text string, err error) {
-	var panicked *PanicError
-	if errors.As(err, &panicked) {
+	if panicked, ok := errors.AsType[*PanicError](err); ok {
 		text += fmt.Sprintf("\n%v\n\n%s", err, panicked.Stack)
 	} else if err != nil {
 		text += fmt.Sprintf("\n%+v", err)

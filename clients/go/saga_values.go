@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -269,12 +270,7 @@ func typeOfCause(err error) string {
 }
 
 func isOneOf[T comparable](value T, candidates ...T) bool {
-	for _, candidate := range candidates {
-		if value == candidate {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(candidates, value)
 }
 
 func firstError(errs ...error) error {

@@ -24,7 +24,7 @@ type startState struct {
 
 // transactionalName matches the handlers that this package's wrappers return, since functions cannot be
 // compared. The wrappers are never inlined, which would give those handlers the name of their caller.
-var transactionalName = regexp.MustCompile(`^` + regexp.QuoteMeta(reflect.TypeOf(Event{}).PkgPath()) +
+var transactionalName = regexp.MustCompile(`^` + regexp.QuoteMeta(reflect.TypeFor[Event]().PkgPath()) +
 	`\.(\(\*Client\[.*\]\)\.)?(Inbox|MessageInbox|SagaStep)(\[.*\])?\.func1$`)
 
 // recallableIfTransactional lets Postrider recall the attempts of handler if the application has given the

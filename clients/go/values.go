@@ -306,8 +306,8 @@ func narrowNumbers(value reflect.Value, depth int) {
 			narrowNumbers(value.Index(i), depth+1)
 		}
 	case reflect.Struct:
-		for i := 0; i < value.NumField(); i++ {
-			narrowNumbers(value.Field(i), depth+1)
+		for _, field := range value.Fields() {
+			narrowNumbers(field, depth+1)
 		}
 	case reflect.Map:
 		for _, key := range value.MapKeys() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log"
 	"os"
+	"slices"
 	"strings"
 )
 
@@ -69,10 +70,8 @@ func (w *Worker) Message(eventType string, handler Handler) {
 
 // addQueue adds to the queues that Work serves if it is given none.
 func (w *Worker) addQueue(queue string) {
-	for _, known := range append([]string{"", "default"}, w.queues...) {
-		if queue == known {
-			return
-		}
+	if slices.Contains(append([]string{"", "default"}, w.queues...), queue) {
+		return
 	}
 	w.queues = append(w.queues, queue)
 }

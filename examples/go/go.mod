@@ -1,9 +1,9 @@
 module examples
 
-go 1.19
+go 1.27
 
 require (
-	github.com/mattn/go-sqlite3 v1.14.22
+	github.com/mattn/go-sqlite3 v1.14.58
 	postrider v0.0.0
 )
 

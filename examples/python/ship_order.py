@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Ships an order: a handler of jobs for `postrider worker --exec`.
 
     ship_order.py DATABASE

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Places an order and announces it, with psycopg2.
 
     postgres_producer.py CONNINFO ITEM QUANTITY

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Places an order and announces it, with nothing but Python's own sqlite3.
 
     sqlite_producer.py DATABASE ITEM QUANTITY

@@ -24,7 +24,11 @@
 #include <utility>
 #include <vector>
 
+// libpqxx 6 includes <ciso646>, which warns that it has left the standard.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <pqxx/pqxx>
+#pragma GCC diagnostic pop
 
 #include <postrider/client.hpp>
 #include <postrider/libpq.hpp>

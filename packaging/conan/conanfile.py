@@ -35,7 +35,7 @@ class Postrider(ConanFile):  # type: ignore[misc]
 
     def generate(self) -> None:
         toolchain = cmake.CMakeToolchain(self)
-        toolchain.blocks.remove("cppstd")  # The library is C++20 whatever the profile says.
+        toolchain.blocks.remove("cppstd")  # The library is C++23 whatever the profile says.
         variables = toolchain.cache_variables
         variables.update(CMAKE_UNITY_BUILD=True, CMAKE_UNITY_BUILD_BATCH_SIZE=40)
         variables.update({f"POSTRIDER_BUILD_{part}": False for part in ("PROGRAM", "EXAMPLES", "TESTS")})

@@ -16,6 +16,20 @@ postrider_unit(postrider-serve "dashboard and admin API" "serve" "${without_hand
 postrider_unit(postrider-worker@ "worker of the queue %i"
                "worker --queue %i --exec /etc/postrider/handlers/%i" "OOMPolicy=continue")
 
+# Debian's runtime libraries of GCC are older than the compiler, so the package brings its own.
+foreach(name IN ITEMS libgcc_s.so.1 libstdc++.so.6)
+  execute_process(COMMAND "${CMAKE_CXX_COMPILER}" -print-file-name=${name}
+                  OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
+  get_filename_component(library "${library}" REALPATH)
+  install(FILES "${library}" DESTINATION lib/postrider-gcc RENAME ${name} COMPONENT gcc EXCLUDE_FROM_ALL)
+endforeach()
+install(CODE [[
+  file(GLOB libraries "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/lib/postrider-gcc/*")
+  execute_process(COMMAND strip --strip-unneeded ${libraries} COMMAND_ERROR_IS_FATAL ANY)
+  ]] COMPONENT gcc EXCLUDE_FROM_ALL)
+# With INSTALL_RPATH, the built program would get empty entries, which mean the working directory.
+target_link_options(postrider PRIVATE "LINKER:-rpath,$ORIGIN/../lib/postrider-gcc")
+
 install(FILES postrider.toml DESTINATION /etc/postrider ${system})
 install(FILES sysusers.conf DESTINATION lib/sysusers.d RENAME postrider.conf ${system})
 install(FILES completion.bash DESTINATION share/bash-completion/completions RENAME postrider
@@ -43,9 +57,10 @@ set(CPACK_STRIP_FILES ON)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE zstd)
-set(CPACK_COMPONENTS_ALL runtime system development)
+set(CPACK_COMPONENTS_ALL runtime system gcc development)
 set(CPACK_COMPONENT_RUNTIME_GROUP program)
 set(CPACK_COMPONENT_SYSTEM_GROUP program)
+set(CPACK_COMPONENT_GCC_GROUP program)
 
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_NAME postrider)
 set(CPACK_DEBIAN_PROGRAM_DESCRIPTION "The relay, workers, dashboard and command line.")
@@ -58,7 +73,7 @@ set(CPACK_DEBIAN_PROGRAM_PACKAGE_CONTROL_EXTRA conffiles postinst prerm postrm)
 list(TRANSFORM CPACK_DEBIAN_PROGRAM_PACKAGE_CONTROL_EXTRA PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpostrider-dev)
-set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++20 headers and static libraries.")
+set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++23 headers and static libraries.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # Client libraries are left to the application: find_package names those that its components need.
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libfmt-dev, libssl-dev, libhowardhinnant-date-dev")

@@ -11,6 +11,8 @@ from .files import SOURCE, run
 MACHINES = {62: "x86_64", 183: "aarch64"}
 # Debian and container images use the same names for these.
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
+# These come with the compiler, which is newer than Debian's.
+GCC_RUNTIME = ("libgcc_s.so.1", "libstdc++.so.6")
 
 
 class Target:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from .files import SOURCE, copy, run
-from .target import Target
+from .target import GCC_RUNTIME, Target
 
 CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 REQUIRED_BACKENDS = ("libpq", "libmariadb", "libsqlite3", "librdkafka", "libnats", "libhiredis",
@@ -66,6 +66,7 @@ class Tree:
         for plugin in (client.parent / "libmariadb3/plugin").glob("*.so"):
             copy(plugin, self.libraries / "libmariadb3/plugin" / plugin.name)
             self.add_dependencies_of(plugin)
+        run(self.build_setting("CMAKE_STRIP"), "--strip-unneeded", *(self.libraries / name for name in GCC_RUNTIME))
         copy(CA_BUNDLE, self.libraries / CA_BUNDLE.name)
 
     def add_dependencies_of(self, file: Path) -> dict[str, Path]:
@@ -104,6 +105,9 @@ class Tree:
             elif part["name"] == "sqlite":
                 title += "\n\nPostrider's scripts/fetch-sqlite builds it from the source in Debian 14's archive."
                 notice = Path(self.own_sqlite, "LICENSE.md")
+            elif part["name"] == "gcc":
+                title += "\n\nIts runtime libraries are the compiler's own. Their source is at https://gcc.gnu.org."
+                notice = self.target.path("/usr/share/doc/libstdc++6/copyright")
             sections.append(f"{title}\n\n{notice.read_text('utf-8')}")
         # The certificates are this system's, whatever the target is.
         certificates = run("dpkg-query", "--show", "--showformat=${Version}", "ca-certificates")

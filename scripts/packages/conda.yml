@@ -1,16 +1,16 @@
 # What `make`, `make demo` and `make test` take from conda-forge where apt cannot serve: see
-# scripts/toolchain. The versions are close to Debian's, on which CI runs. This list has no client of
+# scripts/toolchain. The libraries' versions are close to Debian's, on which CI runs. This list has no client of
 # RabbitMQ or NATS, so these two backends are left out.
 channels:
   - conda-forge
   - nodefaults
 dependencies:
   # Tools
-  - gxx=12
-  - clangxx=14
+  - gxx=16
+  - clangxx=22
   - binutils
   - mold
-  - cmake=3.31
+  - cmake=4.4
   - ninja
   - pkg-config
   - ccache
@@ -36,8 +36,4 @@ dependencies:
   - gmock=1.14
   - libpqxx=7
   - procps-ng
-  - psycopg=3
-  - psycopg2>=2.9
-  - pymysql
-  - python=3.11
-  - redis-py
+  - python=3.15

@@ -1,9 +1,9 @@
 #include "application/shared_transactions.hpp"
 
 #include <future>
+#include <stop_token>
 #include <utility>
 #include <vector>
-#include "base/stop_source.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -16,7 +16,7 @@ constexpr milliseconds max_wait_for_group{100};
 struct SharedTransactions::Group {
   std::vector<HandlerConnections::Message> messages;
   bool is_complete = false;  ///< Until then, the mutex guards this and the messages.
-  std::stop_source stop = make_stop_source();
+  std::stop_source stop;
   std::promise<bool> result;
   std::shared_future<bool> has_committed = result.get_future();
 };

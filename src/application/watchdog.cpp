@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <atomic>
 #include <future>
+#include <stop_token>
 #include <string>
 #include <thread>
 #include <vector>
-#include "base/stop_source.hpp"
 #include "service/executor.hpp"
 
 namespace postrider::app_parts {
@@ -28,7 +28,7 @@ JobOutcome timed_out() {
 /// One attempt. The mutex guards the members from `begun` to `is_overdue`.
 struct Watchdog::Message {
   std::string id, type;
-  std::stop_source stop = make_stop_source();
+  std::stop_source stop;
   Instant begun = system_clock().steady();  ///< It moves while the handler waits for a connection.
   std::optional<Instant> stopped_at;
   /// It is false in a shared transaction, whose time may have been used by another message.

@@ -28,7 +28,6 @@ postrider_library(base
     shortage.hpp shortage.cpp
     shared_in_process.hpp
     sigpipe_guard.hpp
-    stop_source.hpp
     system.hpp system.cpp
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <future>
+#include <stop_token>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/derived_id.hpp"
-#include "base/stop_source.hpp"
 #include "saga/code_journal.hpp"
 #include "saga/turn_step.hpp"
 
@@ -268,7 +268,7 @@ class OutsideStep final : public UserStep {
 
   // A thread cannot be stopped, so the code is asked to stop, and its attempt ends when it does.
   void call_in_time(std::packaged_task<void()> call) {
-    auto source = make_stop_source();
+    std::stop_source source;
     turn_.replay().attempt->stop = source.get_token();
     const std::stop_callback forward(ledger_.attempt().stop_token(),
                                      [&] { source.request_stop(); });

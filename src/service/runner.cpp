@@ -5,10 +5,9 @@
 #include <cstdint>
 #include <exception>
 #include <optional>
+#include <stop_token>
 #include <system_error>
 #include <utility>
-
-#include "base/stop_source.hpp"
 
 namespace postrider::service {
 namespace {
@@ -123,7 +122,7 @@ class Runner::Slot {
   const Reporter& reporter_;
   const std::string name_;
   std::shared_ptr<Service> service_;
-  std::stop_source stop_ = make_stop_source();
+  std::stop_source stop_;
   const Context context_;
   Next next_ = Next::at_once();
   bool has_stepped_ = false;

@@ -41,7 +41,7 @@ endif()
 if(TARGET postrider_store_mariadb)
   list(APPEND stores mysql mariadb)
 endif()
-set(python_handler /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/python/conformance_handler.py")
+set(python_handler "${POSTRIDER_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/python/conformance_handler.py")
 set(typescript_handler node "${work}/conformance_handler.mjs")
 set(go_handler "${work}/actor" conformance)
 

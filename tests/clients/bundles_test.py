@@ -45,4 +45,4 @@ class Tools(EmptyFolder):
             inbox<Queryable>((body) => body({ dialect: "postgres", query: (sql, values) => select(sql, values) }),
               (job, tx) => emit(tx, job.type));""")
         self.run_program("node", WORK / "node_modules/typescript/bin/tsc", "app.ts", "--noEmit", "--strict",
-                         "--target", "es2022", "--module", "commonjs", "--types", "node", "--skipLibCheck")
+                         "--target", "es2025", "--module", "commonjs", "--types", "node", "--skipLibCheck")

@@ -1,4 +1,4 @@
-"""The C++ client with other libraries and current compilers. contract_test.py has the setup."""
+"""The C++ client with other libraries and both compilers. contract_test.py has the setup."""
 
 import os
 import pathlib
@@ -11,7 +11,7 @@ from contract_test import DIALECT, HERE, PREFIX, SCHEMA, Fixture
 from harness import BUILD, SOURCE, need
 
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", "~/.cache")).expanduser() / "postrider"
-FLAGS = ["-std=c++20", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror",
+FLAGS = ["-std=c++23", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror",
          f"-I{SOURCE}/include", f"-I{SOURCE}/tests"]
 FOLDERS = "client store/postgres store/mariadb store/sqlite store/adoption store/sql store/common values base"
 
@@ -35,18 +35,14 @@ def from_conda_forge(package, *options):
     return folder
 
 
-def current_gcc():
-    return from_conda_forge("gxx_impl_linux-64=15") / "bin/x86_64-conda-linux-gnu-g++"
-
-
 def system_includes(*modules):
     return [flag.replace("-I", "-isystem") for flag in run("pkg-config", "--cflags", *modules).split()]
 
 
 class WithProgram(Fixture):
-    def check_program(self, name, flags, libraries, compiler="g++"):
+    def check_program(self, name, flags, libraries):
         program, url = db.folder / name, urllib.parse.urlsplit(db.url)
-        run(compiler, *FLAGS, *flags, "-fPIC", "-c", HERE / f"cpp/libraries/{name}.cpp", "-o", f"{program}.o")
+        run("g++", *FLAGS, *flags, "-fPIC", "-c", HERE / f"cpp/libraries/{name}.cpp", "-o", f"{program}.o")
         archives = [BUILD / f"src/{folder}/libpostrider_{folder.replace('/', '_')}.a" for folder in FOLDERS.split()]
         run("g++", f"{program}.o", "-o", program, *archives, *libraries,
             *run("pkg-config", "--libs", "libpq", "libmariadb", "sqlite3", "fmt", "openssl").split())
@@ -69,21 +65,19 @@ class Handles(WithProgram, unittest.TestCase):
 class Versions(WithProgram, unittest.TestCase):
     def test_each_major_version_of_libpqxx_shares_its_transaction(self):
         self.check_program("with_pqxx", [], ["-lpqxx"])
-        runtime = current_gcc().parents[1] / "lib"
         for version in ("7.10.5", "8.0.1"):
             with self.subTest(version):
                 self.setUp()
                 folder = from_conda_forge(f"libpqxx={version}", "--no-deps")
                 self.check_program("with_pqxx", ["-isystem", folder / "include"], [
-                    folder / "lib/libpqxx.so", runtime / "libstdc++.so.6", f"-Wl,-rpath,{folder}/lib:{runtime}"],
-                    current_gcc())
+                    folder / "lib/libpqxx.so", f"-Wl,-rpath,{folder}/lib"])
 
-    def test_all_headers_compile_after_qt_with_current_compilers(self):
+    def test_all_headers_compile_after_qt_with_both_compilers(self):
         headers = [file for file in (SOURCE / "include").rglob("*.hpp") if "conformance" not in file.name]
         source = db.folder / "headers.cpp"
         source.write_text("".join(f"#include <{name}>\n" for name in (
             "QObject", *headers, "clients/cpp/libraries/orders.hpp")) + "class Window { public slots: void show(); };")
         pqxx = from_conda_forge("libpqxx=8.0.1", "--no-deps") / "include"
-        for compiler in (current_gcc(), from_conda_forge("clangxx=21") / "bin/clang++"):
-            with self.subTest(compiler.name):
+        for compiler in (need("g++"), need("clang++-22")):
+            with self.subTest(compiler):
                 run(compiler, *FLAGS, "-fPIC", "-fsyntax-only", *system_includes("Qt6Core"), "-isystem", pqxx, source)

@@ -115,8 +115,8 @@ class Packages(EmptyFolder):
         (self.folder / "build/dist").symlink_to(DIST)
         (self.folder / "examples/python").mkdir(parents=True)
         (self.folder / "examples/python/first_job.py").write_text(first_program_of("python"))
-        self.environment |= {"HOME": str(self.folder), "PATH": "/usr/bin:/bin", "PIP_NO_INDEX": "1",
-                             "PIP_NO_CACHE_DIR": "1", "PIP_QUIET": "1"}
+        self.environment |= {"HOME": str(self.folder), "PATH": f"{sys.base_prefix}/bin:/usr/bin:/bin",
+                             "PIP_NO_INDEX": "1", "PIP_NO_CACHE_DIR": "1", "PIP_QUIET": "1"}
         script = 'make() { [[ $* == dist || $* == test ]]; }\n' + shown("README.md", "make dist")
         self.assert_welcomes("bash", "-ec", script, program="venv/bin/postrider")
 
@@ -124,7 +124,7 @@ class Packages(EmptyFolder):
         [package] = DIST.glob("postrider-*.tgz")
         (self.folder / "package.json").write_text("{}")
         self.run_program("npm", "install", "--offline", "--no-audit", "--no-fund", "--cache=npm-cache", package)
-        # The driver is the one that scripts/fetch-clients has compiled.
+        # The driver is the one that scripts/fetch-clients has installed.
         drivers = pathlib.Path(self.run_program(SOURCE / "scripts/fetch-clients", "--where").strip())
         (self.folder / "node_modules/better-sqlite3").symlink_to(drivers / "node_modules/better-sqlite3")
         (self.folder / "app.mjs").write_text(first_program_of("typescript"))

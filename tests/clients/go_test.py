@@ -9,9 +9,7 @@ from contract_test import HERE, PREFIX, SCHEMA, SOURCE, WORK
 
 
 def run(*command, cwd, **variables):
-    tools = subprocess.check_output([SOURCE / "scripts/fetch-clients", "--where"], text=True).strip()
-    subprocess.run(command, cwd=cwd, check=True,
-                   env=os.environ | variables | {"PATH": f"{tools}/go/bin:{os.environ['PATH']}"})
+    subprocess.run(command, cwd=cwd, check=True, env=os.environ | variables)
 
 
 class Api(unittest.TestCase):

@@ -199,8 +199,7 @@ class OtherPlatforms(ContainerTest):
 @unittest.skipUnless(LANGUAGE == "go", "only Go is compiled for a platform")
 class CrossBuilds(unittest.TestCase):
     def test_the_client_and_its_test_helpers_compile(self):
-        tools = subprocess.check_output([SOURCE / "scripts/fetch-clients", "--where"], text=True).strip()
         for system in ("windows", "darwin"):
-            environment = os.environ | {"GOOS": system, "PATH": f"{tools}/go/bin:{os.environ['PATH']}"}
+            environment = os.environ | {"GOOS": system}
             subprocess.run(["go", "build", ".", "./postridertest", "./postriderslog"], cwd=SOURCE / "clients/go",
                            env=environment, timeout=4 * TIMEOUT, check=True)

@@ -268,6 +268,11 @@ class EverydayValues(Channels):
                 self.assertRaisesRegex(InvalidPayload, "a second time", self.as_payload, [kind(a=given)], list[kind])
                 self.assertEqual(self.as_payload([{"a": given}], list[kind])[0].a, convert(given))
 
+    def test_an_alias_of_the_type_statement_is_read_as_its_value(self):
+        type Refunds = FullRefund | list[Refunds]
+        sent = [FullRefund(1), [FullRefund(2)]]
+        self.assertEqual(self.as_payload(sent, list[Refunds]), sent)
+
     def test_a_key_may_have_any_type_of_integers(self):
         level = enum.IntEnum("Level", "LOW HIGH")
         for kind, key in ((NewType("UserId", int), 7), (level, level.HIGH), (Literal[1, 2], 2)):
@@ -395,10 +400,7 @@ class Property(Channels):
         arrivals, count = 0, int(os.environ.get("VALUE_SEEDS", "600"))
         for seed in range(count):
             with self.subTest(seed=seed):
-                try:
-                    kind, make = generated(random.Random(seed), 3)
-                except pydantic.PydanticUserError:  # Before Python 3.12, a model cannot hold this TypedDict.
-                    continue
+                kind, make = generated(random.Random(seed), 3)
                 sent = make()
                 try:
                     arrived = self.as_payload(sent, kind)

@@ -75,13 +75,8 @@ class Client(NodeTest):
 class Orms(NodeTest):
     def test_the_other_adapters(self):
         folder = self.scratch()
-        fetched = subprocess.run([SOURCE / "scripts/fetch-orms"], stdout=subprocess.PIPE, text=True, check=False)
-        if fetched.returncode == os.EX_UNAVAILABLE and "CI" not in os.environ:
-            self.skipTest("scripts/fetch-orms needs micromamba")
-        fetched.check_returncode()
-        installed = fetched.stdout.strip()
+        installed = subprocess.check_output([SOURCE / "scripts/fetch-orms"], text=True).strip()
         (folder / "node_modules").symlink_to(f"{installed}/node_modules")
-        self.enterContext(mock.patch.dict(os.environ, PATH=f"{installed}/node/bin:{os.environ['PATH']}"))
         own = HERE / "typescript"
         for source in (own / "orms/orms_test.mts", own / "adapter_suite.mts", own / "database.mts"):
             shutil.copy(source, folder)
@@ -90,7 +85,7 @@ class Orms(NodeTest):
         # Generating needs no schema engine, which Prisma would download. The second variable turns off its telemetry.
         self.node("node_modules/prisma/build/index.js", "generate", folder=folder,
                   PRISMA_SCHEMA_ENGINE_BINARY="/bin/false", CHECKPOINT_DISABLE="1")
-        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types",
+        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2025", "--module", "nodenext", "--types",
                   "node", *([] if DIALECT == "postgres" else ["--noCheck"]), "orms_test.mts", folder=folder)
         self.passes("orms_test.mjs", folder=folder, NODE_PATH=str(WORK / "node_modules"))
 
@@ -103,7 +98,7 @@ class Frameworks(NodeTest):
             subprocess.check_output([SOURCE / "scripts/fetch-orms", "--frameworks"], text=True).strip())
         self.db = contract_test.db
         self.enterContext(mock.patch.dict(
-            os.environ, PATH=f"{self.installed.parent}/node/bin:{os.environ['PATH']}", DATABASE_URL=self.db.url,
+            os.environ, DATABASE_URL=self.db.url,
             NEXT_TELEMETRY_DISABLED="1", TMPDIR=self.enterContext(tempfile.TemporaryDirectory())))
 
     def project(self, name):
@@ -153,7 +148,7 @@ class Frameworks(NodeTest):
 
     def test_nest(self):
         folder = self.project("nest")
-        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types",
+        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2025", "--module", "nodenext", "--types",
                   "node", "--experimentalDecorators", "--emitDecoratorMetadata", "main.ts", folder=folder)
         self.assert_finishes_its_job_at_sigterm(folder, "main.js")
 

@@ -45,7 +45,7 @@ class Arm64(WithKafka, empty_databases.Postgres):
         if not DIST.exists():
             raise (AssertionError if os.environ.get("CI") else unittest.SkipTest)("run `make dist ARCH=arm64` first")
         super().setUp()
-        self.python = [need("qemu-aarch64"), "-L", SYSROOT, SYSROOT / "usr/bin/python3"]
+        self.python = [need("qemu-aarch64"), "-L", SYSROOT, SYSROOT / "opt/conda/bin/python3"]
 
     def install_wheel(self):
         """Returns the wheel's `postrider` command."""

@@ -148,7 +148,7 @@ class Dist(WithKafka, empty_databases.Postgres):
               postrider::enqueue(statements, postrider::JobType<>("report"));
               std::puts(statements.begin()->sql.c_str());
             }""")
-        self.run_program("g++", "-std=c++20", self.folder / "main.cpp", "-o", self.folder / "main", *flags.split())
+        self.run_program("g++", "-std=c++23", self.folder / "main.cpp", "-o", self.folder / "main", *flags.split())
         self.assertIn("postrider_enqueue_jobs", self.run_program(self.folder / "main"))
 
     def test_checksums_cover_every_file_and_notices_cover_every_library(self):

@@ -1,5 +1,6 @@
 """The wheel and the npm package of `make dist` that have no program."""
 
+import ensurepip
 import json
 import pathlib
 import sys
@@ -7,8 +8,8 @@ import zipfile
 
 from harness import BUILD, DIST, SOURCE, Deployment, need
 
-# The pip that Debian's python3-venv puts into each virtual environment.
-PIP = [f"{wheel}/pip" for wheel in pathlib.Path("/usr/share/python-wheels").glob("pip-*.whl")][:1]
+# The pip that Python puts into each virtual environment.
+PIP = [f"{wheel}/pip" for wheel in pathlib.Path(ensurepip.__file__).parent.glob("_bundled/pip-*.whl")]
 PYTHON_WRITER = """
 import sqlite3, postrider
 with sqlite3.connect("app.db") as db:

@@ -75,10 +75,10 @@ class Typescript(Release):
 class Go(Release):
     def go(self, verb, *words, cwd, **variables):
         """With the real path of the client, the compiler's cache has it already."""
-        program = self.passes(SOURCE / "scripts/fetch-clients", "--where").strip() + "/go/bin/go"
         module = cwd / "go.mod"
         module.write_text(re.sub(r"=> [./]+/clients/", f"=> {SOURCE}/clients/", module.read_text()))
-        return self.passes(program, verb, "-tags=libsqlite3", "-buildvcs=false", *words, cwd=cwd, **variables)
+        self.passes("go", "mod", "tidy", cwd=cwd)  # the step of UPGRADING.md
+        return self.passes("go", verb, "-tags=libsqlite3", "-buildvcs=false", *words, cwd=cwd, **variables)
 
     def test_examples(self):
         self.assertEqual(self.go("run", "./first_job", cwd=self.examples / "go"), OUTPUTS["first_job"])

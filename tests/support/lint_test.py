@@ -20,7 +20,7 @@ FAULTY = {
 FAULTY_ELSEWHERE = {
     "web/a.js": ("undeclared();\n", "no-undef"),
     "client/a.ts": ('export const count: number = "1";\n', "TS2322"),
-    "go/go.mod": ("module example\n\ngo 1.19\n", ""),
+    "go/go.mod": ("module example\n\ngo 1.27\n", ""),
     "go/a.go": ('package a\n\nimport "fmt"\n\nfunc A() { fmt.Printf("%d", "1") }\n', "wrong type string"),
     "go/b.go": ("package a\nfunc  B() {}\n", "gofmt"),
     "php/a.php": ("<?php\n\necho 1 +;\n", "Generic.PHP.Syntax"),
@@ -29,7 +29,7 @@ FAULTY_ELSEWHERE = {
 
 class Lint(unittest.TestCase):
     def setUp(self):
-        need("clang-tidy")
+        need("clang-tidy-22")
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copy(SOURCE / ".clang-tidy", self.root)
         self.write({".gitignore": ("build\n", ""), "build/lint/compile_commands.json": (json.dumps(

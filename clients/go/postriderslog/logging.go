@@ -1,5 +1,3 @@
-//go:build go1.21
-
 // Package postriderslog adds the running job or message to the records of log/slog.
 package postriderslog
 

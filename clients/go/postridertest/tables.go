@@ -140,7 +140,7 @@ func appliedSteps(records [][]string, known int) (map[int]bool, error) {
 
 // sortable pads the parts of a version, so that versions compare as strings.
 func sortable(dotted string) (padded string) {
-	for _, part := range strings.Split(dotted, ".") {
+	for part := range strings.SplitSeq(dotted, ".") {
 		padded += fmt.Sprintf("%9s", part)
 	}
 	return padded

@@ -13,12 +13,7 @@ from ._progress import HeldProgress
 from ._statements import Receipt
 from ._stores import Scope, Store
 
-if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this module with them.
-    import typing_extensions
-
-    AttemptPayload = typing_extensions.TypeVar("AttemptPayload", default=Any)
-else:
-    AttemptPayload = TypeVar("AttemptPayload")
+AttemptPayload = TypeVar("AttemptPayload", default=Any)
 
 Frame = dict[str, Any]
 MAX_CHECKPOINT_BYTES = 64 * 1024

@@ -180,7 +180,7 @@ def chosen_outcome(error: BaseException) -> Outcome | None:
     """A task group wraps an outcome in an exception group. It counts if the group holds nothing but outcomes."""
     if isinstance(error, Outcome):
         return error
-    if not any(kind.__name__ == "BaseExceptionGroup" for kind in type(error).__mro__):  # Python 3.10 lacks the class.
+    if not isinstance(error, BaseExceptionGroup):
         return None
-    outcomes = [chosen_outcome(each) for each in getattr(error, "exceptions", ())]
+    outcomes = [chosen_outcome(each) for each in error.exceptions]
     return outcomes[0] if outcomes and None not in outcomes else None

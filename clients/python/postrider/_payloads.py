@@ -7,7 +7,6 @@ import enum
 import functools
 import json
 import re
-import types
 import typing
 import uuid
 from collections import abc
@@ -45,8 +44,8 @@ def _built(kind: type, build: Callable[[], Any]) -> Any:
 
 
 def _read_text(kind: Any, text: str) -> Any:
-    if hasattr(kind, "fromisoformat"):  # Python 3.10 does not know the Z with which other languages end a time.
-        return _built(kind, lambda: kind.fromisoformat(re.sub("Z$", "+00:00", text)))
+    if hasattr(kind, "fromisoformat"):
+        return _built(kind, lambda: kind.fromisoformat(text))
     return _built(kind, lambda: kind(text))
 
 
@@ -186,7 +185,12 @@ def reader_of(kind: Any, known: dict[object, Reader]) -> Reader:
         return lambda value: _read_text(kind, _checked(value, "str", str))
     if hasattr(kind, "__supertype__"):  # NewType
         return reader_of(kind.__supertype__, known)
-    if origin in (typing.Union, types.UnionType):
+    if isinstance(kind, typing.TypeAliasType):
+        if kind not in known:
+            known[kind] = lambda value: known[kind](value)  # The alias may refer to itself.
+            known[kind] = reader_of(kind.__value__, known)
+        return known[kind]
+    if origin is typing.Union:
         readers = [reader_of(each, known) for each in arguments]
         if isinstance(known, LenientReaders) and type(None) in arguments:
             return lambda value: None if value is None else _read_union(readers, value)

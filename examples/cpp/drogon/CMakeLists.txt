@@ -1,5 +1,5 @@
 # Copy this folder to start a project of your own.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(drogon_shop LANGUAGES CXX)
 
 find_package(postrider 0.7 REQUIRED COMPONENTS app_postgres)

@@ -1,5 +1,5 @@
 # Copy this folder to start a project of your own.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(orders LANGUAGES CXX)
 
 set(POSTRIDER_GIT_URL "" CACHE STRING "Build Postrider from here, instead of using its package")

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """A participant without C++: the stock service of sagas.toml, behind a webhook.
 
     STOCK_TOKEN=… PARTICIPANT_TOKEN=… stock.py stock.db PORT http://127.0.0.1:7678

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Places an order and writes its confirmation mail in the same transaction.
 
     place_order.py NAME ADDRESS QUANTITY

@@ -1,6 +1,6 @@
 """Sends order events to the endpoints that customers have registered. See docs/jobs/customer-webhooks.md.
 
-It needs Python 3.11, httpx, standardwebhooks, sqlalchemy[asyncio] and aiosqlite. Run `python webhooks.py`.
+It needs httpx, standardwebhooks, sqlalchemy[asyncio] and aiosqlite. Run `python webhooks.py`.
 """
 
 import asyncio

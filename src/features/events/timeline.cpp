@@ -73,8 +73,11 @@ TimelineEntry unmatched_entry(const Explainer& explainer, const EventSummary& ev
   TimelineEntry entry;
   entry.at = event.routed_at;
   entry.state = event.routed_at ? "skipped" : "waiting";
-  entry.reasons = event.routed_at ? Reasons{Reason{"no_route", "No route matched the event."}}
-                                  : explainer.of_unrouted("");
+  if (event.routed_at) {
+    entry.reasons.push_back({"no_route", "No route matched the event."});
+  } else {
+    entry.reasons = explainer.of_unrouted("");
+  }
   return entry;
 }
 

@@ -10,7 +10,6 @@
 
 #include <functional>
 #include "base/allocator.hpp"
-#include "base/stop_source.hpp"
 #include "cli/every_store.hpp"
 #include "cli/identity_holder.hpp"
 #include "cli/session.hpp"
@@ -320,7 +319,7 @@ void look_at_all_stores(const DatabaseOptions& database, runtime::IdentityClaims
 
 ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
                     StopSignals& signals) {
-  auto stop = make_stop_source();
+  std::stop_source stop;
   signals.on_stop([stop]() mutable { stop.request_stop(); });
   std::atomic<bool> output_is_taken = false;
   const EveryStore how{.needs = Needs::store_and_routes,

@@ -9,7 +9,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/stop_source.hpp"
 #include "daemon/store_supervisor.hpp"
 #include "engine/shared_runner.hpp"
 #include "runtime/assembly/runtime.hpp"
@@ -59,8 +58,8 @@ class WorkerOfStores {
   const bool has_relay_;
   WorkerOptions options_;
   runtime::Declarations declared_;
-  std::stop_source stop_ = make_stop_source();
-  std::stop_source end_grace_ = make_stop_source();
+  std::stop_source stop_;
+  std::stop_source end_grace_;
   Mutex mutex_;
   std::string schedules_ POSTRIDER_GUARDED_BY(mutex_);
   std::set<engine::JobScheduler*> schedulers_ POSTRIDER_GUARDED_BY(mutex_);

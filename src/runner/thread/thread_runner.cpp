@@ -5,6 +5,7 @@
 #include <mutex>
 #include <optional>
 #include <shared_mutex>
+#include <stop_token>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -12,7 +13,6 @@
 #include <postrider/runner/thread.hpp>
 
 #include "base/assert.hpp"
-#include "base/stop_source.hpp"
 #include "runner/thread/handler_scope.hpp"
 
 namespace postrider {
@@ -80,7 +80,7 @@ struct ThreadRunner::Running {
 
   const Task task;
   const std::shared_ptr<Link> link;
-  std::stop_source stop = make_stop_source();
+  std::stop_source stop;
   Attempt attempt{task, *link, stop.get_token()};
   // The runner's mutex guards these.
   std::optional<Instant> stop_asked_at;

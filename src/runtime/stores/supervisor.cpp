@@ -5,9 +5,9 @@
 #include <map>
 #include <mutex>
 #include <set>
+#include <stop_token>
 #include <utility>
 
-#include "base/stop_source.hpp"
 #include "config/stores.hpp"
 #include "runtime/adoption/reading_session.hpp"
 #include "runtime/stores/open_work.hpp"
@@ -66,7 +66,7 @@ class SupervisedStore final : public service::Service {
   }
 
   Result<service::Next> step(const service::Context& context) override {
-    auto stop = make_stop_source();
+    std::stop_source stop;
     const auto generation = begin(stop);
     if (!generation) return service::Next::done();
     const std::stop_callback forward(context.stop, [&stop] { stop.request_stop(); });

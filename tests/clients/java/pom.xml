@@ -5,13 +5,14 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>io.postrider</groupId>
   <artifactId>tests</artifactId>
   <version>0</version>
   <properties>
+    <java.version>25</java.version>
     <!-- Later versions have no open-source licence. -->
     <liquibase.version>4.33.0</liquibase.version>
   </properties>

@@ -292,9 +292,7 @@ test("with better-sqlite3, other code never finds a synchronous step's transacti
   assert.deepEqual([[...seen], getSaga(own, flow, 1)?.id, getSaga(own, flow, "1")?.result], [[false], id, null]);
 });
 
-const oldTimers = process.version.startsWith("v18.") && "the mock timers of Node.js 18 have no unref()";
-
-test("a worker whose sagas get no connection says so once", { skip: oldTimers }, async (t) => {
+test("a worker whose sagas get no connection says so once", async (t) => {
   const warnings: string[] = [];
   const worker = new Worker({ ...names, logger: { warn: (text: string) => void warnings.push(text), error() {} } });
   let asked = 0;

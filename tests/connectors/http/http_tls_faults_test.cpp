@@ -57,7 +57,7 @@ class HttpTlsFaults : public ::testing::Test {
   Outcome outcome_of(const Wishes& wishes) {
     std::filesystem::remove(folder_.file("port"));
     const auto files = authority_.issue("endpoint", wishes.certificate);
-    ChildProcess endpoint({"/usr/bin/python3", "-c", program, files.certificate_file,
+    ChildProcess endpoint({POSTRIDER_TEST_PYTHON, "-c", program, files.certificate_file,
                            files.key_file, folder_.file("port"), wishes.client_ca, wishes.location},
                           {}, folder_.file("output"));
     std::string port;

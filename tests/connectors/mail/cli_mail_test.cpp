@@ -25,7 +25,7 @@ TEST(MailExample, An_order_is_confirmed_by_mail_and_a_wrong_address_is_a_dead_le
   shop.variables["SMTP_URL"] = server.url();
   const auto order = [&](const std::string& address, const std::string& quantity) {
     return shop
-        .run_program({"/usr/bin/python3", example + "place_order.py", "Zoë", address, quantity})
+        .run_program({POSTRIDER_TEST_PYTHON, example + "place_order.py", "Zoë", address, quantity})
         .code;
   };
   ASSERT_EQ(shop.run({"migrate"}).code, 0);

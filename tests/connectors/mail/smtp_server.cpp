@@ -9,7 +9,7 @@ namespace postrider::testing {
 SmtpServer::SmtpServer(std::vector<std::string> settings) {
   settings.insert(
       settings.begin(),
-      {"/usr/bin/python3", POSTRIDER_TEST_SOURCE_DIR "/tests/connectors/mail/smtp_server.py",
+      {POSTRIDER_TEST_PYTHON, POSTRIDER_TEST_SOURCE_DIR "/tests/connectors/mail/smtp_server.py",
        std::to_string(port()), folder().path()});
   start(std::move(settings), "ready\n");
 }

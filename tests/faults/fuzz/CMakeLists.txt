@@ -19,12 +19,13 @@ else()
     DEPENDS broker_common config core publisher_common store_common test_mariadb store_mariadb
     ONE_PROCESS ON)
   target_link_libraries(properties_test PRIVATE "${POSTRIDER_RAPIDCHECK}")
+  target_compile_options(properties_test PRIVATE -Wno-deprecated-declarations) # RapidCheck uses std::aligned_storage.
   set_tests_properties(properties_test PROPERTIES
     FIXTURES_REQUIRED mariadb
     ENVIRONMENT "RC_PARAMS=seed=1 max_success=200;POSTRIDER_TEST_MARIADB=${POSTRIDER_MARIADB_FOLDER}")
 endif()
 
-file(GLOB clang_runtimes /usr/lib/llvm-*/lib/clang/*/lib/linux)
+file(GLOB clang_runtimes /usr/lib/llvm-22/lib/clang/*/lib/linux)
 find_library(POSTRIDER_LIBFUZZER clang_rt.fuzzer-${CMAKE_SYSTEM_PROCESSOR} PATHS ${clang_runtimes})
 if(NOT POSTRIDER_LIBFUZZER OR POSTRIDER_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   message(STATUS "No fuzzers: they need libFuzzer, g++ and a preset without sanitizers")

@@ -26,9 +26,10 @@ FAIL_ONCE = """
 
 
 def command_of(program: str) -> list[str | Path]:
-    """Drogon needs Debian 13's C library, and so its loader. Other libraries come from this system."""
+    """Drogon needs Debian 13's C library, and so its loader. Other libraries come from GCC and this system."""
     [loader] = (SOURCE / "build/sysroot-trixie").glob("usr/lib/*-linux-gnu/ld-linux-*")
-    return [loader, "--library-path", loader.parent, PROGRAMS / program]
+    runtime = Path(subprocess.check_output(["g++", "-print-file-name=libstdc++.so.6"], text=True).strip())
+    return [loader, "--library-path", f"{runtime.parent}:{loader.parent}", PROGRAMS / program]
 
 
 class Writing(administered.Administered):

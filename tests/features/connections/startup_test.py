@@ -5,6 +5,7 @@ import os
 import re
 import socket
 import subprocess
+import sys
 import threading
 from collections.abc import Iterator
 from typing import Any
@@ -16,7 +17,7 @@ from own_servers import BUILD, PATIENCE, PROGRAM, SOURCE, eventually, need
 
 POOL_SIZE = 5
 WORK = BUILD / "tests/clients/work"
-CLIENTS = {"python": ["/usr/bin/python3", SOURCE / "tests/clients/python/conformance_handler.py"],
+CLIENTS = {"python": [sys.executable, SOURCE / "tests/clients/python/conformance_handler.py"],
            "typescript": ["node", WORK / "conformance_handler.mjs"], "go": [WORK / "actor", "conformance"]}
 
 
@@ -159,7 +160,7 @@ class OnPostgres(Outages):
     def test_a_worker_that_idles_in_an_outage_has_failed(self) -> None:
         code = "import postrider as p; p._session.FIRST_FETCH_SECONDS = 2; p.Worker().work(idle_timeout=0)"
         with self.outage("down"):
-            worker = self.start("-c", code, program="/usr/bin/python3")
+            worker = self.start("-c", code, program=sys.executable)
             self.assertEqual(worker.wait(PATIENCE), 1)
         self.assertIn("the idle timeout passed", worker.log())
 

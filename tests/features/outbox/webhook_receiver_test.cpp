@@ -75,7 +75,7 @@ TEST_F(WebhookReceiver, The_lines_for_Python_verify_what_is_sent) {
 
   TemporaryFolder folder("python");
   ChildProcess python(
-      {"/usr/bin/python3", POSTRIDER_TEST_SOURCE_DIR "/tests/features/outbox/verify_webhook.py",
+      {POSTRIDER_TEST_PYTHON, POSTRIDER_TEST_SOURCE_DIR "/tests/features/outbox/verify_webhook.py",
        old_secret, request.header("webhook-id"), request.header("webhook-timestamp"),
        request.header("webhook-signature"), request.body},
       {}, folder.file("output"));

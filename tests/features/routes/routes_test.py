@@ -6,6 +6,7 @@ The conformance suite checks RabbitMQ and Kafka, and aws_test.py checks SQS and 
 import json
 import socket
 import subprocess
+import sys
 
 import redis
 
@@ -154,7 +155,7 @@ class Routes(Deployment):
     def test_mail_logs_in_and_names_the_sender_without_a_recipient(self):
         self.make_certificate()
         port = unused_port()
-        self.serve("/usr/bin/python3", SOURCE / "tests/connectors/mail/smtp_server.py", str(port), ".", "starttls=1",
+        self.serve(sys.executable, SOURCE / "tests/connectors/mail/smtp_server.py", str(port), ".", "starttls=1",
                    "certificate=cert.pem", "key=key.pem", "password=c4n4ry", ready="ready")
         for login, sender, code, expected in [("", "shop", 1, "auth_failed"),
                                               ("relay%40shop.example:c4n4ry2@", "shop", 1, "auth_failed"),

@@ -11,7 +11,7 @@ import signal
 import subprocess
 import uuid
 
-import seccomp
+import pyseccomp as seccomp
 
 from harness import BUILD, JOB_ROUTE, PATIENCE, SOURCE, Deployment, eventually, need
 

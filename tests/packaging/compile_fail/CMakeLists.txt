@@ -47,7 +47,7 @@ set(cases
   saga_undo_captures_result.cpp
   saga_without_undo.cpp)
 
-set(compile "${CMAKE_CXX_COMPILER}" -std=c++20 "-I${PROJECT_SOURCE_DIR}/include"
+set(compile "${CMAKE_CXX_COMPILER}" -std=c++23 "-I${PROJECT_SOURCE_DIR}/include"
     "-I${PROJECT_SOURCE_DIR}/tests")
 
 # The reverse: the flags that the releases accept. Only handlers and libpqxx have ever needed RTTI.

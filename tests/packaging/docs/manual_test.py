@@ -28,7 +28,8 @@ ZSH = r"""
 class Manual(Deployment):
     def setUp(self):
         super().setUp()
-        self.environment |= {"PATH": f"{BUILD}/bin:/usr/bin:/bin", "HOME": str(self.folder), "TERM": "xterm"}
+        self.environment |= {"PATH": f"{BUILD}/bin:{SOURCE}/build/python/bin:/usr/bin:/bin", "HOME": str(self.folder),
+                             "TERM": "xterm"}
 
     def test_the_reference_is_current(self):
         reference = SOURCE / "docs/reference"

@@ -104,9 +104,9 @@ class SqliteProducers : public ::testing::Test {
 };
 
 TEST_F(SqliteProducers, Python_s_own_sqlite3_is_enough) {
-  if (lacks(workshop_, {"/usr/bin/python3", "--version"}, "python3")) return;
-  expect_refused_without_a_row({"/usr/bin/python3", producer("sqlite_producer.py")});
-  expect_delivered_as_written({"/usr/bin/python3", producer("sqlite_producer.py")});
+  if (lacks(workshop_, {POSTRIDER_TEST_PYTHON, "--version"}, "python3")) return;
+  expect_refused_without_a_row({POSTRIDER_TEST_PYTHON, producer("sqlite_producer.py")});
+  expect_delivered_as_written({POSTRIDER_TEST_PYTHON, producer("sqlite_producer.py")});
 }
 
 TEST_F(SqliteProducers, The_sqlite3_shell_is_enough) {
@@ -160,13 +160,13 @@ class PostgresProducers : public ::testing::Test {
 };
 
 TEST_F(PostgresProducers, Python_with_psycopg2_is_enough) {
-  if (lacks(workshop_, {"/usr/bin/python3", "-c", "import psycopg2"}, "python3-psycopg2")) return;
-  expect_delivered_as_written({"/usr/bin/python3", producer("postgres_producer.py")});
+  if (lacks(workshop_, {POSTRIDER_TEST_PYTHON, "-c", "import psycopg2"}, "psycopg2")) return;
+  expect_delivered_as_written({POSTRIDER_TEST_PYTHON, producer("postgres_producer.py")});
 }
 
 TEST_F(PostgresProducers, Python_s_refused_order_leaves_no_row) {
-  if (lacks(workshop_, {"/usr/bin/python3", "-c", "import psycopg2"}, "python3-psycopg2")) return;
-  expect_refused_without_a_row({"/usr/bin/python3", producer("postgres_producer.py")});
+  if (lacks(workshop_, {POSTRIDER_TEST_PYTHON, "-c", "import psycopg2"}, "psycopg2")) return;
+  expect_refused_without_a_row({POSTRIDER_TEST_PYTHON, producer("postgres_producer.py")});
 }
 
 TEST_F(PostgresProducers, Psql_is_enough) {

@@ -88,7 +88,7 @@ if(TARGET example_first_app)
   package_project(the_program_of_the_readme ../../../examples/cpp/first_app PART library
     TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
     "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
-    SHOP=shop /usr/bin/python3 -B -m unittest first_app_test)
+    SHOP=shop "${POSTRIDER_PYTHON}" -B -m unittest first_app_test)
 endif()
 
 # The order service, with each way to get the library. What was built then places some orders.
@@ -97,7 +97,7 @@ if(TARGET example_orders)
   set(place_orders
     TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
     "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
-    ORDERS=orders /usr/bin/python3 -B -m unittest orders_test.OnPostgres.test_it_runs_until_sigterm)
+    ORDERS=orders "${POSTRIDER_PYTHON}" -B -m unittest orders_test.OnPostgres.test_it_runs_until_sigterm)
   set(without_others SQLITE MARIADB KAFKA NATS REDIS RABBITMQ HTTP)
   list(TRANSFORM without_others REPLACE ".+" "-DPOSTRIDER_WITH_\\0=OFF")
   package_project(the_order_service_by_find_package ${orders} ${place_orders})

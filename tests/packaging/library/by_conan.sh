@@ -7,7 +7,7 @@ source=$1 work=$2
 "$source/scripts/fetch-venv" conan
 conan=$(dirname "$("$source/scripts/fetch-venv" conan --where)")/conan
 export CONAN_HOME="$work/home" PYTHONDONTWRITEBYTECODE=1
-set -- --no-remote -s build_type=Debug -s compiler.cppstd=20 -o 'postrider/*:with_postgres=False' \
+set -- --no-remote -s build_type=Debug -s compiler.cppstd=23 -o 'postrider/*:with_postgres=False' \
   -c tools.cmake.cmaketoolchain:generator=Ninja
 "$conan" profile detect --force
 "$conan" create "$source/packaging/conan" "$@"

@@ -25,7 +25,7 @@ class Dependencies(unittest.TestCase):
     def configure(self, component: str, *options: str, before: str = "", after: str = "", status: int = 0) -> str:
         """Returns CMake's output on one line."""
         (self.folder / "CMakeLists.txt").write_text(f"""
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(mine LANGUAGES CXX)
             {before}
             add_subdirectory("{SOURCE}" postrider)

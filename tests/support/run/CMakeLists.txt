@@ -19,6 +19,6 @@ target_link_libraries(planted-leftovers PRIVATE postrider_test_marks postrider::
 set_target_properties(planted-leftovers
   PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 add_test(NAME find_leftovers_self_test
-         COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/find-leftovers"
+         COMMAND "${POSTRIDER_PYTHON}" "${PROJECT_SOURCE_DIR}/scripts/find-leftovers"
                  --self-test $<TARGET_FILE:planted-leftovers>)
 set_tests_properties(find_leftovers_self_test PROPERTIES TIMEOUT 60)

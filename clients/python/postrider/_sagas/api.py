@@ -3,9 +3,10 @@
 import functools
 import inspect
 import json
+from annotationlib import Format
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
+from typing import Any, Generic, TypeVar, cast, overload
 
 from .._attempt import Attempt, Handler
 from .._calls import is_async
@@ -24,12 +25,7 @@ from .typed import annotations_of, check_renames, presumed
 from .user_steps import NO_INPUT, Outside, Transaction, UserCode, current_step
 from .values import MAX_VALUE_BYTES, Entry, Signal, StepInfo, check_name, check_queue, check_saga_name, json_of
 
-if TYPE_CHECKING:
-    import typing_extensions
-
-    Tx = typing_extensions.TypeVar("Tx", default=Any)
-else:
-    Tx = TypeVar("Tx")
+Tx = TypeVar("Tx", default=Any)
 In = TypeVar("In")
 Out = TypeVar("Out")
 T = TypeVar("T")
@@ -54,7 +50,7 @@ class SagaDefinition(Generic[In, Out]):
         is_ours = str(getattr(connect, "__module__", "")).startswith("postrider.")
         if is_async(function) and is_ours and not isinstance(connect, PerStore):
             raise TypeError("Django has no asynchronous transactions. Define the saga with `def`, not `async def`.")
-        inspect.signature(function).bind("saga", "input")
+        inspect.signature(function, annotation_format=Format.FORWARDREF).bind("saga", "input")
         self.function, self._connect, self._client = function, connect, client
         self._pipeline, self._neighbours = pipeline, neighbours
         self._is_async, (self._input, self._result) = is_async(function), annotations_of(function)

@@ -1,6 +1,5 @@
 """One run of a saga's function: it replays the journal, performs new steps, and ends, waits or compensates."""
 
-import builtins
 import contextvars
 import inspect
 import time
@@ -55,9 +54,9 @@ class Step(Protocol):
 
 
 def refusal_in(error: BaseException) -> Refused | None:
-    """A TaskGroup wraps the refusal of a step in a group of one. Python 3.10 has no such groups."""
-    while isinstance(error, getattr(builtins, "BaseExceptionGroup", ())) and len(cast(Any, error).exceptions) == 1:
-        error = cast(Any, error).exceptions[0]
+    """A TaskGroup wraps the refusal of a step in a group of one."""
+    while isinstance(error, BaseExceptionGroup) and len(error.exceptions) == 1:
+        error = error.exceptions[0]
     return error if isinstance(error, Refused) else None
 
 

@@ -6,6 +6,7 @@ import functools
 import inspect
 import json
 import typing
+from annotationlib import Format
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -51,6 +52,8 @@ def _is_plain(kind: Any, seen: frozenset[int] = frozenset()) -> bool:
         return all(type(each) in JSON_TYPES for each in typing.get_args(kind))
     if hasattr(kind, "__required_keys__"):
         return all(_is_plain(each, seen | {id(kind)}) for each in typing.get_type_hints(kind).values())
+    if isinstance(kind, typing.TypeAliasType):
+        return _is_plain(kind.__value__, seen | {id(kind)})
     if origin is None:
         return _is_plain(kind.__supertype__, seen) if hasattr(kind, "__supertype__") else kind in JSON_TYPES
     arguments = typing.get_args(kind)
@@ -70,7 +73,7 @@ def presumed(kind: type) -> Declared | None:
 
 def annotations_of(function: Callable[..., object]) -> tuple[Declared | None, Declared | None]:
     """Those of the input and of the result. JSON needs none, and a type that it cannot carry is ignored."""
-    signature = inspect.signature(function)
+    signature = inspect.signature(function, annotation_format=Format.FORWARDREF)
     parameters = list(signature.parameters.values())[1:2]
     scope = getattr(inspect.unwrap(function), "__globals__", {})
 

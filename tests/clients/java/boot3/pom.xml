@@ -12,6 +12,9 @@
   <artifactId>boot3</artifactId>
   <version>0</version>
   <packaging>pom</packaging>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.postrider</groupId>

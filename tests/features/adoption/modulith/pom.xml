@@ -5,14 +5,14 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>test</groupId>
   <artifactId>modulith-shop</artifactId>
   <version>0</version>
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <modulith.version>2.1.1</modulith.version>
   </properties>
   <dependencies>

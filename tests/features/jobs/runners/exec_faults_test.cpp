@@ -179,7 +179,7 @@ TEST_F(ExecFaults, F128_a_flood_of_output_leaves_the_worker_unharmed) {
 
 TEST_F(ExecFaults, F128_a_command_that_opens_everything_meets_its_limit) {
   auto limited = options("");
-  limited.command = {"/usr/bin/python3", "-c",
+  limited.command = {POSTRIDER_TEST_PYTHON, "-c",
                      "import os\nwhile True: os.open('/dev/null', os.O_RDONLY)"};
   limited.most_open_files = 32;
   EXPECT_EQ(words_of(end_of(limited)), "fail exit_1");

@@ -262,7 +262,7 @@ TEST_F(ExecRunner, limits_hold_for_the_command) {
 
 TEST_F(ExecRunner, a_command_over_its_memory_limit_is_an_ordinary_failure) {
   auto limited = options("");
-  limited.command = {"/usr/bin/python3", "-c", "bytes(1 << 30)"};
+  limited.command = {POSTRIDER_TEST_PYTHON, "-c", "bytes(1 << 30)"};
   limited.most_memory_bytes = 256U << 20U;
   EXPECT_EQ(words_of(end_of(limited)), "fail exit_1");
 }

@@ -43,7 +43,7 @@ class HttpTls : public ::testing::Test {
                      const std::string& ca_file) {
     std::filesystem::remove(folder_.file("port"));
     const auto files = authority_.issue("endpoint", wish);
-    ChildProcess endpoint({"/usr/bin/python3", "-c", endpoint_program, files.certificate_file,
+    ChildProcess endpoint({POSTRIDER_TEST_PYTHON, "-c", endpoint_program, files.certificate_file,
                            files.key_file, folder_.file("port")},
                           {}, folder_.file("output"));
     std::string port;

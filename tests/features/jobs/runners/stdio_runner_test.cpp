@@ -28,7 +28,7 @@ class StdioRunnerTest : public ::testing::Test {
  protected:
   void SetUp() override {
     StdioOptions options;
-    options.command = {"/usr/bin/python3", "-B", POSTRIDER_REFERENCE_HANDLER};
+    options.command = {POSTRIDER_TEST_PYTHON, "-B", POSTRIDER_REFERENCE_HANDLER};
     options.environment = marks_of_run();
     options.environment["CONFORMANCE_DIR"] = folder_.path();
     auto made = make_stdio_runner(std::move(options), desk_);

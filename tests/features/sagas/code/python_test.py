@@ -463,6 +463,16 @@ class InTransaction(unittest.TestCase):
         with self.assertRaises(postrider.InvalidPayload):
             client.start_saga(self.db, definition, 2, {"a": 7})
 
+    def test_an_annotation_may_be_an_alias_or_a_name_that_only_the_type_checker_knows(self):
+        type Parcels = list[Parcel]
+
+        def flow(saga: OnlyForTheChecker, parcels: Parcels) -> list[OnlyForTheChecker]:  # noqa: F821
+            seen.append(parcels)
+
+        seen, parcels = [], [Parcel(3, datetime.date(2030, 1, 2))]
+        run_saga(self.worker, self.db, self.define(flow), 1, parcels)
+        self.assertEqual(seen, [parcels])
+
     def test_a_refusal_keeps_its_class_and_attributes_on_a_replay(self):
         def book(_):
             raise SoldOut(["b", 2])

@@ -1,6 +1,6 @@
 # An application that uses an installed Postrider. Nothing here knows where the repository is.
 # [find-package]
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(shop LANGUAGES CXX)
 
 find_package(postrider 0.1 CONFIG REQUIRED COMPONENTS sqlite file relay)

@@ -1,5 +1,5 @@
 # Every installed header alone, and every component in one program.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(everything LANGUAGES CXX)
 
 set(COMPONENTS "" CACHE STRING "The components of the installation, with commas")

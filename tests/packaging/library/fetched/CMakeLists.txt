@@ -1,6 +1,6 @@
 # An application that gets Postrider with FetchContent. The shop is that of ../consumer.
 # [fetch-content]
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(shop LANGUAGES CXX)
 
 include(FetchContent)

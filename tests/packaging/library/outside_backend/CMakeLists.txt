@@ -1,6 +1,6 @@
 # A publisher and a store that live outside of the repository, against the installed suites.
 # [find-testing]
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(spool LANGUAGES CXX)
 
 find_package(postrider 0.1 CONFIG REQUIRED COMPONENTS testing)

@@ -1,6 +1,6 @@
 # An application that has Postrider as a subdirectory. It is only configured, because ../fetched
 # already builds the library in this way.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(subdirectory LANGUAGES CXX)
 
 set(POSTRIDER "" CACHE PATH "The source tree")

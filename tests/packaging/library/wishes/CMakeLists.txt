@@ -1,5 +1,5 @@
 # What find_package says to a wish.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wishes LANGUAGES CXX)
 
 set(VERSION 0.1 CACHE STRING "The version that is asked for")
