@@ -220,10 +220,10 @@ MariadbQuery& MariadbQuery::bind_sql(const char* name, std::string sql) {
   return *this;
 }
 
-/// Our statements have no colon but before a parameter and in `:=`, and comments only before them.
+/// In our statements, a colon before a name is always a parameter, and comments only precede them.
 void MariadbQuery::render(std::string_view text, std::string& sql) const {
   for (std::size_t at = 0; at < text.size();) {
-    if (text[at] != ':' || text.substr(at).starts_with(":=")) {
+    if (text[at] != ':' || at + 1 == text.size() || !is_name_character(text[at + 1])) {
       sql += text[at++];
       continue;
     }

@@ -94,7 +94,9 @@ class PostgresQuery final : public Query {
       const auto word = rest.substr(colon, end - colon);
       const auto bound = numbered_.find(word);
       text.append(rest.substr(0, colon));
-      text.append(bound != numbered_.end() ? bound->second.c_str() : is_cast ? "::" : "NULL");
+      const bool is_parameter = !is_cast && word.size() > 1;
+      const std::string_view unbound = is_parameter ? "NULL" : word;
+      text.append(bound != numbered_.end() ? bound->second : unbound);
       rest.remove_prefix(colon + word.size());
     }
     return text.append(rest);

@@ -195,7 +195,7 @@ class Views(Case):
         for failures in (5, 6):
             flow.until(lambda _, failures=failures: any(f"attempt {failures}:" in line for line in flow.history))
             self.assertEqual(is_reported(), failures == 6)
-            db.hurry()
+            flow.fire_timers()
         flow.ends("completed")
         self.assertFalse(is_reported())
 
