@@ -35,25 +35,38 @@ std::int64_t unix_ms(Timestamp time) {
   return std::chrono::ceil<milliseconds>(time.time_since_epoch()).count();
 }
 
+/// Adds those of the ids that a stored message of the consumer has, whatever its source is.
+Result<void> add_stored_ids(Session& session, const std::string& consumer,
+                            const std::vector<std::string>& ids, std::set<std::string>& in_use) {
+  for (std::string source;;) {
+    const auto next = POSTRIDER_TRY(texts_of(
+        session.named("receipts_next_source").bind(":consumer", consumer).bind(":after", source)));
+    if (next.empty()) return {};
+    source = next.front();
+    const auto stored = POSTRIDER_TRY(texts_of(session.named("receipts_of_messages")
+                                                   .bind(":consumer", consumer)
+                                                   .bind(":source", source)
+                                                   .bind_list(":ids", ids)));
+    in_use.insert_range(stored);
+  }
+}
+
 /// Returns the message ids under which a job or a stored message could run again.
 Result<std::set<std::string>> ids_in_use(Session& session,
                                          const std::vector<OldReceipt>& receipts) {
-  std::set<std::string> consumers;
-  std::vector<std::string> ids;
+  std::map<std::string, std::vector<std::string>> ids_of_consumers;
   std::vector<Uuid> uuids;
   for (const auto& receipt : receipts) {
-    consumers.insert(receipt.consumer);
-    ids.push_back(receipt.message_id);
+    ids_of_consumers[receipt.consumer].push_back(receipt.message_id);
     if (const auto uuid = Uuid::parse(receipt.message_id)) uuids.push_back(*uuid);
   }
-  const std::vector<std::string> names(consumers.begin(), consumers.end());
-  const auto of_messages = POSTRIDER_TRY(texts_of(
-      session.named("receipts_of_messages").bind_list(":consumers", names).bind_list(":ids", ids)));
-  std::set<std::string> in_use(of_messages.begin(), of_messages.end());
+  std::set<std::string> in_use;
+  for (const auto& [consumer, ids] : ids_of_consumers)
+    POSTRIDER_TRY(add_stored_ids(session, consumer, ids, in_use));
   if (uuids.empty()) return in_use;
   const auto of_jobs =
       POSTRIDER_TRY(texts_of(session.named("receipts_of_jobs").bind_ids(":ids", uuids)));
-  in_use.insert(of_jobs.begin(), of_jobs.end());
+  in_use.insert_range(of_jobs);
   return in_use;
 }
 

@@ -24,12 +24,21 @@ WHERE e.id {in :ids}
     FROM {schema}{prefix}outbox_deliveries AS j
     WHERE j.event_seq = e.seq AND j.kind = 'job') > 0;
 
+-- name: receipts_next_source
+-- A stored message can have another source than its receipt. Index: inbox_messages_identity.
+SELECT m.source
+FROM {schema}{prefix}inbox_messages AS m {only_by_index inbox_messages_identity}
+WHERE m.consumer = :consumer
+  AND m.source > :after
+ORDER BY m.source
+LIMIT 1;
+
 -- name: receipts_of_messages
--- A handler can commit its receipt and fail afterwards. It reads these consumers' entries of the
--- index inbox_messages_identity.
+-- A handler can commit its receipt and fail afterwards. Index: inbox_messages_identity.
 SELECT m.message_id
 FROM {schema}{prefix}inbox_messages AS m {only_by_index inbox_messages_identity}
-WHERE m.consumer {in :consumers}
+WHERE m.consumer = :consumer
+  AND m.source = :source
   AND m.message_id {in :ids};
 
 -- name: receipts_renew
@@ -48,12 +57,11 @@ WHERE consumer = :consumer
   AND message_id {in :ids};
 
 -- name: receipts_delete_mariadb
--- The same. A scan would wait for the receipts of running handlers.
+-- The same, row by row. With IN, MariaDB would scan, and wait for the receipts of running handlers.
 DELETE r
-FROM {prefix}inbox_receipts AS r {by_primary_key}
-WHERE r.consumer = :consumer
-  AND r.source = :source
-  AND r.message_id {in :ids};
+FROM json_table(json_array :ids, '$[*]' COLUMNS (id VARCHAR(255) CHARACTER SET utf8mb4 PATH '$')) AS o
+  STRAIGHT_JOIN {prefix}inbox_receipts AS r {by_primary_key}
+    ON r.consumer = :consumer AND r.source = :source AND r.message_id = o.id;
 
 -- name: receipts_raise_horizon
 -- Primary key.
