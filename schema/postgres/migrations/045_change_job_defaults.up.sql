@@ -122,7 +122,7 @@ $$;
 -- key. That one is locked, so that it cannot start before the caller has committed. A job that has
 -- begun cannot keep it, because its checkpoint or its receipt may make it skip the new work. `chain`
 -- is the serial key that makes the new job wait for such a job, which could otherwise finish last.
-CREATE FUNCTION {schema}{prefix}outbox_take_unique_key(
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_take_unique_key(
   job_name text, job_key text, replaces boolean, INOUT chain text, OUT waiting uuid,
   OUT taken boolean)
 LANGUAGE plpgsql
