@@ -90,7 +90,7 @@ class Database:
         name = f"{name}_{os.getpid()}"
         if KIND == "sqlite":
             self.url = f"sqlite:{self.folder}/app.db"
-            self.connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None)
+            self.connection = sqlite3.connect(self.folder / "app.db", timeout=PATIENCE, isolation_level=None)
         else:
             port = int((BUILD / "tests/servers" / KIND / "address").read_text().split()[-1])
         if KIND == "postgres":

@@ -16,7 +16,7 @@ from examples_test import EmptyFolder, first_program_of
 from harness import PATIENCE, eventually, keep_log
 
 HANDLER = 'def welcome(job: postrider.Attempt) -> None:\n    print("Welcome,", job.payload["name"])\n'
-HANDLER_WITH_INBOX = '''@postrider.inbox(lambda: sqlite3.connect("app.db", 60))
+HANDLER_WITH_INBOX = '''@postrider.inbox(lambda: sqlite3.connect("app.db", timeout=60))
 def welcome(job, db):
     db.execute("INSERT INTO welcomed VALUES (?)", [job.id])
 '''
@@ -33,7 +33,7 @@ class FirstProgram(EmptyFolder):
             program.replace(HANDLER, HANDLER_WITH_INBOX).replace(", idle_timeout=1", ""))
 
     def connect(self):
-        return contextlib.closing(sqlite3.connect(self.folder / "app.db", PATIENCE))
+        return contextlib.closing(sqlite3.connect(self.folder / "app.db", timeout=PATIENCE))
 
     def count(self, rows):
         with self.connect() as db:

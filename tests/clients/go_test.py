@@ -5,7 +5,7 @@ import subprocess
 import unittest
 
 import contract_test
-from contract_test import HERE, PREFIX, SCHEMA, SOURCE, WORK
+from contract_test import HERE, PREFIX, SCHEMA, WORK
 
 
 def run(*command, cwd, **variables):

@@ -151,16 +151,20 @@ class EveryDriver(Jobs):
         self.assertEqual(self.listed(status="failed"), [job])
         db.cli("job", "retry", job)
         db.sql("UPDATE @outbox_deliveries SET percent = 40, note = 'page 2' WHERE generation = 2")
-        again = json.loads(db.cli("job", "enqueue", JOB, "--unique-key=k", "--format=json"))["id"]
-        self.assertEqual([again, self.enqueue(unique_key="k")], [job, job])
-        if KIND == "postgres":
-            self.assertEqual(db.sql(f"SELECT @postrider_enqueue('default', '{JOB}', '1', unique_key => 'k')"), [(job,)])
 
         self.assertEqual(self.job(job, "id", "status", "percent", "note", "errors"),
                          [job, "pending", 40, "page 2", [[1, "exit_1", "", "boom", "é\nboom"]]])
         self.assertEqual([self.listed(status="failed"), self.listed(key="k"), self.listed(queue="mail", limit=2)],
                          [[], [job], others[::-1]])
         self.assertEqual([len(self.listed(name=name)) for name in (JOB, "saga.order", "app")], [4, 1, 0])
+
+        successor = self.enqueue(unique_key="k")
+        again = json.loads(db.cli("job", "enqueue", JOB, "--unique-key=k", "--format=json"))["id"]
+        self.assertNotEqual(successor, job)
+        self.assertEqual([again, self.enqueue(unique_key="k")], [successor, successor])
+        if KIND == "postgres":
+            self.assertEqual(db.sql(f"SELECT @postrider_enqueue('default', '{JOB}', '1', unique_key => 'k')"),
+                             [(successor,)])
         self.assertTrue(self.actor.write("reschedule_job", id=job, delay_ms=HOUR_MS))
         self.assertEqual([self.actor.write("cancel_job", id=job) for _ in range(2)], [True, False])
         self.assertEqual(self.job(job, "status"), ["cancelled"])

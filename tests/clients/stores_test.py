@@ -42,6 +42,13 @@ ROUTES = '[[routes]]\nname = "notes"\nevents = ["done.*"]\nto = "file:{store}.js
     for name, event, job in (("charges", "charge", "charge"), ("replies", "saga.order.reply", "saga.order")))
 
 
+def is_running(pid: int) -> bool:
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except FileNotFoundError, ProcessLookupError:
+        return False
+
+
 class Tenants(Deployment):
     routes = ROUTES
 
@@ -228,11 +235,9 @@ class Ledger(Tenants):
             self.relay.process.kill()
             self.relay = self.start("relay", "--loop")
             return
-        ended = os.pidfd_open(self.worker)
-        self.addCleanup(os.close, ended)
         os.kill(self.app.pid if victim == "application" else self.worker, signal.SIGKILL)
         self.app.wait(PATIENCE)
-        self.assertTrue(select.select([ended], [], [], PATIENCE)[0])
+        eventually(lambda: not is_running(self.worker))
         self.start_worker()
 
     def delivered(self, store: str) -> list[tuple[str, str]]:

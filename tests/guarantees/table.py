@@ -140,6 +140,7 @@ def matches(names: str, name: str) -> bool:
 def promise_of(row: str, column: str, runner: str, store: str) -> Promise | None:
     promise: Promise | None = ROWS[row].promise
     for each in DIFFERENCES:
-        if all(map(matches, (each.rows, each.columns, each.runners, each.stores), (row, column, runner, store))):
+        if all(map(matches, (each.rows, each.columns, each.runners, each.stores), (row, column, runner, store),
+                   strict=True)):
             promise = each.promise
     return promise

@@ -14,7 +14,7 @@ import unittest
 from databases import KIND, PATIENCE, SOURCE, Database, eventually
 
 TASKS = """
-from django_tasks import task
+from django.tasks import task
 
 @task(takes_context=True, queue_name="slow", priority=5)
 async def second_time(context, *, value):
@@ -28,7 +28,7 @@ def broken():
 """
 RECONNECTING_JOBS = """
 from django.db import connection
-from django_tasks import task
+from django.tasks import task
 
 @task(queue_name="unlisted")
 def query(then_break):
@@ -180,7 +180,7 @@ class Project(unittest.TestCase):
             DATABASES["other"] = {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}
             POSTRIDER["OPENTELEMETRY"] = True
             TASKS["once"] = TASKS["default"] | {"OPTIONS": {"max_attempts": 1}}
-            TASKS["immediate"] = {"BACKEND": "django_tasks.backends.immediate.ImmediateBackend", "QUEUES": []}
+            TASKS["immediate"] = {"BACKEND": "django.tasks.backends.immediate.ImmediateBackend", "QUEUES": []}
             """)
         (self.project / "accounts/tests/test_flushed.py").write_text(FLUSHING_TEST)
         self.assertIn("Found 15 test(s)", self.manage("test", "--noinput", POSTRIDER="missing"))
@@ -214,7 +214,7 @@ class Project(unittest.TestCase):
                                   ("accounts:bonus", "pending"), ("accounts:welcome", "completed")])
         self.assertEqual(self.shell(f"""
             from accounts.elsewhere import broken, second_time
-            from django_tasks.exceptions import TaskResultDoesNotExist
+            from django.tasks.exceptions import TaskResultDoesNotExist
             good, bad = second_time.get_result({ids[0]!r}), broken.get_result({ids[1]!r})
             print(good.status, good.return_value, good.attempts, good.task.priority, good.kwargs == dict(value=[2**60]))
             print(bad.status, bad.attempts, bad.errors[0].exception_class.__name__,

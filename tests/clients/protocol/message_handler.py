@@ -16,7 +16,7 @@ def send(frame):
 
 
 def write_own_receipt(receipt):
-    with sqlite3.connect(FOLDER / "app.db", 60) as database:
+    with sqlite3.connect(FOLDER / "app.db", timeout=60) as database:
         database.execute("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
                          (receipt["consumer"], receipt["source"], receipt["message_id"],
                           bytes.fromhex(receipt["content_hash"])))

@@ -67,7 +67,7 @@ class PolyglotShop(ProgramTest):
                 self.start(name)
 
     def query(self, service, statement):
-        with contextlib.closing(sqlite3.connect(self.folder / f"{service}.db", TIMEOUT)) as database:
+        with contextlib.closing(sqlite3.connect(self.folder / f"{service}.db", timeout=TIMEOUT)) as database:
             return database.execute(statement).fetchall()
 
     def place_orders(self, count):

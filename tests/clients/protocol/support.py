@@ -130,7 +130,8 @@ class ProgramTest(unittest.TestCase):
         return receiver, self.await_record(receiver, "receiver_started")["from"]
 
     def sql(self, statement, *values):
-        with contextlib.closing(sqlite3.connect(self.folder / "app.db", TIMEOUT, isolation_level=None)) as database:
+        connection = sqlite3.connect(self.folder / "app.db", timeout=TIMEOUT, isolation_level=None)
+        with contextlib.closing(connection) as database:
             database.row_factory = sqlite3.Row
             return database.execute(statement, values).fetchall()
 

@@ -31,7 +31,7 @@ client = postrider.Client(**NAMES, inject=lambda headers: headers.update(injecte
 
 class Sqlite3:
     def connect(self):
-        connection = sqlite3.connect(URL.path, 60)
+        connection = sqlite3.connect(URL.path, timeout=60)
         connection.row_factory = sqlite3.Row
         return contextlib.closing(connection)
 

@@ -15,6 +15,8 @@ import types
 
 import postrider.testing  # noqa: F401
 
+asyncio.new_event_loop().close()
+
 # The standard library has now chosen its code for Linux. The client is imported again below.
 for name in [name for name in sys.modules if name.partition(".")[0] == "postrider"]:
     del sys.modules[name]
@@ -33,6 +35,7 @@ def unsupported(*_):
 
 hide(os, "pidfd_open eventfd memfd_create pipe2 sched_getaffinity splice unshare O_PATH")
 hide(signal, "pidfd_send_signal sigtimedwait sigwaitinfo SIGPWR SIGRTMIN")
+os.process_cpu_count = os.cpu_count  # It would need sched_getaffinity.
 hide(select, "epoll")
 sys.modules["ctypes"] = None  # the way to prctl
 if sys.platform == "win32":

@@ -25,7 +25,7 @@ worker = postrider.Worker()
 
 def connect() -> Any:
     if URL.scheme == "sqlite":
-        return contextlib.closing(sqlite3.connect(URL.path, 60))
+        return contextlib.closing(sqlite3.connect(URL.path, timeout=60))
     if URL.scheme == "postgresql":
         import psycopg
         return psycopg.connect(URL.geturl())

@@ -17,6 +17,7 @@ namespace {
 
 std::string moto_python() {
   const std::unique_ptr<FILE, int (*)(FILE*)> script(
+      // NOLINTNEXTLINE(bugprone-command-processor): the command is a constant.
       ::popen("'" POSTRIDER_TEST_SOURCE_DIR "/scripts/fetch-moto' --where", "r"), ::pclose);
   std::array<char, 4096> line{};
   if (!script || std::fgets(line.data(), static_cast<int>(line.size()), script.get()) == nullptr)

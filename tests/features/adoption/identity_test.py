@@ -52,7 +52,7 @@ class Identity:
         for table, mapping in tables.items():
             self.sql(f"""CREATE TABLE {table} (n integer PRIMARY KEY, uuid text, type text, payload text,
                            version integer, created_at bigint, sent boolean)""")
-            self.adopt("--map", mapping, table=table)
+            self.adopt("--map", mapping, "--yes", table=table)
             self.sql(f"INSERT INTO {table} VALUES (1, ?, 'order.{table}', '', 0, 1700000000, true)",
                      ID[:-1] + str(list(tables).index(table)))
 
@@ -82,7 +82,7 @@ class Identity:
     def test_rows_without_a_uuid_keep_their_ids_in_spite_of_later_rows_of_their_aggregate(self):
         self.sql("""CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text, aggregate_id text,
                       created_at bigint, sent boolean)""")
-        self.adopt()
+        self.adopt("--yes")
         self.sql("INSERT INTO app_outbox VALUES " +
                  ", ".join(f"({n}, 'order.a', '{n % 2}', '7', 1700000000, false)" for n in range(4)))
         ids = self.relay("id")

@@ -37,7 +37,8 @@ class OnPostgres(JdbcRecipe, application.Postgres):
 
 
 class OnMariadb(JdbcRecipe, application.Mariadb):
-    pass
+    def jdbc_url(self):
+        return super().jdbc_url() + "&sslMode=disable"
 
 
 class OnMysql(JdbcRecipe, application.Mysql):

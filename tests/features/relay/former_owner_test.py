@@ -144,7 +144,7 @@ class OnServer(FormerOwner):
 class OnSqlite(FormerOwner, empty_databases.Sqlite):
     def freeze(self, relay):
         """A relay that froze in a transaction would keep the whole file locked."""
-        with contextlib.closing(sqlite3.connect(self.folder / "old.db", PATIENCE)) as database:
+        with contextlib.closing(sqlite3.connect(self.folder / "old.db", timeout=PATIENCE)) as database:
             database.execute("BEGIN IMMEDIATE")
             super().freeze(relay)
             os.waitpid(relay.process.pid, os.WUNTRACED)

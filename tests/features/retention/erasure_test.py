@@ -9,7 +9,7 @@ import servers
 from harness import SAGA_ROUTE, Deployment, eventually
 from shop import Shop
 
-ADA, BOB = "Elm Street 17 c4n4ry", "Oak Lane 2 c4n4ry"
+ADA, BOB = "Elm Street 17", "Oak Lane 2"  # without a canary, as a handler makes them the detail of its failure
 ERASE_ADA = "erase", "--aggregate", "customer/ada"
 UNREAD = "outbox_events WHERE routed_at IS NULL AND seq NOT IN (SELECT event_seq FROM outbox_deliveries)"
 

@@ -19,7 +19,7 @@ worker = postrider.Worker()
 
 def connect():
     if URL.scheme == "sqlite":
-        return contextlib.closing(sqlite3.connect(URL.path, 60))
+        return contextlib.closing(sqlite3.connect(URL.path, timeout=60))
     if URL.scheme == "postgresql":
         return contextlib.closing(psycopg2.connect(URL.geturl()))
     return pymysql.connect(host=URL.hostname, port=URL.port, user=URL.username, database=URL.path[1:])

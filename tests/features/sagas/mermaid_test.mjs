@@ -13,23 +13,18 @@ if (!existsSync(new URL("installed", packages))) {
   console.log("Mermaid is not installed; run scripts/fetch-mermaid");
   process.exit(process.env.CI ? 1 : SKIPPED);
 }
-const { JSDOM } = await load("jsdom/lib/api.js");
-globalThis.window = new JSDOM().window;
-const mermaid = await load("mermaid/dist/mermaid.esm.min.mjs");
+const mermaid = await load("mermaid/dist/index.js");
 
 // The grammar is lenient: a stray character may split a line into further states without an error.
-// So what the parser has understood is counted, too.
+// So what has been drawn is counted, too.
 async function check(text) {
-  await mermaid.parse(text);
-  const { db } = await mermaid.mermaidAPI.getDiagramFromText(text);
-  const statements = text.match(/^ {2}\S/gm).length;
-  const understood = text.startsWith("sequence")
-    ? db.getActorKeys().length + db.getMessages().length
-    : db.getRootDoc().length;
-  assert.equal(understood, statements, text);
+  const { svg, warnings } = await mermaid.render("diagram", text);
+  const statements = text.match(/^ {2}(?!class)\S/gm).length;
+  assert.deepEqual([svg.match(/ data-ast=/g).length, warnings], [statements, []], text);
 }
 
-await assert.rejects(check('stateDiagram-v2\n  a --> b: Fault<"x">; v1\n'));
+await check('stateDiagram-v2\n  state "a" as a\n  a --> a: Fault\n');
+await assert.rejects(check('stateDiagram-v2\n  state "a" as a\n  a --> a: Fault<"x">; v1\n'));
 await assert.rejects(check("sequenceDiagram\n  participant a\n  a->>a: one; two\n"));
 
 let diagrams = 0;

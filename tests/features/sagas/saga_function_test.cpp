@@ -247,7 +247,7 @@ TEST_F(SagaFunction, Catching_everything_neither_ends_a_wait_nor_skips_an_undo) 
 TEST_F(SagaFunction, Commands_replies_and_children_have_their_types) {
   const postrider::SagaType<int, std::string> label{"label"};
   app.saga(label, [](auto& saga, int parcel) {
-    return saga.step("print", [=](auto) { return std::to_string(parcel); });
+    return saga.step("print", [=](const auto&) { return std::to_string(parcel); });
   });
   app.command([](sqlite3*, const Book&) -> postrider::StepAnswer<Booked> { return Booked{"red"}; });
   app.undo([&](sqlite3*, const Unbook& undo) { seen.push_back(std::to_string(undo.parcels)); });

@@ -48,7 +48,7 @@ class SagaParticipant(Deployment):
         return self.relay_until("SELECT id FROM saga_instances")
 
     def movements(self):
-        with contextlib.closing(sqlite3.connect(self.folder / "stock.db", PATIENCE)) as stock:
+        with contextlib.closing(sqlite3.connect(self.folder / "stock.db", timeout=PATIENCE)) as stock:
             return [items for (items,) in stock.execute("SELECT items FROM movements")]
 
     def test_a_repeated_command_takes_effect_once_and_is_undone(self):

@@ -103,8 +103,10 @@ class Mariadb(EveryServer, administered.OnMariadb):
     def test_the_rebuild_of_a_table_with_jobs_is_announced(self):
         self.recreate_at(21)
         self.write(1)
-        self.sql.run("""INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, status, available_at)
-                        SELECT id, seq, id, slot, 'out', 'pending', created_at FROM outbox_events""")
+        self.sql.run("""INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, status, available_at,
+                                                     retry_delays, timeout_ms, on_failed)
+                        SELECT id, seq, id, slot, 'out', 'pending', created_at, '[]', 1000, 'halt'
+                        FROM outbox_events""")
         for is_pending in (True, False):
             change = self.start("migrate")
             self.assertEqual(change.wait(PATIENCE), 0, change.log())

@@ -144,7 +144,7 @@ class Host(Deployment):
             self.assertIn(setting, unit)
         allowed = seccomp.SyscallFilter(seccomp.ERRNO(errno.EPERM))
         for call in self.system_calls(re.search(r"SystemCallFilter=(\S+)", unit)[1]):
-            with contextlib.suppress(RuntimeError):  # one of another architecture
+            with contextlib.suppress(OSError):  # one of another architecture
                 allowed.add_rule(seccomp.ALLOW, call)
         self.configure(JOB_ROUTE)
         self.emit()

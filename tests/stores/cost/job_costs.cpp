@@ -221,7 +221,7 @@ void check_routes(JobClient& client) {
 auto of_job_client(void (*turn)(JobClient&), int first_turns = 4) {
   return [turn, first_turns](JobDatabase& database, ManualClock& clock) -> Turn {
     const auto client = std::make_shared<JobClient>(database, clock);
-    const auto step = [client, turn] {
+    auto step = [client, turn] {
       client->now += milliseconds(1);
       turn(*client);
     };

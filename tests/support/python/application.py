@@ -78,7 +78,7 @@ class Sqlite(Application, Deployment):
     LOCAL_TIME, SET_ZONE = "datetime", None
 
     def writer(self):
-        connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None,
+        connection = sqlite3.connect(self.folder / "app.db", timeout=PATIENCE, isolation_level=None,
                                      check_same_thread=False)
         self.addCleanup(connection.close)
         return connection.cursor()

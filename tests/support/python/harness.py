@@ -261,7 +261,7 @@ class Deployment(unittest.TestCase):
         return process, link[0].strip(), Client(link[1], link[2])
 
     def database(self):
-        connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None)
+        connection = sqlite3.connect(self.folder / "app.db", timeout=PATIENCE, isolation_level=None)
         return contextlib.closing(connection)
 
     def sql(self, statement, *values):

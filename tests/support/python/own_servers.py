@@ -76,7 +76,7 @@ class Sqlite:
         return f"sqlite:{self.path}"
 
     def session(self):
-        return Session(sqlite3.connect(self.path, PATIENCE, isolation_level=None))
+        return Session(sqlite3.connect(self.path, timeout=PATIENCE, isolation_level=None))
 
 
 class ServerDatabase:

@@ -23,7 +23,8 @@ class Sharded(Deployment):
         return self
 
     def database(self):
-        return contextlib.closing(sqlite3.connect(self.folder / f"{self.chosen}.db", PATIENCE, isolation_level=None))
+        path = self.folder / f"{self.chosen}.db"
+        return contextlib.closing(sqlite3.connect(path, timeout=PATIENCE, isolation_level=None))
 
     def make_troubled_stores(self, more=""):
         """acme is healthy, birch has a paused route, cedar has an event to send, and delta is no database."""

@@ -3,7 +3,7 @@ from django.db.models import Sum
 from accounts.models import Account
 
 # [task]
-from django_tasks import task  # From Django 6.0 on: from django.tasks import task
+from django.tasks import task
 
 
 @task

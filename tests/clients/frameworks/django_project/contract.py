@@ -8,7 +8,7 @@ from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 from django.test import TestCase, TransactionTestCase
 from django.utils import timezone
-from django_tasks import signals, task, task_backends
+from django.tasks import signals, task, task_backends
 from opentelemetry import trace
 from opentelemetry.sdk.trace import TracerProvider
 

@@ -74,7 +74,7 @@ func TestACommitThatFailsCompletesNothingAndADuplicateSaysThatItsResultIsLost(t 
 	}))
 	for i, want := range []string{"retry exception ", "done  7", "done result_not_json "} {
 		run := postridertest.Call(t, worker, postrider.NewJob{Name: "a"}, postridertest.Attempt{Number: i + 1, JobID: "1"})
-		equal(t, fmt.Sprintf("%s %s %s", run.Outcome, run.Code, run.Result), want)
+		equal(t, fmt.Sprintf("%s %s %s", run.Outcome, run.Code, []byte(run.Result)), want)
 	}
 }
 

@@ -197,7 +197,7 @@ func TestRunJobsKeepsTheWorkersRulesWithAndWithoutATransaction(t *testing.T) {
 			var states []string
 			for _, each := range enqueued {
 				job := db.job(tx, each.ID)
-				states = append(states, fmt.Sprintf("%s %d %s%s", job.Status, job.Attempts, job.ErrorCode, job.Result))
+				states = append(states, fmt.Sprintf("%s %d %s%s", job.Status, job.Attempts, job.ErrorCode, []byte(job.Result)))
 			}
 			equal(t, states, []string{`completed 2 "a"`, `completed 0 "b"`, "failed 3 exception", `completed 0 "d"`, "pending 0 "})
 			equal(t, column(t, tx, "SELECT name FROM effects ORDER BY id"), []string{"d", "a", "b"})

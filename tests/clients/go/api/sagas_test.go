@@ -178,7 +178,7 @@ func TestFailEachStepReachesEachKindOfStep(t *testing.T) {
 	var runs []string
 	postridertest.FailEachStep(t, s.client, s.tx, s.worker, func(key string) postrider.NewSaga { return trialSaga.New(key, nil) },
 		func(run postrider.SagaRun) {
-			runs = append(runs, fmt.Sprintf("%v %s%s %v", run.Failure, run.FailureCode, run.Result, run.Undone))
+			runs = append(runs, fmt.Sprintf("%v %s%s %v", run.Failure, run.FailureCode, []byte(run.Result), run.Undone))
 		})
 	s.expect("{ } 42 []; {a refusal} injected []; {a error} retries_exhausted [a]; {b refusal} injected [a];"+
 		" {b error} timeout [b a]; {c refusal} injected [b a]; {d error} 42 []", strings.Join(runs, "; "))

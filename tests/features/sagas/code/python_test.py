@@ -470,7 +470,8 @@ class InTransaction(unittest.TestCase):
             seen.append(parcels)
 
         seen, parcels = [], [Parcel(3, datetime.date(2030, 1, 2))]
-        run_saga(self.worker, self.db, self.define(flow), 1, parcels)
+        definition = self.define(flow)
+        run_saga(self.worker, self.db, definition, 1, parcels)
         self.assertEqual(seen, [parcels])
 
     def test_a_refusal_keeps_its_class_and_attributes_on_a_replay(self):

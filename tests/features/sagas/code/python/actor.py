@@ -30,7 +30,7 @@ tenant = contextvars.ContextVar("tenant", default="")
 
 def connector():
     if DRIVER == "sqlite3":
-        return lambda: contextlib.closing(sqlite3.connect(URL.path, 60))
+        return lambda: contextlib.closing(sqlite3.connect(URL.path, timeout=60))
     if DRIVER == "pymysql":
         import pymysql
         # With TLS, PyMySQL reads every CA certificate of the system for each new connection.
