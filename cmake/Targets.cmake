@@ -206,7 +206,7 @@ endfunction()
 function(postrider_test_flags target)
   postrider_compile_flags(${target})
   target_compile_options(${target} PRIVATE -O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
-  if(NOT target STREQUAL "postrider_test_marks")
+  if(NOT target STREQUAL "postrider_test_marks" AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     target_precompile_headers(${target} REUSE_FROM postrider_test_marks)
   endif()
   target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/tests"

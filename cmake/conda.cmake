@@ -7,7 +7,7 @@ if(NOT CMAKE_CXX_COMPILER)
 endif()
 set(POSTRIDER_TEST_CLANG OFF CACHE FILEPATH "One compiler builds everything")
 
-# Clang 14 does not know where conda-forge keeps the headers of GCC 12.4's standard library.
+# Both compilers use the standard library of conda-forge's GCC.
 file(GLOB CMAKE_CXX_STANDARD_INCLUDE_DIRECTORIES
      "${conda}/include" "${conda}/lib/gcc/*/*/include/c++" "${conda}/lib/gcc/*/*/include/c++/*-conda-*")
 

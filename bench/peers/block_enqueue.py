@@ -3,7 +3,7 @@
 from block import Block, Figures, Goal
 from blocks import Bench
 from contestants import WORKERS
-from machine import BIN, CACHE, TOOLS, call, flags, sql
+from machine import BIN, CACHE, call, flags, sql
 
 BATCHES = 20
 # The worker whose tables are written, and the call that writes them.
@@ -23,7 +23,7 @@ def enqueue_many(bench: Bench, name: str) -> Figures:
     with bench.fresh(bench.with_jobs(worker, 0)) as (db, _):
         spent = bench.meter(broker=False)
         if function in ("enqueueMany", "addJobs"):
-            seconds = call(TOOLS / "node", CACHE / "node/enqueue.js", function, db, BATCHES, size)
+            seconds = call("node", CACHE / "node/enqueue.js", function, db, BATCHES, size)
         else:
             seconds = call(BIN / "enqueue", *flags(db=db, batches=BATCHES, size=size, **{"with": function}))
         return {"per_s": BATCHES * size / float(seconds), "postgres_us": spent([], count)["postgres_us"],

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
-from machine import BIN, CACHE, HERE, LIVE, POSTRIDER, PYTHON, TOOLS, Process, call, flags, free_port, sql
+from machine import BIN, CACHE, HERE, LIVE, POSTRIDER, PYTHON, Process, call, flags, free_port, sql
 from tables import payload
 
 Settings = dict[str, object]
@@ -73,7 +73,7 @@ class Debezium(Relay):
         lines = [f"{key}={value}\n" for key, value in (settings | self.settings).items()]
         (LIVE / "debezium.properties").write_text("".join(lines))
         target = CACHE / "debezium/target"
-        return Process("relay", TOOLS / "java", "-XX:+UseParallelGC", "-XX:+ExitOnOutOfMemoryError",
+        return Process("relay", "java", "-XX:+UseParallelGC", "-XX:+ExitOnOutOfMemoryError",
                        f"-Xms{self.heap_mib}m", f"-Xmx{self.heap_mib}m", "-cp",
                        f"{target}/classes:{target}/dependency/*", "Relay", "debezium.properties")
 
@@ -141,7 +141,7 @@ class River(Worker):
 class Graphile(Worker):
     family = "graphile"
     open_jobs = "SELECT count(*) FROM graphile_worker._private_jobs"
-    command = TOOLS / "node", CACHE / "node/graphile.js"
+    command = "node", CACHE / "node/graphile.js"
 
     def migrate(self, db: str) -> None:
         call(*self.command, "migrate", db)
@@ -204,7 +204,7 @@ class GoClient(PostriderWorker):
 class TypeScriptClient(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         return [stack.enter_context(
-            Process("worker", TOOLS / "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
+            Process("worker", "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
 
 
 class PythonClient(PostriderWorker):

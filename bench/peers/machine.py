@@ -21,7 +21,6 @@ ROOT = HERE.parents[1]
 POSTRIDER = Path(os.environ.get("POSTRIDER", ROOT / "build/release/bin/postrider")).resolve()
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "postrider/peers"
 BIN = CACHE / "bin"
-TOOLS = CACHE / "tools/bin"  # a JDK and a Node.js that are new enough for the peers
 PYTHON = CACHE / "venv/bin/python"
 LIVE = Path(tempfile.gettempdir()) / f"postrider-peers-{os.getpid()}"
 ENVIRONMENT = os.environ | {"POSTRIDER": str(POSTRIDER), "PYTHONPATH": str(ROOT / "clients/python"),
@@ -39,11 +38,6 @@ def call(*words: str | Path | int, cwd: Path | None = None, timeout: int = 600) 
 
 
 def build() -> None:
-    if not (TOOLS / "node").exists():
-        if not shutil.which("micromamba"):
-            raise RuntimeError("Install micromamba. It provides the JDK and the Node.js that the peers need.")
-        call("micromamba", "create", "--yes", "--quiet", "--prefix", TOOLS.parent, "--override-channels",
-             "--channel", "conda-forge", "nodejs>=22.18", "openjdk>=21")
     for part in ("debezium", "node"):
         shutil.copytree(HERE / part, CACHE / part, dirs_exist_ok=True)
     call("go", "build", "-o", f"{BIN}/", "./...", cwd=HERE / "go")

@@ -128,6 +128,7 @@ class App {
   /// Runs the job once for each of its events in this database's outbox, as `job` would. Any number
   /// of jobs can subscribe to one event. The job's name is the subscriber's identity.
   template <class Payload, handler_parts::HasSignature Function>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): only a typed event changes the options.
   App& on(const JobType<Payload>& type, Function handler, SubscriberOptions options = {}) {
     if constexpr (IntegrationEvent<Payload>) {
       choose_events(type.name(), event_name<Payload>(), options.events);

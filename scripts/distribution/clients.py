@@ -38,7 +38,7 @@ def write_wheels(tree: Tree, work: Path, out: Path, portable: Path) -> None:
     copy(SOURCE / "LICENSE", info / "licenses/LICENSE")
     (info / "METADATA").write_text(
         f"Metadata-Version: 2.1\nName: {project['name']}\nVersion: {tree.version}\n"
-        f"Summary: {project['description']}\nLicense: {project['license']['text']}\n"
+        f"Summary: {project['description']}\nLicense: {project['license']}\n"
         f"Requires-Python: {project['requires-python']}\nDescription-Content-Type: text/markdown\n\n"
         + (client / "README.md").read_text())
     pack_wheel(root, name, ["any"], portable)

@@ -212,11 +212,12 @@ class LocalQueue:
     def _record(self, sql: Statements, started: Started, verdict: Verdict) -> Steps[None]:
         row, progress = started.row, {name: value for each in started.attempt.updates for name, value in each.items()}
         status = verdict.status
-        columns = {"status": status, "failure_code": verdict.code, "failure_detail": verdict.detail,
-                   "attempts": row.attempts + (verdict.outcome in ("retry", "fail")),
-                   "snoozes": row.snoozes + (verdict.outcome == "snooze"),
-                   **{name: progress[name] for name in ("percent", "note") if name in progress},
-                   **({"checkpoint": progress["checkpoint"].encode()} if "checkpoint" in progress else {})}
+        columns: dict[str, object] = {
+            "status": status, "failure_code": verdict.code, "failure_detail": verdict.detail,
+            "attempts": row.attempts + (verdict.outcome in ("retry", "fail")),
+            "snoozes": row.snoozes + (verdict.outcome == "snooze"),
+            **{name: progress[name] for name in ("percent", "note") if name in progress},
+            **({"checkpoint": progress["checkpoint"].encode()} if "checkpoint" in progress else {})}
         time, time_values = sql.time(Due(None, verdict.delay_ms))
         times = f"dispatched_at = NULL, available_at = {time}" if status == "pending" else f"finished_at = {time}"
         yield (f"UPDATE {sql.tables}outbox_deliveries SET {', '.join(f'{name} = ?' for name in columns)}, {times},"

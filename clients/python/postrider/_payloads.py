@@ -81,7 +81,7 @@ def _read_choice(choices: dict[Any, Any], value: object) -> Any:
 def ignored_fields(value: Any, read: Any) -> int:
     """Counts the fields of parsed JSON that the value which was read from it has no place for."""
     if isinstance(value, list) and isinstance(read, list | tuple):
-        return sum(map(ignored_fields, value, read))
+        return sum(map(ignored_fields, value, read, strict=False))
     if not isinstance(value, dict) or read is value:
         return 0
     if is_model(type(read)):

@@ -47,6 +47,7 @@ struct AppDriver;
 template <>
 struct AppDriver<const Transaction&> {
   static constexpr AppConnector connector{};
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the app owns the transaction.
   static const Transaction& handle(void* /*open*/, const Transaction& tx) { return tx; }
 };
 

@@ -109,6 +109,7 @@ const Meaning& meaning_of(std::string_view code, std::string_view message,
     return bad_route;
   }
   const auto known = std::ranges::find(known_codes, code, &KnownCode::code);
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): each meaning is a constant.
   return known == known_codes.end() ? otherwise : *known->meaning;
 }
 

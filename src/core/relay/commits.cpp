@@ -133,6 +133,7 @@ SettleDraft Commits::take_answered() {
 
 SettleDraft Commits::on_committed(bool has_backlog) {
   auto done = take_answered();
+  // NOLINTNEXTLINE(readability-container-size-empty): size() counts only some parts.
   if (done.size() > 0) trouble_.on_committed(has_backlog);
   release(done.events, done.lane_rows);
   for (const auto& notice : done.notices)

@@ -418,6 +418,7 @@ class Reconciler {
   }
 
   void retire_if_asked(RouteRecord& record, const RouteHolders& /*holders*/) {
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): it outlives the record.
     const auto name = record.name();
     const bool is_listed = std::ranges::count(policy_.retired, name) > 0;
     const bool lapses = policy_.lapse_after.count() > 0 && !record.never_lapses &&

@@ -82,7 +82,7 @@ std::string job_outlook_text(const replay::JobOutlook& jobs) {
     text += fmt::format(
         "No event from before {} is retained. Events are purged with their jobs, so a replay "
         "cannot know whether earlier ones were missed, and leaves them out.\n",
-        text_if(*jobs.retained_since));
+        text_if(jobs.retained_since));
   }
   if (jobs.follow_newer > 0) {
     text += fmt::format("Out of order: {}{} would follow a newer event of the same aggregate.\n",

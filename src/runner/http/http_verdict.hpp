@@ -23,9 +23,9 @@ enum class HttpFault : std::uint8_t {
 /// with a retry only.
 [[nodiscard]] AttemptEnd judge_http(int status, std::string_view retry_after, Timestamp now);
 
-/// Statuses such as 502 and 503 are what a proxy answers for an endpoint that is down, but a handler
-/// may also answer them for one job. With Retry-After the endpoint has scheduled the retry of this
-/// job itself.
+/// Statuses such as 502 and 503 are what a proxy answers for an endpoint that is down, but a
+/// handler may also answer them for one job. With Retry-After the endpoint has scheduled the retry
+/// of this job itself.
 [[nodiscard]] EndCause cause_of_status(int status, std::string_view retry_after) noexcept;
 
 /// Reads a header Retry-After: seconds, or a date.

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include <postrider/job_operations.hpp>
+
 #include "store/common/event_row.hpp"
 #include "values/owed_deliveries.hpp"
 
@@ -114,7 +116,8 @@ Result<core::TransferPage> read_event_range(Tables& tables, bool routed, std::in
   std::size_t bytes = 0;
   for (const auto& [seq, size] : sizes) {
     page.searched_up_to = seq;
-    if ((bytes += size) >= max_page_bytes) break;
+    bytes += size;
+    if (bytes >= max_page_bytes) break;
   }
   page.has_more = page.searched_up_to < last_seq;
   const SqlParameters range{

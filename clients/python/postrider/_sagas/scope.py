@@ -125,7 +125,7 @@ class Holder:
 
     def changes(self) -> list[Change]:
         old, new = self.fields, self.read(self.value)
-        if all(map(operator.is_, old.values(), new.values())) and [*old] == [*new]:
+        if [*old] == [*new] and all(map(operator.is_, old.values(), new.values(), strict=True)):
             return []
         pairs = ((key, old.get(key, UNBOUND), new.get(key, UNBOUND)) for key in old | new)
         return [(key, before, now) for key, before, now in pairs

@@ -5,7 +5,7 @@ import inspect
 import time
 from collections.abc import Awaitable, Callable
 from datetime import datetime, timezone
-from typing import Any, Protocol, cast
+from typing import Any, Protocol
 
 from .._errors import Cancelled, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import time_of

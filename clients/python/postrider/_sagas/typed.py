@@ -102,7 +102,7 @@ def is_same_input(stored: Any, given: Any) -> bool:
         return len(common) == min(len(stored), len(given)) and all(
             is_same_input(stored[key], given[key]) for key in common)
     if isinstance(stored, list) and isinstance(given, list):
-        return len(stored) == len(given) and all(map(is_same_input, stored, given))
+        return len(stored) == len(given) and all(map(is_same_input, stored, given, strict=True))
     return bool(stored == given) and isinstance(stored, bool) == isinstance(given, bool)
 
 
@@ -140,7 +140,7 @@ def filled(stored: Any, given: Any) -> Any:
     if isinstance(stored, dict) and isinstance(given, dict):
         return given | {key: filled(each, given.get(key)) for key, each in stored.items()}
     if isinstance(stored, list) and isinstance(given, list) and len(stored) == len(given):
-        return list(map(filled, stored, given))
+        return list(map(filled, stored, given, strict=True))
     return stored
 
 
@@ -165,7 +165,7 @@ def restored(stored: Any, given: Any) -> Any:
         return {keys.get(name, name): restored(each, given[keys[name]]) if name in keys else each
                 for name, each in stored.items()}
     if isinstance(given, list | tuple):
-        return (list if isinstance(given, list) else tuple)(map(restored, stored, given))
+        return (list if isinstance(given, list) else tuple)(map(restored, stored, given, strict=False))
     return copy.deepcopy(given)
 
 

@@ -4,7 +4,6 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-import django
 from django.core import checks, mail
 from django.db import connections
 
@@ -36,8 +35,7 @@ def has_rows(connection: Any, conditions: dict[str, str]) -> bool:
 
 def check_sqlite(**_: object) -> list[checks.CheckMessage]:
     """A transaction that has begun by reading cannot wait for the worker's write lock."""
-    hint = ("Set" if django.VERSION >= (5, 1) else "Upgrade to Django 5.1, and set") + \
-        ' "transaction_mode": "IMMEDIATE" in the OPTIONS of that database.'
+    hint = 'Set "transaction_mode": "IMMEDIATE" in the OPTIONS of that database.'
     found: list[checks.CheckMessage] = []
     for alias in own_aliases():
         database = connections.settings[alias]
