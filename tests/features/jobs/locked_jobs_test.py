@@ -183,7 +183,7 @@ class LockedJobs:
     def test_a_purge_passes_over_locked_rows(self):
         jobs = [self.insert_keyed_job("old", key) for key in "abc"]
         self.sql("UPDATE outbox_deliveries SET finished_at = '2001-01-01', status = 'completed'")
-        for name in "abc":
+        for name in "a", "A", "a ", "it's \"\\n\" \U0001f4e6", "\u00e4":
             self.sql("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash, received_at) "
                      "VALUES ('c', 's', ?, ?, '2001-01-01')", name, b"h" * 32)
         self.lock(jobs[0])

@@ -212,7 +212,8 @@ class RoundTrips:
         self.sql("""INSERT INTO outbox_workers (id, name, host, pid, version, queues, state, started_at, last_seen_at)
                     SELECT id, 'w', 'h', 1, '1', '[]', 'running', '2001-01-01', '2100-01-01'
                     FROM outbox_deliveries WHERE job = 'running' AND id <> ?""", dead)
-        self.enqueue_and_change("lost", f"{running}, worker = '{dead}'", "--failed-event", "job.lost")
+        self.enqueue_and_change("lost", f"{running}, worker = '{dead}'", "--failed-event", "job.lost",
+                                "--on-worker-death", "fail")
         self.run_until_none("outbox_deliveries WHERE job = 'lost' AND status = 'dispatched'", "relay", "--loop")
         self.assertEqual(self.count("outbox_events WHERE type = 'job.lost'"), ROWS)
         self.assertEqual(self.count("outbox_deliveries WHERE status = 'dispatched'"), ROWS - 1)
