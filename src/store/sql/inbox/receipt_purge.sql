@@ -7,6 +7,8 @@
 json_table(json_array :ids, '$[*]' COLUMNS (id VARCHAR(255) CHARACTER SET utf8mb4 PATH '$')) AS i
 
 -- piece: locked_receipts_postgres
+-- The key is checked too, because the partitions of a table repeat each other's positions. These
+-- conditions cannot use an index, so the rows are still found by their positions.
 ctid = ANY (ARRAY(
   SELECT found.ctid
   FROM unnest(:ids) AS i (id), LATERAL (
@@ -14,6 +16,9 @@ ctid = ANY (ARRAY(
     FROM {schema}{prefix}inbox_receipts AS r
     WHERE r.consumer = :consumer AND r.source = :source AND r.message_id = i.id
     LIMIT 1) AS found))
+  AND consumer IS NOT DISTINCT FROM :consumer
+  AND source IS NOT DISTINCT FROM :source
+  AND array_position(:ids, message_id) > 0
 
 -- name: receipts_oldest
 -- It skips those that another transaction has locked. Index: inbox_receipts_age.
