@@ -117,7 +117,8 @@ endif()
 list(APPEND postrider_folders packaging)
 
 if(NOT POSTRIDER_HAS_RELAY)
-  list(REMOVE_ITEM postrider_folders src/schedule src/core src/tables src/engine src/saga)
+  list(REMOVE_ITEM postrider_folders src/schedule src/core src/tables src/engine src/saga
+       src/store/adoption)
 endif()
 
 # A backend whose client library is missing or switched off is not built.

@@ -13,7 +13,6 @@
 #include <nlohmann/json.hpp>
 
 #include <postrider/route.hpp>
-#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/store/sqlite.hpp>
 #include <postrider/testing/memory_publisher.hpp>
 
@@ -21,6 +20,7 @@
 #include "bench/arguments.hpp"
 #include "bench/bare.hpp"
 #include "bench/timed_drain.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider::bench {
 namespace {

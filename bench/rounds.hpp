@@ -9,9 +9,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include <postrider/event_source.hpp>
-
 #include "support/servers/postgres_server.hpp"
+#include "values/event_source.hpp"
 
 namespace postrider::bench {
 

@@ -6,6 +6,7 @@
 
 #include "bench/sagas.hpp"
 #include "core/sagas/saga_machine.hpp"
+#include "store/sql/database.hpp"
 
 namespace postrider::bench {
 namespace {
@@ -58,7 +59,7 @@ struct Orchestrator {
 }  // namespace
 
 SagaLane product_lane(const std::string& conninfo) {
-  const std::shared_ptr<SagaStore> store = make_postgres_saga_store({conninfo, {}});
+  const std::shared_ptr<Database> store = make_postgres_saga_store({conninfo, {}});
   const auto orchestrator = std::make_shared<Orchestrator>();
   require(orchestrator->sagas.add(orchestrator->definition));
   return [=](std::int64_t number, int message) {

@@ -6,10 +6,11 @@
 #include <functional>
 #include <memory>
 
-#include <postrider/event_source.hpp>
 #include <postrider/publisher.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+
+#include "values/event_source.hpp"
 
 namespace postrider::bench {
 

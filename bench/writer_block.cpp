@@ -2,9 +2,8 @@
 // one that somebody would write by hand.
 #include <stdexcept>
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "bench/rounds.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider::bench {
 namespace {

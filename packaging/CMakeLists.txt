@@ -4,9 +4,9 @@
 postrider_component(outbox
   DESCRIPTION "Events, jobs and receipts in a transaction, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
-  LIBRARIES client store_adoption store_sql store_common publisher_common consumer_common consumer_pull
+  LIBRARIES client store_sql store_common publisher_common consumer_common consumer_pull
             broker_common values base
-  CARRIES store_adoption publisher_common consumer_common consumer_pull broker_common)
+  CARRIES publisher_common consumer_common consumer_pull broker_common)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
   LIBRARIES saga engine tables service core schedule)
@@ -41,7 +41,7 @@ if(TARGET postrider_runner_http)
 endif()
 postrider_component(runners
   DESCRIPTION "Jobs in threads, child processes, commands of any language, and as HTTP requests"
-  LIBRARIES runner_exec runner_stdio runner_process runner_common ${http_jobs}
+  LIBRARIES ${http_jobs} runner_exec runner_stdio runner_process runner_common
   REQUIRES thread_runner ${http_client})
 
 # The installed package loads the components of REQUIRES in their order, and not what these require.
@@ -50,7 +50,7 @@ list(REMOVE_ITEM built outbox)
 set(below_app relay thread_runner file)
 postrider_component(app_core
   DESCRIPTION "The App without a database or a broker; link app_BACKEND for each of these"
-  LIBRARIES application runtime observe config registry config_spec
+  LIBRARIES application runtime store_adoption observe config registry config_spec
   REQUIRES ${below_app})
 
 set(everything ${below_app} app_core)

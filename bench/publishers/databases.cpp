@@ -1,9 +1,8 @@
 #include "bench/publishers/databases.hpp"
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "bench/rewind.hpp"
 #include "bench/timed_drain.hpp"
+#include "store/sql/postgres_scaling.hpp"
 #include "support/servers/postgres_server.hpp"
 
 namespace postrider::bench {

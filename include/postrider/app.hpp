@@ -28,7 +28,6 @@
 #include <postrider/client.hpp>
 #include <postrider/notice.hpp>
 #include <postrider/publisher.hpp>
-#include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/saga.hpp>
 #include <postrider/saga/function.hpp>

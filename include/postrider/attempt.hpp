@@ -7,6 +7,8 @@
 /// says so. The handler should stop then; its result would change nothing.
 
 #include <atomic>
+#include <cstddef>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -15,13 +17,36 @@
 #include <postrider/clock.hpp>
 #include <postrider/ids.hpp>
 #include <postrider/job.hpp>
-#include <postrider/job_store_values.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
 namespace app_parts {
 class HandlerConnections;
 }
+
+/// What an attempt says or asks while it runs. Applied only while it is current.
+struct AttemptUpdate {
+  static constexpr std::size_t most_note_bytes = 200;
+  static constexpr std::size_t most_checkpoint_bytes = 64U << 10U;
+
+  DeliveryId delivery_id;
+  DispatchId dispatch_id;
+  std::optional<milliseconds> extend;  ///< the deadline becomes now + this, up to the route's limit
+  std::optional<int> percent;          ///< 0 to 100
+  std::optional<std::string> note;
+  std::optional<std::string> checkpoint;
+  std::optional<Timestamp> now;
+  bool skip_locked = false;  ///< see `RecordRequest::skip_locked`
+};
+
+struct AttemptState {
+  bool current = false;  ///< false: stop, a result would change nothing
+  bool cancel_requested = false;
+  milliseconds until_timeout{0};  ///< while current
+  /// Nothing was written, because another transaction has locked the job's row. The other fields
+  /// are what they would be after the write.
+  bool locked = false;
+};
 
 /// An attempt has begun, or waits for something that it needs before it can begin.
 struct StartReport {

@@ -29,6 +29,7 @@
 #include <postrider/inbox.hpp>
 #include <postrider/job_type.hpp>
 #include <postrider/outbox.hpp>
+#include <postrider/saga/store.hpp>
 #include <postrider/schedule.hpp>
 #include <postrider/sql_driver.hpp>
 #include <postrider/stored_job.hpp>
@@ -78,12 +79,13 @@ class Transaction {
   Transaction(SqlDriver& driver, const OutboxOptions& options = {})
       : session_(open(driver, options.names)), joined_(*session_), limits_(options.limits) {}
   Transaction(const SagaTransaction& transaction) : joined_(transaction.session()) {}
-  Transaction(SqlSession& session) : joined_(session) {}
+  Transaction(store::Session& session) : joined_(session) {}
 
   operator const SagaTransaction&() const noexcept { return joined_; }
   // NOLINTEND(google-explicit-constructor)
 
-  [[nodiscard]] SqlSession& session() const noexcept { return joined_.session(); }
+  /// For Postrider's own use.
+  [[nodiscard]] store::Session& session() const noexcept { return joined_.session(); }
   [[nodiscard]] const EventLimits& limits() const noexcept { return limits_; }
 
  private:
@@ -98,10 +100,10 @@ class Transaction {
     }
   }
   static OutboxOptions options_of(const void* handle, const void* connection = nullptr);
-  static std::unique_ptr<SqlSession> open(SqlDriver& driver, const SchemaNames& names);
+  static std::shared_ptr<store::Session> open(SqlDriver& driver, const SchemaNames& names);
 
   std::unique_ptr<SqlDriver> driver_;
-  std::unique_ptr<SqlSession> session_;
+  std::shared_ptr<store::Session> session_;
   SagaTransaction joined_;
   EventLimits limits_ = OutboxOptions().limits;
   const void* connection_ = nullptr;  ///< It only tells connections apart.

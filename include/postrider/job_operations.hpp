@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The seam of people for jobs: what `postrider job`, `queue`, `worker list` and `status` ask of a
+/// What `postrider job`, `queue`, `worker list` and `status` ask of a
 /// database, as operations.hpp is for deliveries.
 ///
 /// Reading never locks and never writes, and returns neither payloads nor checkpoints. Each change
@@ -12,9 +12,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -213,47 +215,52 @@ class JobOperations {
   /// Most workers that are listed.
   static constexpr std::size_t most_workers = 1000;
 
-  virtual ~JobOperations() = default;
+  /// Use a factory of postrider/store/, such as `make_sqlite_job_operations`.
+  JobOperations(std::shared_ptr<store::Connection> reader,
+                std::shared_ptr<store::Connection> writer)
+      : reader_(std::move(reader)), writer_(std::move(writer)) {}
 
   /// Cost: reads all rows of jobs once.
-  virtual Result<JobStatus> status(std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<JobStatus> status(std::optional<Timestamp> now, Deadline deadline);
 
   /// See `Operations::bounded_status`.
-  virtual Result<JobStatus> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
-    return status(std::nullopt, deadline);
-  }
+  Result<JobStatus> bounded_status(std::int64_t exact_rows, Deadline deadline);
 
-  virtual Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) = 0;
+  Result<JobPage> jobs(const JobFilter& filter, Deadline deadline);
   /// Nothing when there is no such job.
-  virtual Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline) = 0;
+  Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline);
   /// Those that live, or with `ended` all of them; the latest `most_workers`, newest first.
-  virtual Result<std::vector<ListedWorker>> workers(bool ended, std::optional<Timestamp> now,
-                                                    Deadline deadline) = 0;
+  Result<std::vector<ListedWorker>> workers(bool ended, std::optional<Timestamp> now,
+                                            Deadline deadline);
 
   /// Writes an event, routed already, and its one delivery, in one transaction.
   ///
   /// Errors: of `check`; `already_exists` when the event's id or aggregate's version is taken.
-  virtual Result<EnqueueAnswer> enqueue(const EnqueueRequest& request, const Operator& who,
-                                        std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<EnqueueAnswer> enqueue(const EnqueueRequest& request, const Operator& who,
+                                std::optional<Timestamp> now, Deadline deadline);
   /// A waiting job is cancelled at once; of one that runs the worker is asked to stop it, and it
   /// ends as cancelled unless it finishes first.
-  virtual Result<JobAnswer> cancel(const DeliveryId& id, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<JobAnswer> cancel(const DeliveryId& id, const Operator& who, std::optional<Timestamp> now,
+                           Deadline deadline);
   /// Moves the due time of a waiting job.
-  virtual Result<JobAnswer> reschedule(const DeliveryId& id, const DueTime& due,
-                                       const Operator& who, std::optional<Timestamp> now,
-                                       Deadline deadline) = 0;
+  Result<JobAnswer> reschedule(const DeliveryId& id, const DueTime& due, const Operator& who,
+                               std::optional<Timestamp> now, Deadline deadline);
 
   /// Nothing is taken from it any more; what runs goes on. Idempotent, as are the other two; the
   /// answer tells whether it changed anything.
-  virtual Result<bool> queue_pause(const std::string& queue, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) = 0;
-  virtual Result<bool> queue_resume(const std::string& queue, const Operator& who,
-                                    std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> queue_pause(const std::string& queue, const Operator& who,
+                           std::optional<Timestamp> now, Deadline deadline);
+  Result<bool> queue_resume(const std::string& queue, const Operator& who,
+                            std::optional<Timestamp> now, Deadline deadline);
   /// Without a limit: as many as can be.
-  virtual Result<bool> queue_limit(const std::string& queue,
-                                   const std::optional<RateLimit>& rate_limit, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> queue_limit(const std::string& queue, const std::optional<RateLimit>& rate_limit,
+                           const Operator& who, std::optional<Timestamp> now, Deadline deadline);
+
+ private:
+  std::shared_ptr<store::Connection> reader_;
+  std::shared_ptr<store::Connection> writer_;
+  std::unique_ptr<Random> random_ = system_random();
+  IdGenerator ids_{system_clock(), *random_};
 };
 
 }  // namespace postrider

@@ -25,7 +25,9 @@
 
 namespace postrider {
 
-class SagaStore;
+namespace store {
+class Database;
+}
 
 struct JobStoreTraits {
   std::string_view name;
@@ -117,7 +119,9 @@ class JobStore {
 
   /// Returns a factory of SQL transactions on the same database, with which a worker fires
   /// schedules. They count as calls of this store. The default is empty, for a store without SQL.
-  [[nodiscard]] virtual std::function<std::unique_ptr<SagaStore>()> transactions() { return {}; }
+  [[nodiscard]] virtual std::function<std::unique_ptr<store::Database>()> transactions() {
+    return {};
+  }
 };
 
 }  // namespace postrider

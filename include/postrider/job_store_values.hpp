@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include <postrider/attempt.hpp>
 #include <postrider/clock.hpp>
 #include <postrider/delivery.hpp>
 #include <postrider/event.hpp>
@@ -219,30 +220,6 @@ enum class RecordAnswer : std::uint8_t {
   /// Not recorded: a person wants the job cancelled, so it may end but not wait again.
   cancel_requested,
   locked,  ///< Not recorded: another transaction has locked the job's row. Repeat it later.
-};
-
-/// What an attempt says or asks while it runs. Applied only while it is current.
-struct AttemptUpdate {
-  static constexpr std::size_t most_note_bytes = 200;
-  static constexpr std::size_t most_checkpoint_bytes = 64U << 10U;
-
-  DeliveryId delivery_id;
-  DispatchId dispatch_id;
-  std::optional<milliseconds> extend;  ///< the deadline becomes now + this, up to the route's limit
-  std::optional<int> percent;          ///< 0 to 100
-  std::optional<std::string> note;
-  std::optional<std::string> checkpoint;
-  std::optional<Timestamp> now;
-  bool skip_locked = false;  ///< see `RecordRequest::skip_locked`
-};
-
-struct AttemptState {
-  bool current = false;  ///< false: stop, a result would change nothing
-  bool cancel_requested = false;
-  milliseconds until_timeout{0};  ///< while current
-  /// Nothing was written, because another transaction has locked the job's row. The other fields
-  /// are what they would be after the write.
-  bool locked = false;
 };
 
 /// Limits which attempts count as lost, so that an outage of the database is not held against

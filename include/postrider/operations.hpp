@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The seam of people: what `postrider status`, `events`, `deliveries`, `dead` and `route` ask of a
+/// What `postrider status`, `events`, `deliveries`, `dead` and `route` ask of a
 /// database.
 ///
 /// Reading never locks and never writes. Each change is one transaction that is written to
@@ -10,8 +10,10 @@
 /// Thread safety: one thread at a time per object.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -22,6 +24,10 @@
 #include <postrider/store_values.hpp>
 
 namespace postrider {
+
+namespace store {
+class Connection;
+}
 
 struct EventCounts {
   std::int64_t total = 0;
@@ -115,62 +121,57 @@ struct AuditRecord {
 
 class Operations {
  public:
-  virtual ~Operations() = default;
+  /// Use a factory of postrider/store/, such as `make_sqlite_operations`.
+  Operations(std::shared_ptr<store::Connection> reader, std::shared_ptr<store::Connection> writer)
+      : reader_(std::move(reader)), writer_(std::move(writer)) {}
 
-  virtual Result<Status> status(std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<Status> status(std::optional<Timestamp> now, Deadline deadline);
 
   /// Like `status`, at a cost that does not grow with finished work. It counts all open and failed
   /// rows and the newest `exact_rows` rows, and may estimate the others from a sample. With 0, it
   /// may leave finished rows out.
-  virtual Result<Status> bounded_status(std::int64_t /*exact_rows*/, Deadline deadline) {
-    return status(std::nullopt, deadline);
-  }
+  Result<Status> bounded_status(std::int64_t exact_rows, Deadline deadline);
 
-  virtual Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
-                                   Deadline deadline) = 0;
+  Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
+                           Deadline deadline);
   /// Nothing when there is no such event.
-  virtual Result<std::optional<EventDetail>> event(const EventId& id, bool with_payload,
-                                                   Deadline deadline) = 0;
-  virtual Result<DeliveryPage> deliveries(const DeliveryFilter& filter,
-                                          std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<std::optional<EventDetail>> event(const EventId& id, bool with_payload, Deadline deadline);
+  Result<DeliveryPage> deliveries(const DeliveryFilter& filter, std::optional<Timestamp> now,
+                                  Deadline deadline);
 
-  virtual Result<std::vector<DeadLetter>> dead_letters(const DeadFilter& filter,
-                                                       Deadline deadline) = 0;
+  Result<std::vector<DeadLetter>> dead_letters(const DeadFilter& filter, Deadline deadline);
   /// Makes the next generation of each, due at once; returns the new rows' ids. A job whose unique
   /// key an open job has stays as it is; retry it when that one has ended.
-  virtual Result<std::vector<DeliveryId>> dead_retry(const DeadFilter& filter, const Operator& who,
-                                                     std::optional<Timestamp> now,
-                                                     Deadline deadline) = 0;
-  /// Like `dead_retry`, but the new generations get `policy`. The default fails with `unsupported`.
-  virtual Result<std::vector<DeliveryId>> dead_retry_with(const RetryPolicy& /*policy*/,
-                                                          const DeadFilter& /*filter*/,
-                                                          const Operator& /*who*/,
-                                                          std::optional<Timestamp> /*now*/,
-                                                          Deadline /*deadline*/) {
-    return Error{ErrorCode::unsupported, Disposition::reject,
-                 "this store cannot change the policy of a dead letter. Retry it as it is.",
-                 "operations", ""};
-  }
+  Result<std::vector<DeliveryId>> dead_retry(const DeadFilter& filter, const Operator& who,
+                                             std::optional<Timestamp> now, Deadline deadline);
+  /// Like `dead_retry`, but the new generations get `policy`.
+  Result<std::vector<DeliveryId>> dead_retry_with(const RetryPolicy& policy,
+                                                  const DeadFilter& filter, const Operator& who,
+                                                  std::optional<Timestamp> now, Deadline deadline);
   /// Gives them up: their aggregates go on. Returns the ids.
-  virtual Result<std::vector<DeliveryId>> dead_discard(const DeadFilter& filter,
-                                                       const Operator& who,
-                                                       std::optional<Timestamp> now,
-                                                       Deadline deadline) = 0;
+  Result<std::vector<DeliveryId>> dead_discard(const DeadFilter& filter, const Operator& who,
+                                               std::optional<Timestamp> now, Deadline deadline);
   /// Idempotent; the answer tells whether it changed anything.
-  virtual Result<bool> route_pause(const std::string& route, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> route_pause(const std::string& route, const Operator& who,
+                           std::optional<Timestamp> now, Deadline deadline);
   /// Also ends a throttle.
-  virtual Result<bool> route_resume(const std::string& route, const Operator& who,
-                                    std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> route_resume(const std::string& route, const Operator& who,
+                            std::optional<Timestamp> now, Deadline deadline);
 
   /// The newest `limit` audit records whose id is below `below`, newest first.
   /// Requires: `limit` is 1 to `most_listed`.
-  virtual Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
-                                                         Deadline deadline) = 0;
+  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                 Deadline deadline);
   /// Records an action that writes no audit record by itself, such as the view of a payload.
-  virtual Result<void> record_in_audit(const std::string& action, const std::string& object,
-                                       const Operator& who, std::optional<Timestamp> now,
-                                       Deadline deadline) = 0;
+  Result<void> record_in_audit(const std::string& action, const std::string& object,
+                               const Operator& who, std::optional<Timestamp> now,
+                               Deadline deadline);
+
+ private:
+  std::shared_ptr<store::Connection> reader_;
+  std::shared_ptr<store::Connection> writer_;
+  std::unique_ptr<Random> random_ = system_random();
+  IdGenerator ids_{system_clock(), *random_};
 };
 
 }  // namespace postrider

@@ -14,16 +14,10 @@
 #include <postrider/ids.hpp>
 #include <postrider/outcome.hpp>
 #include <postrider/retention.hpp>
+#include <postrider/route.hpp>
 #include <postrider/store_values.hpp>
 
 namespace postrider {
-
-/// What becomes of an event that matches no route.
-enum class Unrouted : std::uint8_t {
-  hold,     ///< it becomes a held row and is routed once a route matches
-  discard,  ///< it counts as routed
-  fail,     ///< it becomes a dead letter of the route `unrouted_route`, with the code `no_route`
-};
 
 /// It need not be configured. A route of this name sends those dead letters when they are retried.
 inline constexpr std::string_view unrouted_route = "unrouted";

@@ -54,6 +54,13 @@ enum class Record : std::uint8_t {
 [[nodiscard]] std::optional<OnUnknown> parse_on_unknown(std::string_view text) noexcept;
 [[nodiscard]] std::optional<Record> parse_record(std::string_view text) noexcept;
 
+/// What becomes of an event that matches no route.
+enum class Unrouted : std::uint8_t {
+  hold,     ///< it becomes a held row and is routed once a route matches
+  discard,  ///< it counts as routed
+  fail,     ///< it becomes a dead letter of the route `unrouted_route`, with the code `no_route`
+};
+
 /// One route. Its policy is copied into every delivery row that it makes and does not change there.
 struct Route {
   static constexpr std::size_t most_retry_delays = 64;

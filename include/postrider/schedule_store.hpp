@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The seam between schedules and a database: `ScheduleStore`.
+/// The schedules in a database: `ScheduleStore`.
 ///
 /// Rows of `outbox_schedules`, one per schedule ever seen, and of `outbox_schedule_slots`, one per
 /// run, unique by schedule and slot; the latest `kept_slots` of each schedule are kept.
@@ -12,8 +12,10 @@
 /// Ownership: as of `Store`. Thread safety: one thread at a time per object.
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include <postrider/clock.hpp>
 #include <postrider/operations.hpp>
@@ -27,39 +29,46 @@ class ScheduleStore {
   /// More than a schedule can run at once, by far.
   static constexpr std::size_t kept_slots = 1000;
 
-  virtual ~ScheduleStore() = default;
+  /// Use a factory of postrider/store/, such as `make_sqlite_schedule_store`.
+  explicit ScheduleStore(std::shared_ptr<store::Connection> connection)
+      : connection_(std::move(connection)) {}
 
   /// As of `Store`.
-  virtual Result<void> check_schema(Deadline deadline) = 0;
+  Result<void> check_schema(Deadline deadline);
 
   /// Makes the database know these definitions; others stay as they are. A new one is decided until
   /// now, and so is one whose expression or zone has changed: no slot of the past is ever run.
   /// Idempotent.
-  virtual Result<void> register_all(const RegisterRequest& request, Deadline deadline) = 0;
+  Result<void> register_all(const RegisterRequest& request, Deadline deadline);
 
   /// Cost: reads all rows of schedules once, and none of slots.
-  virtual Result<ScheduleStates> states(std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<ScheduleStates> states(std::optional<Timestamp> now, Deadline deadline);
 
   /// Writes the slots with their events, or nothing. Of callers that decided from the same state
   /// exactly one writes; the others wait for it, and are told.
   ///
   /// Errors: also what the insert of an event may be answered with.
-  virtual Result<FireAnswer> fire(const FireRequest& request, Deadline deadline) = 0;
+  Result<FireAnswer> fire(const FireRequest& request, Deadline deadline);
 
   /// Runs it once, now, beside its slots, and even while it is paused. Registers it when it is not
   /// known yet. Requires: `schedule` has no faults.
-  virtual Result<EventId> run(const Schedule& schedule, const Operator& who,
-                              std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<EventId> run(const Schedule& schedule, const Operator& who, std::optional<Timestamp> now,
+                      Deadline deadline);
 
   /// Lets it wait; the answer tells whether that changed anything, as with the other two.
-  virtual Result<bool> pause(const std::string& name, const Operator& who,
-                             std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> pause(const std::string& name, const Operator& who, std::optional<Timestamp> now,
+                     Deadline deadline);
   /// Lets it go on with the first slot after now: what passed meanwhile is not run.
-  virtual Result<bool> resume(const std::string& name, const Operator& who,
-                              std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> resume(const std::string& name, const Operator& who, std::optional<Timestamp> now,
+                      Deadline deadline);
   /// Deletes what is known of it. Events that it has made stay.
-  virtual Result<bool> forget(const std::string& name, const Operator& who,
-                              std::optional<Timestamp> now, Deadline deadline) = 0;
+  Result<bool> forget(const std::string& name, const Operator& who, std::optional<Timestamp> now,
+                      Deadline deadline);
+
+ private:
+  std::shared_ptr<store::Connection> connection_;
+  std::unique_ptr<Random> random_ = system_random();
+  IdGenerator ids_{system_clock(), *random_};
 };
 
 }  // namespace postrider

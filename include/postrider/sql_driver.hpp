@@ -10,9 +10,10 @@
 #include <vector>
 
 #include <postrider/result.hpp>
-#include <postrider/saga/store.hpp>
 
 namespace postrider {
+
+enum class SqlDialect : std::uint8_t { sqlite, postgres, mariadb };
 
 struct SqlStatement {
   std::string_view name;            ///< for error messages, in static storage

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The seam for what a destination has said about its targets: `TargetStore`.
+/// What a destination has said about its targets: `TargetStore`.
 ///
 /// A *target* is one recipient of a destination that has many, such as a chat of a Telegram bot.
 /// Only targets that cannot simply be sent to have a record.
@@ -11,10 +11,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -48,38 +50,40 @@ struct TargetRecord {
 
 class TargetStore {
  public:
-  virtual ~TargetStore() = default;
+  /// Use a factory of postrider/store/, such as `make_sqlite_target_store`.
+  explicit TargetStore(std::shared_ptr<store::Connection> connection)
+      : connection_(std::move(connection)) {}
 
   /// The records of those of `targets` that have one, in no particular order.
   ///
   /// Requires: no target is named twice. Cost: one lookup by primary key each.
-  virtual Result<std::vector<TargetRecord>> find(const std::string& destination,
-                                                 std::span<const std::string> targets,
-                                                 std::optional<Timestamp> now,
-                                                 Deadline deadline) = 0;
+  Result<std::vector<TargetRecord>> find(const std::string& destination,
+                                         std::span<const std::string> targets,
+                                         std::optional<Timestamp> now, Deadline deadline);
 
   /// Stores `record` in place of the one that its target has.
-  virtual Result<void> put(const TargetRecord& record, std::optional<Timestamp> now,
-                           Deadline deadline) = 0;
+  Result<void> put(const TargetRecord& record, std::optional<Timestamp> now, Deadline deadline);
 
   /// The newest `limit` records of all destinations, newest first. Cost: reads all of them.
-  virtual Result<std::vector<TargetRecord>> list(std::size_t limit, std::optional<Timestamp> now,
-                                                 Deadline deadline) = 0;
+  Result<std::vector<TargetRecord>> list(std::size_t limit, std::optional<Timestamp> now,
+                                         Deadline deadline);
 
   /// Deletes a target's record, with a line in the audit; false when it has none. Call it when a
   /// user who had blocked the bot writes to it again. Dead letters stay as they are.
-  virtual Result<bool> revive(const std::string& destination, const std::string& target,
-                              const Operator& who, std::optional<Timestamp> now,
-                              Deadline deadline) = 0;
+  Result<bool> revive(const std::string& destination, const std::string& target,
+                      const Operator& who, std::optional<Timestamp> now, Deadline deadline);
 
   /// Books the next turn of a pace that processes share, and returns how long it is until that turn
   /// begins: at the end of the last one booked, or now. Turns never overlap. Until the last one is
   /// over, `target` counts as throttled, with the reason "paced".
   ///
   /// Requires: `length` is positive; `target` is never given to `put`. Cost: one row is written.
-  virtual Result<milliseconds> reserve(const std::string& destination, const std::string& target,
-                                       milliseconds length, std::optional<Timestamp> now,
-                                       Deadline deadline) = 0;
+  Result<milliseconds> reserve(const std::string& destination, const std::string& target,
+                               milliseconds length, std::optional<Timestamp> now,
+                               Deadline deadline);
+
+ private:
+  std::shared_ptr<store::Connection> connection_;
 };
 
 }  // namespace postrider

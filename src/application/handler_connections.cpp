@@ -1,13 +1,14 @@
 #include "application/handler_connections.hpp"
 
-#include <postrider/app/lending.hpp>
 #include <postrider/trace_scope.hpp>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 #include "application/native_connections.hpp"
 #include "client/guard.hpp"
+#include "client/lending.hpp"
 #include "config/secret_files.hpp"
+#include "store/sql/connection.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::app_parts {
@@ -87,14 +88,15 @@ std::optional<bool> has_committed_later() {
 /// has returned is taken to have gone on writing, and one that has thrown to have stopped.
 Leftovers leftovers_after(const Transaction& tx, const Result<void>& released, bool has_returned) {
   constexpr std::string_view no_such_cursor = "34000";
-  const bool is_postgres = tx.session().dialect() == SqlDialect::postgres;
+  const bool is_postgres = tx.session().sql_dialect() == SqlDialect::postgres;
   if (released || (is_postgres && released.error().native_code != no_such_cursor)) return {};
   const bool is_connected = released.error().code == ErrorCode::no_transaction;
   return {!is_postgres, is_connected && has_committed_later().value_or(has_returned)};
 }
 
 Leftovers leftovers_of_failure(const Transaction& tx) {
-  if (tx.session().dialect() == SqlDialect::postgres && has_committed_later() != true) return {};
+  if (tx.session().sql_dialect() == SqlDialect::postgres && has_committed_later() != true)
+    return {};
   return leftovers_after(tx, client::release_guard(tx), false);
 }
 

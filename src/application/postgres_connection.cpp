@@ -4,11 +4,11 @@
 #include <libpq-fe.h>
 
 #include <array>
-#include <postrider/app/lending.hpp>
 #include <postrider/libpq.hpp>
 #include <string_view>
 #include <utility>
 #include "application/native_connections.hpp"
+#include "client/lending.hpp"
 #include "registry/declaration.hpp"
 #include "store/postgres/connection/handler_pipeline.hpp"
 #include "store/postgres/connection/postgres_conninfo.hpp"
@@ -124,8 +124,7 @@ class PipelinedPostgres final : public PipelinedConnection {
     const auto run = [&](void* handle) {
       commands_.start(pipeline_.handle());
       const Transaction tx(pipeline_.handle(), options_);
-      dynamic_cast<store::postgres::BorrowedPostgres&>(*store::session_behind(tx.session()))
-          .use(pipeline_);
+      dynamic_cast<store::postgres::BorrowedPostgres&>(tx.session()).use(pipeline_);
       const bool commits = work(handle, tx);
       if (!pipeline_.has_committed()) check();
       return commits;

@@ -173,14 +173,14 @@ std::shared_ptr<observe::Sampler> State::make_sampler(observe::SampledStores* ot
   if (session.has_many_stores()) return nullptr;
   const auto& settings = session.settings();
   const auto& backend = session.backend();
-  const auto add_figures = [this](const std::shared_ptr<TableReader>&, Deadline,
+  const auto add_figures = [this](const std::shared_ptr<Database>&, Deadline,
                                   observe::Sample& sample) {
     sample.needs_relay = has_routes || observe::has_relay_work(sample.status);
   };
   const observe::SamplerOptions sampling{settings.metrics.sample_interval,
                                          settings.relay.store_timeout,
                                          nullptr,
-                                         backend.table_reader(),
+                                         backend.database(),
                                          &metrics,
                                          add_figures,
                                          others};

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <algorithm>
-#include <postrider/app/lending.hpp>
 #include <postrider/saga/received.hpp>
 #include <string_view>
 #include <utility>
 #include "base/digest.hpp"
 #include "base/try.hpp"
+#include "client/lending.hpp"
 #include "runtime/subscribers/subscriber_jobs.hpp"
 #include "values/handler_receipts.hpp"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include <postrider/table_reader.hpp>
+#include "tables/tables.hpp"
 
 namespace postrider::observe {
 struct Backlog;
@@ -30,7 +30,7 @@ struct BacklogSource;  // features/common/backlog_source.hpp
 struct SampleSource {
   const config::Settings& settings;
   const registry::Backend& backend;
-  const std::shared_ptr<TableReader>& tables;
+  const std::shared_ptr<Database>& tables;
   Deadline deadline;
 };
 

@@ -7,7 +7,7 @@ postrider_library(client
     events.hpp events.cpp
     guard.hpp guard.cpp
     job_request.hpp job_request.cpp
-    lending.cpp
+    lending.hpp lending.cpp
     receipts.cpp
     saga_sending.hpp saga_sending.cpp
     schedules.cpp

@@ -9,7 +9,6 @@
 #include <postrider/handles.hpp>
 
 #include "client_sql.hpp"
-#include "store/sql/factories.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider::client {
@@ -63,20 +62,14 @@ void refuse(std::string message) {
   throw Exception(invalid_value(std::move(message)));
 }
 
-store::Session& unchecked_session(const Transaction& tx) {
-  auto* const session = store::session_behind(tx.session());
-  if (session == nullptr) refuse("this SqlSession is not Postrider's. Write a SqlDriver instead.");
-  return *session;
-}
-
 store::Session& session_of(const Transaction& tx) {
-  auto& session = unchecked_session(tx);
+  auto& session = tx.session();
   check_open(session).value();
   return session;
 }
 
 Reading reading_of(const Transaction& tx) {
-  auto& session = unchecked_session(tx);
+  auto& session = tx.session();
   const auto open = check_open(session);
   if (!open && open.error().code != ErrorCode::no_transaction) throw Exception(open.error());
   return {session, open.ok()};
@@ -162,8 +155,7 @@ void in_parts(std::span<const NewEvent> events,
 }  // namespace postrider::client
 
 void postrider::client_parts::check_one_set(const Transaction& tx) {
-  auto* const session = store::session_behind(tx.session());
-  if (session == nullptr || session->dialect() != store::Dialect::postgres) return;
+  if (tx.session().dialect() != store::Dialect::postgres) return;
   auto call = client::statement(client::session_of(tx), "write_check");
   static_cast<void>(call.run());
   client::check_written(call);

@@ -21,8 +21,6 @@ namespace postrider::client {
 
 /// Returns the session for a change. Throws unless its transaction is open.
 [[nodiscard]] store::Session& session_of(const Transaction& tx);
-/// The same without that check, which costs libpqxx a round trip.
-[[nodiscard]] store::Session& unchecked_session(const Transaction& tx);
 
 struct Reading {
   store::Session& session;

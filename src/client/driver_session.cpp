@@ -13,7 +13,7 @@
 #include "store/common/snapshot_isolation.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/common/strings_codec.hpp"
-#include "store/sql/factories.hpp"
+#include "store/sql/connection.hpp"
 #include "store/sql/rows.hpp"
 
 namespace postrider {
@@ -235,8 +235,8 @@ std::unique_ptr<store::Query> DriverSession::prepare(std::string_view name, std:
 }  // namespace
 }  // namespace client
 
-std::unique_ptr<SqlSession> Transaction::open(SqlDriver& driver, const SchemaNames& names) {
-  return store::make_sql_session(std::make_unique<client::DriverSession>(driver, names));
+std::shared_ptr<store::Session> Transaction::open(SqlDriver& driver, const SchemaNames& names) {
+  return std::make_shared<client::DriverSession>(driver, names);
 }
 
 }  // namespace postrider

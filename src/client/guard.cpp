@@ -44,7 +44,7 @@ bool claim_all_before(store::Query& guard, const Transaction& tx,
 }  // namespace
 
 bool claim_and_guard(const Transaction& tx, std::span<const InboxMessage> receipts) {
-  auto& session = unchecked_session(tx);
+  auto& session = tx.session();
   auto guard = statement(session, "guard_set");
   if (receipts.empty()) session.send_together({&guard}, store::Then::more).value();
   if (receipts.size() == 1 && !claim_one_before(guard, tx, receipts.front())) return false;
@@ -54,7 +54,7 @@ bool claim_and_guard(const Transaction& tx, std::span<const InboxMessage> receip
 }
 
 void check_guard(const Transaction& tx) {
-  auto& session = unchecked_session(tx);
+  auto& session = tx.session();
   auto* const borrowed = dynamic_cast<store::Borrowed*>(&session);
   if (borrowed != nullptr && borrowed->sees_raw_rollback())
     return borrowed->check_transaction().value();
@@ -62,7 +62,7 @@ void check_guard(const Transaction& tx) {
 }
 
 Result<void> release_guard_at_end(const Transaction& tx) {
-  auto& session = unchecked_session(tx);
+  auto& session = tx.session();
   auto release = statement(session, "guard_release");
   const auto committed = session.send_together({&release}, store::Then::commit);
   POSTRIDER_TRY(guard_result(release));

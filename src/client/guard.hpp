@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The guard of postrider/app/lending.hpp on PostgreSQL, where it shares its round trips with the
+/// The guard of client/lending.hpp on PostgreSQL, where it shares its round trips with the
 /// statements around it.
 
 #include <span>

@@ -1,5 +1,5 @@
-#include <postrider/app/lending.hpp>
 
+#include "client/lending.hpp"
 #include <utility>
 #include "client/guard.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
@@ -12,11 +12,11 @@ namespace {
 thread_local const LentHandle* innermost_handle = nullptr;
 
 Result<void> run_guard(const Transaction& tx, std::string_view name) {
-  return statement(unchecked_session(tx), name).run();
+  return statement(tx.session(), name).run();
 }
 
 Result<void> end_guard(const Transaction& tx, std::string_view name) {
-  auto query = statement(unchecked_session(tx), name);
+  auto query = statement(tx.session(), name);
   return guard_result(query);
 }
 
@@ -56,17 +56,17 @@ Result<void> release_guard(const Transaction& tx) {
 }
 
 void set_marker(const Transaction& tx) {
-  run_guard(tx, tx.session().dialect() == SqlDialect::postgres ? "marker_set" : "guard_set")
+  run_guard(tx, tx.session().sql_dialect() == SqlDialect::postgres ? "marker_set" : "guard_set")
       .value();
 }
 
 Result<void> check_marker(const Transaction& tx) {
   return end_guard(
-      tx, tx.session().dialect() == SqlDialect::postgres ? "marker_check" : "guard_release");
+      tx, tx.session().sql_dialect() == SqlDialect::postgres ? "marker_check" : "guard_release");
 }
 
 bool mark_unfinished(const Transaction& tx, InboxMessage receipt) {
-  if (tx.session().dialect() == SqlDialect::postgres) return false;
+  if (tx.session().sql_dialect() == SqlDialect::postgres) return false;
   receipt.content_hash = {};
   const auto marked = store_hash(tx, receipt);
   if (!marked && marked.error().code != ErrorCode::permission_denied) marked.value();

@@ -1,9 +1,9 @@
 // The inbox in an application's transaction.
 
-#include <postrider/app/lending.hpp>
 #include <postrider/receiver_values.hpp>
 
 #include "client/call.hpp"
+#include "client/lending.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
 #include "values/message_decoding.hpp"
 

@@ -12,7 +12,6 @@
 #include <postrider/broker/kafka.hpp>
 #include <postrider/connection_pool.hpp>
 #include <postrider/consumer/amqp.hpp>
-#include <postrider/event_source.hpp>
 #include <postrider/observer.hpp>
 #include <postrider/receiver_values.hpp>
 #include <postrider/relay_values.hpp>
@@ -22,6 +21,7 @@
 #include <postrider/worker_values.hpp>
 
 #include "config/spec/key_spec.hpp"
+#include "values/event_source.hpp"
 
 namespace postrider::config {
 

@@ -15,7 +15,7 @@ std::shared_ptr<service::Service> StoreMonitor::follow(const Session& session) {
   const observe::SamplerOptions options{settings.metrics.sample_interval,
                                         settings.relay.store_timeout,
                                         sampling_.decides_readiness ? &health_ : nullptr,
-                                        session.backend().table_reader(),
+                                        session.backend().database(),
                                         &metrics_,
                                         std::bind_front(&StoreMonitor::add_feature_figures, this),
                                         &sampling_.stores};
@@ -25,8 +25,8 @@ std::shared_ptr<service::Service> StoreMonitor::follow(const Session& session) {
   return {shared_from_this(), sampler_.get()};
 }
 
-void StoreMonitor::add_feature_figures(const std::shared_ptr<TableReader>& tables,
-                                       Deadline deadline, observe::Sample& sample) const {
+void StoreMonitor::add_feature_figures(const std::shared_ptr<Database>& tables, Deadline deadline,
+                                       observe::Sample& sample) const {
   const auto sampled = session();
   for (const auto& feature : features()) {
     if (feature.add_to_sample != nullptr)

@@ -58,7 +58,7 @@ class StoreMonitor final : public observe::Probes,
   [[nodiscard]] std::mutex& trial() { return trial_; }
 
  private:
-  void add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
+  void add_feature_figures(const std::shared_ptr<Database>& tables, Deadline deadline,
                            observe::Sample& sample) const;
 
   const std::string name_;

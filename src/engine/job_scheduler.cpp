@@ -47,7 +47,7 @@ Error with_scheduler_advice(Error error) {
 
 JobScheduler::JobScheduler(std::function<std::unique_ptr<Database>()> connect,
                            milliseconds heartbeat, Observer& observer,
-                           std::shared_ptr<TableReader> reader)
+                           std::shared_ptr<Database> reader)
     : Service("job_schedules"),
       connect_(std::move(connect)),
       observer_(observer),

@@ -30,7 +30,7 @@ class JobScheduler final : public service::Service {
   /// With `reader`, a poll that finds nothing needs no transaction.
   /// Ownership: borrows `observer`.
   JobScheduler(std::function<std::unique_ptr<Database>()> connect, milliseconds heartbeat,
-               Observer& observer, std::shared_ptr<TableReader> reader = nullptr);
+               Observer& observer, std::shared_ptr<Database> reader = nullptr);
 
   /// Takes the `schedules` of a handler's `hello`. Thread safety: any thread. Blocking: never.
   void declare(std::string_view json);
@@ -62,7 +62,7 @@ class JobScheduler final : public service::Service {
 
   const std::function<std::unique_ptr<Database>()> connect_;
   Observer& observer_;
-  const std::shared_ptr<TableReader> reader_;
+  const std::shared_ptr<Database> reader_;
   bool is_idle_ = false;  // The last poll has found no schedule that is due soon.
   const milliseconds interval_;
   const std::unique_ptr<Random> random_ = system_random();

@@ -21,7 +21,7 @@ postrider_library(observe
     service_failures.hpp service_failures.cpp
     systemd.hpp systemd.cpp
     tracing.hpp tracing.cpp
-  DEPENDS base service values
+  DEPENDS base service store_sql values
   PRIVATE_DEPENDS
     postrider_dep_fmt postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog
     Threads::Threads)

@@ -13,7 +13,7 @@
 namespace postrider::observe {
 namespace {
 
-void count_inbox(TableReader& tables, Sample& sample, Deadline deadline) {
+void count_inbox(Database& tables, Sample& sample, Deadline deadline) {
   const auto answer = tables.select(
       {"census_inbox",
        sql::observe::census_inbox,
@@ -37,7 +37,7 @@ void count_inbox(TableReader& tables, Sample& sample, Deadline deadline) {
   }
 }
 
-void count_sagas(TableReader& tables, Sample& sample, Deadline deadline) {
+void count_sagas(Database& tables, Sample& sample, Deadline deadline) {
   const auto answer =
       tables.select({"census_sagas",
                      sql::observe::census_sagas,
@@ -69,7 +69,7 @@ void mark_crashing(std::vector<SagaCount>& counts, const std::string& saga, std:
   }
 }
 
-void count_crashing_sagas(TableReader& tables, Sample& sample, Deadline deadline) {
+void count_crashing_sagas(Database& tables, Sample& sample, Deadline deadline) {
   if (sample.sagas.empty()) return;
   const auto answer = tables.select(
       {"census_crashing", sql::observe::census_crashing, {}, {SqlType::text, SqlType::integer}},
@@ -79,7 +79,7 @@ void count_crashing_sagas(TableReader& tables, Sample& sample, Deadline deadline
     mark_crashing(sample.sagas, std::get<std::string>(row[0]), std::get<std::int64_t>(row[1]));
 }
 
-void count_partitions(TableReader& tables, Sample& sample, Deadline deadline) {
+void count_partitions(Database& tables, Sample& sample, Deadline deadline) {
   const std::int64_t partitions = std::ssize(sample.status.partitions);
   if (sample.status.events.unrouted == 0 || partitions == 0) return;
   if (partitions == 1) {
@@ -98,7 +98,7 @@ void count_partitions(TableReader& tables, Sample& sample, Deadline deadline) {
 
 }  // namespace
 
-void add_census(TableReader& tables, Sample& sample, Deadline deadline) {
+void add_census(Database& tables, Sample& sample, Deadline deadline) {
   count_inbox(tables, sample, deadline);
   count_sagas(tables, sample, deadline);
   count_crashing_sagas(tables, sample, deadline);

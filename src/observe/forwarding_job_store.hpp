@@ -47,7 +47,7 @@ class ForwardingJobStore : public JobStore {
     return inner_->await_work(queues, deadline);
   }
   void wake() noexcept override { inner_->wake(); }
-  std::function<std::unique_ptr<SagaStore>()> transactions() override {
+  std::function<std::unique_ptr<Database>()> transactions() override {
     return inner_->transactions();
   }
   Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {

@@ -17,10 +17,8 @@
 #include <variant>
 #include <vector>
 
-#include <postrider/inbox_operations.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/operations.hpp>
-#include <postrider/table_reader.hpp>
 
 #include "base/mutex.hpp"
 #include "observe/backlog.hpp"
@@ -28,6 +26,8 @@
 #include "observe/job_flow.hpp"
 #include "observe/route_health.hpp"
 #include "service/service.hpp"
+#include "store/sql/database.hpp"
+#include "store/sql/inbox/inbox_operations.hpp"
 
 namespace postrider::observe {
 
@@ -99,11 +99,11 @@ struct SamplerOptions {
   /// For a process without other database calls: sampling never stops, and is reported here.
   Health* health = nullptr;
   /// For inbox, sagas and partitions; without it they are not counted.
-  std::shared_ptr<TableReader> tables = {};
+  std::shared_ptr<Database> tables = {};
   /// For the throughput of each route. It is borrowed.
   const Metrics* metrics = nullptr;
   /// Adds the figures of the features to a full count. It needs `tables`.
-  std::function<void(const std::shared_ptr<TableReader>&, Deadline, Sample&)> add_figures = {};
+  std::function<void(const std::shared_ptr<Database>&, Deadline, Sample&)> add_figures = {};
   SampledStores* stores = nullptr;  ///< It is borrowed.
 };
 

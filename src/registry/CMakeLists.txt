@@ -35,7 +35,7 @@ postrider_library(registry
     registry.hpp registry.cpp
     rotation.hpp rotation.cpp
     ${declarations} "${CMAKE_CURRENT_BINARY_DIR}/declarations.cpp"
-  DEPENDS config_spec
+  DEPENDS config_spec store_sql
   PRIVATE_DEPENDS base values publisher_file postrider_dep_fmt)
 
 postrider_optional_adapters(registry ${stores} ${destinations} rds)
@@ -87,6 +87,6 @@ endif()
 postrider_library(registry_all
   OPTIMIZE -Og
   SOURCES client_versions.cpp runners.hpp runners.cpp
-  DEPENDS registry
-  PRIVATE_DEPENDS ${backends} runner_exec runner_stdio postrider_dep_fmt)
+  DEPENDS registry runner_stdio
+  PRIVATE_DEPENDS ${backends} runner_exec postrider_dep_fmt)
 target_compile_definitions(postrider_registry_all PRIVATE ${definitions} POSTRIDER_REGISTRY_EXEC=1)

@@ -13,8 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include <postrider/consumer/tasks.hpp>
-
+#include "connectors/common/consumer_tasks.hpp"
 #include "registry/key_binder.hpp"
 #include "registry/registry.hpp"
 

@@ -1,12 +1,10 @@
 // Declares MySQL and MariaDB to the registry.
 
-#include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
-#include <postrider/store/mariadb_scaling.hpp>
-#include <postrider/store/sagas.hpp>
-#include <postrider/store/table_readers.hpp>
 
 #include "registry/linked.hpp"
+#include "store/sql/databases.hpp"
+#include "store/sql/mariadb_scaling.hpp"
 
 namespace postrider::registry {
 namespace {
@@ -25,14 +23,11 @@ Result<Backend> mariadb_backend(const std::string& url, const StoreOptions& give
   Backend backend{redacted(url),
                   [options] { return make_mariadb_store(options); },
                   [options] { return make_mariadb_target_store(options); },
-                  /*adopt=*/nullptr,
                   [options] { return make_mariadb_migrator(options); },
                   [options] { return make_mariadb_operations(options); },
-                  [options] { return make_mariadb_inbox_operations(options); },
                   [options] { return make_mariadb_purger(options); },
                   [options] { return make_mariadb_doctor(options); },
-                  [options] { return make_mariadb_table_reader(options); },
-                  [options] { return make_mariadb_saga_store(options); },
+                  [options] { return make_mariadb_database(options); },
                   [options] { return make_mariadb_job_store(options); },
                   [options] { return make_mariadb_job_operations(options); },
                   [options] { return make_mariadb_schedule_store(options); }};

@@ -1,12 +1,10 @@
 // Declares PostgreSQL to the registry.
 
-#include <postrider/store/inbox.hpp>
 #include <postrider/store/postgres.hpp>
-#include <postrider/store/postgres_scaling.hpp>
-#include <postrider/store/sagas.hpp>
-#include <postrider/store/table_readers.hpp>
 
 #include "registry/linked.hpp"
+#include "store/sql/databases.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider::registry {
 namespace {
@@ -20,14 +18,11 @@ Result<Backend> postgres_backend(const std::string& url, const StoreOptions& giv
   Backend backend{redacted(url),
                   [options] { return make_postgres_store(options); },
                   [options] { return make_postgres_target_store(options); },
-                  std::bind_front(adopt_postgres_table, options),
                   [options] { return make_postgres_migrator(options); },
                   [options] { return make_postgres_operations(options); },
-                  [options] { return make_postgres_inbox_operations(options); },
                   [options] { return make_postgres_purger(options); },
                   [options] { return make_postgres_doctor(options); },
-                  [options] { return make_postgres_table_reader(options); },
-                  [options] { return make_postgres_saga_store(options); },
+                  [options] { return make_postgres_database(options); },
                   [options] { return make_postgres_job_store(options); },
                   [options] { return make_postgres_job_operations(options); },
                   [options] { return make_postgres_schedule_store(options); },

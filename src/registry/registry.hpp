@@ -14,13 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include <postrider/adoption.hpp>
 #include <postrider/broker/kafka.hpp>
 #include <postrider/connection_pool.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
-#include <postrider/event_source.hpp>
-#include <postrider/inbox_operations.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/job_store.hpp>
 #include <postrider/operations.hpp>
@@ -29,16 +26,17 @@
 #include <postrider/result.hpp>
 #include <postrider/roster.hpp>
 #include <postrider/route.hpp>
-#include <postrider/saga/store.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
-#include <postrider/store/migration_scripts.hpp>
-#include <postrider/table_reader.hpp>
 #include <postrider/target_store.hpp>
 #include <postrider/task_source.hpp>
 
 #include "config/spec/key_spec.hpp"
+#include "store/sql/database.hpp"
+#include "store/sql/inbox/inbox_operations.hpp"
+#include "store/sql/migration_scripts.hpp"
+#include "values/event_source.hpp"
 
 namespace postrider::registry {
 
@@ -47,15 +45,11 @@ struct Backend {
   std::string shown_url;  ///< without secrets: for messages
   std::function<std::unique_ptr<Store>()> store;
   std::function<std::unique_ptr<TargetStore>()> target_store;
-  /// Adopts a table in Debezium's layout. Empty except on PostgreSQL.
-  std::function<Result<AdoptionReport>(const Adoption&, Deadline)> adopt;
   std::function<std::unique_ptr<Migrator>()> migrator;
   std::function<std::unique_ptr<Operations>()> operations;
-  std::function<std::unique_ptr<InboxOperations>()> inbox_operations;
   std::function<std::unique_ptr<Purger>()> purger;
   std::function<std::unique_ptr<Doctor>()> doctor;
-  std::function<std::unique_ptr<TableReader>()> table_reader;
-  std::function<std::unique_ptr<SagaStore>()> saga_store;
+  std::function<std::unique_ptr<Database>()> database;
   std::function<std::unique_ptr<JobStore>()> job_store;
   std::function<std::unique_ptr<JobOperations>()> job_operations;
   std::function<std::unique_ptr<ScheduleStore>()> schedule_store;
@@ -77,6 +71,10 @@ struct Backend {
   /// These wakers share one connection among the stores of a URL. They may be empty.
   std::function<std::shared_ptr<Waker>()> shared_event_waker = {};
   std::function<std::shared_ptr<Waker>(std::vector<std::string> queues)> shared_job_waker = {};
+
+  [[nodiscard]] std::unique_ptr<InboxOperations> inbox_operations() const {
+    return std::make_unique<InboxOperations>(database()->writer());
+  }
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,

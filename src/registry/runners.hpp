@@ -11,9 +11,10 @@
 
 #include <postrider/result.hpp>
 #include <postrider/runner/exec.hpp>
-#include <postrider/runner/http.hpp>
-#include <postrider/runner/stdio.hpp>
 #include <postrider/worker.hpp>
+
+#include "runner/common/http_runner.hpp"
+#include "runner/stdio/stdio_runner.hpp"
 
 namespace postrider::registry {
 

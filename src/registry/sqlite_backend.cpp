@@ -1,12 +1,10 @@
 // Declares SQLite to the registry.
 
-#include <postrider/store/inbox.hpp>
-#include <postrider/store/sagas.hpp>
 #include <postrider/store/sqlite.hpp>
-#include <postrider/store/sqlite_scaling.hpp>
-#include <postrider/store/table_readers.hpp>
 
 #include "registry/linked.hpp"
+#include "store/sql/databases.hpp"
+#include "store/sql/sqlite_scaling.hpp"
 
 namespace postrider::registry {
 namespace {
@@ -24,14 +22,11 @@ Result<Backend> sqlite_backend(const std::string& url, const StoreOptions& given
   Backend backend{redacted(url),
                   [options] { return make_sqlite_store(options); },
                   [options] { return make_sqlite_target_store(options); },
-                  /*adopt=*/nullptr,
                   [creating] { return make_sqlite_migrator(creating); },
                   [options] { return make_sqlite_operations(options); },
-                  [options] { return make_sqlite_inbox_operations(options); },
                   [options] { return make_sqlite_purger(options); },
                   [options] { return make_sqlite_doctor(options); },
-                  [options] { return make_sqlite_table_reader(options); },
-                  [options] { return make_sqlite_saga_store(options); },
+                  [options] { return make_sqlite_database(options); },
                   [options] { return make_sqlite_job_store(options); },
                   [options] { return make_sqlite_job_operations(options); },
                   [options] { return make_sqlite_schedule_store(options); },

@@ -14,7 +14,6 @@ postrider_library(saga
     operations.cpp
     participant.cpp
     picture.hpp picture.cpp
-    portable_sql.hpp portable_sql.cpp
     received.cpp
     retention.cpp
     saga_tables.hpp saga_tables.cpp
@@ -27,8 +26,8 @@ postrider_library(saga
     turn_ledger.hpp turn_ledger.cpp
     turn_step.hpp turn_step.cpp
     turn_waits.cpp
-  DEPENDS base values core
+  DEPENDS base values core tables
   PRIVATE_DEPENDS client store_common store_sql postrider_dep_fmt postrider_dep_json)
 
-postrider_embed_sql(saga FILES sql/barrier.sql sql/journal.sql sql/sagas.sql)
+postrider_embed_sql(tables FILES sql/barrier.sql sql/journal.sql sql/sagas.sql)
 postrider_embed_sql(client FILES sql/turns.sql)

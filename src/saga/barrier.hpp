@@ -18,7 +18,7 @@ struct BarrierCommand {
 };
 
 /// Calls `handler` if it has to run, and returns the reply without sending it.
-Result<SagaReply> pass_barrier(SqlSession& session, const BarrierCommand& command,
+Result<SagaReply> pass_barrier(store::Session& session, const BarrierCommand& command,
                                const std::function<Result<SagaReply>()>& handler);
 
 }  // namespace postrider::saga_sql

@@ -9,7 +9,6 @@
 #include "base/try.hpp"
 #include "client/enqueueing.hpp"
 #include "client/saga_sending.hpp"
-#include "store/sql/foreign_session.hpp"
 
 namespace postrider::saga_sql {
 namespace {
@@ -140,8 +139,8 @@ Result<void> check_journal_value(const std::string& value) {
 Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
   const auto stored = progress_of(instance.id);
   if (!stored) return stored.error();
-  const auto rows = query(tables_.session(), "journal_steps", {{":id", instance.id}},
-                          {SqlType::text, SqlType::text, SqlType::time});
+  const auto rows = tables_.rows("journal_steps", {{":id", instance.id}},
+                                 {SqlType::text, SqlType::text, SqlType::time});
   if (!rows) return rows.error();
   auto saga = saga_with_progress(std::move(instance), *stored);
   for (const auto& row : *rows) {
@@ -149,9 +148,8 @@ Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
     if (core::is_store_marker(as_text(row[0]))) {
       saga.store = step.code;
     } else if (as_text(row[0]) == core::rerun_marker_row) {
-      const auto reruns =
-          POSTRIDER_TRY(query(tables_.session(), "journal_reruns", {{":id", saga.instance.id}},
-                              {SqlType::text, SqlType::text}));
+      const auto reruns = POSTRIDER_TRY(tables_.rows("journal_reruns", {{":id", saga.instance.id}},
+                                                     {SqlType::text, SqlType::text}));
       for (const auto& rerun : reruns) {
         saga.rerun_children[as_text(rerun[0]).substr(core::children_row_prefix.size())] =
             decode_child_ids(as_text(rerun[1]));
@@ -166,11 +164,10 @@ Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
 
 Result<std::vector<SagaState>> CodeJournal::read_child_states(const core::CodeSaga& saga,
                                                               const core::CodeStep& step) {
-  auto& session = tables_.session();
   std::vector<SqlCall> calls;
   for (const auto& id : core::children_of(saga, step, step.children))
-    calls.push_back(call_of(session, "journal_state", {{":id", id}}, {SqlType::text}));
-  const auto answers = POSTRIDER_TRY(session.run_all(calls));
+    calls.push_back(tables_.call("journal_state", {{":id", id}}, {SqlType::text}));
+  const auto answers = POSTRIDER_TRY(tables_.run_all(calls));
   std::vector<SagaState> states;
   for (const auto& answer : answers) {
     const auto state =
@@ -187,12 +184,11 @@ Result<std::vector<SagaState>> CodeJournal::read_child_states(const core::CodeSa
 
 Result<std::vector<core::CodeSaga>> CodeJournal::read_progress(
     std::vector<SagaInstance> instances) {
-  auto& session = tables_.session();
   std::vector<SqlCall> calls;
   calls.reserve(instances.size());
   for (const auto& each : instances)
-    calls.push_back(call_of(session, "journal_progress", {{":id", each.id}}, {SqlType::text}));
-  const auto answers = POSTRIDER_TRY(session.run_all(calls));
+    calls.push_back(tables_.call("journal_progress", {{":id", each.id}}, {SqlType::text}));
+  const auto answers = POSTRIDER_TRY(tables_.run_all(calls));
   std::vector<core::CodeSaga> sagas;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (const auto& rows = answers[i].rows; !rows.empty())
@@ -228,12 +224,12 @@ Result<SagaResult> CodeJournal::store_reply(const SagaInstance& instance,
                  "the payload of a reply must be JSON. Correct the participant.", "saga", ""};
   }
   if (instance.finished_at) return SagaResult::late;
-  const auto stored = try_write(tables_.session(), "journal_insert",
-                                {{":id", instance.id},
-                                 {":step", "local/reply/" + command_id},
-                                 {":state", std::string(is_ok ? "done" : "refused")},
-                                 {":code", reply.code},
-                                 {":reply", is_json ? reply.payload : std::string("null")}});
+  const auto stored = tables_.try_write(
+      "journal_insert", {{":id", instance.id},
+                         {":step", "local/reply/" + command_id},
+                         {":state", std::string(is_ok ? "done" : "refused")},
+                         {":code", reply.code},
+                         {":reply", is_json ? reply.payload : std::string("null")}});
   if (!stored) return stored.error();
   if (!*stored) return SagaResult::duplicate;
   if (auto woken = enqueue_turn(instance); !woken) return woken.error();
@@ -273,10 +269,9 @@ Result<Erasure> CodeJournal::erase(const std::string& id, bool dry_run) {
   progress["held"] = nlohmann::json::array();  // Such messages have payloads.
   if (progress.contains("process")) progress["process"]["deferred"] = nlohmann::json::array();
   // A signal can still arrive after an erasure, so the rows are cleared each time.
-  auto done = execute(tables_.session(), "journal_erase_rows", {{":id", id}});
+  auto done = tables_.write("journal_erase_rows", {{":id", id}});
   if (done && outcome == Erasure::done) {
-    done = execute(tables_.session(), "journal_erase_input",
-                   {{":id", id}, {":progress", text_from(progress)}});
+    done = tables_.write("journal_erase_input", {{":id", id}, {":progress", text_from(progress)}});
   }
   if (!done) return done.error();
   return outcome;
@@ -286,25 +281,23 @@ Result<std::optional<std::string>> CodeJournal::delete_orphans(Timestamp before,
                                                                const std::string& after,
                                                                std::int64_t rows) {
   constexpr std::int64_t most_orphans = 1000;
-  auto& session = tables_.session();
-  const auto page =
-      POSTRIDER_TRY(query(session, "journal_page", {{":after", after}, {":limit", rows}},
-                          {SqlType::text, SqlType::integer}));
+  const auto page = POSTRIDER_TRY(tables_.rows(
+      "journal_page", {{":after", after}, {":limit", rows}}, {SqlType::text, SqlType::integer}));
   const auto last = as_text(page.at(0)[0]);
-  const auto orphans = POSTRIDER_TRY(
-      query(session, "journal_orphans",
-            {{":after", after}, {":last", last}, {":before", before}, {":limit", most_orphans}},
-            {SqlType::text}));
+  const auto orphans = POSTRIDER_TRY(tables_.rows(
+      "journal_orphans",
+      {{":after", after}, {":last", last}, {":before", before}, {":limit", most_orphans}},
+      {SqlType::text}));
   for (const auto& row : orphans) {
     POSTRIDER_TRY(
-        execute_queued(session, "journal_delete_orphans", {{":id", row[0]}, {":before", before}}));
+        tables_.execute_queued("journal_delete_orphans", {{":id", row[0]}, {":before", before}}));
   }
   if (std::ssize(orphans) == most_orphans) return std::optional(after);
   return as_integer(page[0][1]) == rows ? std::optional(last) : std::nullopt;
 }
 
 Result<std::string> CodeJournal::progress_of(const std::string& id) {
-  const auto rows = query(tables_.session(), "journal_progress", {{":id", id}}, {SqlType::text});
+  const auto rows = tables_.rows("journal_progress", {{":id", id}}, {SqlType::text});
   if (!rows) return rows.error();
   if (rows->empty()) return changed_meanwhile();
   return as_text(rows->front()[0]);
@@ -321,8 +314,8 @@ Result<void> CodeJournal::write_instance(const core::CodeRepair& repair, bool ad
   if (repair.ends_wait) progress.erase("wait");
   if (instance.stuck_reason.empty()) progress.erase("stuck");
   const auto timer = next_timer(instance);
-  return execute(
-      tables_.session(), "journal_update",
+  return tables_.write(
+      "journal_update",
       {{":id", instance.id},
        {":version", instance.version},
        {":state", std::string(to_string(instance.state))},
@@ -337,12 +330,11 @@ Result<bool> CodeJournal::write_rerun_marker(const std::string& id) {
   core::CodeStep marker;
   marker.kind = "patch";
   marker.status = "ok";
-  return try_write(tables_.session(), "journal_insert",
-                   {{":id", id},
-                    {":step", std::string(core::rerun_marker_row)},
-                    {":state", row_state_of(marker)},
-                    {":code", encode_step(marker)},
-                    {":reply", std::string("null")}});
+  return tables_.try_write("journal_insert", {{":id", id},
+                                              {":step", std::string(core::rerun_marker_row)},
+                                              {":state", row_state_of(marker)},
+                                              {":code", encode_step(marker)},
+                                              {":reply", std::string("null")}});
 }
 
 Result<void> CodeJournal::rerun_children(const core::CodeSaga& saga,
@@ -354,13 +346,13 @@ Result<void> CodeJournal::rerun_children(const core::CodeSaga& saga,
     const auto key = core::child_key(id, step.name, index, step.round);
     ids[index] = POSTRIDER_TRY(start_again(ids[index], key, repair.change.now));
   }
-  Parameters row{{":id", id},
-                 {":step", std::string(core::children_row_prefix) + step.name},
-                 {":reply", text_from(ids)}};
+  SqlParameters row{{":id", id},
+                    {":step", std::string(core::children_row_prefix) + step.name},
+                    {":reply", text_from(ids)}};
   if (saga.rerun_children.contains(step.name))
-    return execute(tables_.session(), "journal_set_result", std::move(row));
+    return tables_.write("journal_set_result", std::move(row));
   row.insert(row.end(), {{":state", std::string("done")}, {":code", std::string()}});
-  return execute(tables_.session(), "journal_insert", std::move(row));
+  return tables_.write("journal_insert", std::move(row));
 }
 
 Result<std::string> CodeJournal::start_again(const std::string& id, const std::string& key,
@@ -368,23 +360,23 @@ Result<std::string> CodeJournal::start_again(const std::string& id, const std::s
   auto child = POSTRIDER_TRY(tables_.get(id));
   const auto progress = POSTRIDER_TRY(progress_of(id));
   child.id = client::saga_id(child.saga, key);
-  POSTRIDER_TRY(
-      execute(tables_.session(), "saga_insert",
-              {{":id", child.id},
-               {":saga", child.saga},
-               {":version", child.version},
-               {":fingerprint", child.fingerprint},
-               {":key", key},
-               {":state", std::string(to_string(SagaState::running))},
-               {":saga_data", child.saga_data},
-               {":progress", client::initial_progress(text_member(object_in(progress), "queue"))},
-               {":failure_code", std::string()},
-               {":stuck_reason", std::string()},
-               {":started_at", now},
-               {":updated_at", now},
-               {":finished_at", SqlValue()},
-               {":next_timer_at", now},
-               {":parent_id", child.progress.parent.value_or(ReplyAddress()).saga_id}}));
+  POSTRIDER_TRY(tables_.write(
+      "saga_insert",
+      {{":id", child.id},
+       {":saga", child.saga},
+       {":version", child.version},
+       {":fingerprint", child.fingerprint},
+       {":key", key},
+       {":state", std::string(to_string(SagaState::running))},
+       {":saga_data", child.saga_data},
+       {":progress", client::initial_progress(text_member(object_in(progress), "queue"))},
+       {":failure_code", std::string()},
+       {":stuck_reason", std::string()},
+       {":started_at", now},
+       {":updated_at", now},
+       {":finished_at", SqlValue()},
+       {":next_timer_at", now},
+       {":parent_id", child.progress.parent.value_or(ReplyAddress()).saga_id}}));
   POSTRIDER_TRY(enqueue_turn(child));
   return child.id;
 }
@@ -392,18 +384,18 @@ Result<std::string> CodeJournal::start_again(const std::string& id, const std::s
 Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep& step,
                                      const std::optional<std::string>& result) {
   const auto row = std::string(core::step_row_prefix) + step.name;
-  const auto stored =
-      query(tables_.session(), "journal_entry", {{":id", id}, {":step", row}}, {SqlType::text});
+  const auto stored = tables_.rows("journal_entry", {{":id", id}, {":step", row}}, {SqlType::text});
   if (!stored) return stored.error();
   if (stored->empty()) return changed_meanwhile();
   const auto entry = encode_step(step, as_text(stored->front()[0]));
   if (result) {
-    auto written = execute(tables_.session(), "journal_set_result",
-                           {{":id", id}, {":step", row}, {":reply", *result}});
+    auto written =
+        tables_.write("journal_set_result", {{":id", id}, {":step", row}, {":reply", *result}});
     if (!written) return written;
   }
-  return execute(tables_.session(), "journal_set_entry",
-                 {{":id", id}, {":step", row}, {":state", row_state_of(step)}, {":code", entry}});
+  return tables_.write(
+      "journal_set_entry",
+      {{":id", id}, {":step", row}, {":state", row_state_of(step)}, {":code", entry}});
 }
 
 Result<void> CodeJournal::write_message(const std::string& id, const core::CodeMessage& message,
@@ -412,12 +404,12 @@ Result<void> CodeJournal::write_message(const std::string& id, const core::CodeM
   const bool is_signal = message.kind == signal;
   std::string row = message.kind == cancel ? "local/cancel" : "local/undo";
   if (is_signal) row = "local/signal/" + message.code + "/" + new_id();
-  const auto written = try_write(tables_.session(), "journal_insert",
-                                 {{":id", id},
-                                  {":step", row},
-                                  {":state", std::string(is_signal ? "open" : "done")},
-                                  {":code", message.code},
-                                  {":reply", value.value_or(is_signal ? "true" : "null")}});
+  const auto written = tables_.try_write("journal_insert",
+                                         {{":id", id},
+                                          {":step", row},
+                                          {":state", std::string(is_signal ? "open" : "done")},
+                                          {":code", message.code},
+                                          {":reply", value.value_or(is_signal ? "true" : "null")}});
   if (!written) return written.error();
   return {};
 }
@@ -437,7 +429,7 @@ Result<void> CodeJournal::announce(const core::CodeSaga& saga, std::string_view 
 Result<bool> CodeJournal::report_overdue(const core::CodeSaga& saga) {
   const auto locked = POSTRIDER_TRY(tables_.lock(saga.instance.id));
   if (locked.row_version != saga.instance.row_version) return false;
-  const auto now = POSTRIDER_TRY(tables_.now());
+  const auto now = POSTRIDER_TRY(tables_.current_time());
   core::CodeRepair made{core::SagaChange(locked, now)};
   auto& instance = made.change.instance;
   instance.progress.overdue = true;
@@ -465,8 +457,7 @@ Result<void> CodeJournal::enqueue_turn(const SagaInstance& instance) {
   if (!progress) return progress.error();
   const auto queue = text_member(object_in(*progress), "queue");
   try {
-    client::write_job(*store::session_for_job(tables_.session()),
-                      client::saga_job({instance.saga, instance.id, queue}),
+    client::write_job(tables_.session(), client::saga_job({instance.saga, instance.id, queue}),
                       client::SearchPath::trusted);
     return {};
   } catch (const Exception& failure) {

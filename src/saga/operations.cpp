@@ -17,9 +17,6 @@
 namespace postrider {
 namespace {
 
-using saga_sql::as_integer;
-using saga_sql::as_text;
-using saga_sql::as_time;
 using saga_sql::CodeJournal;
 using saga_sql::is_code;
 using saga_sql::SagaTables;
@@ -37,9 +34,8 @@ bool is_late_code(const SagaInstance& instance, Timestamp now) {
 Result<void> mark_overdue(SagaTables& tables, std::span<SagaInstance> instances, Timestamp now) {
   std::set<std::string> queued;
   if (std::ranges::any_of(instances, [&](const auto& each) { return is_late_code(each, now); })) {
-    const auto rows = POSTRIDER_TRY(
-        saga_sql::query(tables.session(), "journal_queued",
-                        {{":overdue", Timestamp(now - saga_timer_grace)}}, {SqlType::text}));
+    const auto rows = POSTRIDER_TRY(tables.rows(
+        "journal_queued", {{":overdue", Timestamp(now - saga_timer_grace)}}, {SqlType::text}));
     for (const auto& row : rows)
       queued.insert(as_text(row[0]));
   }
@@ -56,12 +52,10 @@ bool can_be_crashing(const SagaInstance& instance) {
 
 /// A process that crashes can store nothing, so only the saga's job shows it.
 Result<std::set<std::string>> read_crashing(SagaTables& tables) {
-  const auto allowed = POSTRIDER_TRY(
-      saga_sql::query(tables.session(), "journal_may_read_jobs", {}, {SqlType::integer}));
+  const auto allowed = POSTRIDER_TRY(tables.rows("journal_may_read_jobs", {}, {SqlType::integer}));
   std::set<std::string> ids;
   if (as_integer(allowed.at(0)[0]) == 0) return ids;
-  const auto rows =
-      POSTRIDER_TRY(saga_sql::query(tables.session(), "journal_crashing", {}, {SqlType::text}));
+  const auto rows = POSTRIDER_TRY(tables.rows("journal_crashing", {}, {SqlType::text}));
   for (const auto& row : rows)
     ids.insert(as_text(row[0]));
   return ids;
@@ -140,7 +134,7 @@ Result<SagaDetail> repair_code(SagaTables& tables, SagaInstance instance, const 
   if (!saga) return saga.error();
   if constexpr (std::derived_from<Request, SagaIntervention>)
     POSTRIDER_TRY(read_retried_children(journal, *saga, request));
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   auto repair = core::repair(*saga, request, *now);
   if (!repair) return repair.error();
@@ -161,7 +155,7 @@ Result<SagaDetail> modify(SagaTables& tables, Result<SagaInstance> instance, Dry
   if (!instance) return instance.error();
   auto graph = tables.graph_of(*instance);
   if (!graph) return graph.error();
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   core::SagaChange change(std::move(instance).value(), *now);
   if (auto edited = edit(*graph, change); !edited) return edited.error();
@@ -192,7 +186,7 @@ Result<SagaDetail> saga_sql::intervene(SagaTables& tables, const std::string& id
 Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& transaction,
                                                        const SagaFilter& filter) const {
   SagaTables tables(transaction, *clock_);
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   auto until = filter.until;
   if (!filter.after.empty()) {
@@ -200,7 +194,7 @@ Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& tr
     if (!last) return last.error();
     until = last->started_at;
   }
-  const saga_sql::Parameters parameters{
+  const SqlParameters parameters{
       {":saga", filter.saga},
       {":key", filter.key},
       {":state", std::string(filter.state ? to_string(*filter.state) : "")},
@@ -228,13 +222,14 @@ Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
   if (!instance) return instance.error();
   auto detail = detail_of(tables, std::move(instance).value());
   if (!detail) return detail;
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   const auto last = detail->instance.progress.history_size;
   const auto rows =
-      saga_sql::query(transaction.session(), "saga_history_get",
-                      {{":id", id}, {":after", last - SagaDetail::most_history}, {":last", last}},
-                      {integer, time, text, text, text, text});
+      Tables(transaction.session())
+          .rows("saga_history_get",
+                {{":id", id}, {":after", last - SagaDetail::most_history}, {":last", last}},
+                {integer, time, text, text, text, text});
   if (!rows) return rows.error();
 
   POSTRIDER_TRY(mark_stuck(tables, {&detail->instance, 1}, *now));
@@ -247,8 +242,9 @@ Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
 
 Result<std::vector<SagaVersion>> SagaOperations::versions(
     const SagaTransaction& transaction) const {
-  const auto rows = saga_sql::query(transaction.session(), "saga_versions", {},
-                                    {SqlType::text, SqlType::integer, SqlType::integer});
+  const auto rows =
+      Tables(transaction.session())
+          .rows("saga_versions", {}, {SqlType::text, SqlType::integer, SqlType::integer});
   if (!rows) return rows.error();
   std::vector<SagaVersion> found;
   for (const auto& row : *rows) {
@@ -257,8 +253,8 @@ Result<std::vector<SagaVersion>> SagaOperations::versions(
     found.push_back({std::move(graph).value(), as_integer(row[1]), as_integer(row[2])});
   }
   using enum SqlType;
-  const auto as_code = saga_sql::query(transaction.session(), "journal_versions", {},
-                                       {text, integer, integer, integer});
+  const auto as_code =
+      Tables(transaction.session()).rows("journal_versions", {}, {text, integer, integer, integer});
   if (!as_code) return as_code.error();
   for (const auto& row : *as_code) {
     auto& version = found.emplace_back(SagaVersion{{}, as_integer(row[2]), as_integer(row[3])});
@@ -319,8 +315,9 @@ Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std:
           "the saga starts.");
     }
     const auto taken =
-        saga_sql::try_write(transaction.session(), "saga_resource_claim",
-                            {{":resource", resource}, {":id", id}, {":since", change.now}});
+        Tables(transaction.session())
+            .try_write("saga_resource_claim",
+                       {{":resource", resource}, {":id", id}, {":since", change.now}});
     if (!taken) return taken.error();
     if (!*taken) {
       return Error{ErrorCode::busy, Disposition::retry,
@@ -338,8 +335,9 @@ Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std:
 
 Result<std::vector<SagaLock>> SagaOperations::locks(const SagaTransaction& transaction,
                                                     std::int64_t limit) const {
-  const auto rows = saga_sql::query(transaction.session(), "saga_resources", {{":limit", limit}},
-                                    {SqlType::text, SqlType::text, SqlType::time});
+  const auto rows = Tables(transaction.session())
+                        .rows("saga_resources", {{":limit", limit}},
+                              {SqlType::text, SqlType::text, SqlType::time});
   if (!rows) return rows.error();
   std::vector<SagaLock> found;
   for (const auto& row : *rows)
@@ -350,7 +348,7 @@ Result<std::vector<SagaLock>> SagaOperations::locks(const SagaTransaction& trans
 Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction,
                                            SaturatedDuration age, std::int64_t limit) const {
   SagaTables tables(transaction, *clock_);
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   const auto expired =
       tables.instances("saga_expired", {{":before", *now - age}, {":limit", limit}});

@@ -3,7 +3,8 @@
 #include "base/try.hpp"
 #include "saga/barrier.hpp"
 #include "saga/number_header.hpp"
-#include "saga/portable_sql.hpp"
+#include "saga/saga_tables.hpp"
+#include "store/sql/connection.hpp"
 
 namespace postrider {
 namespace {
@@ -16,20 +17,19 @@ constexpr const char* unfinished_code = "postrider:unfinished";
 /// The row of one step; the table of its decisions is in the header.
 class Barrier {
  public:
-  Barrier(SqlSession& session, const saga_sql::BarrierCommand& command)
-      : session_(session),
+  Barrier(store::Session& session, const saga_sql::BarrierCommand& command)
+      : tables_(session),
         key_{{":saga_id", command.saga_id}, {":step", command.step}},
         round_(command.round) {}
 
   Result<SagaReply> pass(CommandKind kind, const Handler& handler) {
-    using saga_sql::as_text;
     const auto row = lock();
     if (!row) return row.error();
     const auto& state = as_text(row->at(0));
     if (kind == CommandKind::undo)
       return state == "done" ? undo(handler) : store("undone", {AnswerKind::ok});
     if (state == "undone") return SagaReply{AnswerKind::refused, "undone"};
-    if (state == "done" || (state == "refused" && round_ <= saga_sql::as_integer(row->at(1)))) {
+    if (state == "done" || (state == "refused" && round_ <= as_integer(row->at(1)))) {
       return SagaReply{state == "done" ? AnswerKind::ok : AnswerKind::refused, as_text(row->at(2)),
                        as_text(row->at(3))};
     }
@@ -40,7 +40,6 @@ class Barrier {
   /// Returns the store that uses this row, which has the step's plain name, as older participants
   /// do. The row `claim` records the answer.
   Result<std::string> owner(Barrier claim, const Headers& command, CommandKind kind) {
-    using saga_sql::as_text;
     const auto claimed = POSTRIDER_TRY(claim.lock());
     if (as_text(claimed.at(0)) != "open") return as_text(claimed.at(2));
     auto sender = command.at(saga_header::store);
@@ -48,16 +47,13 @@ class Barrier {
     auto names = key_;
     const SqlParameter qualified{":qualified", step + "@" + sender};
     names.push_back(qualified);
-    const auto rows =
-        POSTRIDER_TRY(saga_sql::query(session_, "barrier_decided", names, {SqlType::text}));
+    const auto rows = POSTRIDER_TRY(tables_.rows("barrier_decided", names, {SqlType::text}));
     if (rows.size() > 1 || (rows.size() == 1 && as_text(rows[0].at(0)) != step)) {
       sender.clear();
     } else if (rows.size() == 1 && kind == CommandKind::action) {
-      const saga_sql::Parameters reply{
-          {":type", command.at(saga_header::reply_type)},
-          {":pattern", "%" + command.at(saga_header::command_id) + "%"}};
-      const auto replies =
-          POSTRIDER_TRY(saga_sql::query(session_, "barrier_reply", reply, {SqlType::text}));
+      const SqlParameters reply{{":type", command.at(saga_header::reply_type)},
+                                {":pattern", "%" + command.at(saga_header::command_id) + "%"}};
+      const auto replies = POSTRIDER_TRY(tables_.rows("barrier_reply", reply, {SqlType::text}));
       if (replies.empty()) sender.clear();
     }
     POSTRIDER_TRY(claim.store("done", {AnswerKind::ok, sender}));
@@ -67,12 +63,11 @@ class Barrier {
  private:
   Result<SqlRow> lock() {
     using enum SqlType;
-    if (auto opened = saga_sql::execute(session_, "barrier_open", key_); !opened)
-      return opened.error();
-    const auto rows = saga_sql::query(session_, "barrier_lock", key_, {text, integer, text, text});
+    if (auto opened = tables_.write("barrier_open", key_); !opened) return opened.error();
+    const auto rows = tables_.rows("barrier_lock", key_, {text, integer, text, text});
     if (!rows) return rows.error();
     if (rows->empty()) return saga_sql::changed_meanwhile();
-    if (saga_sql::as_text(rows->front().at(2)) != unfinished_code) return rows->front();
+    if (as_text(rows->front().at(2)) != unfinished_code) return rows->front();
     return Error{ErrorCode::conflict, Disposition::reject,
                  "the step's handler has committed a part of its work. Fix it, repair the data, "
                  "and set code = '' in its row of saga_barrier.",
@@ -93,23 +88,21 @@ class Barrier {
   }
 
   Result<SagaReply> run(const Handler& handler) {
-    if (auto set = saga_sql::execute(session_, "barrier_savepoint"); !set) return set.error();
+    if (auto set = tables_.write("barrier_savepoint"); !set) return set.error();
     // A rollback to the savepoint or `store` removes the mark.
-    if (session_.dialect() != SqlDialect::postgres) {
+    if (tables_.dialect() != SqlDialect::postgres) {
       auto row = key_;
       const SqlParameter code{":code", std::string(unfinished_code)};
       row.push_back(code);
-      if (auto marked = saga_sql::execute(session_, "barrier_mark", std::move(row)); !marked)
+      if (auto marked = tables_.write("barrier_mark", std::move(row)); !marked)
         return marked.error();
     }
     auto reply = handler();
     if (!reply) return reply;
     if (reply->answer != AnswerKind::ok) {
-      if (auto undone = saga_sql::execute(session_, "barrier_rollback"); !undone)
-        return undone.error();
+      if (auto undone = tables_.write("barrier_rollback"); !undone) return undone.error();
     }
-    if (auto released = saga_sql::execute(session_, "barrier_release"); !released)
-      return released.error();
+    if (auto released = tables_.write("barrier_release"); !released) return released.error();
     return reply;
   }
 
@@ -118,13 +111,13 @@ class Barrier {
     row.insert(
         row.end(),
         {{":state", state}, {":round", round_}, {":code", reply.code}, {":reply", reply.payload}});
-    if (auto stored = saga_sql::execute(session_, "barrier_update", std::move(row)); !stored)
+    if (auto stored = tables_.write("barrier_update", std::move(row)); !stored)
       return stored.error();
     return reply;
   }
 
-  SqlSession& session_;
-  saga_sql::Parameters key_;
+  Tables tables_;
+  SqlParameters key_;
   std::int64_t round_;
 };
 
@@ -138,7 +131,7 @@ CommandKind kind_of_command(const Event& command, CommandKind registered) {
 
 }  // namespace
 
-Result<SagaReply> saga_sql::pass_barrier(SqlSession& session, const BarrierCommand& command,
+Result<SagaReply> saga_sql::pass_barrier(store::Session& session, const BarrierCommand& command,
                                          const Handler& handler) {
   return Barrier(session, command).pass(command.kind, handler);
 }
@@ -165,7 +158,7 @@ Result<void> answer_command(const SagaTransaction& transaction, const Event& com
   const TraceScope trace(command.headers);
   TraceScope::inject(event.headers);
   if (auto checked = check(event); !checked) return checked;
-  return transaction.session().add({&event, 1});
+  return session.add({&event, 1});
 }
 
 Error unknown_command(const Event& command) {

@@ -20,7 +20,7 @@ constexpr std::int64_t barrier_page_rows = 2000;
 
 class SagaPurger final : public Purger {
  public:
-  SagaPurger(std::unique_ptr<Purger> inner, std::function<std::unique_ptr<SagaStore>()> connect,
+  SagaPurger(std::unique_ptr<Purger> inner, std::function<std::shared_ptr<Database>()> connect,
              const Clock& clock)
       : inner_(std::move(inner)), connect_(std::move(connect)), clock_(clock) {}
 
@@ -44,7 +44,7 @@ class SagaPurger final : public Purger {
     std::optional<std::string> next;
     const auto work = [&](const SagaTransaction& transaction) -> Result<void> {
       saga_sql::SagaTables tables(transaction, clock_);
-      const auto now = POSTRIDER_TRY(tables.now());
+      const auto now = POSTRIDER_TRY(tables.current_time());
       const auto before = now - request.older_than;
       const auto expired =
           POSTRIDER_TRY(tables.instances("saga_expired", {{":before", before}, {":limit", limit}}));
@@ -62,7 +62,7 @@ class SagaPurger final : public Purger {
   }
 
   std::unique_ptr<Purger> inner_;
-  std::function<std::unique_ptr<SagaStore>()> connect_;
+  std::function<std::shared_ptr<Database>()> connect_;
   const Clock& clock_;
   std::string orphans_after_;
   bool has_seen_barrier_ = false;
@@ -71,7 +71,7 @@ class SagaPurger final : public Purger {
 }  // namespace
 
 std::unique_ptr<Purger> with_saga_retention(std::unique_ptr<Purger> purger,
-                                            std::function<std::unique_ptr<SagaStore>()> connect,
+                                            std::function<std::shared_ptr<Database>()> connect,
                                             const Clock& clock) {
   return std::make_unique<SagaPurger>(std::move(purger), std::move(connect), clock);
 }

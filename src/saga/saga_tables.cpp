@@ -45,7 +45,7 @@ Result<SagaInstance> instance_of(const SqlRow& row) {
   return instance;
 }
 
-Parameters key_of(const SagaInstance& instance) {
+SqlParameters key_of(const SagaInstance& instance) {
   return {{":saga", instance.saga}, {":key", instance.key}, {":id", instance.id}};
 }
 
@@ -75,40 +75,45 @@ void name_timed_commands(core::SagaChange& change, const Clock& clock) {
 
 }  // namespace
 
-Result<Timestamp> SagaTables::now() {
+Error changed_meanwhile() {
+  return {ErrorCode::conflict, Disposition::retry,
+          "another transaction changed the saga in the meantime. Repeat the whole transaction.",
+          "saga", ""};
+}
+
+Result<Timestamp> SagaTables::current_time() {
   if (const auto given = clock_.database_override()) return *given;
-  const auto rows = query(session_, "saga_now", {}, {SqlType::time});
-  if (!rows) return rows.error();
-  return as_time(rows->at(0)[0]);
+  const auto times = POSTRIDER_TRY(values<Timestamp>("saga_now"));
+  return times.at(0);
 }
 
 Result<bool> SagaTables::claim_receipt(const std::string& saga, const std::string& message_id,
                                        const ContentHash& hash) {
   const SqlBytes bytes{std::string(hash.bytes.begin(), hash.bytes.end())};
-  return try_write(session_, "saga_receipt_claim",
+  return try_write("saga_receipt_claim",
                    {{":saga", saga}, {":message_id", message_id}, {":content_hash", bytes}});
 }
 
 Result<bool> SagaTables::claim_key(const SagaInstance& instance, bool reuse) {
   if (instance.key.empty()) return true;
-  auto claimed = try_write(session_, "saga_key_claim", key_of(instance));
+  auto claimed = try_write("saga_key_claim", key_of(instance));
   if (!claimed || *claimed || !reuse) return claimed;
   const auto holder = lock_by_key(instance.saga, instance.key);
   if (!holder)
     return holder.error().code == ErrorCode::not_found ? changed_meanwhile() : holder.error();
   if (!holder->finished_at) return false;
-  return try_write(session_, "saga_key_reuse", key_of(instance));
+  return try_write("saga_key_reuse", key_of(instance));
 }
 
 Result<std::vector<SagaInstance>> SagaTables::instances(std::string_view statement,
-                                                        Parameters parameters) {
+                                                        SqlParameters parameters) {
   using enum SqlType;
-  const auto rows = query(session_, statement, std::move(parameters),
-                          {text, text, integer, text, text, text, text, text, text, text, integer,
-                           time, time, time, time, text});
-  if (!rows) return rows.error();
+  const auto selected = rows(statement, std::move(parameters),
+                             {text, text, integer, text, text, text, text, text, text, text,
+                              integer, time, time, time, time, text});
+  if (!selected) return selected.error();
   std::vector<SagaInstance> found;
-  for (const auto& row : *rows) {
+  for (const auto& row : *selected) {
     auto instance = instance_of(row);
     if (!instance) return instance.error();
     found.push_back(std::move(instance).value());
@@ -126,21 +131,20 @@ Result<SagaInstance> SagaTables::one(std::string_view statement, const std::stri
 
 Result<SagaInstance> SagaTables::lock_by_key(const std::string& saga, const std::string& key) {
   if (auto checked = check_text("the key", key); !checked) return checked.error();
-  const auto rows =
-      query(session_, "saga_key_lock", {{":saga", saga}, {":key", key}}, {SqlType::text});
-  if (!rows) return rows.error();
-  if (rows->empty()) return no_instance();
-  return lock(as_text(rows->front()[0]));
+  const auto selected = rows("saga_key_lock", {{":saga", saga}, {":key", key}}, {SqlType::text});
+  if (!selected) return selected.error();
+  if (selected->empty()) return no_instance();
+  return lock(as_text(selected->front()[0]));
 }
 
 Result<void> SagaTables::check_unchanged(const SagaGraph& graph, const std::string& print) {
-  const auto rows = query(session_, "saga_definition_fingerprints",
-                          {{":saga", graph.name}, {":version", graph.version}}, {SqlType::text});
-  if (!rows) return rows.error();
-  for (const auto& row : *rows) {
+  const auto selected = rows("saga_definition_fingerprints",
+                             {{":saga", graph.name}, {":version", graph.version}}, {SqlType::text});
+  if (!selected) return selected.error();
+  for (const auto& row : *selected) {
     if (as_text(row[0]) == print) return {};
   }
-  if (rows->empty()) return {};
+  if (selected->empty()) return {};
   // The fault is the orchestrator's and not the event's, so the event is retried.
   return Error{ErrorCode::unavailable, Disposition::retry,
                "version " + std::to_string(graph.version) + " of saga '" + graph.name +
@@ -151,11 +155,10 @@ Result<void> SagaTables::check_unchanged(const SagaGraph& graph, const std::stri
 
 Result<void> SagaTables::add_graph(const SagaGraph& graph, const std::string& print,
                                    const std::string& json) {
-  const auto added = try_write(session_, "saga_definition_insert",
-                               {{":fingerprint", print},
-                                {":saga", graph.name},
-                                {":version", graph.version},
-                                {":graph", json}});
+  const auto added = try_write("saga_definition_insert", {{":fingerprint", print},
+                                                          {":saga", graph.name},
+                                                          {":version", graph.version},
+                                                          {":graph", json}});
   if (!added) return added.error();
   return {};
 }
@@ -163,23 +166,23 @@ Result<void> SagaTables::add_graph(const SagaGraph& graph, const std::string& pr
 Result<SagaGraph> SagaTables::graph_of(const SagaInstance& instance) {
   if (is_code(instance))
     return invalid_value("a saga that is written as code does not allow this.");
-  const auto rows = query(session_, "saga_definition_get", {{":fingerprint", instance.fingerprint}},
-                          {SqlType::text});
-  if (!rows) return rows.error();
-  if (rows->empty()) return unreadable(instance.id);
-  auto graph = decode_graph(as_text(rows->front()[0]));
+  const auto selected =
+      rows("saga_definition_get", {{":fingerprint", instance.fingerprint}}, {SqlType::text});
+  if (!selected) return selected.error();
+  if (selected->empty()) return unreadable(instance.id);
+  auto graph = decode_graph(as_text(selected->front()[0]));
   if (!graph || graph->steps.size() != instance.progress.steps.size())
     return unreadable(instance.id);
   return graph;
 }
 
 Result<std::optional<Timestamp>> SagaTables::departure_of(const std::string& event_id) {
-  const auto rows = POSTRIDER_TRY(query(session_, "saga_command_departure", {{":id", event_id}},
-                                        {SqlType::time, SqlType::time, SqlType::integer}));
-  if (rows.empty()) return std::optional(Timestamp());  // Only a delivered event is purged.
-  const auto* const routed_at = std::get_if<Timestamp>(&rows[0][0]);
-  const auto* const finished_at = std::get_if<Timestamp>(&rows[0][1]);
-  if (routed_at == nullptr || as_integer(rows[0][2]) > 0) return std::optional<Timestamp>();
+  const auto selected = POSTRIDER_TRY(rows("saga_command_departure", {{":id", event_id}},
+                                           {SqlType::time, SqlType::time, SqlType::integer}));
+  if (selected.empty()) return std::optional(Timestamp());  // Only a delivered event is purged.
+  const auto* const routed_at = std::get_if<Timestamp>(&selected[0][0]);
+  const auto* const finished_at = std::get_if<Timestamp>(&selected[0][1]);
+  if (routed_at == nullptr || as_integer(selected[0][2]) > 0) return std::optional<Timestamp>();
   return std::optional(finished_at != nullptr ? *finished_at : *routed_at);
 }
 
@@ -192,19 +195,18 @@ Result<void> SagaTables::save(core::SagaChange& change) {
   if (auto written = append_history(change); !written) return written;
   if (change.events.empty()) return {};
   add_trace_context(change);
-  return session_.add(change.events);
+  return add(change.events);
 }
 
 Result<void> SagaTables::append_history(const core::SagaChange& change) {
   for (const auto& entry : change.history) {
-    auto written = execute_queued(session_, "saga_history_insert",
-                                  {{":id", change.instance.id},
-                                   {":seq", entry.seq},
-                                   {":at", entry.at},
-                                   {":what", entry.what},
-                                   {":step", entry.step},
-                                   {":note", entry.note},
-                                   {":actor", entry.actor}});
+    auto written = execute_queued("saga_history_insert", {{":id", change.instance.id},
+                                                          {":seq", entry.seq},
+                                                          {":at", entry.at},
+                                                          {":what", entry.what},
+                                                          {":step", entry.step},
+                                                          {":note", entry.note},
+                                                          {":actor", entry.actor}});
     if (!written) return written;
   }
   return {};
@@ -212,8 +214,8 @@ Result<void> SagaTables::append_history(const core::SagaChange& change) {
 
 Result<void> SagaTables::release_resources(SagaInstance& instance) {
   for (const auto& resource : std::exchange(instance.progress.locks, {})) {
-    auto released = execute_queued(session_, "saga_resource_release",
-                                   {{":resource", resource}, {":id", instance.id}});
+    auto released =
+        execute_queued("saga_resource_release", {{":resource", resource}, {":id", instance.id}});
     if (!released) return released;
   }
   return {};
@@ -223,7 +225,7 @@ Result<void> SagaTables::write_row(const SagaInstance& instance) {
   const auto progress = encode_progress(instance.progress);
   if (!progress) return progress.error();
   const auto timer = next_timer(instance);
-  Parameters row{
+  SqlParameters row{
       {":id", instance.id},
       {":version", instance.version},
       {":fingerprint", instance.fingerprint},
@@ -241,10 +243,10 @@ Result<void> SagaTables::write_row(const SagaInstance& instance) {
                            {":key", instance.key},
                            {":started_at", instance.started_at},
                            {":parent_id", parent ? SqlValue(parent->saga_id) : SqlValue()}});
-    return execute(session_, "saga_insert", std::move(row));
+    return write("saga_insert", std::move(row));
   }
   row.insert(row.end(), {SqlParameter{":row_version", instance.row_version}});
-  const auto written = try_write(session_, "saga_update", std::move(row));
+  const auto written = try_write("saga_update", std::move(row));
   if (!written) return written.error();
   if (!*written) return changed_meanwhile();
   return {};
@@ -253,17 +255,17 @@ Result<void> SagaTables::write_row(const SagaInstance& instance) {
 Result<std::int64_t> SagaTables::remove(std::span<const SagaInstance> instances) {
   std::vector<SqlCall> deletes;
   for (const auto& instance : instances) {
-    deletes.push_back(call_of(session_, "saga_delete",
-                              {{":id", instance.id}, {":row_version", instance.row_version}}));
+    deletes.push_back(
+        call("saga_delete", {{":id", instance.id}, {":row_version", instance.row_version}}));
   }
-  const auto answers = session_.run_all(deletes);
+  const auto answers = run_all(deletes);
   if (!answers) return answers.error();
   std::int64_t count = 0;
   for (std::size_t i = 0; i < instances.size(); ++i) {
     if (answers->at(i).affected == 0) continue;
-    auto done = execute_queued(session_, "saga_key_delete", key_of(instances[i]));
+    auto done = execute_queued("saga_key_delete", key_of(instances[i]));
     for (const auto* statement : {"saga_history_delete", "barrier_delete_local"}) {
-      if (done) done = execute_queued(session_, statement, {{":id", instances[i].id}});
+      if (done) done = execute_queued(statement, {{":id", instances[i].id}});
     }
     if (!done) return done.error();
     ++count;

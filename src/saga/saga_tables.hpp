@@ -10,19 +10,22 @@
 #include <postrider/content_hash.hpp>
 
 #include "core/sagas/saga_machine.hpp"
-#include "saga/portable_sql.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::saga_sql {
 
+/// The error for a row that another transaction changed between two statements.
+[[nodiscard]] Error changed_meanwhile();
+
 /// Ownership: borrows the transaction and the clock.
-class SagaTables {
+class SagaTables : public Tables {
  public:
   SagaTables(const SagaTransaction& transaction, const Clock& clock)
-      : session_(transaction.session()), clock_(clock) {}
+      : Tables(transaction.session()), clock_(clock) {}
 
-  [[nodiscard]] SqlSession& session() const { return session_; }
   [[nodiscard]] const Clock& clock() const { return clock_; }
-  Result<Timestamp> now();
+  /// Returns the time by the database's clock, unless the given clock takes its place.
+  Result<Timestamp> current_time();
 
   /// False when `saga` has seen this message before.
   Result<bool> claim_receipt(const std::string& saga, const std::string& message_id,
@@ -31,7 +34,7 @@ class SagaTables {
   Result<bool> claim_key(const SagaInstance& instance, bool reuse);
 
   /// Runs one of the statements that select instances.
-  Result<std::vector<SagaInstance>> instances(std::string_view statement, Parameters parameters);
+  Result<std::vector<SagaInstance>> instances(std::string_view statement, SqlParameters parameters);
   /// Errors of these three: `not_found`, after which the transaction can go on.
   Result<SagaInstance> get(const std::string& id) { return one("saga_get", id); }
   Result<SagaInstance> lock(const std::string& id) { return one("saga_lock", id); }
@@ -52,14 +55,14 @@ class SagaTables {
   /// Deletes those that have not changed since they were read, and returns their number.
   Result<std::int64_t> remove(std::span<const SagaInstance> instances);
 
-  Result<void> emit(const NewEvent& event) { return session_.add({&event, 1}); }
+  Result<void> emit(const NewEvent& event) { return add({&event, 1}); }
 
  private:
+  using Tables::now;
   Result<SagaInstance> one(std::string_view statement, const std::string& id);
   Result<void> write_row(const SagaInstance& instance);
   Result<void> release_resources(SagaInstance& instance);
 
-  SqlSession& session_;
   const Clock& clock_;
 };
 

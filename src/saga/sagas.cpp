@@ -99,7 +99,7 @@ Result<SagaResult> create(SagaTables& tables, const Registered& registered,
                           const std::string& cause, std::optional<std::string> input_hash = {}) {
   const auto& graph = registered.definition.graph;
   if (auto same = tables.check_unchanged(graph, registered.fingerprint); !same) return same.error();
-  const auto now = tables.now();
+  const auto now = tables.current_time();
   if (!now) return now.error();
   auto change = core::start_saga(registered.definition, start, *now);
   if (!change) return change.error();
@@ -144,7 +144,7 @@ Result<bool> extend_timeout(SagaTables& tables, const SagaInstance& instance,
   const auto* const timer = core::find_timer(instance, input);
   if (timer == nullptr || !timer->command) return false;
   const auto left_at = POSTRIDER_TRY(tables.departure_of(timer->command->event_id));
-  const auto now = POSTRIDER_TRY(tables.now());
+  const auto now = POSTRIDER_TRY(tables.current_time());
   auto change = core::extend_timeout(instance, *timer, left_at, now);
   if (change) POSTRIDER_TRY(tables.save(*change));
   return change.has_value();
@@ -341,7 +341,7 @@ class Sagas::Impl {
       if (input.kind != SagaInputKind::reply) return SagaResult::ignored;
       return saga_sql::CodeJournal(tables).store_reply(*instance, input.subject, input.content);
     }
-    const auto now = tables.now();
+    const auto now = tables.current_time();
     if (!now) return now.error();
     const auto lookup = definition_of(*instance);
     auto change = core::deliver(lookup, std::move(instance).value(), input, *now);

@@ -5,12 +5,11 @@
 
 #include <fmt/format.h>
 
-#include <postrider/app/lending.hpp>
-
 #include "base/utf8.hpp"
 #include "client/enqueueing.hpp"
 #include "client/events.hpp"
 #include "client/guard.hpp"
+#include "client/lending.hpp"
 #include "saga/code_journal.hpp"
 
 namespace postrider::saga_turns {

@@ -1,5 +1,5 @@
-# Runs named statements with typed rows on any store, and has the tables of jobs' schedules. The
-# runtime and the features add their own statements to this library's list.
+# Runs named statements with typed rows on any store, and has the tables of jobs' schedules. Sagas,
+# adoption, the runtime and the features add their own statements to this library's list.
 postrider_library(tables
   OPTIMIZE -Og
   SOURCES
@@ -12,8 +12,8 @@ postrider_library(tables
     store_identity.hpp
     table_check.hpp table_check.cpp
     tables.hpp tables.cpp
-  DEPENDS base
-  PRIVATE_DEPENDS core schedule store_common store_sql values postrider_dep_fmt postrider_dep_json)
+  DEPENDS base store_sql values
+  PRIVATE_DEPENDS core schedule store_common postrider_dep_fmt postrider_dep_json)
 
 postrider_embed_sql(tables FILES common.sql job_schedules.sql jobs.sql owed.sql)
 

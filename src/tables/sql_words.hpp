@@ -119,11 +119,17 @@ inline constexpr std::string_view job_error_conditions = R"(d.event_seq >= :low
           {find}(lower(r.message), lower(:text)) > 0
           OR (length(r.type) = 0 AND {find}(lower(r.stack), lower(:text)) > 0))) > 0))";
 
+// The columns of a saga; see `instance_of` in src/saga/saga_tables.cpp.
+inline constexpr std::string_view instance =
+    "id, saga, version, fingerprint, saga_key, state, saga_data, progress, failure_code, "
+    "stuck_reason, row_version, started_at, updated_at, finished_at, next_timer_at, parent_id";
+
 inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
     {"{event_filter}", event_filter, event_filter, event_filter},
     {"{event_conditions}", event_conditions, event_conditions, event_conditions},
     {"{has_value}", has_value, has_value, has_value},
+    {"{instance}", instance, instance, instance},
     {"{found_job}", found_job, found_job, found_job},
     {"{job_conditions}", job_conditions, job_conditions, job_conditions},
     {"{job_error_conditions}", job_error_conditions, job_error_conditions, job_error_conditions},
@@ -143,6 +149,8 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
      "position(convert_to(@, 'UTF8') IN e.payload_bytes)", "instr(e.payload_bytes, @)"},
     {"{carries_job}", carries_job, carries_job, carries_job},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
+    // This lock also holds up the rows that refer to the locked one.
+    {"{for_full_update}", "", "FOR UPDATE", "FOR UPDATE"},
     {"{unix_seconds}", "CAST(strftime('%s', @) AS INTEGER)",
      "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},
     {"{uuid}", "@", "CAST(CAST(@ AS text) AS uuid)", "@"},

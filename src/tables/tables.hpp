@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -15,16 +16,12 @@
 #include <vector>
 
 #include <postrider/operations.hpp>
-#include <postrider/table_reader.hpp>
 
-#include <postrider/saga/store.hpp>
 #include "base/try.hpp"
+#include "store/sql/database.hpp"
+#include "values/sql_call.hpp"
 
 namespace postrider {
-
-/// A connection that runs transactions. The public interface is named after its first user.
-using Database = SagaStore;
-using SqlParameters = std::vector<SqlParameter>;
 
 /// Postrider's tables, either in an open transaction or only for reading.
 ///
@@ -32,23 +29,34 @@ using SqlParameters = std::vector<SqlParameter>;
 /// of these. NULL becomes the type's default value. Thread safety: one thread at a time.
 class Tables {
  public:
-  /// Only reads. Each query has its own snapshot and timeout, and takes no lock.
-  Tables(std::shared_ptr<TableReader> reader, milliseconds timeout)
-      : owned_(std::move(reader)), reader_(owned_.get()), timeout_(timeout) {}
-  /// Ownership: these two borrow their argument.
-  Tables(TableReader& reader, milliseconds timeout) : reader_(&reader), timeout_(timeout) {}
-  explicit Tables(SqlSession& session) : session_(&session) {}
+  using Select = std::function<Result<SqlAnswer>(const SqlCall&, Deadline)>;
+
+  /// These only read. Each query has its own snapshot, so one that fails does not end the others,
+  /// and takes no lock. A timeout applies to each query, and a deadline to all of them.
+  Tables(std::shared_ptr<Database> database, milliseconds timeout)
+      : owned_(std::move(database)), database_(owned_.get()), timeout_(timeout) {}
+  /// Ownership: these three borrow their argument.
+  Tables(Database& database, milliseconds timeout) : database_(&database), timeout_(timeout) {}
+  Tables(Database& database, Deadline deadline) : database_(&database), deadline_(deadline) {}
+  explicit Tables(store::Session& session) : session_(&session) {}
+
+  /// Returns a copy whose queries all end at `deadline`. Requires: this only reads.
+  [[nodiscard]] Tables until(Deadline deadline) const;
+  /// Returns a copy that calls `divert` in place of `Database::select`. Requires: the same.
+  [[nodiscard]] Tables diverted_to(Select divert) const;
+  [[nodiscard]] bool is_diverted() const { return divert_ != nullptr; }
 
   template <class... Columns>
   Result<std::vector<std::tuple<Columns...>>> select(std::string_view name,
                                                      SqlParameters parameters = {}) {
-    return rows<std::tuple<Columns...>, Columns...>(name, std::move(parameters), std::identity());
+    return typed_rows<std::tuple<Columns...>, Columns...>(name, std::move(parameters),
+                                                          std::identity());
   }
   /// `columns` ties the members of a row in the order of the statement's columns.
   template <class Row, class... Columns>
   Result<std::vector<Row>> select(std::string_view name, SqlParameters parameters,
                                   std::tuple<Columns&...> (*columns)(Row&)) {
-    return rows<Row, Columns...>(name, std::move(parameters), columns);
+    return typed_rows<Row, Columns...>(name, std::move(parameters), columns);
   }
   /// Runs the statement once for each set of parameters, in one round trip, and returns all rows.
   /// Requires: this is a transaction.
@@ -70,7 +78,7 @@ class Tables {
   /// Returns the first column of every row.
   template <class T>
   Result<std::vector<T>> values(std::string_view name, SqlParameters parameters = {}) {
-    return rows<T, T>(name, std::move(parameters), [](T& value) { return std::tie(value); });
+    return typed_rows<T, T>(name, std::move(parameters), [](T& value) { return std::tie(value); });
   }
   /// Returns the first column of the first row, or nothing if that is missing or NULL.
   template <class T>
@@ -81,8 +89,30 @@ class Tables {
   }
   /// Returns the number of changed rows.
   Result<std::int64_t> execute(std::string_view name, SqlParameters parameters = {});
-  /// See `SqlSession::run_queued`. Requires: this is a transaction.
+  /// The same without that number.
+  Result<void> write(std::string_view name, SqlParameters parameters = {});
+  /// Returns whether a conditional INSERT, UPDATE or DELETE has written a row.
+  Result<bool> try_write(std::string_view name, SqlParameters parameters);
+  /// See `Session::run_queued`. Requires: this is a transaction.
   Result<void> execute_queued(std::string_view name, SqlParameters parameters = {});
+
+  /// For statements whose columns are only known at run time, or have no type of row.
+  Result<SqlAnswer> run(std::string_view name, SqlParameters parameters = {},
+                        std::vector<SqlType> columns = {});
+  Result<std::vector<SqlRow>> rows(std::string_view name, SqlParameters parameters,
+                                   std::vector<SqlType> columns);
+  /// Returns the named statement as a call.
+  [[nodiscard]] SqlCall call(std::string_view name, SqlParameters parameters,
+                             std::vector<SqlType> columns = {}) const;
+  Result<SqlAnswer> run(const SqlCall& call);
+  /// Runs the calls in one round trip if the store can. One error fails them all.
+  Result<std::vector<SqlAnswer>> run_all(std::span<const SqlCall> calls);
+
+  /// See `Session::add`. Requires for these two: this is a transaction.
+  Result<void> add(std::span<const NewEvent> events);
+  /// Limits the wait for a lock to `max_schema_lock_wait`, on PostgreSQL for the transaction and on
+  /// MariaDB and MySQL for the session. Call it before the first DDL statement of each attempt.
+  Result<void> limit_lock_wait();
 
   /// Returns the time by the database's clock.
   Result<Timestamp> now();
@@ -91,10 +121,10 @@ class Tables {
 
   [[nodiscard]] SqlDialect dialect() const;
   /// Requires for these two: this only reads.
-  [[nodiscard]] TableReader& reader() const { return *reader_; }
+  [[nodiscard]] Database& database() const { return *database_; }
   [[nodiscard]] milliseconds timeout() const { return timeout_; }
   /// Requires: this is a transaction.
-  [[nodiscard]] SqlSession& session() const { return *session_; }
+  [[nodiscard]] store::Session& session() const { return *session_; }
 
  private:
   template <class T>
@@ -125,7 +155,7 @@ class Tables {
 
   template <class Row, class... Columns, class Tie>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): it is moved, in a dependent call.
-  Result<std::vector<Row>> rows(std::string_view name, SqlParameters parameters, Tie tie) {
+  Result<std::vector<Row>> typed_rows(std::string_view name, SqlParameters parameters, Tie tie) {
     auto answer = run(name, std::move(parameters), {type_of<Columns>()...});
     if (!answer) return answer.error();
     std::vector<Row> found;
@@ -142,13 +172,14 @@ class Tables {
     }
   }
 
-  Result<SqlAnswer> run(std::string_view name, SqlParameters parameters,
-                        std::vector<SqlType> columns);
+  [[nodiscard]] Deadline query_deadline() const;
 
-  std::shared_ptr<TableReader> owned_;
-  TableReader* reader_ = nullptr;
+  std::shared_ptr<Database> owned_;
+  Database* database_ = nullptr;
   milliseconds timeout_{0};
-  SqlSession* session_ = nullptr;
+  std::optional<Deadline> deadline_;
+  Select divert_;
+  store::Session* session_ = nullptr;
 };
 
 /// Runs `work(tables)` in one transaction and returns its `Result`. An error rolls it back.

@@ -9,7 +9,7 @@ postrider_library(values
     row_id_header.hpp
     error_text.cpp
     event.cpp
-    event_source.cpp
+    event_source.hpp event_source.cpp
     event_line.hpp event_line.cpp
     event_bytes.hpp
     event_template.hpp event_template.cpp
@@ -56,6 +56,7 @@ postrider_library(values
     place.hpp place.cpp
     registry_codec.hpp registry_codec.cpp
     route_registry.hpp transfer.hpp
+    sql_call.hpp
     stored_routes.hpp stored_routes.cpp
     subscriber.hpp subscriber.cpp
     target_state.cpp

@@ -1,4 +1,5 @@
-#include <postrider/event_source.hpp>
+
+#include "values/event_source.hpp"
 
 namespace postrider {
 

@@ -1,9 +1,6 @@
 #pragma once
 /// \file
 /// One read for a batch of received messages, which replaces the checks before each handler.
-///
-/// The public interfaces of the inbox do not have these calls. An implementation that supports them
-/// also derives from a class of this file.
 
 #include <cstdint>
 #include <set>
@@ -30,15 +27,6 @@ struct InboxTraces {
   std::set<std::string> ids;    ///< these have a receipt or a stored message, with any content
   std::set<std::string> keys;   ///< these have a stored message, in any state
   std::int64_t horizon_ms = 0;  ///< the later of the two times of the `ReceiptHorizon`
-};
-
-/// An addition to `InboxOperations`.
-class InboxTraceReader {
- public:
-  virtual ~InboxTraceReader() = default;
-
-  /// Opens no transaction and takes no lock.
-  virtual Result<InboxTraces> find_traces(const InboxLookup& lookup, Deadline deadline) = 0;
 };
 
 /// An addition to `InboxStore`.

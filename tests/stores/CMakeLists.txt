@@ -79,7 +79,6 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
   postrider_use_servers(postgres_reads_test postgres)
   postrider_test(postgres_process_test
     SOURCES
-      postgres_adoption_test.cpp
       postgres_doctor_test.cpp
       postgres_faults_test.cpp
       postgres_reading_test.cpp

@@ -6,10 +6,9 @@
 
 #include <gtest/gtest.h>
 
-#include <postrider/store/mariadb_scaling.hpp>
-
 #include "store/mariadb/binlog/binlog_filter.hpp"
 #include "store/mariadb/binlog/binlog_stream.hpp"
+#include "store/sql/mariadb_scaling.hpp"
 #include "stores/mariadb_database.hpp"
 #include "support/patience.hpp"
 #include "support/servers/chaos_proxy.hpp"

@@ -2,10 +2,9 @@
 
 #include <thread>
 
-#include <postrider/store/migration_scripts.hpp>
-
 #include "conformance/store_builders.hpp"
 #include "golden/golden.hpp"
+#include "store/sql/migration_scripts.hpp"
 #include "stores/mariadb_database.hpp"
 
 namespace postrider::testing {

@@ -1,8 +1,8 @@
 // PostgreSQL as a store, against the suite that defines one.
 
-#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/testing/store_conformance.hpp>
 
+#include "store/sql/postgres_scaling.hpp"
 #include "stores/postgres_database.hpp"
 #include "stores/reused_database.hpp"
 

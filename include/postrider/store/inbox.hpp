@@ -2,13 +2,10 @@
 /// \file
 /// The receiving side on each database, defined in the library of that database.
 ///
-/// The first three bind a handler to the application's own connections, for a `Receiver`. Both
+/// These bind a handler to the application's own connections, for a `Receiver`. Both
 /// functions are called by as many threads at once as its `concurrency` says. A connection needs
 /// the settings that the inbox of its database asks for, and time-outs: nothing interrupts it.
 
-#include <memory>
-
-#include <postrider/inbox_operations.hpp>
 #include <postrider/inbox_store.hpp>
 #include <postrider/store/mariadb.hpp>
 #include <postrider/store/postgres.hpp>
@@ -29,12 +26,5 @@ namespace postrider {
 [[nodiscard]] InboxStoreFactory mariadb_inbox_store(Connect<st_mysql> connect,
                                                     EventHandler<st_mysql> handler,
                                                     SchemaNames names = {});
-
-/// Nothing is connected before the first call.
-[[nodiscard]] std::unique_ptr<InboxOperations> make_sqlite_inbox_operations(SqliteOptions options);
-[[nodiscard]] std::unique_ptr<InboxOperations> make_postgres_inbox_operations(
-    PostgresOptions options);
-[[nodiscard]] std::unique_ptr<InboxOperations> make_mariadb_inbox_operations(
-    MariadbOptions options);
 
 }  // namespace postrider

@@ -10,7 +10,6 @@
 #include <memory>
 #include <string>
 
-#include <postrider/adoption.hpp>
 #include <postrider/clock.hpp>
 #include <postrider/connection_pool.hpp>
 #include <postrider/diagnosis.hpp>
@@ -53,14 +52,5 @@ struct PostgresOptions {
 /// Compares the server's clock with `clock`, which must outlive it.
 [[nodiscard]] std::unique_ptr<Doctor> make_postgres_doctor(PostgresOptions options,
                                                            const Clock& clock = system_clock());
-
-/// Adopts a table, in one transaction. Repeating it changes nothing.
-///
-/// Blocking: waits up to 2 s for open transactions that wrote to the table, and keeps writers out
-///   until it is done.
-/// Errors: `not_found` or `invalid_argument` for a table that cannot be adopted, with the reason.
-[[nodiscard]] Result<AdoptionReport> adopt_postgres_table(PostgresOptions options,
-                                                          const Adoption& adoption,
-                                                          Deadline deadline);
 
 }  // namespace postrider

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// A `SagaStore` for each database, defined in the library of that database. Nothing is connected
-/// before the first call.
+/// The connections that `with_saga_retention` needs, each defined in the library of its database.
+/// Nothing is connected before the first call.
 
 #include <memory>
 
@@ -12,8 +12,8 @@
 
 namespace postrider {
 
-[[nodiscard]] std::unique_ptr<SagaStore> make_sqlite_saga_store(SqliteOptions options);
-[[nodiscard]] std::unique_ptr<SagaStore> make_postgres_saga_store(PostgresOptions options);
-[[nodiscard]] std::unique_ptr<SagaStore> make_mariadb_saga_store(MariadbOptions options);
+[[nodiscard]] std::shared_ptr<store::Database> make_sqlite_saga_store(SqliteOptions options);
+[[nodiscard]] std::shared_ptr<store::Database> make_postgres_saga_store(PostgresOptions options);
+[[nodiscard]] std::shared_ptr<store::Database> make_mariadb_saga_store(MariadbOptions options);
 
 }  // namespace postrider

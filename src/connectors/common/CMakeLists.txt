@@ -26,6 +26,7 @@ postrider_library(publisher_common
 postrider_library(consumer_common
   SOURCES
     consumer_task_source.hpp consumer_task_source.cpp
+    consumer_tasks.hpp
     task_message.hpp task_message.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)

@@ -4,8 +4,7 @@
 #include <string>
 #include <vector>
 
-#include <postrider/consumer/tasks.hpp>
-
+#include "connectors/common/consumer_tasks.hpp"
 #include "connectors/common/task_message.hpp"
 
 namespace postrider {

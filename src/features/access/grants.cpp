@@ -186,7 +186,7 @@ Result<void> apply_grants(std::unique_ptr<Database> database, const GrantPlan& p
   return database->transact(deadline, [&](const SagaTransaction& open) -> Result<void> {
     for (std::size_t i = 0; i < plan.statements.size(); ++i) {
       const auto name = fmt::format("grants_{}", i + 1);
-      const auto done = open.session().run({name, plan.statements[i], {}, {}});
+      const auto done = Tables(open.session()).run({name, plan.statements[i], {}, {}});
       if (!done) return done.error();
     }
     return {};

@@ -13,8 +13,8 @@
 #include "features/adoption/adoption_view.hpp"
 #include "features/adoption/preview.hpp"
 #include "features/common/time_window.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "store/common/schema_change.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -57,14 +57,13 @@ Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& option
 /// Runs `change` in a transaction that gives way to writers. Each attempt must plan anew, because
 /// MySQL and MariaDB may have committed a part of the one before.
 Result<void> change_adoption(const Session& session, Console& console,
-                             const std::function<Result<void>(SqlSession&)>& change) {
+                             const std::function<Result<void>(Tables&)>& change) {
   const auto attempt = [&] {
     // A new connection also drops a table lock that the attempt before has left.
-    return session.backend().saga_store()->transact(
-        adoption_deadline(), [&](const SagaTransaction& open) {
-          const auto limited = store::limit_lock_wait(open.session());
-          return limited ? change(open.session()) : limited;
-        });
+    return transact(*session.backend().database(), adoption_deadline(), [&](Tables& open) {
+      const auto limited = open.limit_lock_wait();
+      return limited ? change(open) : limited;
+    });
   };
   return store::retry_schema_change(attempt, {.report = [&](std::string_view text) {
                                       console.note(fmt::format("postrider: note: {}\n", text));
@@ -91,8 +90,8 @@ ExitCode adopt_table(const AdoptOptions& options, const Session& session,
   const auto& names = session.settings().names;
   const auto request = adoption_request_of(options, session);
   if (!request) return console.fail("migrate", request.error());
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, adoption_deadline());
+  const auto reader = session.backend().database();
+  Tables reading(*reader, adoption_deadline());
   const auto plan = adoption::plan_adoption(reading, names, *request);
   if (!plan) return console.fail("migrate", plan.error());
   const auto preview = adoption::preview_adoption(reading, *request, *plan);
@@ -111,7 +110,7 @@ ExitCode adopt_table(const AdoptOptions& options, const Session& session,
     return ExitCode::ok;
   }
   if (const auto code = migrate_up(); code != ExitCode::ok) return code;
-  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+  const auto done = change_adoption(session, console, [&](Tables& open) -> Result<void> {
     const auto current = adoption::plan_adoption(open, names, *request);
     if (!current) return current.error();
     return adoption::apply_adoption(open, *current, adoption_operator(options));
@@ -124,7 +123,7 @@ ExitCode adopt_table(const AdoptOptions& options, const Session& session,
 ExitCode release_table(const AdoptOptions& options, const Session& session, Console& console) {
   const auto table = options.release.value_or("");
   const auto& names = session.settings().names;
-  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+  const auto done = change_adoption(session, console, [&](Tables& open) -> Result<void> {
     const auto plan = adoption::plan_release(open, names, table);
     if (!plan) return plan.error();
     if (!options.print) return adoption::apply_release(open, *plan, adoption_operator(options));
@@ -140,8 +139,8 @@ ExitCode release_table(const AdoptOptions& options, const Session& session, Cons
 }
 
 std::optional<ExitCode> check_nothing_adopted(const Session& session, Console& console) {
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, session.deadline());
+  const auto reader = session.backend().database();
+  Tables reading(*reader, session.deadline());
   const auto records = adoption::list_adoptions(reading);
   if (!records) return console.fail("migrate", records.error());
   const auto triggers = adoption::list_forwarding_triggers(reading);

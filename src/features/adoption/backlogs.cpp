@@ -5,13 +5,12 @@
 #include "features/adoption/commands.hpp"
 #include "features/adoption/watch.hpp"
 #include "features/common/backlog_source.hpp"
-#include "runtime/adoption/reading_session.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 
 Result<Backlogs> read_adoption_backlogs(BacklogSource& source) {
-  adoption::ReadingSession reading(source.tables.reader(),
-                                   Deadline::after(source.settings.relay.store_timeout));
+  auto reading = source.tables.until(Deadline::after(source.settings.relay.store_timeout));
   const auto tables = adoption::watch_adopted_tables(reading, false);
   if (!tables) return tables.error();
   Backlogs backlogs;

@@ -18,8 +18,8 @@ namespace {
 
 class FrameworkCheck {
  public:
-  FrameworkCheck(SqlSession& session, const AdoptionPlan& plan, AdoptionPreview& preview)
-      : session_(session), plan_(plan), table_(plan.table), row_(plan.table), preview_(preview) {}
+  FrameworkCheck(Tables& tables, const AdoptionPlan& plan, AdoptionPreview& preview)
+      : tables_(tables), plan_(plan), table_(plan.table), row_(plan.table), preview_(preview) {}
 
   /// The rows of several consumers share the table, and `audience` tells them apart.
   Result<void> check_audience(const TableColumn& audience) {
@@ -73,7 +73,7 @@ class FrameworkCheck {
   Result<std::vector<std::string>> list_values(const std::string& expression,
                                                std::string_view having) {
     const auto found =
-        POSTRIDER_TRY(run_built(session_, "adopted_audiences",
+        POSTRIDER_TRY(run_built(tables_, "adopted_audiences",
                                 fmt::format("SELECT {} FROM {} GROUP BY 1 {} ORDER BY 1 LIMIT 5",
                                             expression, row_.from(), having),
                                 {}, {SqlType::text}));
@@ -84,7 +84,7 @@ class FrameworkCheck {
     return values;
   }
 
-  SqlSession& session_;
+  Tables& tables_;
   const AdoptionPlan& plan_;
   const AdoptedTable& table_;
   RowSql row_;
@@ -93,8 +93,7 @@ class FrameworkCheck {
 
 }  // namespace
 
-Result<void> check_framework(SqlSession& session, const AdoptionPlan& plan,
-                             AdoptionPreview& preview) {
+Result<void> check_framework(Tables& tables, const AdoptionPlan& plan, AdoptionPreview& preview) {
   const auto* layout = find_layout(plan.table);
   if (layout == nullptr) return {};
   if (plan.record.method != AdoptionMethod::trigger && !layout->race.empty())
@@ -112,7 +111,7 @@ Result<void> check_framework(SqlSession& session, const AdoptionPlan& plan,
   const auto* audience =
       layout->audience.empty() ? nullptr : column_like(plan.table, layout->audience);
   if (audience == nullptr) return {};
-  FrameworkCheck check(session, plan, preview);
+  FrameworkCheck check(tables, plan, preview);
   POSTRIDER_TRY(check.check_audience(*audience));
   return has_listeners ? check.check_filtered_listener(*audience) : Result<void>();
 }

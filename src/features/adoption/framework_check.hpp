@@ -7,7 +7,7 @@
 namespace postrider::adoption {
 
 /// Adds its notes and concerns to `preview`. Requires: the rows to send are counted.
-[[nodiscard]] Result<void> check_framework(SqlSession& session, const AdoptionPlan& plan,
+[[nodiscard]] Result<void> check_framework(Tables& tables, const AdoptionPlan& plan,
                                            AdoptionPreview& preview);
 
 }  // namespace postrider::adoption

@@ -50,10 +50,9 @@ bool is_status(const TableColumn& column) {
 
 /// Returns the most frequent values of `column` in the rows that meet `condition`, with counts.
 Result<std::vector<std::pair<std::string, std::int64_t>>> count_statuses(
-    SqlSession& session, const RowSql& row, const TableColumn& column,
-    const std::string& condition) {
+    Tables& tables, const RowSql& row, const TableColumn& column, const std::string& condition) {
   const auto found = POSTRIDER_TRY(run_built(
-      session, "adopted_statuses",
+      tables, "adopted_statuses",
       fmt::format("SELECT substr({}, 1, 40), count(*) FROM {} WHERE {} GROUP BY 1 ORDER BY 2 DESC, "
                   "1 LIMIT 8",
                   row.text(column), row.from(), condition),
@@ -67,8 +66,8 @@ Result<std::vector<std::pair<std::string, std::int64_t>>> count_statuses(
 
 class HistoryCheck {
  public:
-  HistoryCheck(SqlSession& session, const AdoptionPlan& plan, std::int64_t count)
-      : session_(session), plan_(plan), table_(plan.table), row_(plan.table), count_(count) {}
+  HistoryCheck(Tables& tables, const AdoptionPlan& plan, std::int64_t count)
+      : tables_(tables), plan_(plan), table_(plan.table), row_(plan.table), count_(count) {}
 
   /// A column that the adoption does not use may tell the sent rows from the others.
   Sign in_column(const TableColumn& column) {
@@ -86,7 +85,7 @@ class HistoryCheck {
     std::optional<std::string> sign;
     if (table_.has("sent")) {
       const auto marked = count_rows(
-          session_,
+          tables_,
           fmt::format("(SELECT 1 AS one FROM {} WHERE NOT coalesce({}, false) LIMIT 1) AS m",
                       row_.from(), row_.unsent()));
       if (!marked) return marked.error();
@@ -112,7 +111,7 @@ class HistoryCheck {
  private:
   Result<std::int64_t> count_where(const std::string& condition) {
     return count_rows(
-        session_, fmt::format("{} WHERE {} AND {}", row_.from(), plan_.rows_to_send, condition));
+        tables_, fmt::format("{} WHERE {} AND {}", row_.from(), plan_.rows_to_send, condition));
   }
 
   Sign in_status(const TableColumn& column) {
@@ -120,7 +119,7 @@ class HistoryCheck {
     const auto* marker = table_.column("sent");
     if (marker != nullptr && simplified_name(marker->name) == "completiondate")
       return std::optional<std::string>();
-    const auto found = POSTRIDER_TRY(count_statuses(session_, row_, column, plan_.rows_to_send));
+    const auto found = POSTRIDER_TRY(count_statuses(tables_, row_, column, plan_.rows_to_send));
     std::vector<std::string> counts;
     std::string sent;
     std::vector<std::string> waiting;
@@ -155,7 +154,7 @@ class HistoryCheck {
         column.name, *set, count_));
   }
 
-  SqlSession& session_;
+  Tables& tables_;
   const AdoptionPlan& plan_;
   const AdoptedTable& table_;
   RowSql row_;
@@ -164,8 +163,8 @@ class HistoryCheck {
 
 }  // namespace
 
-Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
-                       const AdoptionPlan& plan, std::int64_t count) {
+Sign find_sent_history(Tables& tables, const AdoptionRequest& request, const AdoptionPlan& plan,
+                       std::int64_t count) {
   const bool by_trigger = plan.record.method == AdoptionMethod::trigger;
   if (by_trigger && plan.earlier && !request.since) {
     return std::optional(fmt::format(
@@ -176,7 +175,7 @@ Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
   }
   // The plan has left out the completed rows, unless the operator has asked for a span of time.
   if (by_trigger && completion_column(plan.table) != nullptr) return std::optional<std::string>();
-  HistoryCheck check(session, plan, count);
+  HistoryCheck check(tables, plan, count);
   for (const auto& column : plan.table.columns()) {
     if (auto sign = check.in_column(column); !sign || *sign) return sign;
   }
@@ -188,11 +187,11 @@ Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
   return check.in_age();
 }
 
-Sign find_waiting_rows(SqlSession& session, const AdoptionPlan& plan) {
+Sign find_waiting_rows(Tables& tables, const AdoptionPlan& plan) {
   const RowSql row(plan.table);
   for (const auto& column : plan.table.columns()) {
     if (!is_unused(plan.table, column) || !is_status(column)) continue;
-    const auto found = count_statuses(session, row, column, row.unsent());
+    const auto found = count_statuses(tables, row, column, row.unsent());
     // A trigger that copies no old row needs no privilege to read the table.
     if (!found && found.error().code == ErrorCode::permission_denied) break;
     if (!found) return found.error();

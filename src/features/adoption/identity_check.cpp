@@ -63,8 +63,7 @@ const TableColumn* find_passed_over_id(const AdoptedTable& table) {
 
 }  // namespace
 
-Result<void> check_identity(SqlSession& session, const AdoptionPlan& plan,
-                            AdoptionPreview& preview) {
+Result<void> check_identity(Tables& tables, const AdoptionPlan& plan, AdoptionPreview& preview) {
   const auto& table = plan.table;
   const bool by_trigger = plan.record.method == AdoptionMethod::trigger;
   preview.notes.push_back(origin_of_ids(table, by_trigger));
@@ -91,7 +90,7 @@ Result<void> check_identity(SqlSession& session, const AdoptionPlan& plan,
     return {};
   const RowSql row(table);
   const auto repeated = count_rows(
-      session,
+      tables,
       fmt::format(
           "(SELECT id FROM (SELECT {0} AS id FROM {1} WHERE {2} AND length({0}) >= 32 LIMIT "
           "{3}) AS s GROUP BY id HAVING count(*) > 1) AS r",

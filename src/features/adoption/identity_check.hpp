@@ -7,7 +7,7 @@
 namespace postrider::adoption {
 
 /// Adds its notes and concerns to `preview`.
-[[nodiscard]] Result<void> check_identity(SqlSession& session, const AdoptionPlan& plan,
+[[nodiscard]] Result<void> check_identity(Tables& tables, const AdoptionPlan& plan,
                                           AdoptionPreview& preview);
 
 }  // namespace postrider::adoption

@@ -56,21 +56,21 @@ bool is_name_of_a_format(std::string_view header) {
 
 class Previewer {
  public:
-  Previewer(SqlSession& session, const AdoptionRequest& request, const AdoptionPlan& plan)
-      : session_(session), request_(request), plan_(plan), table_(plan.table), row_(plan.table) {}
+  Previewer(Tables& tables, const AdoptionRequest& request, const AdoptionPlan& plan)
+      : tables_(tables), request_(request), plan_(plan), table_(plan.table), row_(plan.table) {}
 
   Result<AdoptionPreview> run() {
     POSTRIDER_TRY(check_zone_name());
     POSTRIDER_TRY(count());
     POSTRIDER_TRY(read_event());
-    POSTRIDER_TRY(check_identity(session_, plan_, preview_));
+    POSTRIDER_TRY(check_identity(tables_, plan_, preview_));
     POSTRIDER_TRY(check_history());
     POSTRIDER_TRY(check_lost_skips());
-    POSTRIDER_TRY(check_framework(session_, plan_, preview_));
+    POSTRIDER_TRY(check_framework(tables_, plan_, preview_));
     POSTRIDER_TRY(check_times());
     POSTRIDER_TRY(check_children());
     POSTRIDER_TRY(check_finishing());
-    if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(session_, table_));
+    if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(tables_, table_));
     POSTRIDER_TRY(check_release());
     check_partitions();
     check_unused_columns();
@@ -90,7 +90,7 @@ class Previewer {
 
   Result<std::int64_t> count_where(const std::string& condition) {
     if (condition.empty()) return std::int64_t{0};
-    return count_rows(session_, fmt::format("{} WHERE {}", row_.from(), condition));
+    return count_rows(tables_, fmt::format("{} WHERE {}", row_.from(), condition));
   }
 
   Result<void> count() {
@@ -106,14 +106,14 @@ class Previewer {
   Result<void> read_event() {
     const bool is_next = preview_.rows_to_send > 0;
     if (is_next && table_.is_on_mysql()) {
-      const auto set = run_built(session_, "adopted_sort", std::string(mysql_large_sort));
+      const auto set = run_built(tables_, "adopted_sort", std::string(mysql_large_sort));
       if (!set) return set.error();
     }
     auto rows =
         is_next ? fmt::format("WHERE {} ORDER BY {}", plan_.rows_to_send, row_.order()) : "";
     if (!is_next && table_.has("filter")) rows = "WHERE " + row_.unsent();
     auto found = run_built(
-        session_, "adopted_preview",
+        tables_, "adopted_preview",
         fmt::format("SELECT {} FROM {} {} LIMIT 1", event_columns(table_, true), row_.from(), rows),
         {}, event_column_types());
     // A trigger that copies no old row needs no privilege to read the table.
@@ -141,7 +141,7 @@ class Previewer {
       return {};
     }
     const auto found = count_rows(
-        session_, "pg_catalog.pg_largeobject_metadata WHERE CAST(oid AS bigint) = " + payload);
+        tables_, "pg_catalog.pg_largeobject_metadata WHERE CAST(oid AS bigint) = " + payload);
     if (!found) return found.error();
     if (*found == 0) return {};
     object_once("The " + large_object_problem(table_));
@@ -150,22 +150,22 @@ class Previewer {
 
   Result<std::int64_t> count_earlier_skips() {
     if (!plan_.earlier || by_trigger()) return std::int64_t{0};
-    return count_rows(session_, fmt::format("{} WHERE table_name = {} AND problem IS NULL",
-                                            skips_table, row_.literal(plan_.earlier->table)));
+    return count_rows(tables_, fmt::format("{} WHERE table_name = {} AND problem IS NULL",
+                                           skips_table, row_.literal(plan_.earlier->table)));
   }
 
   Result<void> check_history() {
     const auto given = POSTRIDER_TRY(parse_mapping(request_.mapping));
     const bool has_chosen = request_.with_rows.has_value() || given.contains("sent");
     if (!plan_.with_rows && !plan_.earlier && !has_chosen) {
-      const auto waiting = POSTRIDER_TRY(find_waiting_rows(session_, plan_));
+      const auto waiting = POSTRIDER_TRY(find_waiting_rows(tables_, plan_));
       if (waiting) preview_.concerns.push_back(*waiting);
     }
     if (!plan_.with_rows || preview_.rows_to_send == 0) return {};
     const auto skipped = count_earlier_skips();
     if (!skipped) return skipped.error();
     if (plan_.earlier && !by_trigger() && *skipped == 0) return {};
-    const auto sign = find_sent_history(session_, request_, plan_, preview_.rows_to_send);
+    const auto sign = find_sent_history(tables_, request_, plan_, preview_.rows_to_send);
     if (!sign) return sign.error();
     if (*sign) preview_.concerns.push_back(**sign);
     return {};
@@ -175,8 +175,8 @@ class Previewer {
   Result<void> check_release() {
     if (!plan_.is_migrated || plan_.earlier || request_.with_rows.has_value() || request_.since)
       return {};
-    const auto found = run_named(session_, "adoption_last_release",
-                                 {{":object", plan_.record.table}}, {SqlType::time});
+    const auto found =
+        tables_.run("adoption_last_release", {{":object", plan_.record.table}}, {SqlType::time});
     if (!found || found->rows.empty()) return {};
     const auto released_at = std::get<Timestamp>(found->rows.front()[0]);
     const auto time = timestamp_text(released_at);
@@ -221,7 +221,7 @@ class Previewer {
     const auto zone = table_.setting("time_zone");
     if (zone.empty() || utc_offset_of(zone)) return {};
     const auto known = count_rows(
-        session_,
+        tables_,
         fmt::format(table_.dialect() == SqlDialect::postgres
                         ? fmt::runtime("pg_catalog.pg_timezone_names WHERE name = {0}")
                         : fmt::runtime("DUAL WHERE convert_tz(now(), {0}, {0}) IS NOT NULL"),
@@ -269,8 +269,8 @@ class Previewer {
 
   Result<void> check_children() {
     if (table_.dialect() != SqlDialect::postgres || !by_trigger()) return {};
-    const auto found = run_named(session_, "adoption_unforwarded_children",
-                                 {{":table", table_.name()}}, {SqlType::text});
+    const auto found =
+        tables_.run("adoption_unforwarded_children", {{":table", table_.name()}}, {SqlType::text});
     if (!found) return found.error();
     if (found->rows.empty()) return {};
     object_once(fmt::format(
@@ -325,7 +325,7 @@ class Previewer {
     if (table_.dialect() != SqlDialect::postgres || by_trigger()) return {};
     const bool marks = plan_.record.method == AdoptionMethod::mark;
     const auto planned =
-        run_built(session_, "adopted_rehearsal",
+        run_built(tables_, "adopted_rehearsal",
                   marks ? fmt::format("EXPLAIN UPDATE {} SET {}", row_.from(), row_.mark_as_sent())
                         : "EXPLAIN DELETE FROM " + row_.from(),
                   {}, {SqlType::text});
@@ -444,7 +444,7 @@ class Previewer {
     }
   }
 
-  SqlSession& session_;
+  Tables& tables_;
   const AdoptionRequest& request_;
   const AdoptionPlan& plan_;
   const AdoptedTable& table_;
@@ -479,9 +479,9 @@ std::optional<std::string> order_problem(const AdoptedTable& table) {
       counter_advice(table));
 }
 
-Result<AdoptionPreview> preview_adoption(SqlSession& session, const AdoptionRequest& request,
+Result<AdoptionPreview> preview_adoption(Tables& tables, const AdoptionRequest& request,
                                          const AdoptionPlan& plan) {
-  return Previewer(session, request, plan).run();
+  return Previewer(tables, request, plan).run();
 }
 
 }  // namespace postrider::adoption

@@ -32,7 +32,7 @@ struct AdoptionPreview {
 [[nodiscard]] std::optional<std::string> order_problem(const AdoptedTable& table);
 
 /// Changes nothing. Requires: a statement that fails leaves `session` usable.
-[[nodiscard]] Result<AdoptionPreview> preview_adoption(SqlSession& session,
+[[nodiscard]] Result<AdoptionPreview> preview_adoption(Tables& tables,
                                                        const AdoptionRequest& request,
                                                        const AdoptionPlan& plan);
 

@@ -31,9 +31,9 @@ std::string adopt_command(const std::string& table, const std::string& more = ""
 
 class TableWatch {
  public:
-  TableWatch(SqlSession& session, std::span<const ForwardingTrigger> triggers, bool thorough,
+  TableWatch(Tables& tables, std::span<const ForwardingTrigger> triggers, bool thorough,
              TableHealth& health)
-      : session_(session),
+      : tables_(tables),
         triggers_(triggers),
         thorough_(thorough),
         health_(health),
@@ -76,7 +76,7 @@ class TableWatch {
   }
 
   Result<void> examine() {
-    auto table = AdoptedTable::read(session_, name_);
+    auto table = AdoptedTable::read(tables_, name_);
     if (!table && is_refusal(table.error()) && table.error().code == ErrorCode::not_found)
       return examine_missing_table();
     if (!table) return table.error();
@@ -94,8 +94,8 @@ class TableWatch {
 
   Result<void> examine_missing_table() {
     // MySQL and MariaDB list no table that the user has no privilege on.
-    if (session_.dialect() == SqlDialect::mariadb) {
-      const auto probe = count_rows(session_, fmt::format("`{}` WHERE false", name_));
+    if (tables_.dialect() == SqlDialect::mariadb) {
+      const auto probe = count_rows(tables_, fmt::format("`{}` WHERE false", name_));
       if (!probe && probe.error().code == ErrorCode::permission_denied) return probe.error();
     }
     const auto* moved = find_moved_trigger();
@@ -176,8 +176,8 @@ class TableWatch {
   }
 
   Result<void> examine_numbering() {
-    if (session_.dialect() != SqlDialect::postgres) return {};
-    const auto repair = run_named(session_, "adoption_numbering_repair", {}, {SqlType::text});
+    if (tables_.dialect() != SqlDialect::postgres) return {};
+    const auto repair = tables_.run("adoption_numbering_repair", {}, {SqlType::text});
     if (!repair) return repair.error();
     if (repair->rows.empty()) return {};
     health_.other_findings.push_back(
@@ -190,7 +190,7 @@ class TableWatch {
   Result<void> examine_children(const AdoptedTable& table, const std::string& catch_up) {
     if (table.dialect() != SqlDialect::postgres || health_.obstacle) return {};
     const auto found =
-        run_named(session_, "adoption_unforwarded_children", {{":table", name_}}, {SqlType::text});
+        tables_.run("adoption_unforwarded_children", {{":table", name_}}, {SqlType::text});
     if (!found) return found.error();
     if (found->rows.empty()) return {};
     const auto child = string_in(found->rows.front()[0]);
@@ -211,9 +211,8 @@ class TableWatch {
 
   Result<void> examine_missing_trigger(const std::string& catch_up) {
     const auto* moved = find_moved_trigger();
-    if (moved == nullptr && session_.dialect() == SqlDialect::mariadb) {
-      const auto grants =
-          run_built(session_, "adoption_grants", "SHOW GRANTS", {}, {SqlType::text});
+    if (moved == nullptr && tables_.dialect() == SqlDialect::mariadb) {
+      const auto grants = run_built(tables_, "adoption_grants", "SHOW GRANTS", {}, {SqlType::text});
       if (!grants) return grants.error();
       const auto shows_triggers = [](const SqlRow& row) {
         const auto grant = string_in(row[0]);
@@ -259,13 +258,13 @@ class TableWatch {
 
   Result<void> measure_backlog(const AdoptedTable& table) {
     const RowSql row(table);
-    const auto dialect = session_.dialect();
+    const auto dialect = tables_.dialect();
     // A delayed row has waited only since it became due.
     const auto since = fmt::format("{2}(coalesce({0}, {1}), coalesce({1}, {0}))",
                                    row.seconds("created_at"), row.seconds("available_at"),
                                    dialect == SqlDialect::sqlite ? "max" : "greatest");
     const auto found = run_built(
-        session_, "adopted_backlog",
+        tables_, "adopted_backlog",
         fmt::format("SELECT count(*), CAST({}(({} - min({})) * 1000, 1e15) AS {}) FROM {} WHERE {}",
                     dialect == SqlDialect::sqlite ? "min" : "least", row.seconds_now(), since,
                     dialect == SqlDialect::mariadb ? "SIGNED" : "bigint", row.from(),
@@ -281,7 +280,7 @@ class TableWatch {
       return {};
     }
     // These rows have no time. While a relay runs, it reports when it cannot move them.
-    const auto attended = run_named(session_, "adoption_attended");
+    const auto attended = tables_.run("adoption_attended");
     if (!attended) return attended.error();
     if (attended->rows.empty() && !health_.obstacle) {
       health_.obstacle = {
@@ -301,10 +300,10 @@ class TableWatch {
         "{} INNER JOIN {} AS s ON s.table_name = {} AND s.row_key = {} WHERE {} AND s.problem IS "
         "NOT NULL",
         row.from(), skips_table, row.literal(name_), row.skip_key(), row.unsent());
-    health_.set_aside = POSTRIDER_TRY(count_rows(session_, set_aside));
+    health_.set_aside = POSTRIDER_TRY(count_rows(tables_, set_aside));
     if (health_.set_aside == 0) return {};
     const auto example = POSTRIDER_TRY(run_built(
-        session_, "adopted_problem",
+        tables_, "adopted_problem",
         fmt::format("SELECT {}, s.problem FROM {} LIMIT 1", row.printable("key"), set_aside), {},
         {SqlType::text, SqlType::text}));
     if (example.rows.empty()) return {};
@@ -350,10 +349,10 @@ class TableWatch {
 
   Result<void> examine_index(const AdoptedTable& table) {
     const RowSql row(table);
-    const auto statements = POSTRIDER_TRY(index_advice(session_, table));
+    const auto statements = POSTRIDER_TRY(index_advice(tables_, table));
     if (statements.empty()) return {};
-    const auto rows = count_rows(session_, fmt::format("(SELECT 1 AS one FROM {} LIMIT {}) AS t",
-                                                       row.table_name(), rows_worth_an_index));
+    const auto rows = count_rows(tables_, fmt::format("(SELECT 1 AS one FROM {} LIMIT {}) AS t",
+                                                      row.table_name(), rows_worth_an_index));
     if (!rows) return rows.error();
     if (*rows < rows_worth_an_index) return {};
     health_.other_findings.push_back(
@@ -366,25 +365,24 @@ class TableWatch {
 
   /// The relay follows the table's name. After a swap, rows may be left in outbox_old or the like.
   Result<void> examine_predecessors(const AdoptedTable& table) {
-    const auto similar = run_named(session_, "adoption_similar_tables",
-                                   {{":name", short_table_name(name_)}}, {SqlType::text});
+    const auto similar = tables_.run("adoption_similar_tables",
+                                     {{":name", short_table_name(name_)}}, {SqlType::text});
     if (!similar) return similar.error();
     const auto is_shared = [&](const auto& column) {
       return table.find_column(column.name) != nullptr;
     };
     for (const auto& each : similar->rows) {
-      auto old = AdoptedTable::read(session_, string_in(each[0]));
+      auto old = AdoptedTable::read(tables_, string_in(each[0]));
       if (!old || !std::ranges::all_of(old->columns(), is_shared) || !old->map(table.mapping())) {
         continue;
       }
       const RowSql before(*old, "o");
       const RowSql now(table);
       const auto left = count_rows(
-          session_,
-          fmt::format("(SELECT 1 AS one FROM {} WHERE {} AND NOT EXISTS (SELECT 1 FROM {} "
-                      "WHERE {} = {} AND {} = {}) LIMIT 1) AS l",
-                      before.from(), before.unsent(), now.from(), now.value("key"),
-                      before.value("key"), now.skip_key(), before.skip_key()));
+          tables_, fmt::format("(SELECT 1 AS one FROM {} WHERE {} AND NOT EXISTS (SELECT 1 FROM {} "
+                               "WHERE {} = {} AND {} = {}) LIMIT 1) AS l",
+                               before.from(), before.unsent(), now.from(), now.value("key"),
+                               before.value("key"), now.skip_key(), before.skip_key()));
       if (!left || *left == 0) continue;  // It is another's table if it cannot be read or compared.
       health_.other_findings.push_back(
           {"adopted_table_swapped", FindingSeverity::warning, name_,
@@ -402,7 +400,7 @@ class TableWatch {
     return {};
   }
 
-  SqlSession& session_;
+  Tables& tables_;
   std::span<const ForwardingTrigger> triggers_;
   bool thorough_;
   TableHealth& health_;
@@ -411,17 +409,17 @@ class TableWatch {
 
 }  // namespace
 
-Result<std::vector<TableHealth>> watch_adopted_tables(SqlSession& session, bool thorough) {
-  const auto records = list_adoptions(session);
+Result<std::vector<TableHealth>> watch_adopted_tables(Tables& tables, bool thorough) {
+  const auto records = list_adoptions(tables);
   if (!records) return records.error();
   std::vector<TableHealth> all;
   // Only PostgreSQL has adoptions without a record.
-  if (records->empty() && session.dialect() != SqlDialect::postgres) return all;
-  const auto triggers = list_forwarding_triggers(session);
+  if (records->empty() && tables.dialect() != SqlDialect::postgres) return all;
+  const auto triggers = list_forwarding_triggers(tables);
   if (!triggers) return triggers.error();
   for (auto& record : with_unrecorded(*records, *triggers)) {
     auto& health = all.emplace_back(TableHealth{std::move(record)});
-    if (auto done = TableWatch(session, *triggers, thorough, health).run(); !done) {
+    if (auto done = TableWatch(tables, *triggers, thorough, health).run(); !done) {
       health.obstacle = {"adopted_table_unreadable",
                          FindingSeverity::error,
                          health.record.table,
@@ -433,11 +431,11 @@ Result<std::vector<TableHealth>> watch_adopted_tables(SqlSession& session, bool 
   return all;
 }
 
-Result<Diagnosis> examine_adoptions(SqlSession& session) {
-  const auto tables = watch_adopted_tables(session, true);
-  if (!tables) return tables.error();
+Result<Diagnosis> examine_adoptions(Tables& tables) {
+  const auto watched = watch_adopted_tables(tables, true);
+  if (!watched) return watched.error();
   Diagnosis diagnosis;
-  for (const auto& table : *tables) {
+  for (const auto& table : *watched) {
     diagnosis.facts.push_back(
         {"adopted " + table.record.table, table.record.method == AdoptionMethod::trigger
                                               ? "by trigger"

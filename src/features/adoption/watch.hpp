@@ -28,10 +28,9 @@ struct TableHealth {
 
 /// With `thorough`, it also looks for what is costly to find and is only a warning.
 /// Requires: a statement that fails leaves `session` usable.
-[[nodiscard]] Result<std::vector<TableHealth>> watch_adopted_tables(SqlSession& session,
-                                                                    bool thorough);
+[[nodiscard]] Result<std::vector<TableHealth>> watch_adopted_tables(Tables& tables, bool thorough);
 
 /// The same as facts and findings.
-[[nodiscard]] Result<Diagnosis> examine_adoptions(SqlSession& session);
+[[nodiscard]] Result<Diagnosis> examine_adoptions(Tables& tables);
 
 }  // namespace postrider::adoption

@@ -132,7 +132,7 @@ bool has_subscribers(const Session& session) {
   constexpr milliseconds patience{2000};
   const auto backend = registry::open_backend(session.settings().store, session.settings().names);
   if (!backend) return false;
-  Tables tables(backend->table_reader(), patience);
+  Tables tables(backend->database(), patience);
   const auto stored = runtime::read_stored_routes(tables);
   return stored && stored->contains(subscribers_owner);
 }

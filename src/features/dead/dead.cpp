@@ -59,14 +59,14 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
 /// A job keeps the id of its first row, so that id means whichever generation is dead now.
 Result<DeadFilter> with_latest_rows(DeadFilter filter, const Session& session) {
   if (filter.ids.empty()) return filter;
-  const auto tables = tables_of(session);
+  auto tables = tables_of(session);
   constexpr std::string_view name = "latest_row_of_job";
   const auto text = statement_text(tables.dialect(), name);
   std::vector<SqlCall> calls;
   calls.reserve(filter.ids.size());
   for (const auto& id : filter.ids)
     calls.push_back({name, text, {{":id", id.value().to_string()}}, {SqlType::text}});
-  const auto answers = POSTRIDER_TRY(tables.reader().select_all(calls, session.deadline()));
+  const auto answers = POSTRIDER_TRY(tables.run_all(calls));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     for (const auto& row : answers[i].rows) {
       if (const auto id = Uuid::parse(std::get<std::string>(row[0])))

@@ -152,7 +152,7 @@ ExitCode run_pending_change(PendingChange change, fmt::format_string<std::string
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto changed = change_pending(*session.backend().saga_store(), DeliveryId(*id), change, who,
+  const auto changed = change_pending(*session.backend().database(), DeliveryId(*id), change, who,
                                       session.deadline());
   if (!changed) return console.fail(options.command, changed.error());
   console.print(fmt::format(done, id->to_string()));

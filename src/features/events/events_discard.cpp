@@ -122,7 +122,7 @@ class HeldDiscard final : public BulkChange {
   const HeldEventsOptions& flags_;
   const Session& session_;
   Console& console_;
-  const std::unique_ptr<Database> database_ = session_.backend().saga_store();
+  const std::unique_ptr<Database> database_ = session_.backend().database();
   Route filter_;
   HeldTypes found_;
   std::int64_t done_seq_ = 0;

@@ -60,7 +60,7 @@ ExitCode run_events_excerpts(const Call<EventsOptions>& options, Console& consol
     return ExitCode::data;
   }
   const auto excerpts = maintenance::read_excerpts(
-      *session.backend().saga_store(), (*event)->summary.seq, EventId(*id), session.deadline());
+      *session.backend().database(), (*event)->summary.seq, EventId(*id), session.deadline());
   if (!excerpts) return console.fail(name, excerpts.error());
   console.print(options.flags.json ? excerpts_json(*excerpts) : excerpts_text(*excerpts, console));
   return ExitCode::ok;

@@ -10,13 +10,13 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/identity/commands.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "runtime/stores/open_work.hpp"
 #include "store/adoption/plan.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
 #include "tables/store_identity.hpp"
 #include "tables/table_check.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -67,14 +67,14 @@ Result<StoreIdentity> change_identity(Tables& tables, const StoreIdentity& befor
 }
 
 /// An empty table, as in the clone of a template, has no row whose id could change.
-Result<bool> follows_identity(SqlSession& session, const std::string& name,
+Result<bool> follows_identity(Tables& tables, const std::string& name,
                               const IdentityOptions& wanted) {
   if (wanted.with_adoptions || wanted.action != "renew") return wanted.with_adoptions;
-  const auto adopted = adoption::AdoptedTable::read(session, name);
+  const auto adopted = adoption::AdoptedTable::read(tables, name);
   if (!adopted && adoption::is_refusal(adopted.error())) return false;
   if (!adopted) return adopted.error();
   const auto rows = POSTRIDER_TRY(adoption::count_rows(
-      session,
+      tables,
       fmt::format("(SELECT 1 AS one FROM {} LIMIT 1) AS r", adoption::RowSql(*adopted).from())));
   return rows == 0 && adopted->row_security() != adoption::RowSecurity::hides_rows;
 }
@@ -94,10 +94,10 @@ Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wan
     POSTRIDER_TRY(hold_identity(tables, store));
   report.has_plain_steps = POSTRIDER_TRY(read_plain_steps(tables));
   const auto in_keys = report.identity.is_in_keys ? report.identity.id : "";
-  auto records = POSTRIDER_TRY(adoption::list_adoptions(tables.session()));
+  auto records = POSTRIDER_TRY(adoption::list_adoptions(tables));
   for (auto& record : records) {
     if (record.method == adoption::AdoptionMethod::trigger || record.store == in_keys) continue;
-    const bool follows = POSTRIDER_TRY(follows_identity(tables.session(), record.table, wanted));
+    const bool follows = POSTRIDER_TRY(follows_identity(tables, record.table, wanted));
     if (follows) {
       record.store = in_keys;
       const SqlParameters row{{":mapping", record.stored_mapping()}, {":table", record.table}};
@@ -111,9 +111,7 @@ Result<IdentityReport> apply_identity(Tables& tables, const IdentityOptions& wan
 
 /// It takes no write lock.
 Result<IdentityReport> show_identity(const Session& session) {
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, session.deadline());
-  Tables tables(reading);
+  auto tables = tables_of(session).until(session.deadline());
   return apply_identity(tables, {}, {});
 }
 
@@ -157,7 +155,7 @@ Result<runtime::OpenWork> decide_open_work(const Session& session, IdentityOptio
     if (auto set = set_awaits_answer(tables, true); !set) found = set.error();
     return found;
   };
-  auto work = transact(*session.backend().saga_store(), Deadline::after(open_work_timeout), count);
+  auto work = transact(*session.backend().database(), Deadline::after(open_work_timeout), count);
   if (!work || work->empty() || !wanted.open_work.empty()) return work;
   const auto fact =
       fmt::format("store has open work that its original may also do: {}.", work->text());
@@ -207,7 +205,7 @@ ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
   const auto report =
       wanted.action == "show"
           ? show_identity(session)
-          : transact(*session.backend().saga_store(),
+          : transact(*session.backend().database(),
                      discards ? Deadline::after(open_work_timeout) : session.deadline(),
                      [&](Tables& tables) { return apply_identity(tables, wanted, store); });
   if (!report) return console.fail(options.command, report.error());

@@ -1,9 +1,8 @@
 #include "features/inbox/commands.hpp"
 
-#include <postrider/inbox_operations.hpp>
-
 #include "cli/command.hpp"
 #include "features/inbox/inbox_backlog.hpp"
+#include "registry/registry.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <postrider/inbox_operations.hpp>
-
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
 #include "cli/bulk_change.hpp"
@@ -13,6 +11,7 @@
 #include "features/common/time_window.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/inbox/inbox_backlog.hpp"
+#include "registry/registry.hpp"
 #include "runtime/receiver/receiver_reports.hpp"
 
 namespace postrider::cli {

@@ -100,7 +100,7 @@ Result<MessageSource> open_webhook_source(const config::ReceiveSettings& setting
 /// The orchestrator has receipts of its own, so a repeated message changes nothing.
 receive::DeliveryHandler saga_feeder(const std::shared_ptr<const Sagas>& sagas,
                                      const Session& session) {
-  const std::shared_ptr<SagaStore> store = session.backend().saga_store();
+  const std::shared_ptr<Database> store = session.backend().database();
   return [sagas, store, &session](const receive::Delivery& delivery) -> Result<JobOutcome> {
     const auto message = saga_message(delivery.event);
     const auto applied =

@@ -159,7 +159,7 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
   };
   const auto timeout =
       session.settings().relay.store_timeout + batch_time_per_job * std::ssize(*payloads);
-  const auto ids = transact(*session.backend().saga_store(), Deadline::after(timeout), write_all);
+  const auto ids = transact(*session.backend().database(), Deadline::after(timeout), write_all);
   if (!ids) return console.fail("job enqueue", ids.error());
   std::string lines;
   for (const auto& id : *ids)

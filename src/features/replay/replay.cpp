@@ -69,7 +69,7 @@ class ReplayCommand {
   ExitCode run(ExitCode (ReplayCommand::*action)()) {
     if (const auto failed = session_.open(Needs::store, console_)) return *failed;
     tables_ = tables_of(session_);
-    database_ = session_.backend().saga_store();
+    database_ = session_.backend().database();
     return (this->*action)();
   }
 

@@ -197,7 +197,7 @@ class EraseRun {
   const EraseOptions& options_;
   const Session& session_;
   Console& console_;
-  std::unique_ptr<Database> database_ = session_.backend().saga_store();
+  std::unique_ptr<Database> database_ = session_.backend().database();
   std::optional<Operator> who_;  // nothing: a dry run
   ErasureCounts events_;
   ErasureCounts sagas_;

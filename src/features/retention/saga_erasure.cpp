@@ -39,7 +39,7 @@ bool selects_saga(const maintenance::ErasureFilter& filter, const SagaPlace& sag
 class SagaEraser {
  public:
   SagaEraser(const Session& session, const std::optional<Operator>& who)
-      : session_(session), who_(who), database_(session.backend().saga_store()) {}
+      : session_(session), who_(who), database_(session.backend().database()) {}
 
   Result<SagaErasure> erase_named(const std::string& name, const std::string& key) {
     const auto root = POSTRIDER_TRY(transact(*database_, session_.deadline(), [&](Tables& open) {
@@ -78,7 +78,7 @@ class SagaEraser {
     POSTRIDER_TRY(for_each_row("journal_finished", Timestamp(), before,
                                {SqlType::text, SqlType::time},
                                [&](const SqlRow& row) -> Result<void> {
-                                 POSTRIDER_TRY(erase(saga_sql::as_text(row[0])));
+                                 POSTRIDER_TRY(erase(as_text(row[0])));
                                  return {};
                                }));
     return totals_;
@@ -88,22 +88,22 @@ class SagaEraser {
   /// The id of a saga that is written as code follows from its key.
   static Result<SagaInstance> find_named(Tables& open, const std::string& name,
                                          const std::string& key) {
-    const auto declared = POSTRIDER_TRY(saga_sql::query(
-        open.session(), "saga_key_lock", {{":saga", name}, {":key", key}}, {SqlType::text}));
+    const auto declared = POSTRIDER_TRY(
+        open.rows("saga_key_lock", {{":saga", name}, {":key", key}}, {SqlType::text}));
     return saga_sql::SagaTables(open.session(), system_clock())
         .get(declared.empty() ? core::derived_id("saga", name, key)
-                              : saga_sql::as_text(declared.front().front()));
+                              : as_text(declared.front().front()));
   }
 
   /// `since` is the start of the oldest of them.
   Result<SagaErasure> erase_families(std::vector<std::string> pending, Timestamp since) {
     std::multimap<std::string, std::string> children;
-    POSTRIDER_TRY(
-        for_each_row("journal_children", since, {}, {SqlType::text, SqlType::text, SqlType::time},
-                     [&](const SqlRow& row) -> Result<void> {
-                       children.emplace(saga_sql::as_text(row[1]), saga_sql::as_text(row[0]));
-                       return {};
-                     }));
+    POSTRIDER_TRY(for_each_row("journal_children", since, {},
+                               {SqlType::text, SqlType::text, SqlType::time},
+                               [&](const SqlRow& row) -> Result<void> {
+                                 children.emplace(as_text(row[1]), as_text(row[0]));
+                                 return {};
+                               }));
     for (std::set<std::string> seen; !pending.empty();) {
       const auto id = pending.back();
       pending.pop_back();
@@ -123,18 +123,17 @@ class SagaEraser {
                             std::optional<Timestamp> before, const std::vector<SqlType>& columns,
                             const Visit& visit) {
     for (std::string after;;) {
-      saga_sql::Parameters parameters{
-          {":since", since}, {":after", after}, {":limit", saga_page_rows}};
+      SqlParameters parameters{{":since", since}, {":after", after}, {":limit", saga_page_rows}};
       if (before) parameters.push_back({":before", *before});
       const auto rows = transact(*database_, session_.deadline(), [&](Tables& open) {
-        return saga_sql::query(open.session(), statement, parameters, columns);
+        return open.rows(statement, parameters, columns);
       });
       if (!rows) return rows.error();
       if (rows->empty()) return {};
       for (const auto& row : *rows)
         POSTRIDER_TRY(visit(row));
-      after = saga_sql::as_text(rows->back().front());
-      since = saga_sql::as_time(rows->back().back());
+      after = as_text(rows->back().front());
+      since = as_time(rows->back().back());
       turns_.next();
     }
   }

@@ -67,7 +67,7 @@ Result<std::shared_ptr<const Event>> stored_event(const Session& session,
       POSTRIDER_TRY(session.backend().operations()->event(EventId(id), false, session.deadline()));
   if (!found) return unusable_test("there is no such event. `postrider events` lists them.");
   const auto event = POSTRIDER_TRY(maintenance::read_stored_event(
-      *session.backend().saga_store(), found->summary.seq, session.deadline()));
+      *session.backend().database(), found->summary.seq, session.deadline()));
   if (event == nullptr) {
     return unusable_test(
         "the event is malformed, or is an enqueued job, which no route gets. See `events show`.");

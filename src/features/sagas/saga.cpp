@@ -23,7 +23,7 @@ constexpr std::int64_t purge_batch = 200;
 
 /// Runs `work` in a transaction, and returns its value once that has committed.
 template <class Work, class Returned = std::invoke_result_t<Work, const SagaTransaction&>>
-Returned committed(SagaStore& store, Deadline deadline, const Work& work) {
+Returned committed(Database& store, Deadline deadline, const Work& work) {
   Returned result = Error{};
   const auto done =
       store.transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
@@ -167,8 +167,7 @@ class SagaCommand {
 };
 
 /// A saga's rows go together, because an undo that finds no row does nothing.
-Result<std::int64_t> purge_participants(SagaStore& store, const Session& session,
-                                        milliseconds age) {
+Result<std::int64_t> purge_participants(Database& store, const Session& session, milliseconds age) {
   auto reading = tables_of(session);
   const Timestamp before = POSTRIDER_TRY(reading.now()) - age;
   std::int64_t total = 0;
@@ -189,7 +188,7 @@ Result<std::int64_t> purge_participants(SagaStore& store, const Session& session
   }
 }
 
-Result<std::string> purge(SagaStore& store, const Session& session, const SagaOptions& options) {
+Result<std::string> purge(Database& store, const Session& session, const SagaOptions& options) {
   constexpr std::chrono::years longest_age{50};
   const auto age = older_than_of(options.older_than);
   if (!age) return age.error();
@@ -246,7 +245,7 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   if (const auto usable = session.backend().store()->check_schema(session.deadline()); !usable)
     return report(usable.error());
-  const auto store = session.backend().saga_store();
+  const auto store = session.backend().database();
   if (options.command == "saga purge") return report(purge(*store, session, options.flags));
   auto tables = tables_of(session);
   const auto window = time_window_of(options.flags.since, options.flags.until, tables);

@@ -31,7 +31,7 @@ std::optional<DeadlineJob> as_deadline_job(const Task& task) {
 }
 
 JobOutcome pass_saga_deadline(const Session& session, const DeadlineJob& job) {
-  const auto database = session.backend().saga_store();
+  const auto database = session.backend().database();
   const auto is_done =
       transact(*database, Deadline::after(deadline_store_timeout), [&](Tables& open) {
         const SagaTransaction transaction(open.session());

@@ -58,7 +58,7 @@ class SagasRepair final : public BulkChange {
       : options_(call.flags),
         session_(session),
         console_(console),
-        store_(session.backend().saga_store()) {
+        store_(session.backend().database()) {
     if (!call.api_caller.empty()) deadline_ = Deadline::after(api_change_timeout);
   }
 
@@ -231,7 +231,7 @@ class SagasRepair final : public BulkChange {
   const SagaOptions& options_;
   const Session& session_;
   Console& console_;
-  std::unique_ptr<SagaStore> store_;
+  std::unique_ptr<Database> store_;
   std::optional<Deadline> deadline_;
   std::vector<Found> found_;
   std::int64_t changed_ = 0;

@@ -30,24 +30,24 @@ Error insert_mode_refused(std::string message) {
 }
 
 /// Returns the mode from now on.
-Result<std::string> apply_insert_mode(SqlSession& session, const SourceCommandOptions& wanted) {
-  if (session.dialect() != SqlDialect::postgres) {
+Result<std::string> apply_insert_mode(Tables& tables, const SourceCommandOptions& wanted) {
+  if (tables.dialect() != SqlDialect::postgres) {
     return insert_mode_refused(
         "Only PostgreSQL has a choice of insert modes. SQLite and MariaDB always use a trigger, "
         "and "
         "MySQL never does.");
   }
   const auto now =
-      POSTRIDER_TRY(session.run({"insert_mode_read", read_insert_mode, {}, {SqlType::text}}));
+      POSTRIDER_TRY(tables.run({"insert_mode_read", read_insert_mode, {}, {SqlType::text}}));
   const auto mode = std::get<std::string>(now.rows.at(0).at(0));
   if (wanted.name.empty() || wanted.name == mode) return mode;
-  POSTRIDER_TRY(store::limit_lock_wait(session));
-  POSTRIDER_TRY(session.run({"insert_mode_set",
-                             set_insert_mode,
-                             {{":who", operator_name(wanted.operator_name)},
-                              {":mode", wanted.name},
-                              {":reason", wanted.reason}},
-                             {}}));
+  POSTRIDER_TRY(tables.limit_lock_wait());
+  POSTRIDER_TRY(tables.run({"insert_mode_set",
+                            set_insert_mode,
+                            {{":who", operator_name(wanted.operator_name)},
+                             {":mode", wanted.name},
+                             {":reason", wanted.reason}},
+                            {}}));
   return wanted.name;
 }
 
@@ -58,9 +58,10 @@ ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& con
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   std::string mode;
   const auto done = giving_way(console, [&] {
-    return session.backend().saga_store()->transact(
+    return session.backend().database()->transact(
         session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
-          mode = POSTRIDER_TRY(apply_insert_mode(transaction.session(), options.flags));
+          Tables tables(transaction.session());
+          mode = POSTRIDER_TRY(apply_insert_mode(tables, options.flags));
           return {};
         });
   });

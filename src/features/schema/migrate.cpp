@@ -144,7 +144,7 @@ Result<void> record_migration(const Call<MigrateOptions>& options, const Session
   if (to == 0 || !options.api_caller.empty()) return {};
   const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
   return transact(
-      *session.backend().saga_store(), Deadline::after(bookkeeping_timeout), [&](Tables& tables) {
+      *session.backend().database(), Deadline::after(bookkeeping_timeout), [&](Tables& tables) {
         return tables.audit(who, "migrate", "schema", fmt::format("from {} to {}", from, to));
       });
 }
@@ -233,11 +233,12 @@ BEGIN
   END IF;
 END
 $$)";
-  return session.backend().saga_store()->transact(
+  return session.backend().database()->transact(
       Deadline::after(bookkeeping_timeout),
       [&](const SagaTransaction& transaction) -> Result<void> {
-        if (transaction.session().dialect() != SqlDialect::postgres) return {};
-        POSTRIDER_TRY(transaction.session().run({"events_pack_pages", pack, {}, {}}));
+        Tables tables(transaction.session());
+        if (tables.dialect() != SqlDialect::postgres) return {};
+        POSTRIDER_TRY(tables.run({"events_pack_pages", pack, {}, {}}));
         return {};
       });
 }
@@ -341,7 +342,7 @@ ExitCode grant_roles(const Session& session, bool print, Console& console) {
   static Mutex one_store;  // Stores on one server would race to create the same roles.
   const MutexLock lock(one_store);
   const auto& settings = session.settings();
-  auto database = session.backend().saga_store();
+  auto database = session.backend().database();
   const auto plan = maintenance::plan_grants(*database, settings.names,
                                              settings.security.role_prefix, session.deadline());
   if (!plan) return console.fail("migrate", plan.error());

@@ -24,7 +24,7 @@ Result<std::optional<Finding>> add_order_trigger(const runtime::Session& session
   if (!missing) return missing;
   const auto created = store::retry_schema_change([&] {
     return runtime::transact(session, [](Tables& tables) -> Result<void> {
-      POSTRIDER_TRY(store::limit_lock_wait(tables.session()));
+      POSTRIDER_TRY(tables.limit_lock_wait());
       POSTRIDER_TRY(tables.execute("order_trigger_try"));
       POSTRIDER_TRY(tables.execute("order_trigger_create"));
       return {};

@@ -21,7 +21,6 @@
 #include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "runtime/housekeeping/findings.hpp"
 #include "runtime/integrity/losses.hpp"
 #include "runtime/routes/removed_routes.hpp"
@@ -151,8 +150,8 @@ void examine_source(const Session& session, Diagnosis& diagnosis) {
 }
 
 void examine_adopted_tables(const Session& session, Diagnosis& diagnosis) {
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, session.deadline());
+  const auto reader = session.backend().database();
+  Tables reading(*reader, session.deadline());
   const auto found = adoption::examine_adoptions(reading);
   if (!found) return diagnosis.findings.push_back(not_examined("adopted tables", found.error()));
   diagnosis.facts.insert(diagnosis.facts.end(), found->facts.begin(), found->facts.end());
@@ -191,7 +190,7 @@ ExitCode print_diagnosis(const Diagnosis& diagnosis, const DoctorOptions& chosen
 ExitCode examine_grants(const Call<DoctorOptions>& options, const Session& session,
                         Console& console) {
   const auto& prefix = session.settings().security.role_prefix;
-  const auto plan = maintenance::plan_grants(*session.backend().saga_store(),
+  const auto plan = maintenance::plan_grants(*session.backend().database(),
                                              session.settings().names, prefix, session.deadline());
   if (!plan) return console.fail("doctor", plan.error());
   return print_diagnosis({{Fact{"role_prefix", prefix}}, plan->findings}, options.flags, console);

@@ -27,16 +27,11 @@ std::string identity_of(const SqlCall& call) {
   return identity;
 }
 
-class GatheringReader final : public TableReader {
+class GatheringReader {
  public:
-  explicit GatheringReader(TableReader& reader) : reader_(reader) {}
+  explicit GatheringReader(Database& reader) : reader_(reader) {}
 
-  [[nodiscard]] SqlDialect dialect() const override { return reader_.dialect(); }
-  [[nodiscard]] std::optional<ReadProgress> progress_of(const std::string& mark) const override {
-    return reader_.progress_of(mark);
-  }
-
-  Result<SqlAnswer> select(const SqlCall& call, Deadline deadline) override {
+  Result<SqlAnswer> select(const SqlCall& call, Deadline deadline) {
     const Error postponed{ErrorCode::busy, Disposition::retry,
                           "it has not been read yet. Try again.", "cli", ""};
     const auto [known, is_new] = answers_.try_emplace(identity_of(call), postponed);
@@ -68,7 +63,7 @@ class GatheringReader final : public TableReader {
   }
 
  private:
-  TableReader& reader_;
+  Database& reader_;
   std::map<std::string, Result<SqlAnswer>> answers_;
   std::vector<SqlCall> noted_;
   int rounds_ = 0;
@@ -77,10 +72,9 @@ class GatheringReader final : public TableReader {
 }  // namespace
 
 void gather_reads(Tables& tables, const std::function<void(Tables&)>& read) {
-  const bool is_gathering = dynamic_cast<GatheringReader*>(&tables.reader()) != nullptr;
-  if (is_gathering || tables.dialect() == SqlDialect::sqlite) return read(tables);
-  GatheringReader reader(tables.reader());
-  Tables gathered(reader, tables.timeout());
+  if (tables.is_diverted() || tables.dialect() == SqlDialect::sqlite) return read(tables);
+  GatheringReader reader(tables.database());
+  auto gathered = tables.diverted_to(std::bind_front(&GatheringReader::select, &reader));
   read(gathered);
   while (reader.answer_noted(tables.timeout()))
     read(gathered);

@@ -6,7 +6,6 @@
 
 #include "cli/store_list.hpp"
 #include "config/store_url.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "store/adoption/statements.hpp"
 #include "tables/other_tables.hpp"
 #include "tables/tables.hpp"
@@ -25,9 +24,9 @@ bool is_events_table_of(const SchemaNames& names, std::string table) {
 using TableSet = std::optional<std::string>;  // Without a qualifier, it is the connection's own.
 
 /// A set that is incomplete, or closed to this role, has none.
-Result<bool> has_unserved_work(SqlSession& session, const TableSet& set) {
+Result<bool> has_unserved_work(Tables& tables, const TableSet& set) {
   const auto answer = adoption::run_built(
-      session, "schema_unseen_work", statement_on_set(session.dialect(), "schema_unseen_work", set),
+      tables, "schema_unseen_work", statement_on_set(tables.dialect(), "schema_unseen_work", set),
       {}, {SqlType::integer, SqlType::integer});
   if (!answer) return is_table_unavailable(answer.error()) ? Result<bool>(false) : answer.error();
   const auto& row = answer->rows.at(0);
@@ -35,9 +34,9 @@ Result<bool> has_unserved_work(SqlSession& session, const TableSet& set) {
 }
 
 /// Different URLs can lead to one database, so only this name shows that a set is a known store.
-std::string recorded_store_name(SqlSession& session, const TableSet& set) {
+std::string recorded_store_name(Tables& tables, const TableSet& set) {
   const auto answer = adoption::run_built(
-      session, "recorded_store_name",
+      tables, "recorded_store_name",
       fmt::format("SELECT name FROM {0}outbox_store_names WHERE id = "
                   "(SELECT substr(name, 1, 36) FROM {0}postrider_schema WHERE number = 0)",
                   set.value_or("{schema}{prefix}")),
@@ -76,14 +75,14 @@ Result<std::vector<std::string>> SiblingStores::find_unserved(const Session& own
   const auto first = first_on(settings.store);
   std::vector<std::string> found;
   if (!is_complete_ || first == stores_.end() || first->first != settings.store_name) return found;
-  POSTRIDER_TRY(add_unserved(settings.store, *own.backend().table_reader(), own, found));
+  POSTRIDER_TRY(add_unserved(settings.store, *own.backend().database(), own, found));
   if (first != stores_.begin() || query_url_.empty()) return found;
   const auto address =
       POSTRIDER_TRY(config::translate_store_url(query_url_, config::WrittenFor::application));
   if (first_on(address.url) != stores_.end()) return found;
   const auto backend = POSTRIDER_TRY(
       registry::open_backend(address.url, {}, {}, pool_of_process(address.url, settings.pool)));
-  POSTRIDER_TRY(add_unserved(address.url, *backend.table_reader(), own, found));
+  POSTRIDER_TRY(add_unserved(address.url, *backend.database(), own, found));
   return found;
 }
 
@@ -95,10 +94,10 @@ bool SiblingStores::is_of_sibling(const std::string& own, const std::string& url
   });
 }
 
-Result<void> SiblingStores::add_unserved(const std::string& url, TableReader& reader,
+Result<void> SiblingStores::add_unserved(const std::string& url, Database& reader,
                                          const Session& own,
                                          std::vector<std::string>& found) const {
-  adoption::ReadingSession listing(reader, own.deadline());
+  Tables listing(reader, own.deadline());
   const auto others = POSTRIDER_TRY(adoption::run_built(
       listing, "schema_other_sets", statement_on_set(reader.dialect(), "schema_other_sets", {}), {},
       {SqlType::text}));
@@ -109,9 +108,9 @@ Result<void> SiblingStores::add_unserved(const std::string& url, TableReader& re
   for (const auto& set : sets) {
     const auto table = set.value_or("") + "outbox_events";
     if (is_of_sibling(own.settings().store_name, url, table)) continue;
-    adoption::ReadingSession session(reader, own.deadline());
-    const bool has_work = POSTRIDER_TRY(has_unserved_work(session, set));
-    if (has_work && !stores_.contains(recorded_store_name(session, set)))
+    Tables tables(reader, own.deadline());
+    const bool has_work = POSTRIDER_TRY(has_unserved_work(tables, set));
+    if (has_work && !stores_.contains(recorded_store_name(tables, set)))
       found.push_back(is_of_query ? table + " at stores.query_url" : table);
   }
   return {};

@@ -26,7 +26,7 @@ class SiblingStores {
  private:
   [[nodiscard]] bool is_of_sibling(const std::string& own, const std::string& url,
                                    const std::string& table) const;
-  [[nodiscard]] Result<void> add_unserved(const std::string& url, TableReader& reader,
+  [[nodiscard]] Result<void> add_unserved(const std::string& url, Database& reader,
                                           const Session& own,
                                           std::vector<std::string>& found) const;
 

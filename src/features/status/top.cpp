@@ -53,7 +53,7 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
-  const auto add_flow = [&](const std::shared_ptr<TableReader>& reader, Deadline deadline,
+  const auto add_flow = [&](const std::shared_ptr<Database>& reader, Deadline deadline,
                             observe::Sample& sample) {
     Tables tables(reader, deadline.remaining());
     if (auto flow = read_job_flow(tables, settings, sample.status)) sample.flow = *flow;
@@ -61,7 +61,7 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
   const auto sampler = std::make_shared<observe::Sampler>(
       session.backend().operations(), session.backend().job_operations(),
       observe::SamplerOptions{interval, settings.relay.store_timeout, nullptr,
-                              session.backend().table_reader(), nullptr, add_flow},
+                              session.backend().database(), nullptr, add_flow},
       system_clock());
   service::Runner runner(system_clock());
   if (const auto started = runner.start(sampler); !started)

@@ -37,7 +37,7 @@ auto scanned_columns(ScannedRow& row) {
 
 class TableScan {
  public:
-  TableScan(TableReader& reader, milliseconds timeout, const RecordSink& sink)
+  TableScan(Database& reader, milliseconds timeout, const RecordSink& sink)
       : reader_(reader), tables_(reader, timeout), sink_(sink) {}
 
   Result<std::vector<std::string>> run() {
@@ -143,7 +143,7 @@ class TableScan {
     return {};
   }
 
-  TableReader& reader_;
+  Database& reader_;
   Tables tables_;
   const RecordSink& sink_;
   std::vector<std::optional<ReadProgress>> progress_;  // by partition
@@ -154,12 +154,12 @@ class TableScan {
 
 }  // namespace
 
-Result<std::vector<std::string>> scan_tables(TableReader& reader, milliseconds timeout,
+Result<std::vector<std::string>> scan_tables(Database& reader, milliseconds timeout,
                                              const RecordSink& sink) {
   return TableScan(reader, timeout, sink).run();
 }
 
-Result<void> check_owed_events(TableReader& reader, milliseconds timeout,
+Result<void> check_owed_events(Database& reader, milliseconds timeout,
                                const checker::Report& report) {
   Tables tables(reader, timeout);
   for (std::int64_t last = -1;;) {

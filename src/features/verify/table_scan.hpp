@@ -10,8 +10,7 @@
 #include <string>
 #include <vector>
 
-#include <postrider/table_reader.hpp>
-
+#include "tables/tables.hpp"
 #include "testkit/checker/records.hpp"
 #include "testkit/checker/rules.hpp"
 
@@ -24,11 +23,11 @@ using RecordSink = std::function<void(const checker::Record&)>;
 ///
 /// Blocking: each statement for at most `timeout`.
 /// Errors: those of the database. Cost: reads all events and deliveries once, without payloads.
-Result<std::vector<std::string>> scan_tables(TableReader& reader, milliseconds timeout,
+Result<std::vector<std::string>> scan_tables(Database& reader, milliseconds timeout,
                                              const RecordSink& sink);
 
 /// Reports owed events that their routes cannot get, as after a restore of only some tables.
-Result<void> check_owed_events(TableReader& reader, milliseconds timeout,
+Result<void> check_owed_events(Database& reader, milliseconds timeout,
                                const checker::Report& report);
 
 }  // namespace postrider::verify

@@ -53,11 +53,11 @@ class Verification {
   std::optional<ExitCode> check_tables(const DatabaseOptions& database) {
     Session session(database);
     if (const auto failed = session.open(Needs::store, console_)) return failed;
-    auto skipped = verify::scan_tables(*session.backend().table_reader(),
-                                       session.settings().relay.store_timeout,
-                                       [&](const checker::Record& record) { see(record); });
+    auto skipped =
+        verify::scan_tables(*session.backend().database(), session.settings().relay.store_timeout,
+                            [&](const checker::Record& record) { see(record); });
     if (!skipped) return console_.fail("verify", skipped.error());
-    const auto checked = verify::check_owed_events(*session.backend().table_reader(),
+    const auto checked = verify::check_owed_events(*session.backend().database(),
                                                    session.settings().relay.store_timeout,
                                                    std::bind_front(&VerifyReport::add, &report_));
     if (!checked && checked.error().code != ErrorCode::permission_denied)

@@ -4,6 +4,7 @@ if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
 endif()
 postrider_library(runner_common
   SOURCES
+    http_runner.hpp
     handler_process.hpp handler_process.cpp
     marked_processes.hpp marked_processes.cpp
     oom_watch.hpp oom_watch.cpp

@@ -4,5 +4,5 @@ postrider_library(runner_http
     http_exchange.hpp http_exchange.cpp
     http_runner.cpp
     http_verdict.hpp http_verdict.cpp
-  DEPENDS base values publisher_http
+  DEPENDS base values publisher_http runner_common
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl Threads::Threads)

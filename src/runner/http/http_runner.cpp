@@ -5,13 +5,12 @@
 
 #include <fmt/format.h>
 
-#include <postrider/runner/http.hpp>
-
 #include "base/assert.hpp"
 #include "base/bounded_queue.hpp"
 #include "base/http_fields.hpp"
 #include "base/http_url.hpp"
 #include "connectors/http/http_message.hpp"
+#include "runner/common/http_runner.hpp"
 #include "runner/http/http_exchange.hpp"
 #include "values/event_line.hpp"
 

@@ -8,6 +8,6 @@ postrider_library(runner_stdio
     frame_splitter.hpp frame_splitter.cpp
     handler_frames.hpp handler_frames.cpp
     handler_link.hpp handler_link.cpp
-    stdio_runner.cpp
+    stdio_runner.hpp stdio_runner.cpp
   DEPENDS base values runner_common
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json Threads::Threads)

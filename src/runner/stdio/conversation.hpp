@@ -12,10 +12,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include <postrider/runner/stdio.hpp>
-
 #include "runner/stdio/frame_splitter.hpp"
 #include "runner/stdio/handler_frames.hpp"
+#include "runner/stdio/stdio_runner.hpp"
 
 namespace postrider::runner::stdio {
 

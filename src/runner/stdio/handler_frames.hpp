@@ -15,7 +15,8 @@
 #include <postrider/job.hpp>
 #include <postrider/job_store_values.hpp>
 #include <postrider/result.hpp>
-#include <postrider/runner/stdio.hpp>
+
+#include "runner/stdio/stdio_runner.hpp"
 
 namespace postrider::runner::stdio {
 

@@ -10,10 +10,10 @@
 #include <string_view>
 
 #include <postrider/result.hpp>
-#include <postrider/runner/stdio.hpp>
 
 #include "base/descriptor.hpp"
 #include "runner/common/process.hpp"
+#include "runner/stdio/stdio_runner.hpp"
 
 namespace postrider::runner::stdio {
 

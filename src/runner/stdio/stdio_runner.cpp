@@ -14,8 +14,6 @@
 
 #include <fmt/format.h>
 
-#include <postrider/runner/stdio.hpp>
-
 #include "base/bell.hpp"
 #include "base/bounded_queue.hpp"
 #include "base/keyed_calls.hpp"
@@ -26,6 +24,7 @@
 #include "runner/common/orphan_guard.hpp"
 #include "runner/stdio/conversation.hpp"
 #include "runner/stdio/handler_link.hpp"
+#include "runner/stdio/stdio_runner.hpp"
 #include "values/handler_faults.hpp"
 
 namespace postrider::runner::stdio {

@@ -5,7 +5,6 @@ postrider_subject(adoption
     adopted_rows.hpp adopted_rows.cpp
     event_ids.hpp event_ids.cpp
     mover_connections.hpp mover_connections.cpp
-    reading_session.hpp
     row_event.hpp row_event.cpp
     row_mover.hpp row_mover.cpp
     unsent_rows.hpp unsent_rows.cpp)

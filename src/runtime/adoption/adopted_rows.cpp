@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "runtime/adoption/mover_connections.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "runtime/adoption/row_mover.hpp"
 #include "runtime/monitoring/service_reporter.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -38,8 +38,8 @@ constexpr milliseconds max_pass_stall{15'000};
 
 /// Returns the tables whose rows the relay moves.
 Result<std::vector<AdoptionRecord>> list_moved_tables(const Session& session, Deadline deadline) {
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, deadline);
+  const auto reader = session.backend().database();
+  Tables reading(*reader, deadline);
   auto records = adoption::list_adoptions(reading);
   if (records) {
     std::erase_if(*records, [](const auto& record) {
@@ -122,7 +122,7 @@ class TableMover final : public service::Service {
   MovedBatch move_batch(const Clock& clock, const std::stop_token& stop) {
     MovedBatch batch;
     const bool had_turn =
-        connections_.use(spent_ >= slow_batch_time, stop, [&](SagaStore& database) {
+        connections_.use(spent_ >= slow_batch_time, stop, [&](Database& database) {
           const auto start = clock.steady();
           batch = mover_.move(database, clock, session_.deadline());
           spent_ = std::chrono::ceil<milliseconds>(clock.steady() - start);
@@ -216,7 +216,7 @@ class AdoptedTables final : public service::Service {
       : Service("adopted_tables"),
         session_(session),
         log_(log),
-        connections_(session.backend().saga_store) {}
+        connections_(session.backend().database) {}
 
   Result<Next> step(const service::Context& context) override {
     const auto next = Next::at(context.now() + adoptions_refresh_interval);
@@ -269,7 +269,7 @@ Result<void> move_adopted_rows(const Session& session, const AwaitStop& await_st
     warn_of_unreadable_adoptions(log);
     return {};
   }
-  MoverConnections connections(session.backend().saga_store);
+  MoverConnections connections(session.backend().database);
   Result<void> first;
   for (const auto& record : *records) {
     if (await_stop(milliseconds(0))) break;

@@ -53,9 +53,9 @@ class StoredEvent {
   const SqlRow& row_;
 };
 
-SqlCall stored_event_call(const SqlSession& session, std::int64_t seq, std::int64_t max_bytes) {
-  return named_call(session, "adoption_stored_event", {{":seq", seq}, {":max_bytes", max_bytes}},
-                    std::vector(7, SqlType::text));
+SqlCall stored_event_call(const Tables& tables, std::int64_t seq, std::int64_t max_bytes) {
+  return tables.call("adoption_stored_event", {{":seq", seq}, {":max_bytes", max_bytes}},
+                     std::vector(7, SqlType::text));
 }
 
 /// The first event that cannot have the row's id gets this one. So it shows whether the row has
@@ -94,7 +94,7 @@ Result<void> EventIds::read(std::span<const RowEvent> rows) {
 }
 
 Result<void> EventIds::read_owed(const std::vector<std::int64_t>& seqs) {
-  Tables tables(session_);
+  auto& tables = tables_;
   if (seqs.empty()) return {};
   std::vector<SqlParameters> events;
   for (const auto seq : seqs)
@@ -110,8 +110,8 @@ Result<void> EventIds::read_ahead(const std::vector<std::int64_t>& seqs) {
   std::vector<SqlCall> calls;
   calls.reserve(seqs.size());
   for (const auto seq : seqs)
-    calls.push_back(stored_event_call(session_, seq, max_read_ahead_bytes / std::ssize(seqs)));
-  auto answers = POSTRIDER_TRY(session_.run_all(calls));
+    calls.push_back(stored_event_call(tables_, seq, max_read_ahead_bytes / std::ssize(seqs)));
+  auto answers = POSTRIDER_TRY(tables_.run_all(calls));
   for (std::size_t i = 0; i < seqs.size(); ++i) {
     if (!answers[i].rows.empty()) stored_events_.emplace(seqs[i], std::move(answers[i]));
   }
@@ -121,7 +121,7 @@ Result<void> EventIds::read_ahead(const std::vector<std::int64_t>& seqs) {
 Result<SqlAnswer> EventIds::read_stored_event(std::int64_t seq) {
   if (const auto known = stored_events_.find(seq); known != stored_events_.end())
     return known->second;
-  return session_.run(stored_event_call(session_, seq, INT64_MAX));
+  return tables_.run(stored_event_call(tables_, seq, INT64_MAX));
 }
 
 // No index has the events of an aggregate, so this reads all later events, once for the batch.
@@ -132,7 +132,7 @@ Result<void> EventIds::read_later_events() {
   auto parameters = list_parameters(repeated_aggregates_);
   parameters.push_back({":seq", first});
   auto found = POSTRIDER_TRY(run_built(
-      session_, "adopted_later",
+      tables_, "adopted_later",
       fmt::format(
           "SELECT seq, CAST(id AS CHAR(36)), aggregate_id FROM {{schema}}{{prefix}}outbox_events "
           "WHERE aggregate_id IN {} AND seq > :seq LIMIT {}",
@@ -176,7 +176,7 @@ Result<void> EventIds::look_up(const std::vector<EventId>& ids) {
   for (const auto& id : ids)
     values.emplace_back(id.value().to_string());
   const auto found = POSTRIDER_TRY(
-      run_built(session_, "adopted_ids",
+      run_built(tables_, "adopted_ids",
                 fmt::format("SELECT {}, seq FROM {{schema}}{{prefix}}outbox_events WHERE id IN {}",
                             table_.dialect() == SqlDialect::postgres ? "CAST(id AS text)" : "id",
                             list_placeholders(table_.dialect(), "uuid")),
@@ -232,8 +232,7 @@ Result<IdRuling> EventIds::claim(const RowEvent& row, bool may_be_repeat) {
         return is_same ? IdRuling::on_its_way : IdRuling::changed;
       }
       for (const auto* statement : {"adoption_delete_deliveries", "adoption_delete_event"})
-        POSTRIDER_TRY(
-            session_.run_queued(named_call(session_, statement, {{":seq", seq->second}})));
+        POSTRIDER_TRY(tables_.execute_queued(statement, {{":seq", seq->second}}));
       stored_events_[seq->second] = {};
     }
     ruling = IdRuling::resent;

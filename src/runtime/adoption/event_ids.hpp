@@ -33,9 +33,8 @@ enum class IdRuling : std::uint8_t {
 /// It serves one batch. Ownership: borrows its arguments.
 class EventIds {
  public:
-  EventIds(SqlSession& session, const AdoptedTable& table, AdoptionMethod method,
-           IdGenerator& generator)
-      : session_(session), table_(table), method_(method), generator_(generator) {}
+  EventIds(Tables& tables, const AdoptedTable& table, AdoptionMethod method, IdGenerator& generator)
+      : tables_(tables), table_(table), method_(method), generator_(generator) {}
 
   /// Looks up the ids of 1 to `max_batch_rows` rows.
   Result<void> read(std::span<const RowEvent> rows);
@@ -56,7 +55,7 @@ class EventIds {
   [[nodiscard]] bool may_reuse_rows() const;
   [[nodiscard]] bool is_taken(const EventId& id) const;
 
-  SqlSession& session_;
+  Tables& tables_;
   const AdoptedTable& table_;
   AdoptionMethod method_;
   IdGenerator& generator_;

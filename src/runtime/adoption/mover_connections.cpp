@@ -5,9 +5,9 @@
 namespace postrider::adoption {
 
 bool MoverConnections::use(bool is_slow, const std::stop_token& stop,
-                           const std::function<void(SagaStore&)>& work) {
+                           const std::function<void(Database&)>& work) {
   if (!await_turn(is_slow, stop)) return false;
-  std::unique_ptr<SagaStore> connection;
+  std::unique_ptr<Database> connection;
   // The runner of services survives an exception, so the turn must end then too.
   const auto end = [&](MoverConnections* self) { self->end_turn(is_slow, std::move(connection)); };
   const std::unique_ptr<MoverConnections, decltype(end)> turn(this, end);
@@ -36,7 +36,7 @@ bool MoverConnections::await_turn(bool is_slow, const std::stop_token& stop) {
   return borrower.has_turn;
 }
 
-void MoverConnections::end_turn(bool is_slow, std::unique_ptr<SagaStore> connection) {
+void MoverConnections::end_turn(bool is_slow, std::unique_ptr<Database> connection) {
   const MutexLock lock(mutex_);
   if (connection) idle_.push_back(std::move(connection));
   --turns_;

@@ -12,9 +12,8 @@
 #include <stop_token>
 #include <vector>
 
-#include <postrider/saga/store.hpp>
-
 #include "base/mutex.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::adoption {
 
@@ -25,11 +24,11 @@ class MoverConnections {
   static constexpr std::size_t max_for_slow_tables = 2;
 
   /// `open` is called when all connections so far are in use. It must not block.
-  explicit MoverConnections(std::function<std::unique_ptr<SagaStore>()> open)
+  explicit MoverConnections(std::function<std::unique_ptr<Database>()> open)
       : open_(std::move(open)) {}
 
   /// Waits for a connection and calls `work` with it. Returns false if a stop came first.
-  bool use(bool is_slow, const std::stop_token& stop, const std::function<void(SagaStore&)>& work);
+  bool use(bool is_slow, const std::stop_token& stop, const std::function<void(Database&)>& work);
 
  private:
   struct Borrower {
@@ -39,13 +38,13 @@ class MoverConnections {
   };
 
   [[nodiscard]] bool await_turn(bool is_slow, const std::stop_token& stop);
-  void end_turn(bool is_slow, std::unique_ptr<SagaStore> connection);
+  void end_turn(bool is_slow, std::unique_ptr<Database> connection);
   void give_turns() POSTRIDER_REQUIRES(mutex_);
 
-  const std::function<std::unique_ptr<SagaStore>()> open_;
+  const std::function<std::unique_ptr<Database>()> open_;
   Mutex mutex_;
   std::list<Borrower*> waiting_ POSTRIDER_GUARDED_BY(mutex_);
-  std::vector<std::unique_ptr<SagaStore>> idle_ POSTRIDER_GUARDED_BY(mutex_);
+  std::vector<std::unique_ptr<Database>> idle_ POSTRIDER_GUARDED_BY(mutex_);
   std::size_t turns_ POSTRIDER_GUARDED_BY(mutex_) = 0;
   std::size_t slow_turns_ POSTRIDER_GUARDED_BY(mutex_) = 0;
 };

@@ -40,13 +40,14 @@ RowMover::RowMover(AdoptionRecord record, Random& random)
       isolator_({.max_items = max_batch_rows}, random),
       generator_(system_clock(), random) {}
 
-MovedBatch RowMover::move(SagaStore& database, const Clock& clock, Deadline deadline) {
+MovedBatch RowMover::move(Database& database, const Clock& clock, Deadline deadline) {
   Attempt attempt{clock.steady()};
   bool is_repeated = false;
   const auto done = database.transact(deadline, [&](const SagaTransaction& open) {
     if (std::exchange(is_repeated, true)) search_ = {};  // The rollback has undone its progress.
     attempt = {clock.steady()};
-    return move_in(open.session(), attempt);
+    Tables tables(open.session());
+    return move_in(tables, attempt);
   });
   if (!done) return after_failure(database, attempt, done.error(), clock.steady());
   if (attempt.is_idle) isolator_.on_idle();
@@ -60,25 +61,25 @@ MovedBatch RowMover::move(SagaStore& database, const Clock& clock, Deadline dead
   return attempt.batch;
 }
 
-Result<void> RowMover::move_in(SqlSession& session, Attempt& attempt) {
-  if (session.dialect() != SqlDialect::sqlite) {
-    if (auto set = run_named(session, "adoption_limit_waits"); !set) return set.error();
+Result<void> RowMover::move_in(Tables& tables, Attempt& attempt) {
+  if (tables.dialect() != SqlDialect::sqlite) {
+    if (auto set = tables.run("adoption_limit_waits"); !set) return set.error();
   }
   if (!table_) {
-    auto opened = open_adopted_table(session, record_);
+    auto opened = open_adopted_table(tables, record_);
     if (!opened) return opened.error();
     table_ = std::move(opened).value();
   }
   // The turn costs a write, so an idle poll does without. A long search is not worth it without.
   const bool turn_first = looks_far_ || !search_.rows.empty();
-  auto turn = turn_first ? take_turn(session) : Result<bool>(true);
+  auto turn = turn_first ? take_turn(tables) : Result<bool>(true);
   if (!turn || !*turn) return turn ? Result<void>() : turn.error();
-  UnsentRows unsent(session, *table_);
+  UnsentRows unsent(tables, *table_);
   const bool looked_far = looks_far_;
-  if (auto found = search(unsent, session.dialect()); !found) return found;
+  if (auto found = search(unsent, tables.dialect()); !found) return found;
   attempt.is_idle = search_.rows.empty();
   if (attempt.is_idle) return {};
-  if (!turn_first) turn = take_turn(session);
+  if (!turn_first) turn = take_turn(tables);
   if (!turn || !*turn) {
     search_ = {};
     return turn ? Result<void>() : turn.error();
@@ -94,7 +95,7 @@ Result<void> RowMover::move_in(SqlSession& session, Attempt& attempt) {
     return {};
   }
   attempt.batch.more = !search_.rows.empty() || search_.is_cut || search_.has_held_rows;
-  return move_chosen(session, unsent, attempt);
+  return move_chosen(tables, unsent, attempt);
 }
 
 Result<void> RowMover::search(UnsentRows& unsent, SqlDialect dialect) {
@@ -123,15 +124,14 @@ Result<void> RowMover::search(UnsentRows& unsent, SqlDialect dialect) {
   return {};
 }
 
-Result<bool> RowMover::take_turn(SqlSession& session) {
-  const auto turn = run_named(session, "adoption_lock",
-                              {{":table", record_.table},
-                               {":method", method_word(record_.method)},
-                               {":mapping", record_.stored_mapping()}});
+Result<bool> RowMover::take_turn(Tables& tables) {
+  const auto turn = tables.run("adoption_lock", {{":table", record_.table},
+                                                 {":method", method_word(record_.method)},
+                                                 {":mapping", record_.stored_mapping()}});
   if (!turn) return turn.error();
   if (turn->rows.empty()) return false;
-  if (session.dialect() == SqlDialect::mariadb) {
-    if (auto set = run_named(session, "adoption_skip_ordering"); !set) return set.error();
+  if (tables.dialect() == SqlDialect::mariadb) {
+    if (auto set = tables.run("adoption_skip_ordering"); !set) return set.error();
   }
   return true;
 }
@@ -174,7 +174,7 @@ Result<void> RowMover::choose_from_front(UnsentRows& unsent, Attempt& attempt) {
   return {};
 }
 
-Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt) {
+Result<void> RowMover::move_chosen(Tables& tables, UnsentRows& unsent, Attempt& attempt) {
   std::vector<std::string> keys;
   for (const auto& row : attempt.chosen)
     keys.push_back(row.key);
@@ -186,11 +186,11 @@ Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Atte
     if (row) {
       valid.push_back(std::move(row).value());
     } else {
-      POSTRIDER_TRY(reject(session, key, row.error().message, attempt));
+      POSTRIDER_TRY(reject(tables, key, row.error().message, attempt));
     }
   }
   if (valid.empty()) return {};
-  keys = POSTRIDER_TRY(write_events(session, std::move(valid), attempt));
+  keys = POSTRIDER_TRY(write_events(tables, std::move(valid), attempt));
   const std::set<std::string> finished(keys.begin(), keys.end());
   for (const auto& row : attempt.chosen) {
     if (finished.contains(row.key)) attempt.moved.push_back(row.skip_key);
@@ -201,10 +201,9 @@ Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Atte
   return unsent.finish(record_.method, keys);
 }
 
-Result<std::vector<std::string>> RowMover::write_events(SqlSession& session,
-                                                        std::vector<RowEvent> rows,
+Result<std::vector<std::string>> RowMover::write_events(Tables& tables, std::vector<RowEvent> rows,
                                                         Attempt& attempt) {
-  EventIds ids(session, *table_, record_.method, generator_);
+  EventIds ids(tables, *table_, record_.method, generator_);
   POSTRIDER_TRY(ids.read(rows));
   const auto* id_column = table_->column("id");
   const bool expects_uuids = !table_->has("version") &&
@@ -216,7 +215,7 @@ Result<std::vector<std::string>> RowMover::write_events(SqlSession& session,
     const auto ruling = POSTRIDER_TRY(ids.settle(row));
     const auto sent_id = row.event.id.value_or(EventId());
     if (ruling == IdRuling::halted) {
-      POSTRIDER_TRY(reject(session, row.key, halted_problem(sent_id), attempt));
+      POSTRIDER_TRY(reject(tables, row.key, halted_problem(sent_id), attempt));
       continue;
     }
     if (ruling != IdRuling::unused) {
@@ -227,17 +226,17 @@ Result<std::vector<std::string>> RowMover::write_events(SqlSession& session,
     keys.push_back(std::move(row.key));
     if (ruling != IdRuling::on_its_way) events.push_back(std::move(row.event));
   }
-  if (!events.empty()) POSTRIDER_TRY(session.add(events));
+  if (!events.empty()) POSTRIDER_TRY(tables.add(events));
   return keys;
 }
 
-Result<void> RowMover::reject(SqlSession& session, const std::string& key,
-                              const std::string& problem, Attempt& attempt) {
+Result<void> RowMover::reject(Tables& tables, const std::string& key, const std::string& problem,
+                              Attempt& attempt) {
   attempt.batch.invalid.push_back({key, problem});
-  return set_aside(session, *std::ranges::find(attempt.chosen, key, &UnsentRow::key), problem);
+  return set_aside(tables, *std::ranges::find(attempt.chosen, key, &UnsentRow::key), problem);
 }
 
-MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, Error error,
+MovedBatch RowMover::after_failure(Database& database, const Attempt& attempt, Error error,
                                    Instant now) {
   using Ruling = core::BatchIsolator::Ruling;
   table_.reset();
@@ -256,9 +255,9 @@ MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, 
   auto ruling = isolator_.on_failure(ids, error, now);
   if (ruling == Ruling::set_aside) {
     const auto& row = attempt.chosen.front();
-    const auto done = database.transact(
-        Deadline::after(set_aside_timeout),
-        [&](const SagaTransaction& open) { return set_aside(open.session(), row, error.message); });
+    const auto done = transact(database, Deadline::after(set_aside_timeout), [&](Tables& tables) {
+      return set_aside(tables, row, error.message);
+    });
     if (done) {
       batch.invalid.push_back({row.key, error.message});
     } else {
@@ -271,11 +270,10 @@ MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, 
   return batch;
 }
 
-Result<void> RowMover::set_aside(SqlSession& session, const UnsentRow& row,
-                                 const std::string& problem) {
-  return session.run_queued(
-      named_call(session, "adoption_skip_row",
-                 {{":table", record_.table}, {":key", row.skip_key}, {":problem", problem}}));
+Result<void> RowMover::set_aside(Tables& tables, const UnsentRow& row, const std::string& problem) {
+  return tables.execute_queued(
+      "adoption_skip_row",
+      {{":table", record_.table}, {":key", row.skip_key}, {":problem", problem}});
 }
 
 }  // namespace postrider::adoption

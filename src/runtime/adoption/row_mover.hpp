@@ -61,7 +61,7 @@ class RowMover {
   [[nodiscard]] const AdoptionRecord& record() const { return record_; }
 
   /// Moves one batch. It moves nothing while another relay is moving rows of this table.
-  MovedBatch move(SagaStore& database, const Clock& clock, Deadline deadline);
+  MovedBatch move(Database& database, const Clock& clock, Deadline deadline);
   /// During an outage, `move` is not to be called before this time.
   [[nodiscard]] Instant retry_at() const { return isolator_.retry_at(); }
   /// Makes the next batch read the table's columns and policies again.
@@ -87,21 +87,21 @@ class RowMover {
     bool is_idle = false;
   };
 
-  Result<void> move_in(SqlSession& session, Attempt& attempt);
+  Result<void> move_in(Tables& tables, Attempt& attempt);
   /// Keeps the last search if it is still valid, and otherwise starts another.
   Result<void> search(UnsentRows& unsent, SqlDialect dialect);
   /// Returns false if another relay has its turn.
-  Result<bool> take_turn(SqlSession& session);
+  Result<bool> take_turn(Tables& tables);
   Result<void> choose_from_front(UnsentRows& unsent, Attempt& attempt);
-  Result<void> move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt);
+  Result<void> move_chosen(Tables& tables, UnsentRows& unsent, Attempt& attempt);
   /// Writes the events of the rows, and returns the keys of those that are to be marked or deleted.
-  Result<std::vector<std::string>> write_events(SqlSession& session, std::vector<RowEvent> rows,
+  Result<std::vector<std::string>> write_events(Tables& tables, std::vector<RowEvent> rows,
                                                 Attempt& attempt);
   /// Sets aside one of the chosen rows within the batch's transaction.
-  Result<void> reject(SqlSession& session, const std::string& key, const std::string& problem,
+  Result<void> reject(Tables& tables, const std::string& key, const std::string& problem,
                       Attempt& attempt);
-  MovedBatch after_failure(SagaStore& database, const Attempt& attempt, Error error, Instant now);
-  Result<void> set_aside(SqlSession& session, const UnsentRow& row, const std::string& problem);
+  MovedBatch after_failure(Database& database, const Attempt& attempt, Error error, Instant now);
+  Result<void> set_aside(Tables& tables, const UnsentRow& row, const std::string& problem);
 
   AdoptionRecord record_;
   core::BatchIsolator isolator_;

@@ -87,7 +87,7 @@ Result<SqlAnswer> UnsentRows::run_by_key(const char* name, const std::string& he
   for (const auto& key : keys)
     values.push_back(key_parameter(table_, key));
   return run_built(
-      session_, name,
+      tables_, name,
       fmt::format("{} WHERE {} IN {} {}", head, row_.value("key"),
                   list_placeholders(table_.dialect(), table_.column("key")->type), tail),
       list_parameters(values), std::move(columns));
@@ -96,10 +96,10 @@ Result<SqlAnswer> UnsentRows::run_by_key(const char* name, const std::string& he
 // It reads no content: MySQL would sort that too, and fail on a large JSON value.
 Result<std::vector<UnsentRow>> UnsentRows::find(std::size_t limit) {
   if (table_.dialect() == SqlDialect::postgres && !row_.missing_index()) {
-    if (auto set = run_named(session_, "adoption_read_in_order"); !set) return set.error();
+    if (auto set = tables_.run("adoption_read_in_order"); !set) return set.error();
   }
   const auto found = run_built(
-      session_, "adopted_find",
+      tables_, "adopted_find",
       fmt::format("SELECT {}, {} FROM {} WHERE {} ORDER BY {} LIMIT {}", row_.printable("key"),
                   row_.skip_key(), row_.from(), row_.movable(), row_.order(), limit),
       {}, {SqlType::text, SqlType::text});
@@ -199,7 +199,7 @@ Result<std::int64_t> UnsentRows::count_unsent(const std::vector<std::string>& ke
 
 Result<void> UnsentRows::forget_finished_skips() {
   const auto done = run_built(
-      session_, "adopted_forget",
+      tables_, "adopted_forget",
       fmt::format("DELETE FROM {} WHERE table_name = {} AND row_key NOT IN (SELECT {} FROM {} "
                   "WHERE {})",
                   skips_table, row_.literal(table_.name()), row_.skip_key(), row_.from(),

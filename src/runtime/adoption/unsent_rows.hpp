@@ -34,8 +34,8 @@ struct UnsentRow {
 /// Ownership: borrows the open transaction and the table.
 class UnsentRows {
  public:
-  UnsentRows(SqlSession& session, const AdoptedTable& table)
-      : session_(session), table_(table), row_(table) {}
+  UnsentRows(Tables& tables, const AdoptedTable& table)
+      : tables_(tables), table_(table), row_(table) {}
 
   /// Reads the next keys from one snapshot and without locks, so that their order is consistent.
   Result<std::vector<UnsentRow>> find(std::size_t limit);
@@ -58,7 +58,7 @@ class UnsentRows {
   [[nodiscard]] std::string table_by_key() const;
   [[nodiscard]] std::string and_filter(const std::string& condition) const;
 
-  SqlSession& session_;
+  Tables& tables_;
   const AdoptedTable& table_;
   RowSql row_;
 };

@@ -45,7 +45,7 @@ inspect::RouteRecorderOptions recorder_options(const RelayContext& context,
     log.write(Severity::warning, "route_health_not_stored", {{"detail", error.message}});
   };
   return {context.session.settings().relay.name, destinations.recorded,
-          context.session.backend().saga_store, log_unavailable};
+          context.session.backend().database, log_unavailable};
 }
 
 std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,
@@ -146,9 +146,8 @@ AssembledRelay::AssembledRelay(const RelayContext& context, RelayStore store,
   store_ = shared.get();
   std::unique_ptr<Purger> purger;
   if (context.loops && !is_of_worker) {
-    purger =
-        reporting_failures(with_saga_retention(purger_of(session, context.log), backend.saga_store),
-                           session.failures());
+    purger = reporting_failures(
+        with_saga_retention(purger_of(session, context.log), backend.database), session.failures());
   }
   auto jobs = recovers_jobs && !is_of_worker
                   ? housekeeping::patient_job_store(session, context.dead_after)

@@ -83,9 +83,9 @@ Runtime::Runtime(const Session& session, const Monitoring& monitoring)
       monitoring_(monitoring),
       telemetry_(session.settings(), monitoring.log, session.failures()),
       observer_(telemetry_, monitoring.metrics, monitoring.health),
-      scheduler_(std::make_shared<engine::JobScheduler>(
-          session.backend().saga_store, session.settings().worker.heartbeat, observer_,
-          session.backend().table_reader())) {}
+      scheduler_(std::make_shared<engine::JobScheduler>(session.backend().database,
+                                                        session.settings().worker.heartbeat,
+                                                        observer_, session.backend().database())) {}
 
 Runtime::~Runtime() = default;
 
@@ -302,10 +302,11 @@ Result<void> Runtime::run_receiver() {
   ReceiverWatch watch(parts.options.consumer, parts.options.queue, monitoring_.metrics,
                       monitoring_.health);
   const auto make_handler = [&] { return watch.timed(parts.make_handler()); };
-  Receiver receiver(parts.options, std::move(parts.consumer),
-                    receive::detached_inbox(session_.backend().inbox_operations, make_handler,
-                                            session_.settings().relay.store_timeout),
-                    observer_);
+  Receiver receiver(
+      parts.options, std::move(parts.consumer),
+      receive::detached_inbox([backend = session_.backend()] { return backend.inbox_operations(); },
+                              make_handler, session_.settings().relay.store_timeout),
+      observer_);
   service::Runner watching(system_clock());
   const auto handlers = [&parts] {
     return HandlerState{parts.is_handler_down(), parts.overdue_handlers()};

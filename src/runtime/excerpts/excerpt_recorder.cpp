@@ -92,7 +92,7 @@ class ExcerptRunner final : public observe::ForwardingRunner {
 }  // namespace
 
 ExcerptRecorder::ExcerptRecorder(const Session& session, observe::Log& log)
-    : Service("excerpts"), database_(session.backend().saga_store()), log_(log) {}
+    : Service("excerpts"), database_(session.backend().database()), log_(log) {}
 
 void ExcerptRecorder::add(maintenance::Excerpt excerpt) {
   const MutexLock lock(mutex_);
@@ -128,7 +128,7 @@ void ExcerptRecorder::write_waiting(Instant now) {
 }
 
 Result<void> check_excerpt_table(const Session& session) {
-  const auto read = maintenance::read_excerpts(*session.backend().saga_store(), Seq(), EventId(),
+  const auto read = maintenance::read_excerpts(*session.backend().database(), Seq(), EventId(),
                                                session.deadline());
   // A daemon waits out an outage, and the recorder logs what it cannot write later.
   if (!read && !may_come_back(read.error())) return read.error();

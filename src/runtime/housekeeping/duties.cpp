@@ -202,7 +202,7 @@ class RetentionSweeps final : public service::Service {
     if (!purger_) purger_ = runtime::purger_of(session, host_.log);
     if (!with_sagas_) {
       with_sagas_ = with_saga_retention(std::make_unique<CurrentPurger>(purger_),
-                                        session.backend().saga_store, context.clock);
+                                        session.backend().database, context.clock);
     }
     auto request = sweeps_->ask(context.now());
     request.now = context.clock.database_override();

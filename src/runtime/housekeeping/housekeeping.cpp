@@ -52,7 +52,7 @@ class Planner final : public service::Service {
   Result<service::Next> step(const service::Context& context) override {
     const auto now = context.now();
     if (!settles_at_) settles_at_ = now + settling_time;
-    const auto database = host_.session.backend().saga_store();
+    const auto database = host_.session.backend().database();
     auto round = plan_round(*database, now, true);
     if (!round && is_table_unavailable(round.error())) {
       warn_of_missing_grant(round.error());
@@ -74,7 +74,7 @@ class Planner final : public service::Service {
   // Other processes of this configuration renew the row at their next step.
   void finish(const service::Context& /*context*/) override {
     if (!is_registered_) return;
-    static_cast<void>(transact(*host_.session.backend().saga_store(),
+    static_cast<void>(transact(*host_.session.backend().database(),
                                Deadline::after(leaving_timeout),
                                [&](Tables& tables) -> Result<void> {
                                  POSTRIDER_TRY(write(tables, "housekeeping_leave", {}));
@@ -265,7 +265,7 @@ Result<void> register_single_pass(const runtime::Session& session) {
   if (stated.periods == core::Registration().periods && !stated.archives) return {};
   // The name keeps it from replacing the registration of a relay that loops.
   const core::Registration own{stated.kind, "single pass", {}, stated.periods, stated.archives};
-  const auto registered = transact(*session.backend().saga_store(), session.deadline(),
+  const auto registered = transact(*session.backend().database(), session.deadline(),
                                    [&](Tables& tables) -> Result<void> {
                                      const auto now = POSTRIDER_TRY(tables.now());
                                      // One that has already expired would be deleted at once.

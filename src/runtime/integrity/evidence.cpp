@@ -52,7 +52,7 @@ Result<void> Evidence::confirm(Losses& losses) {
 }
 
 Result<Evidence> read_evidence(const runtime::Session& session, milliseconds timeout) {
-  Evidence evidence{Tables(session.backend().table_reader(), timeout)};
+  Evidence evidence{Tables(session.backend().database(), timeout)};
   const auto rows = POSTRIDER_TRY(unless_unavailable(
       evidence.tables.select<Timestamp, bool, bool, bool, bool, bool, bool>("integrity_access")));
   if (rows.empty()) return evidence;

@@ -28,7 +28,7 @@ class GuardedPurger final : public Purger {
                            Deadline deadline) override {
     if (request.kept != Kept::events || !check(request))
       return inner_->purge(request, who, deadline);
-    Tables tables(session_.backend().table_reader(), deadline.remaining());
+    Tables tables(session_.backend().database(), deadline.remaining());
     const auto after = request.after.value();
     const auto rows = static_cast<std::int64_t>(request.rows);
     const auto slices = POSTRIDER_TRY(unless_unavailable(

@@ -81,7 +81,7 @@ class LossWatch final : public service::Service {
       keeps_witnesses_ = evidence.keeps_witnesses();
       if (!keeps_witnesses_) return {};
     }
-    Tables tables(session_.backend().table_reader(), timeout);
+    Tables tables(session_.backend().database(), timeout);
     std::vector<Witness> chosen;
     for (const auto about : std::vector(subjects_)) {
       auto found = choose_witnesses(session_, tables, about);
@@ -115,7 +115,7 @@ class LossWatch final : public service::Service {
           std::ranges::any_of(chosen, is_renewed))
         continue;
       POSTRIDER_TRY(
-          transact(*session_.backend().saga_store(), Deadline::after(timeout),
+          transact(*session_.backend().database(), Deadline::after(timeout),
                    [&](Tables& tables) { return tables.execute("witness_delete", key_of(each)); }));
     }
     return {};

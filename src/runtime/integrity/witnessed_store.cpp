@@ -42,7 +42,7 @@ class WitnessedStore final : public Store {
       const auto noted = noted_.find(event.route);
       if (noted == noted_.end() || !noted->second.contains(event.seq.value())) continue;
       POSTRIDER_TRY(unless_unavailable(
-          transact(*session_.backend().saga_store(), deadline, [&](Tables& tables) {
+          transact(*session_.backend().database(), deadline, [&](Tables& tables) {
             return tables.execute("witness_withdraw", {{":name", event.route}});
           })));
       noted_.erase(noted);

@@ -172,7 +172,7 @@ Result<void> store_witnesses(const runtime::Session& session, const Evidence& ev
     if (stored == nullptr || !stored->is_lost) fresh.push_back(std::move(witness));
   }
   if (fresh.empty() || !evidence.keeps_witnesses()) return {};
-  return transact(*session.backend().saga_store(), Deadline::after(evidence.tables.timeout()),
+  return transact(*session.backend().database(), Deadline::after(evidence.tables.timeout()),
                   [&](Tables& tables) -> Result<void> {
                     for (const auto& witness : fresh)
                       POSTRIDER_TRY(put_witness(tables, witness));

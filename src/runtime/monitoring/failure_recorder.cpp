@@ -22,7 +22,7 @@ class FailureRecorder final : public service::Service {
       : Service("failure_recorder"),
         process_(std::move(process)),
         failures_(session.failures()),
-        connect_(session.backend().saga_store) {}
+        connect_(session.backend().database) {}
 
   /// Its own failures are not reported: the daemon logs those of the database, and the table is
   /// optional.

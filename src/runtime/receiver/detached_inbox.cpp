@@ -86,9 +86,7 @@ class DetachedInbox final : public InboxStore, public ReadAheadStore {
   void roll_back() noexcept override { end_attempt(); }
 
   Result<InboxTraces> find_traces(const InboxLookup& lookup) override {
-    auto* const reader = dynamic_cast<InboxTraceReader*>(database_.get());
-    POSTRIDER_ASSERT(reader != nullptr);
-    return reader->find_traces(lookup, Deadline::after(timeout_));
+    return database_->find_traces(lookup, Deadline::after(timeout_));
   }
   void expect_new(const ReceivedEvent& event) override {
     handler_checks_ = writers_->contains(event.type);

@@ -20,8 +20,9 @@
 #include <span>
 #include <string>
 
-#include <postrider/inbox_operations.hpp>
 #include <postrider/inbox_store.hpp>
+
+#include "registry/registry.hpp"
 
 namespace postrider::receive {
 

@@ -77,7 +77,7 @@ class ReceiverReporter final : public service::Service {
   const ReceiverWatch& watch_;
   const Session& session_;
   observe::Log& log_;
-  const std::unique_ptr<Database> store_ = session_.backend().saga_store();
+  const std::unique_ptr<Database> store_ = session_.backend().database();
   bool has_row_ = false;
   bool has_checked_name_ = false;
 };

@@ -33,7 +33,7 @@ struct RunOptions {
 
 /// A run has connections of its own, so live events never queue behind replayed ones.
 struct RunConnections {
-  std::unique_ptr<TableReader> tables;
+  std::unique_ptr<Database> tables;
   std::unique_ptr<Database> database;
   std::unique_ptr<Publisher> publisher;  ///< A job route has none.
 };

@@ -78,7 +78,7 @@ class ReplayService final : public service::Service {
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),
-        tables_(backend_.table_reader(), poll_timeout()) {}
+        tables_(backend_.database(), poll_timeout()) {}
 
   Result<service::Next> step(const service::Context& context) override {
     if (!runs_) {
@@ -121,14 +121,14 @@ class ReplayService final : public service::Service {
     auto replayed = POSTRIDER_TRY(replay::read_replayed_route(tables_, target->route));
     // A subscriber's jobs move to another name or queue only while no process has the stored ones.
     if (target->route.job && !are_placed_alike(target->route, replayed.route)) return {};
-    auto database = backend_.saga_store();
+    auto database = backend_.database();
     const auto taken = POSTRIDER_TRY(take_lease(*database, seen, relay_name_, options_.lease_time,
                                                 Deadline::after(poll_timeout())));
     if (!taken.has_value()) return {};
     const auto make = target->route.job ? replay::make_job_run : replay::make_run;
     auto publisher = target->route.job ? nullptr : target->make_publisher();
     return runs_->start(make(*taken, std::move(replayed),
-                             {backend_.table_reader(), std::move(database), std::move(publisher)},
+                             {backend_.database(), std::move(database), std::move(publisher)},
                              options_));
   }
 

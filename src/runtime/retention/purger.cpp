@@ -44,14 +44,13 @@ class ReportingPurger final : public Purger {
 std::unique_ptr<Purger> unguarded_purger_of(const Session& session) {
   const auto& backend = session.backend();
   const std::filesystem::path path = session.settings().archive_file;
-  if (path.empty())
-    return maintenance::with_excerpt_retention(backend.purger(), backend.saga_store);
+  if (path.empty()) return maintenance::with_excerpt_retention(backend.purger(), backend.database);
   // Every normal path is a valid URL of a file.
   const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
   return maintenance::with_excerpt_retention(
-      maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
+      maintenance::make_archiving_purger(backend.purger(), backend.database(),
                                          archive.value().publisher()),
-      backend.saga_store);
+      backend.database);
 }
 
 }  // namespace

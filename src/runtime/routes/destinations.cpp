@@ -70,8 +70,8 @@ Result<registry::Destination> find_route_destination(const std::string& url,
   if (!loaded) return loaded.error();
   registry::Destination destination;
   destination.shown_url = url;
-  destination.publisher = [sagas = *loaded, connect = backend.saga_store] {
-    const std::shared_ptr<SagaStore> store = connect();
+  destination.publisher = [sagas = *loaded, connect = backend.database] {
+    const std::shared_ptr<Database> store = connect();
     return make_local_publisher([sagas, store](const Event& event, Deadline deadline) {
       return store->transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
         if (const auto handled = sagas->handle(transaction, event); !handled)

@@ -211,7 +211,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   // The migration can be applied, or rolled back, while the process runs.
   Result<RouteRegistry> read(Deadline deadline) override {
     const auto urgent = ahead_of_background_work();
-    Tables tables(session_.backend().table_reader(), deadline.remaining());
+    Tables tables(session_.backend().database(), deadline.remaining());
     if (knows_processes_) {
       auto registry = read_registry_parts(tables, true);
       if (registry || !is_table_unavailable(registry.error())) return registry;
@@ -285,7 +285,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   }
 
   Result<void> write(Deadline deadline, const std::function<Result<void>(Tables&)>& work) const {
-    return transact(*session_.backend().saga_store(), deadline, work);
+    return transact(*session_.backend().database(), deadline, work);
   }
 
   const Session& session_;

@@ -127,7 +127,7 @@ class RegisteredStore final : public SharingStore {
       return refusal_error(*refusal);
     // A plan assumes that the process replaces its like, but workers may differ in their handlers.
     if (sharing_.owner != subscribers_owner) log_.plan(registry, options.policy);
-    Tables tables(session_.backend().table_reader(), deadline.remaining() / 2);
+    Tables tables(session_.backend().database(), deadline.remaining() / 2);
     if (const auto history = count_history(tables, registry, own_)) log_.history(*history);
     return options;
   }
@@ -219,7 +219,7 @@ class RegisteredStore final : public SharingStore {
     const auto wait = [](Tables& tables) {
       return tables.values<std::int64_t>("stored_routes_lock");
     };
-    POSTRIDER_TRY(transact(*session_.backend().saga_store(), deadline, wait));
+    POSTRIDER_TRY(transact(*session_.backend().database(), deadline, wait));
     return store_->lease(request, deadline);
   }
 

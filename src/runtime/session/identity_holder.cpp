@@ -24,7 +24,7 @@ Result<void> hold_identity(Tables& tables, const std::string& store) {
 }
 
 Result<void> hold_identity(const Session& session) {
-  return transact(*session.backend().saga_store(), session.deadline(), [&](Tables& tables) {
+  return transact(*session.backend().database(), session.deadline(), [&](Tables& tables) {
     return hold_identity(tables, session.settings().store_name);
   });
 }
@@ -32,7 +32,7 @@ Result<void> hold_identity(const Session& session) {
 // Such stores usually share participants, and those of 0.4.0 need the suffix to tell them apart.
 Result<void> join_many_stores(const Session& session) {
   return transact(
-      *session.backend().saga_store(), session.deadline(), [&](Tables& tables) -> Result<void> {
+      *session.backend().database(), session.deadline(), [&](Tables& tables) -> Result<void> {
         POSTRIDER_TRY(hold_identity(tables, session.settings().store_name));
         return tables.execute_queued("identity_set_plain_steps", {{":plain", std::int64_t{0}}});
       });

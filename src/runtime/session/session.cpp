@@ -85,7 +85,7 @@ Result<void> Session::check_backend() const {
 }
 
 Tables tables_of(const Session& session) {
-  return {session.backend().table_reader(), session.settings().relay.store_timeout};
+  return {session.backend().database(), session.settings().relay.store_timeout};
 }
 
 }  // namespace postrider::runtime

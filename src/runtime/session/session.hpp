@@ -66,7 +66,7 @@ using postrider::transact;
 /// Runs `work(tables)` in one transaction.
 template <class Work>
 auto transact(const Session& session, Work work) {
-  return transact(*session.backend().saga_store(), session.deadline(), std::move(work));
+  return transact(*session.backend().database(), session.deadline(), std::move(work));
 }
 
 /// Reads a variable of the environment.

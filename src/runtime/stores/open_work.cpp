@@ -20,13 +20,13 @@ struct InheritedRows {
   std::string discard;
 };
 
-Result<std::vector<InheritedRows>> inherited_rows(SqlSession& session) {
+Result<std::vector<InheritedRows>> inherited_rows(Tables& tables) {
   using adoption::AdoptionMethod;
   std::vector<InheritedRows> all;
-  const auto records = POSTRIDER_TRY(adoption::list_adoptions(session));
+  const auto records = POSTRIDER_TRY(adoption::list_adoptions(tables));
   for (const auto& record : records) {
     if (record.method == AdoptionMethod::trigger) continue;
-    const auto table = adoption::open_adopted_table(session, record);
+    const auto table = adoption::open_adopted_table(tables, record);
     if (!table && adoption::is_refusal(table.error())) continue;  // No relay can read it either.
     if (!table) return table.error();
     const adoption::RowSql row(*table, "");
@@ -74,9 +74,9 @@ Result<OpenWork> count_open_work(Tables& tables) {
   auto work = counts.at(0);
   const auto owed = POSTRIDER_TRY(tables.first<std::int64_t>("open_work_count_owed"));
   work.events += owed.value_or(0);
-  const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
+  const auto adopted = POSTRIDER_TRY(inherited_rows(tables));
   for (const auto& rows : adopted)
-    work.events += POSTRIDER_TRY(adoption::count_rows(tables.session(), rows.from));
+    work.events += POSTRIDER_TRY(adoption::count_rows(tables, rows.from));
   return work;
 }
 
@@ -89,9 +89,9 @@ Result<void> discard_open_work(Tables& tables) {
   }
   const auto has_witnesses = POSTRIDER_TRY(tables.first<std::int64_t>("witnesses_exist"));
   if (has_witnesses) POSTRIDER_TRY(tables.execute("witnesses_clear"));
-  const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
+  const auto adopted = POSTRIDER_TRY(inherited_rows(tables));
   for (const auto& rows : adopted)
-    POSTRIDER_TRY(adoption::run_built(tables.session(), "adopted_discard", rows.discard));
+    POSTRIDER_TRY(adoption::run_built(tables, "adopted_discard", rows.discard));
   return forget_original_routes(tables);
 }
 

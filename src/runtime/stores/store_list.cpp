@@ -25,7 +25,7 @@ Result<SqlAnswer> run_stores_query(const Session& all, const PoolSource& pools) 
       config::translate_store_url(settings.stores.query_url, config::WrittenFor::application));
   const auto backend =
       POSTRIDER_TRY(registry::open_backend(address.url, {}, {}, pools(address.url, settings.pool)));
-  const auto reader = backend.table_reader();
+  const auto reader = backend.database();
   const auto& query = settings.stores.query;
   const auto text = fmt::format(
       "WITH found_stores (name) AS (\n{}\n) "

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "config/stores.hpp"
-#include "runtime/adoption/reading_session.hpp"
 #include "runtime/stores/open_work.hpp"
 #include "service/runner.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -43,9 +43,7 @@ Result<OpenWork> open_work_of(const Session& all, const std::string& name,
   session.use(config::load_store(request, name), all.path());
   if (!session.loaded().problems.empty()) return OpenWork();
   POSTRIDER_TRY(session.open_backend(pools(session.settings().store, session.settings().pool)));
-  const auto reader = session.backend().table_reader();
-  adoption::ReadingSession reading(*reader, session.deadline());
-  Tables tables(reading);
+  auto tables = tables_of(session).until(session.deadline());
   return count_open_work(tables);
 }
 

@@ -12,11 +12,11 @@ std::function<std::optional<std::vector<std::string>>()> pause_reader(const Sess
                                                                       milliseconds timeout) {
   // A worker that has only met a subscriber's job may lack the role of a relay.
   static constexpr std::chrono::minutes rest_without_grant{10};
-  return [&session, timeout, reader = std::shared_ptr<TableReader>(),
+  return [&session, timeout, reader = std::shared_ptr<Database>(),
           rests_until = Instant::min()]() mutable -> std::optional<std::vector<std::string>> {
     const auto now = system_clock().steady();
     if (now < rests_until) return std::nullopt;
-    if (!reader) reader = session.backend().table_reader();
+    if (!reader) reader = session.backend().database();
     const UrgentScope urgent;
     auto routes = Tables(reader, timeout).values<std::string>("routes_paused");
     if (routes) return *std::move(routes);

@@ -12,7 +12,7 @@ SELECT state, round_no, code, reply
 FROM {schema}{prefix}saga_barrier
 WHERE saga_id = :saga_id
   AND step = :step
-{for_update};
+{for_full_update};
 
 -- name: barrier_update
 -- Primary key.

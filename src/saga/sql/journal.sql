@@ -84,7 +84,7 @@ UNION
 SELECT d.serial_key
 FROM {schema}{prefix}outbox_deliveries AS d
   INNER JOIN {schema}{prefix}saga_instances AS s ON s.id = d.serial_key
-WHERE d.status = 'failed' AND {is_current} AND {turn_keeps_crashing}
+WHERE d.status = 'failed' AND {current} AND {turn_keeps_crashing}
   AND s.updated_at <= d.finished_at
 
 -- name: journal_crashing

@@ -52,7 +52,7 @@ SELECT instance_id
 FROM {schema}{prefix}saga_keys
 WHERE saga = :saga
   AND saga_key = :key
-{for_update};
+{for_full_update};
 
 -- name: saga_key_reuse
 -- Primary key.
@@ -104,7 +104,7 @@ WHERE id = :id;
 SELECT {instance}
 FROM {schema}{prefix}saga_instances
 WHERE id = :id
-{for_update};
+{for_full_update};
 
 -- name: saga_list
 -- For operators. With :after, :until is the start of that instance. Index:
@@ -150,7 +150,7 @@ SELECT {routed_at},
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.event_seq = e.seq AND d.kind = 'publish' AND d.status = 'pending' AND d.attempts = 0)
 FROM {schema}{prefix}outbox_events AS e
-WHERE e.id = {event_id};
+WHERE e.id = {id};
 
 -- name: saga_expired
 -- A parent may still undo its finished child, and a late undo that has failed needs an operator.

@@ -1,4 +1,4 @@
-# What adopts a table of the application. The program and `adopt_postgres_table` both use it.
+# What adopts a table of the application.
 postrider_library(store_adoption
   OPTIMIZE -Og
   SOURCES
@@ -9,7 +9,7 @@ postrider_library(store_adoption
     row_sql.hpp row_sql.cpp
     statements.hpp statements.cpp
     trigger.hpp trigger.cpp
-  DEPENDS base values
+  DEPENDS base tables values
   PRIVATE_DEPENDS store_common postrider_dep_fmt)
 
-postrider_embed_sql(store_adoption FILES sql/adoption.sql)
+postrider_embed_sql(tables FILES sql/adoption.sql)

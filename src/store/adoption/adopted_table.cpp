@@ -62,12 +62,11 @@ std::string without_quotes(std::string name) {
   return name;
 }
 
-Result<SqlAnswer> read_columns(SqlSession& session, const std::string& name) {
+Result<SqlAnswer> read_columns(Tables& tables, const std::string& name) {
   const auto read = [&](const std::string& spelled) {
-    return run_named(session, "adoption_columns", {{":table", spelled}},
-                     std::vector(12, SqlType::text));
+    return tables.run("adoption_columns", {{":table", spelled}}, std::vector(12, SqlType::text));
   };
-  if (session.dialect() != SqlDialect::postgres) return read(without_quotes(name));
+  if (tables.dialect() != SqlDialect::postgres) return read(without_quotes(name));
   auto found = read(name);
   if (!found || !found->rows.empty() || name.find('"') != std::string::npos) return found;
   // A shell removes the quotes around a name with capitals, such as Prisma and EF Core create.
@@ -81,10 +80,10 @@ bool may_hold_uuid(const TableColumn& column) {
          column.kind == ColumnKind::untyped;
 }
 
-Result<AdoptedTable> AdoptedTable::read(SqlSession& session, const std::string& name) {
+Result<AdoptedTable> AdoptedTable::read(Tables& tables, const std::string& name) {
   AdoptedTable table;
-  table.dialect_ = session.dialect();
-  const auto found = read_columns(session, name);
+  table.dialect_ = tables.dialect();
+  const auto found = read_columns(tables, name);
   if (!found) return found.error();
   if (found->rows.empty()) {
     return adoption_refused(
@@ -113,8 +112,8 @@ Result<AdoptedTable> AdoptedTable::read(SqlSession& session, const std::string& 
   table.is_partitioned_ = string_in(first[11]) == "partitioned";
   table.is_partition_ = string_in(first[11]) == "partition";
   if (table.is_partitioned_ && table.dialect_ == SqlDialect::postgres) {
-    const auto keys = POSTRIDER_TRY(run_named(session, "adoption_partition_columns",
-                                              {{":table", table.name_}}, {SqlType::text}));
+    const auto keys = POSTRIDER_TRY(
+        tables.run("adoption_partition_columns", {{":table", table.name_}}, {SqlType::text}));
     for (const auto& row : keys.rows)
       table.partition_columns_.push_back(string_in(row[0]));
   }

@@ -10,9 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include <postrider/saga/store.hpp>
-
 #include "store/adoption/mapping.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::adoption {
 
@@ -57,7 +56,7 @@ class AdoptedTable {
   /// Reads the table's columns from the catalog. `name` is spelled as in SQL.
   ///
   /// Errors: `not_found`; `invalid_argument` for a table that cannot be adopted.
-  [[nodiscard]] static Result<AdoptedTable> read(SqlSession& session, const std::string& name);
+  [[nodiscard]] static Result<AdoptedTable> read(Tables& tables, const std::string& name);
 
   /// Checks a complete mapping and uses it from now on.
   [[nodiscard]] Result<void> map(ColumnMapping mapping);

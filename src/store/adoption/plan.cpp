@@ -35,12 +35,12 @@ struct Adoptions {
   std::vector<AdoptionRecord> recorded;
   std::vector<AdoptionRecord> all;
 
-  static Result<Adoptions> read(SqlSession& session) {
-    const auto ready = run_named(session, "adoption_ready");
+  static Result<Adoptions> read(Tables& tables) {
+    const auto ready = tables.run("adoption_ready");
     if (!ready) return ready.error();
-    const auto records = list_adoptions(session);
+    const auto records = list_adoptions(tables);
     if (!records) return records.error();
-    const auto found = list_forwarding_triggers(session);
+    const auto found = list_forwarding_triggers(tables);
     if (!found) return found.error();
     return Adoptions{!ready->rows.empty(), *found, *records, with_unrecorded(*records, *found)};
   }
@@ -67,10 +67,10 @@ Error not_adopted(const std::string& table) {
 }
 
 /// Fills in the placeholders, so that the statements can be printed.
-Result<void> fill_in_names(SqlSession& session, SchemaNames names,
+Result<void> fill_in_names(Tables& tables, SchemaNames names,
                            std::vector<std::string>& statements) {
-  if (session.dialect() == SqlDialect::postgres && names.schema.empty()) {
-    const auto current = run_named(session, "adoption_current_schema", {}, {SqlType::text});
+  if (tables.dialect() == SqlDialect::postgres && names.schema.empty()) {
+    const auto current = tables.run("adoption_current_schema", {}, {SqlType::text});
     if (!current) return current.error();
     names.schema = string_in(current->rows.at(0).at(0));
   }
@@ -122,7 +122,7 @@ ColumnMapping first_mapping(const AdoptedTable& table, const AdoptionRequest& re
   const bool as_debezium = table.dialect() == SqlDialect::postgres && given.empty() &&
                            !request.delete_rows && !mapping.contains("sent") &&
                            check_debezium_layout(table);
-  if (!as_debezium && !request.only_debezium) return mapping;
+  if (!as_debezium) return mapping;
   // Debezium ignores all other columns. Those that stay only order the rows that are copied.
   auto plain = parse_mapping(debezium_mapping).value();
   for (const auto* field : {"key", "created_at", "order"}) {
@@ -139,8 +139,6 @@ bool needs_row_id(const AdoptionRequest& request, const AdoptionPlan& plan) {
       plan.table.has("version")) {
     return false;
   }
-  // Only a recorded adoption can have more than Debezium's five fields.
-  if (request.only_debezium) return plan.is_migrated;
   return request.has_debezium_route ||
          lower_case(plan.table.setting("aggregate_type")) == "aggregatetype";
 }
@@ -340,24 +338,23 @@ void plan_forwarding(const Adoptions& adoptions, const AdoptionRequest& request,
 }
 
 /// Returns how many rows the statements changed.
-Result<std::int64_t> run_statements(SqlSession& session, const std::vector<std::string>& all) {
+Result<std::int64_t> run_statements(Tables& tables, const std::vector<std::string>& all) {
   std::int64_t changed = 0;
   for (const auto& statement : all) {
-    const auto done = run_built(session, "adoption", statement);
+    const auto done = run_built(tables, "adoption", statement);
     if (!done) return done.error();
     changed += done->affected;
   }
   return changed;
 }
 
-Result<void> audit_adoption(SqlSession& session, const Operator& who, std::string action,
+Result<void> audit_adoption(Tables& tables, const Operator& who, std::string action,
                             const std::string& table, std::string detail) {
-  const auto written = run_named(session, "adoption_audit",
-                                 {{":who", who.name},
-                                  {":action", std::move(action)},
-                                  {":object", table},
-                                  {":reason", who.reason},
-                                  {":detail", std::move(detail)}});
+  const auto written = tables.run("adoption_audit", {{":who", who.name},
+                                                     {":action", std::move(action)},
+                                                     {":object", table},
+                                                     {":reason", who.reason},
+                                                     {":detail", std::move(detail)}});
   if (!written) return written.error();
   return {};
 }
@@ -369,12 +366,12 @@ std::string method_word(AdoptionMethod method) {
   return method == AdoptionMethod::trigger ? "trigger" : "delete";
 }
 
-Result<std::vector<AdoptionRecord>> list_adoptions(SqlSession& session) {
+Result<std::vector<AdoptionRecord>> list_adoptions(Tables& tables) {
   std::vector<AdoptionRecord> records;
-  const auto ready = run_named(session, "adoption_ready");
+  const auto ready = tables.run("adoption_ready");
   if (!ready) return ready.error();
   if (ready->rows.empty()) return records;
-  const auto found = run_named(session, "adoption_list", {}, std::vector(3, SqlType::text));
+  const auto found = tables.run("adoption_list", {}, std::vector(3, SqlType::text));
   if (!found) return found.error();
   for (const auto& row : found->rows) {
     for (const auto method :
@@ -397,8 +394,8 @@ std::vector<AdoptionRecord> with_unrecorded(std::vector<AdoptionRecord> records,
   return records;
 }
 
-Result<AdoptedTable> open_adopted_table(SqlSession& session, const AdoptionRecord& record) {
-  auto table = AdoptedTable::read(session, record.table);
+Result<AdoptedTable> open_adopted_table(Tables& tables, const AdoptionRecord& record) {
+  auto table = AdoptedTable::read(tables, record.table);
   if (!table) return table;
   table->set_store(record.store);
   const auto mapping = parse_mapping(record.mapping);
@@ -411,16 +408,13 @@ Result<AdoptedTable> open_adopted_table(SqlSession& session, const AdoptionRecor
   return table;
 }
 
-Result<AdoptionPlan> plan_adoption(SqlSession& session, const SchemaNames& names,
+Result<AdoptionPlan> plan_adoption(Tables& tables, const SchemaNames& names,
                                    const AdoptionRequest& request) {
-  auto table = AdoptedTable::read(session, request.table);
+  auto table = AdoptedTable::read(tables, request.table);
   if (!table) return table.error();
   if (table->find_column("routed_at") != nullptr && table->find_column("payload_bytes") != nullptr)
     return adoption_refused(table->name() + " is Postrider's own table. It needs no adoption.");
-  if (request.only_debezium) {
-    if (auto fits = check_debezium_layout(*table); !fits) return fits.error();
-  }
-  const auto adoptions = Adoptions::read(session);
+  const auto adoptions = Adoptions::read(tables);
   if (!adoptions) return adoptions.error();
   auto earlier = find_earlier(*adoptions, *table, request);
   if (!earlier) return earlier.error();
@@ -432,7 +426,7 @@ Result<AdoptionPlan> plan_adoption(SqlSession& session, const SchemaNames& names
   if (auto chosen = choose_adoption(request, plan); !chosen) return chosen.error();
   if (!plan.earlier && plan.is_migrated && plan.record.method != AdoptionMethod::trigger) {
     const auto found =
-        POSTRIDER_TRY(run_built(session, "adoption_store", identity_in_keys, {}, {SqlType::text}));
+        POSTRIDER_TRY(run_built(tables, "adoption_store", identity_in_keys, {}, {SqlType::text}));
     if (!found.rows.empty()) plan.record.store = string_in(found.rows[0][0]);
   }
   plan.table.set_store(plan.record.store);
@@ -446,17 +440,17 @@ Result<AdoptionPlan> plan_adoption(SqlSession& session, const SchemaNames& names
     plan_moving(request, plan);
   }
   for (auto* statements : {&plan.statements, &plan.bookkeeping}) {
-    if (auto filled = fill_in_names(session, names, *statements); !filled) return filled.error();
+    if (auto filled = fill_in_names(tables, names, *statements); !filled) return filled.error();
   }
   return plan;
 }
 
-Result<ReleasePlan> plan_release(SqlSession& session, const SchemaNames& names,
+Result<ReleasePlan> plan_release(Tables& tables, const SchemaNames& names,
                                  const std::string& given) {
   // The table may have been dropped.
-  const auto table = AdoptedTable::read(session, given);
+  const auto table = AdoptedTable::read(tables, given);
   if (!table && !is_refusal(table.error())) return table.error();
-  const auto adoptions = Adoptions::read(session);
+  const auto adoptions = Adoptions::read(tables);
   if (!adoptions) return adoptions.error();
   ReleasePlan plan{table ? table->name() : given, {}};
   const auto* record = adoptions->find(plan.table, table.ok());
@@ -466,18 +460,18 @@ Result<ReleasePlan> plan_release(SqlSession& session, const SchemaNames& names,
     return not_adopted(plan.table);
   }
   if (record == nullptr || record->method == AdoptionMethod::trigger)
-    plan.statements = drop_forwarding(session.dialect(), plan.table, adoptions->triggers);
+    plan.statements = drop_forwarding(tables.dialect(), plan.table, adoptions->triggers);
   if (adoptions->is_recorded(plan.table)) {
     for (const auto bookkeeping : {adoptions_table, skips_table})
-      plan.statements.push_back(forget_table(session.dialect(), bookkeeping, plan.table));
+      plan.statements.push_back(forget_table(tables.dialect(), bookkeeping, plan.table));
   }
-  if (auto filled = fill_in_names(session, names, plan.statements); !filled) return filled.error();
+  if (auto filled = fill_in_names(tables, names, plan.statements); !filled) return filled.error();
   return plan;
 }
 
-Result<void> apply_adoption(SqlSession& session, const AdoptionPlan& plan, const Operator& who) {
-  if (auto done = run_statements(session, plan.statements); !done) return done.error();
-  const auto changed = run_statements(session, plan.bookkeeping);
+Result<void> apply_adoption(Tables& tables, const AdoptionPlan& plan, const Operator& who) {
+  if (auto done = run_statements(tables, plan.statements); !done) return done.error();
+  const auto changed = run_statements(tables, plan.bookkeeping);
   if (!changed) return changed.error();
   if (plan.statements.empty() && *changed == 0) return {};
   auto detail =
@@ -485,12 +479,12 @@ Result<void> apply_adoption(SqlSession& session, const AdoptionPlan& plan, const
   if (plan.earlier && plan.earlier->table != plan.record.table)
     detail += ", renamed from " + plan.earlier->table;
   if (!plan.rows_to_send.empty()) detail += ", with existing rows";
-  return audit_adoption(session, who, "adopt", plan.record.table, std::move(detail));
+  return audit_adoption(tables, who, "adopt", plan.record.table, std::move(detail));
 }
 
-Result<void> apply_release(SqlSession& session, const ReleasePlan& plan, const Operator& who) {
-  if (auto done = run_statements(session, plan.statements); !done) return done.error();
-  return audit_adoption(session, who, "release", plan.table, "");
+Result<void> apply_release(Tables& tables, const ReleasePlan& plan, const Operator& who) {
+  if (auto done = run_statements(tables, plan.statements); !done) return done.error();
+  return audit_adoption(tables, who, "release", plan.table, "");
 }
 
 }  // namespace postrider::adoption

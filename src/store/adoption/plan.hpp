@@ -43,13 +43,12 @@ struct AdoptionRecord {
 };
 
 /// Returns nothing for a database that lacks the migration.
-[[nodiscard]] Result<std::vector<AdoptionRecord>> list_adoptions(SqlSession& session);
+[[nodiscard]] Result<std::vector<AdoptionRecord>> list_adoptions(Tables& tables);
 /// Adds the tables in Debezium's layout that were adopted before their adoptions were recorded.
 [[nodiscard]] std::vector<AdoptionRecord> with_unrecorded(
     std::vector<AdoptionRecord> records, std::span<const ForwardingTrigger> triggers);
 /// Reads the table and checks that it still has the recorded columns.
-[[nodiscard]] Result<AdoptedTable> open_adopted_table(SqlSession& session,
-                                                      const AdoptionRecord& record);
+[[nodiscard]] Result<AdoptedTable> open_adopted_table(Tables& tables, const AdoptionRecord& record);
 
 struct AdoptionRequest {
   std::string table;
@@ -60,9 +59,7 @@ struct AdoptionRequest {
   std::optional<bool> with_rows = {};
   bool delete_rows = false;
   std::optional<Timestamp> since = {};  ///< limits `with_rows` to the rows created from then on
-  std::string renamed_from = {};        ///< the name under which the table was adopted
-  /// Refuses other layouts than Debezium's, and ignores all other columns.
-  bool only_debezium = false;
+  std::string renamed_from = {};
   bool has_debezium_route = false;  ///< A configured route has Debezium's format.
 };
 
@@ -87,7 +84,7 @@ struct AdoptionPlan {
 };
 
 /// Checks the table and changes nothing. It also works before the first migration.
-[[nodiscard]] Result<AdoptionPlan> plan_adoption(SqlSession& session, const SchemaNames& names,
+[[nodiscard]] Result<AdoptionPlan> plan_adoption(Tables& tables, const SchemaNames& names,
                                                  const AdoptionRequest& request);
 
 struct ReleasePlan {
@@ -96,14 +93,14 @@ struct ReleasePlan {
 };
 
 /// Errors: `not_found` if the table is not adopted.
-[[nodiscard]] Result<ReleasePlan> plan_release(SqlSession& session, const SchemaNames& names,
+[[nodiscard]] Result<ReleasePlan> plan_release(Tables& tables, const SchemaNames& names,
                                                const std::string& table);
 
 /// Runs the statements of a plan and, if they changed anything, adds a line to the audit log. MySQL
 /// and MariaDB commit at each statement that changes a trigger; the plan can be run again then.
-[[nodiscard]] Result<void> apply_adoption(SqlSession& session, const AdoptionPlan& plan,
+[[nodiscard]] Result<void> apply_adoption(Tables& tables, const AdoptionPlan& plan,
                                           const Operator& who);
-[[nodiscard]] Result<void> apply_release(SqlSession& session, const ReleasePlan& plan,
+[[nodiscard]] Result<void> apply_release(Tables& tables, const ReleasePlan& plan,
                                          const Operator& who);
 
 }  // namespace postrider::adoption

@@ -484,14 +484,14 @@ std::optional<std::string> RowSql::missing_index() const {
 
 // PostgreSQL cannot index a partitioned table concurrently. If each partition has the index
 // already, the statement for the table only attaches those, and later partitions get it too.
-Result<std::vector<std::string>> index_advice(SqlSession& session, const AdoptedTable& table) {
+Result<std::vector<std::string>> index_advice(Tables& tables, const AdoptedTable& table) {
   const RowSql row(table);
   std::vector<std::string> statements;
   const auto own = row.missing_index();
   if (!own) return statements;
   if (table.dialect() == SqlDialect::postgres) {
     const auto descendants = POSTRIDER_TRY(
-        run_named(session, "adoption_descendants", {{":table", table.name()}}, {SqlType::text}));
+        tables.run("adoption_descendants", {{":table", table.name()}}, {SqlType::text}));
     for (const auto& each : descendants.rows) {
       statements.push_back(fmt::format("CREATE INDEX CONCURRENTLY ON {} {}",
                                        escaped_postgres_name(string_in(each[0])),

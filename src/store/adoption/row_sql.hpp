@@ -97,7 +97,7 @@ class RowSql {
 
 /// The statements that create `RowSql::missing_index` without blocking writers for long. There are
 /// none if it is not missing.
-[[nodiscard]] Result<std::vector<std::string>> index_advice(SqlSession& session,
+[[nodiscard]] Result<std::vector<std::string>> index_advice(Tables& tables,
                                                             const AdoptedTable& table);
 
 /// Turns the ways in which applications write "no headers" into NULL.

@@ -8,8 +8,6 @@
 #include <fmt/format.h>
 
 #include "base/mutex.hpp"
-#include "store/common/dialect_texts.hpp"
-#include "store_adoption_sql.hpp"
 
 namespace postrider::adoption {
 namespace {
@@ -31,26 +29,15 @@ bool needs_escape(char c) {
 
 }  // namespace
 
-Result<SqlAnswer> run_named(SqlSession& session, std::string_view name,
-                            std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
-  return session.run(named_call(session, name, std::move(parameters), std::move(columns)));
-}
-
-SqlCall named_call(const SqlSession& session, std::string_view name,
-                   std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
-  static const auto& texts = *new store::DialectTexts(sql::store_adoption::statements);
-  return texts.call(name, session.dialect(), std::move(parameters), std::move(columns));
-}
-
-Result<SqlAnswer> run_built(SqlSession& session, std::string_view name, std::string text,
+Result<SqlAnswer> run_built(Tables& tables, std::string_view name, std::string text,
                             std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
   const auto* kept = &keep_statement(name, std::move(text));
-  return session.run({kept->second, kept->first, std::move(parameters), std::move(columns)});
+  return tables.run({kept->second, kept->first, std::move(parameters), std::move(columns)});
 }
 
-Result<std::int64_t> count_rows(SqlSession& session, const std::string& from) {
+Result<std::int64_t> count_rows(Tables& tables, const std::string& from) {
   const auto counted =
-      run_built(session, "adopted_count", "SELECT count(*) FROM " + from, {}, {SqlType::integer});
+      run_built(tables, "adopted_count", "SELECT count(*) FROM " + from, {}, {SqlType::integer});
   if (!counted) return counted.error();
   return std::get<std::int64_t>(counted->rows.at(0).at(0));
 }

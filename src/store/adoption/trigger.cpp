@@ -288,8 +288,8 @@ bool ForwardingTrigger::is_outdated(const AdoptedTable& adopted) const {
          (adopted.dialect() == SqlDialect::sqlite && lacks("changes()"));
 }
 
-Result<std::vector<ForwardingTrigger>> list_forwarding_triggers(SqlSession& session) {
-  const auto found = run_named(session, "adoption_triggers", {}, std::vector(5, SqlType::text));
+Result<std::vector<ForwardingTrigger>> list_forwarding_triggers(Tables& tables) {
+  const auto found = tables.run("adoption_triggers", {}, std::vector(5, SqlType::text));
   if (!found) return found.error();
   std::vector<ForwardingTrigger> triggers;
   for (const auto& row : found->rows) {

@@ -28,7 +28,7 @@ struct ForwardingTrigger {
   [[nodiscard]] bool is_outdated(const AdoptedTable& adopted) const;
 };
 
-[[nodiscard]] Result<std::vector<ForwardingTrigger>> list_forwarding_triggers(SqlSession& session);
+[[nodiscard]] Result<std::vector<ForwardingTrigger>> list_forwarding_triggers(Tables& tables);
 /// Returns null if the table has none.
 [[nodiscard]] const ForwardingTrigger* trigger_on(std::span<const ForwardingTrigger> triggers,
                                                   const std::string& table);

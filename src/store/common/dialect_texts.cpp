@@ -89,7 +89,9 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      "AND table_name = '{prefix}@')"},
 
     // Differences between the schemas.
-    routed_at_placeholder,
+    // When the event `e` was routed, under any mark.
+    {"{routed_at}", "e.routed_at", "coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))",
+     "e.routed_at"},
     former_schema_word,
     // The table that had the name of the events, and that our views have followed.
     {"{replaced_events}", R"((

@@ -19,7 +19,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include <postrider/saga/store.hpp>
+#include "values/sql_call.hpp"
 
 namespace postrider::store {
 
@@ -29,11 +29,6 @@ enum class Dialect : std::uint8_t { sqlite, postgres, mariadb, mysql };
 /// A word with its braces, then its text in the order of `Dialect`. The text for MySQL may be left
 /// out when it is MariaDB's. `@` in a text stands for the word's argument.
 using Placeholder = std::array<std::string_view, 5>;
-
-/// When the event `e` was routed, under any mark.
-inline constexpr Placeholder routed_at_placeholder{
-    "{routed_at}", "e.routed_at", "coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))",
-    "e.routed_at"};
 
 /// Replaces the words in `text`. The words of `own` take precedence over those of the table.
 [[nodiscard]] std::string fill_words(std::string_view text, Dialect dialect,
@@ -61,7 +56,7 @@ class DialectTexts {
   [[nodiscard]] std::string_view at(std::string_view name, SqlDialect dialect) const {
     return at(name, static_cast<Dialect>(dialect));
   }
-  /// Returns the statement as a call for a `SqlSession` or a `TableReader`.
+  /// Returns the statement as a call for `Session::run`.
   [[nodiscard]] SqlCall call(std::string_view name, SqlDialect dialect,
                              std::vector<SqlParameter> parameters,
                              std::vector<SqlType> columns) const;

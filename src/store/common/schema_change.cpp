@@ -7,8 +7,6 @@
 #include <optional>
 #include <thread>
 
-#include <postrider/saga/store.hpp>
-
 namespace postrider::store {
 namespace {
 
@@ -23,16 +21,6 @@ bool gave_way(const Error& error) {
 }
 
 }  // namespace
-
-Result<void> limit_lock_wait(SqlSession& session) {
-  if (session.dialect() == SqlDialect::sqlite) return {};
-  const std::string_view statement = session.dialect() == SqlDialect::postgres
-                                         ? "SET LOCAL lock_timeout = '2s'"
-                                         : mariadb_lock_wait_limit;
-  const auto done = session.run({"schema_limit_lock_wait", statement, {}, {}});
-  if (!done) return done.error();
-  return {};
-}
 
 Result<void> retry_schema_change(const std::function<Result<void>()>& attempt,
                                  const SchemaRetry& retry) {

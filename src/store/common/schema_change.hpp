@@ -11,10 +11,6 @@
 #include <postrider/clock.hpp>
 #include <postrider/result.hpp>
 
-namespace postrider {
-class SqlSession;
-}
-
 namespace postrider::store {
 
 /// A change may run for as long as its table needs. PostgreSQL accepts no timeout beyond 24 days.
@@ -24,10 +20,6 @@ inline constexpr milliseconds max_schema_change_time = std::chrono::days(20);
 inline constexpr milliseconds max_schema_lock_wait{2000};
 /// The statement that sets this limit on MariaDB and MySQL.
 inline constexpr std::string_view mariadb_lock_wait_limit = "SET SESSION lock_wait_timeout = 2";
-
-/// Sets that limit, on PostgreSQL for the open transaction and on MariaDB and MySQL for the
-/// session. Call it before the first DDL statement of each attempt.
-Result<void> limit_lock_wait(SqlSession& session);
 
 struct SchemaRetry {
   /// No attempt begins later than this after the first one has given way.

@@ -7,11 +7,11 @@
 
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/sagas.hpp>
-#include <postrider/store/table_readers.hpp>
 
 #include "base/bell.hpp"
 #include "store/mariadb/connection/mariadb_connection.hpp"
 #include "store/mariadb/outbox/mariadb_read_mark.hpp"
+#include "store/sql/databases.hpp"
 #include "store/sql/factories.hpp"
 
 namespace postrider {
@@ -71,33 +71,29 @@ std::unique_ptr<JobStore> make_mariadb_job_store(MariadbOptions options) {
 
 std::unique_ptr<Operations> make_mariadb_operations(const MariadbOptions& options) {
   const auto connection = connection_to(options);
-  return store::make_operations(connection, connection);
+  return std::make_unique<Operations>(connection, connection);
 }
 
 std::unique_ptr<JobOperations> make_mariadb_job_operations(MariadbOptions options) {
   const auto connection = job_connection_to(std::move(options));
-  return store::make_job_operations(connection, connection);
+  return std::make_unique<JobOperations>(connection, connection);
 }
 
 std::unique_ptr<ScheduleStore> make_mariadb_schedule_store(MariadbOptions options) {
-  return store::make_schedule_store(job_connection_to(std::move(options)));
+  return std::make_unique<ScheduleStore>(job_connection_to(std::move(options)));
 }
 
 std::unique_ptr<TargetStore> make_mariadb_target_store(MariadbOptions options) {
-  return store::make_target_store(connection_to(std::move(options)));
+  return std::make_unique<TargetStore>(connection_to(std::move(options)));
 }
 
-std::unique_ptr<InboxOperations> make_mariadb_inbox_operations(MariadbOptions options) {
-  return store::make_inbox_operations(connection_to(std::move(options)));
+std::unique_ptr<Database> make_mariadb_database(MariadbOptions options) {
+  return std::make_unique<Database>(connection_to(std::move(options)),
+                                    store::mariadb::progress_of_mark);
 }
 
-std::unique_ptr<SagaStore> make_mariadb_saga_store(MariadbOptions options) {
-  return store::make_saga_store(connection_to(std::move(options)));
-}
-
-std::unique_ptr<TableReader> make_mariadb_table_reader(MariadbOptions options) {
-  return store::make_table_reader(connection_to(std::move(options)),
-                                  store::mariadb::progress_of_mark);
+std::shared_ptr<Database> make_mariadb_saga_store(MariadbOptions options) {
+  return make_mariadb_database(std::move(options));
 }
 
 }  // namespace postrider

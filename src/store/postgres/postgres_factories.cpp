@@ -6,10 +6,10 @@
 #include <postrider/libpq.hpp>
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/sagas.hpp>
-#include <postrider/store/table_readers.hpp>
 
 #include "store/postgres/connection/postgres_session.hpp"
 #include "store/postgres/outbox/postgres_read_mark.hpp"
+#include "store/sql/databases.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
 
@@ -38,38 +38,33 @@ std::optional<ReadProgress> progress_of_mark(const std::string& mark) {
 
 std::unique_ptr<Operations> make_postgres_operations(PostgresOptions options) {
   const auto session = session_for(Use::people, std::move(options));
-  return store::make_operations(session, session);
+  return std::make_unique<Operations>(session, session);
 }
 
 std::unique_ptr<JobOperations> make_postgres_job_operations(PostgresOptions options) {
   const auto session = session_for(Use::people, std::move(options));
-  return store::make_job_operations(session, session);
+  return std::make_unique<JobOperations>(session, session);
 }
 
 std::unique_ptr<ScheduleStore> make_postgres_schedule_store(PostgresOptions options) {
-  return store::make_schedule_store(session_for(Use::relay, std::move(options)));
+  return std::make_unique<ScheduleStore>(session_for(Use::relay, std::move(options)));
 }
 
 std::unique_ptr<TargetStore> make_postgres_target_store(PostgresOptions options) {
-  return store::make_target_store(session_for(Use::relay, std::move(options)));
+  return std::make_unique<TargetStore>(session_for(Use::relay, std::move(options)));
 }
 
-std::unique_ptr<InboxOperations> make_postgres_inbox_operations(PostgresOptions options) {
-  return store::make_inbox_operations(session_for(Use::people, std::move(options)));
+std::unique_ptr<Database> make_postgres_database(PostgresOptions options) {
+  return std::make_unique<Database>(session_for(Use::people, std::move(options)), progress_of_mark);
 }
 
-std::unique_ptr<SagaStore> make_postgres_saga_store(PostgresOptions options) {
-  return store::make_saga_store(session_for(Use::people, std::move(options)));
-}
-
-std::unique_ptr<TableReader> make_postgres_table_reader(PostgresOptions options) {
-  return store::make_table_reader(session_for(Use::people, std::move(options)), progress_of_mark);
+std::shared_ptr<Database> make_postgres_saga_store(PostgresOptions options) {
+  return make_postgres_database(std::move(options));
 }
 
 SagaTransaction::SagaTransaction(pg_conn* connection, const SchemaNames& names)
     : connection_(connection),
-      owned_(store::make_sql_session(
-          std::make_unique<store::postgres::BorrowedPostgres>(connection, names))) {}
+      owned_(std::make_shared<store::postgres::BorrowedPostgres>(connection, names)) {}
 
 InboxStoreFactory postgres_inbox_store(Connect<pg_conn> connect, EventHandler<pg_conn> handler,
                                        SchemaNames names) {

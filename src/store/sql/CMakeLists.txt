@@ -3,13 +3,14 @@ postrider_library(store_sql
   SOURCES
     audit.hpp
     connection.hpp connection.cpp
+    database.hpp database.cpp
+    databases.hpp
     doctor_checks.hpp doctor_checks.cpp
     factories.hpp
     other_set.hpp
-    foreign_session.hpp foreign_session.cpp
     inbox/inbox_envelope.hpp inbox/inbox_envelope.cpp
     inbox/inbox_lines.hpp inbox/inbox_lines.cpp
-    inbox/inbox_operations.cpp
+    inbox/inbox_operations.hpp inbox/inbox_operations.cpp
     inbox/inbox_parts.hpp inbox/inbox_parts.cpp
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
@@ -34,6 +35,8 @@ postrider_library(store_sql
     jobs/queue_peek.hpp jobs/queue_peek.cpp
     jobs/schedule_store.cpp
     jobs/serial_slots.hpp jobs/serial_slots.cpp
+    mariadb_scaling.hpp postgres_scaling.hpp sqlite_scaling.hpp
+    migration_scripts.hpp
     migrator.hpp migrator.cpp
     outbox/counts.hpp outbox/counts.cpp
     outbox/listing.hpp outbox/listing.cpp
@@ -47,7 +50,6 @@ postrider_library(store_sql
     outbox/settling.hpp outbox/settling.cpp
     outbox/target_store.cpp
     outbox/writing.hpp outbox/writing.cpp
-    portable_session.cpp
     query.hpp
     rows.hpp rows.cpp
     schema.hpp schema.cpp

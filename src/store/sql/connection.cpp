@@ -1,6 +1,8 @@
 #include "store/sql/connection.hpp"
 
+#include "base/try.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/sql/outbox/writing.hpp"
 #include "store_sql_sql.hpp"
 
 namespace postrider::store {
@@ -46,6 +48,75 @@ DialectTexts shared_statements() {
               "m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key, m.version, "
               "m.status, m.attempts, m.failure_code, m.available_at, m.received_at")};
   return DialectTexts(sql::store_sql::statements, lists);
+}
+
+SqlDialect Session::sql_dialect() const {
+  return dialect() == Dialect::mysql ? SqlDialect::mariadb : static_cast<SqlDialect>(dialect());
+}
+
+Result<SqlAnswer> Session::run(const SqlCall& call) {
+  POSTRIDER_TRY(check_before(call));
+  return read_answer(call, *query_of(call));
+}
+
+Result<void> Session::run_queued(const SqlCall& call) {
+  POSTRIDER_TRY(check_before(call));
+  return query_of(call)->run_queued();
+}
+
+Result<std::vector<SqlAnswer>> Session::run_all(std::span<const SqlCall> calls, Then then) {
+  std::vector<std::unique_ptr<Query>> queued;
+  std::vector<SqlAnswer> answers;
+  for (const auto& call : calls) {
+    POSTRIDER_TRY(check_before(call));
+    auto query = query_of(call);
+    if (query->queue(&call == &calls.back() ? then : Then::more)) {
+      queued.push_back(std::move(query));
+    } else {
+      auto answer = POSTRIDER_TRY(read_answer(call, *query));
+      answers.push_back(std::move(answer));
+    }
+  }
+  for (const auto& query : queued) {
+    auto answer = POSTRIDER_TRY(read_answer(calls[answers.size()], *query));
+    answers.push_back(std::move(answer));
+  }
+  return answers;
+}
+
+Result<void> Session::add(std::span<const NewEvent> events) {
+  POSTRIDER_TRY(insert_all(*this, events, event_ids_ ? *event_ids_ : event_ids_.emplace()));
+  return {};
+}
+
+std::unique_ptr<Query> Session::query_of(const SqlCall& call) {
+  auto query = prepare(call.name, call.text);
+  query->infer_types();
+  for (const auto& [name, value] : call.parameters) {
+    if (const auto* number = std::get_if<std::int64_t>(&value)) query->bind(name, *number);
+    if (const auto* text = std::get_if<std::string>(&value)) query->bind(name, *text);
+    if (const auto* time = std::get_if<Timestamp>(&value)) query->bind(name, *time);
+    if (const auto* raw = std::get_if<SqlBytes>(&value)) query->bind_bytes(name, raw->bytes);
+  }
+  return query;
+}
+
+Result<SqlAnswer> Session::read_answer(const SqlCall& call, Query& query) const {
+  const auto value_in = [&](int column, SqlType type) -> SqlValue {
+    if (query.is_null(column)) return {};
+    if (type == SqlType::integer) return query.integer(column);
+    if (type == SqlType::text) return query.text(column);
+    return query.time(column).value_or(Timestamp());
+  };
+  SqlAnswer answer;
+  while (query.next()) {
+    auto& row = answer.rows.emplace_back();
+    for (const auto type : call.columns)
+      row.push_back(value_in(static_cast<int>(row.size()), type));
+  }
+  POSTRIDER_TRY(query.result());
+  answer.affected = changes();
+  return answer;
 }
 
 AnyQuery Session::named(std::string_view name) {
@@ -107,14 +178,22 @@ Result<void> Borrowed::check_names() const {
                   dialect() == Dialect::postgres ? SchemaSupport::optional : SchemaSupport::none);
 }
 
+/// A participant's handler runs between two statements, and might end the transaction.
+Result<void> Borrowed::check_before(const SqlCall& call) {
+  POSTRIDER_TRY(check_names());
+  // On PostgreSQL, a handler's failed statement aborts the transaction. Its savepoint revives it.
+  if (dialect() == Dialect::postgres && call.text.starts_with("ROLLBACK TO")) return {};
+  return check_transaction();
+}
+
 Result<void> Borrowed::in_savepoint(const Work& work) {
-  const auto run = [this](std::string_view text) { return prepare(text, text)->run(); };
-  if (auto begun = run("SAVEPOINT postrider"); !begun) return begun;
+  const auto send = [this](std::string_view text) { return prepare(text, text)->run(); };
+  if (auto begun = send("SAVEPOINT postrider"); !begun) return begun;
   auto done = work();
   // Some errors have ended the whole transaction, and the savepoint with it. The first error is the
   // one to report.
-  if (!done) static_cast<void>(run("ROLLBACK TO SAVEPOINT postrider"));
-  auto ended = run("RELEASE SAVEPOINT postrider");
+  if (!done) static_cast<void>(send("ROLLBACK TO SAVEPOINT postrider"));
+  auto ended = send("RELEASE SAVEPOINT postrider");
   if (!done) on_write_failed(done.error());
   return done ? ended : done;
 }

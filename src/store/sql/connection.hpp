@@ -15,12 +15,15 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include <postrider/event.hpp>
 #include <postrider/schema.hpp>
 
 #include "store/common/dialect_texts.hpp"
+#include "store/common/outbox_writing.hpp"
 #include "store/sql/query.hpp"
+#include "values/sql_call.hpp"
 
 namespace postrider::store {
 
@@ -58,6 +61,19 @@ class Session {
     return {};
   }
 
+  /// Reports MySQL as `mariadb`.
+  [[nodiscard]] SqlDialect sql_dialect() const;
+  /// Errors of these three: those of the database, and those of `Borrowed`'s checks.
+  Result<SqlAnswer> run(const SqlCall& call);
+  /// Like `run`, but the statement may be sent with the next one or with the commit, which then
+  /// reports its error.
+  Result<void> run_queued(const SqlCall& call);
+  /// Like `run` for each call, but in one round trip where `Query::queue` allows it. After an
+  /// error, the transaction must be rolled back.
+  Result<std::vector<SqlAnswer>> run_all(std::span<const SqlCall> calls, Then then = Then::more);
+  /// Writes checked events without aggregates. Requires: a `run` has succeeded.
+  Result<void> add(std::span<const NewEvent> events);
+
   /// Returns the shared statement of this name, or else the store's own.
   AnyQuery named(std::string_view name);
   Result<void> insert_event(const NewEvent& event, const EventId& id) {
@@ -94,6 +110,11 @@ class Session {
 
  private:
   [[nodiscard]] virtual const DialectTexts& statements() const = 0;
+  virtual Result<void> check_before(const SqlCall& /*call*/) { return {}; }
+  std::unique_ptr<Query> query_of(const SqlCall& call);
+  Result<SqlAnswer> read_answer(const SqlCall& call, Query& query) const;
+
+  std::optional<OutboxIds> event_ids_;
 };
 
 /// A connection of our own. It is opened when it is needed.
@@ -162,6 +183,7 @@ class Borrowed : public Session {
   }
 
  private:
+  Result<void> check_before(const SqlCall& call) final;
   Result<void> in_savepoint(const Work& work);
   /// Lets a database keep the rest of the transaction from committing, as PostgreSQL does itself.
   virtual void on_write_failed(const Error& /*error*/) {}

@@ -8,8 +8,7 @@
 #include <optional>
 #include <string>
 
-#include <postrider/store/migration_scripts.hpp>
-
+#include "store/sql/migration_scripts.hpp"
 #include "store/sql/schema.hpp"
 #include "store/sql/schema_objects.hpp"
 

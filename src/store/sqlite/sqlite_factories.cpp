@@ -5,8 +5,8 @@
 
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/sagas.hpp>
-#include <postrider/store/table_readers.hpp>
 
+#include "store/sql/databases.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sqlite/connection/sqlite_commit_watch.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
@@ -91,7 +91,7 @@ std::unique_ptr<JobStore> make_sqlite_job_store(SqliteOptions options) {
 }
 
 std::unique_ptr<Operations> make_sqlite_operations(const SqliteOptions& options) {
-  return store::make_operations(reader_of(options), writer_of(options));
+  return std::make_unique<Operations>(reader_of(options), writer_of(options));
 }
 
 std::unique_ptr<Purger> make_sqlite_purger(const SqliteOptions& options) {
@@ -100,27 +100,25 @@ std::unique_ptr<Purger> make_sqlite_purger(const SqliteOptions& options) {
 
 std::unique_ptr<JobOperations> make_sqlite_job_operations(SqliteOptions options) {
   auto reader = reader_of(options);
-  return store::make_job_operations(std::move(reader), writer_of(std::move(options)));
+  return std::make_unique<JobOperations>(std::move(reader), writer_of(std::move(options)));
 }
 
 std::unique_ptr<ScheduleStore> make_sqlite_schedule_store(SqliteOptions options) {
-  return store::make_schedule_store(writer_of(std::move(options)));
+  return std::make_unique<ScheduleStore>(writer_of(std::move(options)));
 }
 
 std::unique_ptr<TargetStore> make_sqlite_target_store(SqliteOptions options) {
-  return store::make_target_store(writer_of(std::move(options)));
+  return std::make_unique<TargetStore>(writer_of(std::move(options)));
 }
 
-std::unique_ptr<InboxOperations> make_sqlite_inbox_operations(SqliteOptions options) {
-  return store::make_inbox_operations(writer_of(std::move(options)));
+std::unique_ptr<Database> make_sqlite_database(SqliteOptions options) {
+  auto reader = reader_of(options);
+  return std::make_unique<Database>(std::move(reader), writer_of(std::move(options)),
+                                    store::sqlite::progress_of_mark);
 }
 
-std::unique_ptr<SagaStore> make_sqlite_saga_store(SqliteOptions options) {
-  return store::make_saga_store(writer_of(std::move(options)));
-}
-
-std::unique_ptr<TableReader> make_sqlite_table_reader(SqliteOptions options) {
-  return store::make_table_reader(reader_of(std::move(options)), store::sqlite::progress_of_mark);
+std::shared_ptr<Database> make_sqlite_saga_store(SqliteOptions options) {
+  return make_sqlite_database(std::move(options));
 }
 
 }  // namespace postrider

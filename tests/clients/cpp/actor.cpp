@@ -12,6 +12,7 @@
 
 #include "clients/cpp/guarantees_app.hpp"
 #include "clients/cpp/requests.hpp"
+#include "store/sql/connection.hpp"
 
 namespace actor {
 namespace {
@@ -61,7 +62,7 @@ void run_script(App& app, const Transaction& tx, const Script& script, int attem
       throw RetryableError("again");
     } else if (step == "pool") {
       // On SQLite, the handler has the only write lock.
-      if (tx.session().dialect() != SqlDialect::sqlite) app.transact([](const Transaction&) {});
+      if (tx.session().sql_dialect() != SqlDialect::sqlite) app.transact([](const Transaction&) {});
     } else if (step.starts_with("write ")) {
       take_effect(tx, {script.name + std::string(step.substr(6)), {}});
     } else if (!tx.session().run({step, step.substr(step.starts_with("sql ") ? 4 : 0), {}, {}})) {

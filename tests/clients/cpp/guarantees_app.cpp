@@ -15,6 +15,7 @@
 #include <postrider/app.hpp>
 
 #include "clients/cpp/connections.hpp"
+#include "store/sql/connection.hpp"
 
 namespace actor {
 namespace {

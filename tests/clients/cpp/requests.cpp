@@ -8,6 +8,8 @@
 #include <postrider/saga.hpp>
 #include <postrider/webhook.hpp>
 
+#include "store/sql/connection.hpp"
+
 namespace actor {
 namespace {
 
@@ -267,7 +269,7 @@ json answer(Connection& connection, const json& request, const RunJobs& run_jobs
   } else if (op == "rewrite") {
     return rewrite(request);
   } else if (request.contains("collected")) {
-    return collect(connection.tx().session().dialect(), request);
+    return collect(connection.tx().session().sql_dialect(), request);
   } else {
     return call(connection.tx(), request);
   }

@@ -21,6 +21,7 @@
 #include <postrider/testing/app.hpp>
 #include <postrider/worker.hpp>
 
+#include "store/sql/connection.hpp"
 #include "support/patience.hpp"
 #include "support/servers/loopback.hpp"
 #ifdef APP_TEST_POSTGRES

@@ -16,6 +16,7 @@
 #include <postrider/testing/app.hpp>
 
 #include "base/shared_in_process.hpp"
+#include "store/sql/connection.hpp"
 #include "support/patience.hpp"
 #include "support/servers/loopback.hpp"
 

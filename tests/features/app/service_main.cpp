@@ -12,6 +12,7 @@
 #include <postrider/app.hpp>
 
 #include "application/state.hpp"
+#include "store/sql/connection.hpp"
 
 namespace {
 

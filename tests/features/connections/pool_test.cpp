@@ -11,9 +11,10 @@
 #include <vector>
 
 #include <postrider/connection_pool.hpp>
-#include <postrider/store/sagas.hpp>
 
 #include "base/urgent_scope.hpp"
+#include "store/sql/connection.hpp"
+#include "store/sql/databases.hpp"
 #include "stores/mariadb_database.hpp"
 #include "stores/postgres_database.hpp"
 #include "support/servers/chaos_proxy.hpp"
@@ -32,7 +33,7 @@ Deadline in_a_minute() {
 
 /// Runs `sql` in a transaction, and `meanwhile` while that is open. Returns the first value.
 /// Requires: `sql` is in static storage, because a store may recognise it by its address.
-Result<std::string> ask(SagaStore& store, std::string_view sql, milliseconds timeout = 1min,
+Result<std::string> ask(Database& store, std::string_view sql, milliseconds timeout = 1min,
                         const std::function<void()>& meanwhile = {}) {
   std::string value;
   const auto done =
@@ -52,7 +53,7 @@ template <class Options, class MakeStore>
 void expect_the_last_connection_to_be_spared(Options options, MakeStore make_store) {
   constexpr std::string_view sql = "SELECT 'a'";
   options.pool = nullptr;
-  std::vector<std::unique_ptr<SagaStore>> others;
+  std::vector<std::unique_ptr<Database>> others;
   while (others.size() < 3)
     ASSERT_TRUE(ask(*others.emplace_back(make_store(options)), sql).ok());
   std::vector<Error> warnings;
@@ -81,7 +82,7 @@ class PostgresPool : public ::testing::Test {
 
   Result<std::string> pid(milliseconds timeout = 1min,
                           const std::function<void()>& meanwhile = {}) const {
-    return ask(*make_postgres_saga_store(options_), own_pid, timeout, meanwhile);
+    return ask(*make_postgres_database(options_), own_pid, timeout, meanwhile);
   }
 
   void log_in_with_a_limit_of(int connections) {
@@ -103,8 +104,7 @@ TEST_F(PostgresPool, Objects_of_two_schemas_share_a_connection_and_use_their_own
   std::set<std::string> pids;
   for (const auto* schema : {"a", "b", "a"}) {
     options_.names.schema = schema;
-    EXPECT_EQ(ask(*make_postgres_saga_store(options_), "SELECT name FROM {schema}t").value(),
-              schema);
+    EXPECT_EQ(ask(*make_postgres_database(options_), "SELECT name FROM {schema}t").value(), schema);
     pids.insert(pid().value());
   }
   EXPECT_EQ(pids.size(), 1U);
@@ -116,7 +116,7 @@ TEST_F(PostgresPool, Each_borrower_has_its_own_planner_settings) {
   NewEvent event;
   event.type = "order.paid";
   for (int round = 0; round < 2; ++round) {
-    EXPECT_EQ(ask(*make_postgres_saga_store(options_), "SHOW enable_seqscan").value(), "on");
+    EXPECT_EQ(ask(*make_postgres_database(options_), "SHOW enable_seqscan").value(), "on");
     EXPECT_TRUE(make_postgres_store(options_)->add({&event, 1}, in_a_minute()).ok());
   }
 }
@@ -165,7 +165,7 @@ TEST_F(PostgresPool, At_a_full_server_a_listener_gives_up_its_connection) {
 
 TEST_F(PostgresPool, The_last_connection_of_a_role_is_spared) {
   log_in_with_a_limit_of(5);
-  expect_the_last_connection_to_be_spared(options_, make_postgres_saga_store);
+  expect_the_last_connection_to_be_spared(options_, make_postgres_database);
 }
 
 TEST_F(PostgresPool, The_last_good_host_is_tried_first) {
@@ -192,7 +192,7 @@ TEST(MariadbPool, The_last_connection_of_a_user_is_spared) {
   admin->run("CREATE USER " + user + " WITH MAX_USER_CONNECTIONS 5");
   admin->run("GRANT SELECT ON " + name + ".* TO " + user);
   options.url = "mariadb://" + name + options.url.substr(options.url.find('@'));
-  expect_the_last_connection_to_be_spared(options, make_mariadb_saga_store);
+  expect_the_last_connection_to_be_spared(options, make_mariadb_database);
   admin->run("DROP USER " + user);
 }
 
@@ -201,8 +201,8 @@ TEST(MariadbPool, A_borrower_leaves_neither_settings_nor_table_locks_to_the_next
   const MariadbDatabase database;
   auto options = database.options();
   options.pool = make_connection_pool();
-  const auto first = make_mariadb_saga_store(options);
-  const auto second = make_mariadb_saga_store(options);
+  const auto first = make_mariadb_database(options);
+  const auto second = make_mariadb_database(options);
   constexpr std::string_view state =
       "SELECT concat_ws(' ', connection_id(), @@lock_wait_timeout, @@innodb_lock_wait_timeout, "
       "@@sort_buffer_size, @postrider_ordering)";
@@ -221,7 +221,7 @@ TEST(MariadbPool, A_borrower_leaves_neither_settings_nor_table_locks_to_the_next
       });
   EXPECT_FALSE(failed.ok());
   EXPECT_TRUE(
-      ask(*make_mariadb_saga_store(database.options()), "SELECT type FROM outbox_events").ok());
+      ask(*make_mariadb_database(database.options()), "SELECT type FROM outbox_events").ok());
 }
 
 }  // namespace

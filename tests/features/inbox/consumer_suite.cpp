@@ -10,8 +10,7 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/consumer/tasks.hpp>
-
+#include "connectors/common/consumer_tasks.hpp"
 #include "features/inbox/effect_log.hpp"
 #include "support/patience.hpp"
 #include "support/run/run_marks.hpp"

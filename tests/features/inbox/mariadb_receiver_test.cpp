@@ -5,6 +5,7 @@
 #include <postrider/store/inbox.hpp>
 
 #include "features/inbox/receiver_suite.hpp"
+#include "store/sql/databases.hpp"
 #include "stores/mariadb_database.hpp"
 
 namespace postrider::testing {
@@ -27,7 +28,7 @@ class OnMariadb final : public ReceiverDatabase {
                                });
   }
   std::unique_ptr<InboxOperations> operations() override {
-    return make_mariadb_inbox_operations(database_.options());
+    return std::make_unique<InboxOperations>(make_mariadb_database(database_.options())->writer());
   }
   std::vector<std::string> column(const std::string& sql) override {
     return database_.open_session()->rows(sql);

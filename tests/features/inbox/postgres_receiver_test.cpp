@@ -8,6 +8,7 @@
 #include "features/inbox/receiver_suite.hpp"
 #include "features/inbox/running_receiver.hpp"
 #include "features/inbox/scripted_broker.hpp"
+#include "store/sql/databases.hpp"
 #include "stores/postgres_database.hpp"
 
 namespace postrider::testing {
@@ -32,7 +33,7 @@ class OnPostgres final : public ReceiverDatabase {
         });
   }
   std::unique_ptr<InboxOperations> operations() override {
-    return make_postgres_inbox_operations(database_.options());
+    return std::make_unique<InboxOperations>(make_postgres_database(database_.options())->writer());
   }
   std::vector<std::string> column(const std::string& sql) override {
     return database_.open_session()->rows(sql);

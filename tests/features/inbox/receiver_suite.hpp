@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
-#include <postrider/inbox_operations.hpp>
 #include <postrider/inbox_store.hpp>
+
+#include "store/sql/inbox/inbox_operations.hpp"
 
 namespace postrider::testing {
 

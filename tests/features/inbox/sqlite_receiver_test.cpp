@@ -1,5 +1,6 @@
 #include "features/inbox/effect_log.hpp"
 #include "features/inbox/receiver_suite.hpp"
+#include "store/sql/databases.hpp"
 #include "support/servers/loopback.hpp"
 
 namespace postrider::testing {
@@ -17,7 +18,8 @@ class OnSqlite final : public ReceiverDatabase {
                               });
   }
   std::unique_ptr<InboxOperations> operations() override {
-    return make_sqlite_inbox_operations({log_.path(), {}, false});
+    return std::make_unique<InboxOperations>(
+        make_sqlite_database({log_.path(), {}, false})->writer());
   }
   std::vector<std::string> column(const std::string& sql) override { return log_.column(sql); }
   // A file has no server to stop.

@@ -22,12 +22,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/testing/memory_publisher.hpp>
 
 #include "features/relay/event_readers.hpp"
 #include "features/relay/one_route_relay.hpp"
 #include "features/relay/writer_load.hpp"
+#include "store/sql/postgres_scaling.hpp"
 #include "stores/postgres_database.hpp"
 #include "support/patience.hpp"
 

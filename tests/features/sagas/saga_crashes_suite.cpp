@@ -16,24 +16,35 @@ using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
 /// Kills its process after a number of statements.
-class MortalSession final : public SqlSession {
+class MortalSession final : public store::Session {
  public:
-  MortalSession(SqlSession& inner, int statements) : inner_(inner), left_(statements) {}
+  MortalSession(Session& inner, int statements) : inner_(inner), left_(statements) {}
+  ~MortalSession() override { count(); }
 
-  [[nodiscard]] SqlDialect dialect() const override { return inner_.dialect(); }
-  Result<SqlAnswer> run(const SqlCall& call) override { return counted(inner_.run(call)); }
-  Result<void> add(std::span<const NewEvent> events) override {
-    return counted(inner_.add(events));
+  [[nodiscard]] store::Dialect dialect() const override { return inner_.dialect(); }
+  [[nodiscard]] const SchemaNames& names() const override { return inner_.names(); }
+  [[nodiscard]] std::int64_t changes() const override { return inner_.changes(); }
+  std::unique_ptr<store::Query> prepare(std::string_view name, std::string_view sql) override {
+    count();
+    return inner_.prepare(name, sql);
+  }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    count();
+    return inner_.insert_events(events, ids);
   }
 
  private:
-  template <class T>
-  T counted(T result) {
-    if (--left_ == 0) std::raise(SIGKILL);
-    return result;
+  [[nodiscard]] const store::DialectTexts& statements() const override {
+    static const auto texts = store::shared_statements();
+    return texts;
+  }
+  /// A statement is over when the next one begins, or when the session ends.
+  void count() {
+    if (left_-- == 0) std::raise(SIGKILL);
   }
 
-  SqlSession& inner_;
+  Session& inner_;
   int left_;
 };
 

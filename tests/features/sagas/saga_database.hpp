@@ -10,10 +10,34 @@
 #include <postrider/sqlite.hpp>
 #include <postrider/store/sagas.hpp>
 
+#include "store/sql/connection.hpp"
+#include "store/sql/database.hpp"
+
 namespace postrider::testing {
 
+/// A connection that runs transactions.
+class SagaConnection {
+ public:
+  using Work = Database::Work;
+
+  virtual ~SagaConnection() = default;
+  virtual Result<void> transact(Deadline deadline, const Work& work) = 0;
+};
+
+class OwnConnection final : public SagaConnection {
+ public:
+  explicit OwnConnection(std::shared_ptr<Database> database) : database_(std::move(database)) {}
+
+  Result<void> transact(Deadline deadline, const Work& work) override {
+    return database_->transact(deadline, work);
+  }
+
+ private:
+  std::shared_ptr<Database> database_;
+};
+
 /// A connection that an application has opened with its own driver.
-class ApplicationConnection : public SagaStore {
+class ApplicationConnection : public SagaConnection {
  public:
   virtual Result<void> in_autocommit(const Work& work) = 0;
 };
@@ -37,10 +61,14 @@ class DriverConnection final : public ApplicationConnection {
 /// Migrated with `saga_names`. It goes when its functions do.
 struct SagaDatabase {
   std::function<std::unique_ptr<ApplicationConnection>()> connect;
-  std::function<std::unique_ptr<SagaStore>()> own_connection;
+  std::function<std::shared_ptr<Database>()> own_database;
   std::function<std::unique_ptr<Store>()> relay_store;
   std::function<std::unique_ptr<Purger>()> purger;
   std::string url;  ///< for the command line
+
+  [[nodiscard]] std::unique_ptr<SagaConnection> own_connection() const {
+    return std::make_unique<OwnConnection>(own_database());
+  }
 };
 
 inline SchemaNames saga_names() {

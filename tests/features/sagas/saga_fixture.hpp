@@ -85,7 +85,7 @@ T must(Result<T> result) {
 
 /// Runs `work` in a transaction, again after a deadlock, and returns its result.
 template <class Work, class Returned = std::invoke_result_t<Work, const SagaTransaction&>>
-Returned within(SagaStore& store, const Work& work) {
+Returned within(SagaConnection& store, const Work& work) {
   for (int attempt = 1;; ++attempt) {
     std::optional<Returned> result;
     const auto done =

@@ -14,7 +14,6 @@
 
 #include "stores/postgres_database.hpp"
 #include "support/servers/loopback.hpp"
-#include "tables/job_writing.hpp"
 
 namespace saga_guide {
 namespace {
@@ -99,46 +98,6 @@ postrider::SagaInfo read(postrider::App& app, const postrider::UntypedSaga& type
   return app.transact([&](const Transaction& tx) { return get_saga(tx, type, key).value(); });
 }
 
-/// Stands for a `SqlSession` that an application has implemented.
-class OwnSession final : public postrider::SqlSession {
- public:
-  explicit OwnSession(SqlSession& real) : real_(real) {}
-
-  postrider::SqlDialect dialect() const override { return real_.dialect(); }
-  postrider::Result<postrider::SqlAnswer> run(const postrider::SqlCall& call) override {
-    return real_.run(call);
-  }
-  postrider::Result<void> add(std::span<const postrider::NewEvent> events) override {
-    return real_.add(events);
-  }
-
- private:
-  SqlSession& real_;
-};
-
-void expect_jobs_through_own_session(postrider::App& app) {
-  app.saga(flow, [](SagaRun<>& saga, int) { saga.wait("never"); });
-  const auto id = app.transact([](const Transaction& tx) { return start_saga(tx, flow, 1, 0); });
-  run_jobs(app);
-  app.transact([&](const Transaction& tx) {
-    OwnSession session(tx.session());
-    EXPECT_TRUE(
-        postrider::SagaOperations().intervene(session, id, {postrider::SagaAction::cancel}));
-    postrider::Tables tables(session);
-    postrider::EnqueueRequest job;  // as a schedule writes it
-    job.event.id = postrider::EventId(postrider::Uuid::parse(id).value());
-    job.event.type = job.policy.job = job.policy.queue = job.policy.unique_key = "report";
-    const auto write = [&] {
-      return postrider::tables::write_jobs(tables, job, {&job.event, 1}, {.now = *tables.now()})
-          .value();
-    };
-    EXPECT_TRUE(write());
-    EXPECT_FALSE(write());
-  });
-  run_jobs(app);
-  EXPECT_EQ(read(app).state, SagaState::cancelled);
-}
-
 class SagaGuide : public ::testing::Test {
  public:
   void SetUp() override {
@@ -190,11 +149,6 @@ TEST_F(SagaGuide, A_signal_that_says_no_is_not_taken_for_an_approval) {
   EXPECT_EQ(read(app, place_order, 1).result_as<std::string>(), "receipt");
   EXPECT_EQ(read(app, place_order, 2).failure_code, "not_approved");
   EXPECT_EQ(bank.charges.size(), 1U);
-}
-
-TEST_F(SagaGuide, A_session_of_the_application_can_write_jobs) {
-  auto app = make_app();
-  expect_jobs_through_own_session(app);
 }
 
 class SagaFunction : public ::testing::Test {
@@ -340,10 +294,6 @@ TEST_F(SagaFunction, A_step_on_another_thread_stops_the_saga) {
   });
   start({.throw_failures = false});
   EXPECT_EQ(read(app).stuck_reason, "handler_failed");
-}
-
-TEST_F(SagaFunction, A_session_of_the_application_can_write_jobs) {
-  expect_jobs_through_own_session(app);
 }
 
 }  // namespace

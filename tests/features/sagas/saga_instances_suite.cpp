@@ -219,7 +219,7 @@ TEST_F(SagaSuite, retention_deletes_sagas_that_finished_long_ago_and_no_others) 
     reply("a", refusal);
     clock_.advance(1h);
   }
-  const auto purger = with_saga_retention(database_.purger(), database_.own_connection, clock_);
+  const auto purger = with_saga_retention(database_.purger(), database_.own_database, clock_);
   PurgeRequest request;
   request.kept = Kept::receipts;
   request.older_than = 90min;
@@ -245,7 +245,7 @@ TEST_F(SagaSuite, retention_reads_the_barrier_once_and_then_one_page_in_each_swe
   for (int number = 1; number < 5000; ++number)
     participants += "," + row("p" + std::to_string(number), "a");
   insert("participants", participants);
-  const auto purger = with_saga_retention(database_.purger(), database_.own_connection, clock_);
+  const auto purger = with_saga_retention(database_.purger(), database_.own_database, clock_);
   const auto orphans_after_sweep = [&] {
     PurgeRequest request;
     request.kept = Kept::receipts;

@@ -64,7 +64,7 @@ class SagaRaces : public SagaSuite {
   }
 
  private:
-  void take(SagaStore& store, const Event& message) {
+  void take(SagaConnection& store, const Event& message) {
     if (message.headers.contains(saga_header::step)) {
       must(within(store, [&](Tx tx) { return participate(tx, message, success); }));
     } else {
@@ -72,7 +72,7 @@ class SagaRaces : public SagaSuite {
     }
   }
 
-  std::vector<std::unique_ptr<SagaStore>> rivals_;
+  std::vector<std::unique_ptr<SagaConnection>> rivals_;
 };
 
 TEST_F(SagaRaces, ST02_a_timer_that_is_cancelled_as_it_fires_1000_times_never_has_both_effects) {

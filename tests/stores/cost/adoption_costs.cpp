@@ -42,12 +42,13 @@ void write_adopted_rows(CountedDatabase& database, int count, const std::string&
 void create_suggested_index(CountedDatabase& database) {
   std::string index;
   const auto suggest = [&](const SagaTransaction& open) -> Result<void> {
-    const auto table = adoption::open_adopted_table(open.session(), adoption_in(database));
+    Tables tables(open.session());
+    const auto table = adoption::open_adopted_table(tables, adoption_in(database));
     if (!table) return table.error();
     index = adoption::RowSql(*table).missing_index().value_or("");
     return {};
   };
-  expect_ok(store::make_saga_store(database.open_connection())->transact(soon(), suggest));
+  expect_ok(std::make_unique<Database>(database.open_connection())->transact(soon(), suggest));
   database.run(index);
 }
 
@@ -80,7 +81,7 @@ void write_unsent_rows_without_index(CountedDatabase& database, int n) {
 
 struct Mover {
   explicit Mover(const CountedDatabase& database)
-      : connection(store::make_saga_store(database.open_connection())),
+      : connection(std::make_unique<Database>(database.open_connection())),
         rows(adoption_in(database), *random) {}
 
   std::int64_t move() {
@@ -89,7 +90,7 @@ struct Mover {
     return batch.moved;
   }
 
-  std::unique_ptr<SagaStore> connection;
+  std::unique_ptr<Database> connection;
   std::unique_ptr<Random> random = seeded_random(1);
   adoption::RowMover rows;
 };

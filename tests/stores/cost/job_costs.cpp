@@ -247,7 +247,7 @@ Turn start_schedule(JobDatabase& database, ManualClock& clock) {
   schedule.name = "report";
   schedule.cron = "* * * * *";
   schedule.type = "report.due";
-  const std::shared_ptr schedules = store::make_schedule_store(database.open_connection());
+  const std::shared_ptr schedules = std::make_unique<ScheduleStore>(database.open_connection());
   expect_ok(schedules->register_all({{schedule}, clock.wall()}, soon()));
   return [schedules, schedule, &clock] {
     const auto now = clock.wall();

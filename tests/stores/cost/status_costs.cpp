@@ -58,7 +58,7 @@ constexpr std::int64_t exactly_counted_rows = 200;
 
 Turn count_jobs_for_status(CountedDatabase& database, ManualClock& /*clock*/) {
   const auto connection = database.open_connection();
-  const std::shared_ptr jobs = store::make_job_operations(connection, connection);
+  const std::shared_ptr jobs = std::make_unique<JobOperations>(connection, connection);
   return [jobs, exact = value_of(jobs->status(std::nullopt, soon()))] {
     const auto bounded = value_of(jobs->bounded_status(exactly_counted_rows, soon()));
     EXPECT_TRUE(bounded.estimated && !exact.estimated);

@@ -32,6 +32,7 @@
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/routes/route_recorder.hpp"
+#include "store/sql/connection.hpp"
 #include "support/program.hpp"
 #include "support/servers/loopback.hpp"
 
@@ -96,7 +97,7 @@ class ServicesStress : public ::testing::Test {
   }
 
   void sql(const std::string& text) {
-    const auto done = session.backend().saga_store()->transact(
+    const auto done = session.backend().database()->transact(
         session.deadline(), [&](const SagaTransaction& open) -> Result<void> {
           const auto answer = open.session().run({"stress_write", text, {}, {}});
           return answer ? Result<void>() : answer.error();
@@ -158,7 +159,7 @@ class ServicesStress : public ::testing::Test {
 
   std::int64_t count(const std::string& rows) {
     const auto text = "SELECT count(*) FROM " + rows;
-    const auto answer = session.backend().table_reader()->select(
+    const auto answer = session.backend().database()->select(
         {"stress_count", text, {}, {SqlType::integer}}, session.deadline());
     return std::get<std::int64_t>(answer.value().rows.at(0).at(0));
   }
@@ -188,13 +189,13 @@ TEST_F(ServicesStress, EveryServiceSurvivesWakeUpsReloadsAndStopsAtAnyMoment) {
     add_adopted_rows();
     const auto sampler = std::make_shared<observe::Sampler>(
         backend.operations(), backend.job_operations(),
-        observe::SamplerOptions{100ms, 2min, &health, backend.table_reader()}, clock);
+        observe::SamplerOptions{100ms, 2min, &health, backend.database()}, clock);
     const auto exporter = std::make_shared<observe::Exporter>(
         registry::find_destination("file:" + folder.file("exported"), {}).value().publisher(),
         observe::ExporterOptions{"stress", "[", "]", 1000, 5ms}, log);
     const auto excerpts = std::make_shared<runtime::ExcerptRecorder>(session, log);
     const auto routes = std::make_shared<inspect::RouteRecorder>(
-        inspect::RouteRecorderOptions{"stress", {}, backend.saga_store, {}}, telemetry, clock);
+        inspect::RouteRecorderOptions{"stress", {}, backend.database, {}}, telemetry, clock);
     auto all = housekeeping::services(session, core::ProcessKind::worker, log, telemetry);
     all.insert(
         all.end(),

@@ -1,7 +1,8 @@
 // What `postrider doctor` says about WAL mode on MySQL and MariaDB.
-#include <postrider/store/mariadb_scaling.hpp>
 
 #include "store/mariadb/binlog/binlog_stream.hpp"
+
+#include "store/sql/mariadb_scaling.hpp"
 
 namespace postrider {
 

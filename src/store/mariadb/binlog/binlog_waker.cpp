@@ -9,13 +9,12 @@
 #include <thread>
 #include <utility>
 
-#include <postrider/store/mariadb_scaling.hpp>
-
 #include "base/bell.hpp"
 #include "base/try.hpp"
 #include "store/common/wakeup_reporter.hpp"
 #include "store/mariadb/binlog/binlog_filter.hpp"
 #include "store/mariadb/binlog/binlog_stream.hpp"
+#include "store/sql/mariadb_scaling.hpp"
 
 namespace postrider {
 namespace store::mariadb {

@@ -53,7 +53,6 @@ InboxStoreFactory mariadb_inbox_store(Connect<st_mysql> connect, EventHandler<st
 }
 
 SagaTransaction::SagaTransaction(st_mysql* connection, const SchemaNames& names)
-    : connection_(connection),
-      owned_(store::make_sql_session(std::make_unique<BorrowedMariadb>(connection, names))) {}
+    : connection_(connection), owned_(std::make_shared<BorrowedMariadb>(connection, names)) {}
 
 }  // namespace postrider

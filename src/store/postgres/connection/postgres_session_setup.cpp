@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include <postrider/store/postgres_scaling.hpp>
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider {
 namespace store::postgres {

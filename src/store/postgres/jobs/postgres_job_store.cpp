@@ -6,7 +6,6 @@
 #include <postrider/job_store.hpp>
 #include <postrider/store/postgres.hpp>
 
-#include <postrider/store/sagas.hpp>
 #include "base/try.hpp"
 #include "base/urgent_scope.hpp"
 #include "store/common/attempt_check.hpp"
@@ -21,6 +20,7 @@
 #include "store/postgres/jobs/postgres_job_listener.hpp"
 #include "store/postgres/jobs/postgres_job_record.hpp"
 #include "store/postgres/jobs/postgres_job_rows.hpp"
+#include "store/sql/databases.hpp"
 #include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
@@ -150,8 +150,8 @@ class PostgresJobStore final : public JobStore {
 
   JobStoreTraits traits() const override { return {"postgres", true, true}; }
 
-  std::function<std::unique_ptr<SagaStore>()> transactions() override {
-    return [options = connection_.options()] { return make_postgres_saga_store(options); };
+  std::function<std::unique_ptr<Database>()> transactions() override {
+    return [options = connection_.options()] { return make_postgres_database(options); };
   }
 
   Result<void> check_schema(Deadline deadline) override {

@@ -10,8 +10,6 @@
 
 #include <fmt/format.h>
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "base/bell.hpp"
 #include "base/shared_in_process.hpp"
 #include "base/try.hpp"
@@ -19,6 +17,7 @@
 #include "store/postgres/connection/postgres_connection.hpp"
 #include "store/postgres/connection/postgres_rechecks.hpp"
 #include "store/postgres/listener/notify_allowance.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider {
 namespace store::postgres {

@@ -1,7 +1,6 @@
 postrider_subject(outbox
   USES connection
   SOURCES
-    postgres_adoption.cpp
     postgres_claim.hpp postgres_claim.cpp
     postgres_due.hpp postgres_due.cpp
     postgres_event_listener.cpp

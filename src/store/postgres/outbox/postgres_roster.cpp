@@ -1,9 +1,8 @@
 #include <string>
 #include <utility>
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "store/postgres/connection/postgres_connection.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider {
 namespace store::postgres {

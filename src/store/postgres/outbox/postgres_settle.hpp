@@ -9,10 +9,10 @@
 /// read. The fence ends the transaction inside the server when a lease is lost, so no answer has to
 /// be waited for. Only a failure costs a second round trip, for the rollback.
 
-#include <postrider/event_source.hpp>
 #include <postrider/store.hpp>
 
 #include "store/postgres/connection/postgres_connection.hpp"
+#include "values/event_source.hpp"
 
 namespace postrider::store::postgres {
 

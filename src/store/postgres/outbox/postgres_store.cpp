@@ -6,7 +6,6 @@
 
 #include <postrider/content_hash.hpp>
 #include <postrider/store/postgres.hpp>
-#include <postrider/store/postgres_scaling.hpp>
 
 #include "base/try.hpp"
 #include "base/urgent_scope.hpp"
@@ -27,6 +26,7 @@
 #include "store/postgres/outbox/postgres_sweep.hpp"
 #include "store/sql/outbox/route_leases.hpp"
 #include "store/sql/outbox/route_reading.hpp"
+#include "store/sql/postgres_scaling.hpp"
 
 namespace postrider {
 namespace store::postgres {

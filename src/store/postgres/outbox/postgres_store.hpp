@@ -4,9 +4,8 @@
 
 #include <memory>
 
-#include <postrider/event_source.hpp>
-
 #include "store/postgres/connection/postgres_connection.hpp"
+#include "values/event_source.hpp"
 
 namespace postrider::store::postgres {
 

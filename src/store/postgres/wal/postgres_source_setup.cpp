@@ -3,12 +3,11 @@
 #include <string>
 #include <utility>
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/postgres/connection/postgres_connection.hpp"
 #include "store/postgres/wal/wal_slot.hpp"
+#include "store/sql/postgres_scaling.hpp"
 #include "store_postgres_sql.hpp"
 
 namespace postrider {

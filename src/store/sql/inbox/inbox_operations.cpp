@@ -6,17 +6,16 @@
 #include <postrider/job.hpp>
 
 #include "store/sql/audit.hpp"
-#include "store/sql/factories.hpp"
 #include "store/sql/inbox/inbox_envelope.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
+#include "store/sql/inbox/inbox_operations.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
 #include "store/sql/inbox/inbox_traces.hpp"
 #include "store/sql/rows.hpp"
 #include "values/inbox_source.hpp"
 
-namespace postrider::store {
-namespace inbox {
+namespace postrider::store::inbox {
 namespace {
 
 template <class T>
@@ -97,84 +96,81 @@ class TransactionInbox final : public SqlInboxStore {
   Session& session_;
 };
 
-class SqlInboxOperations final : public InboxOperations, public InboxTraceReader {
- public:
-  explicit SqlInboxOperations(SharedConnection connection) : connection_(std::move(connection)) {}
-
-  Result<std::vector<InboxBacklog>> backlog(Deadline deadline) override {
-    return connection_->read(deadline, [&] {
-      return connection_->named("inbox_messages_count").all([](const Query& row) {
-        const auto stored_under = split_inbox_source(row.text(1));
-        return InboxBacklog{row.text(0),
-                            stored_under.source,
-                            row.integer(2),
-                            row.integer(3),
-                            row.time(4).value_or(Timestamp()),
-                            stored_under.queue};
-      });
-    });
-  }
-
-  Result<std::vector<InboxEntry>> list(const InboxFilter& filter, Deadline deadline) override {
-    const std::string_view status = filter.status ? to_string(*filter.status) : "";
-    const auto limit = static_cast<std::int64_t>(std::min(filter.limit, InboxFilter::most_limit));
-    return connection_->read(deadline, [&] {
-      auto rows = connection_->named("inbox_messages_list");
-      rows.bind(":after", filter.after).bind(":consumer", filter.consumer);
-      return rows.bind(":status", status).bind(":limit", limit).all(read_explained_entry);
-    });
-  }
-
-  Result<StoredMessage> get(std::int64_t id, Deadline deadline) override {
-    return connection_->read(
-        deadline, [&] { return found(read_message(*connection_, "inbox_messages_get", id), id); });
-  }
-
-  Result<void> retry(std::int64_t id, const Operator& who, Deadline deadline) override {
-    return change("inbox_retry", make_due, id, who, deadline);
-  }
-
-  Result<void> discard(std::int64_t id, const Operator& who, Deadline deadline) override {
-    return change("inbox_discard", write_off, id, who, deadline);
-  }
-
-  Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline) override {
-    if (auto ready = connection_->ready(deadline); !ready) return ready.error();
-    return find_receipt(*connection_, identity);
-  }
-
-  Result<InboxTraces> find_traces(const InboxLookup& lookup, Deadline deadline) override {
-    if (auto ready = connection_->ready(deadline); !ready) return ready.error();
-    return read_traces(*connection_, lookup);
-  }
-
-  Result<void> transact(Deadline deadline, const InboxOperations::Work& work) override {
-    TransactionInbox tables(*connection_);
-    return connection_->write(deadline, [&] { return work(tables); });
-  }
-
- private:
-  template <class Apply>
-  Result<void> change(std::string_view action, Apply apply, std::int64_t id, const Operator& who,
-                      Deadline deadline) {
-    return connection_->write_at(std::nullopt, deadline, [&](Timestamp now) -> Result<void> {
-      const auto entry = found(lock_entry(*connection_, id), id);
-      if (!entry) return entry.error();
-      if (auto applied = apply(*connection_, *entry); !applied) return applied;
-      const auto detail = fmt::format("consumer={} source={} code={}", entry->consumer,
-                                      entry->source, entry->failure_code);
-      return write_audit(*connection_, {who, action, entry->message_id, detail}, now);
-    });
-  }
-
-  SharedConnection connection_;
-};
-
-}  // namespace
-}  // namespace inbox
-
-std::unique_ptr<InboxOperations> make_inbox_operations(SharedConnection connection) {
-  return std::make_unique<inbox::SqlInboxOperations>(std::move(connection));
+template <class Apply>
+Result<void> change_message(Connection& connection, std::string_view action, Apply apply,
+                            std::int64_t id, const Operator& who, Deadline deadline) {
+  return connection.write_at(std::nullopt, deadline, [&](Timestamp now) -> Result<void> {
+    const auto entry = found(lock_entry(connection, id), id);
+    if (!entry) return entry.error();
+    if (auto applied = apply(connection, *entry); !applied) return applied;
+    const auto detail = fmt::format("consumer={} source={} code={}", entry->consumer, entry->source,
+                                    entry->failure_code);
+    return write_audit(connection, {who, action, entry->message_id, detail}, now);
+  });
 }
 
-}  // namespace postrider::store
+}  // namespace
+}  // namespace postrider::store::inbox
+
+namespace postrider {
+
+Result<std::vector<InboxBacklog>> InboxOperations::backlog(Deadline deadline) {
+  return connection_->read(deadline, [&] {
+    return connection_->named("inbox_messages_count").all([](const store::Query& row) {
+      const auto stored_under = split_inbox_source(row.text(1));
+      return InboxBacklog{row.text(0),
+                          stored_under.source,
+                          row.integer(2),
+                          row.integer(3),
+                          row.time(4).value_or(Timestamp()),
+                          stored_under.queue};
+    });
+  });
+}
+
+Result<std::vector<InboxEntry>> InboxOperations::list(const InboxFilter& filter,
+                                                      Deadline deadline) {
+  const std::string_view status = filter.status ? to_string(*filter.status) : "";
+  const auto limit = static_cast<std::int64_t>(std::min(filter.limit, InboxFilter::most_limit));
+  return connection_->read(deadline, [&] {
+    auto rows = connection_->named("inbox_messages_list");
+    rows.bind(":after", filter.after).bind(":consumer", filter.consumer);
+    return rows.bind(":status", status)
+        .bind(":limit", limit)
+        .all(store::inbox::read_explained_entry);
+  });
+}
+
+Result<StoredMessage> InboxOperations::get(std::int64_t id, Deadline deadline) {
+  return connection_->read(deadline, [&] {
+    return store::inbox::found(store::inbox::read_message(*connection_, "inbox_messages_get", id),
+                               id);
+  });
+}
+
+Result<void> InboxOperations::retry(std::int64_t id, const Operator& who, Deadline deadline) {
+  return store::inbox::change_message(*connection_, "inbox_retry", store::inbox::make_due, id, who,
+                                      deadline);
+}
+
+Result<void> InboxOperations::discard(std::int64_t id, const Operator& who, Deadline deadline) {
+  return store::inbox::change_message(*connection_, "inbox_discard", store::inbox::write_off, id,
+                                      who, deadline);
+}
+
+Result<bool> InboxOperations::has_receipt(const InboxMessage& identity, Deadline deadline) {
+  if (auto ready = connection_->ready(deadline); !ready) return ready.error();
+  return store::inbox::find_receipt(*connection_, identity);
+}
+
+Result<InboxTraces> InboxOperations::find_traces(const InboxLookup& lookup, Deadline deadline) {
+  if (auto ready = connection_->ready(deadline); !ready) return ready.error();
+  return store::inbox::read_traces(*connection_, lookup);
+}
+
+Result<void> InboxOperations::transact(Deadline deadline, const Work& work) {
+  store::inbox::TransactionInbox tables(*connection_);
+  return connection_->write(deadline, [&] { return work(tables); });
+}
+
+}  // namespace postrider

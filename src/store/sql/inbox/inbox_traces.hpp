@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// `InboxTraceReader::find_traces` for every SQL database.
+/// `InboxOperations::find_traces` for every SQL database.
 
 #include "store/sql/connection.hpp"
 #include "values/inbox_lookup.hpp"

@@ -49,7 +49,7 @@ class SqlJobStore final : public JobStore {
     return {connection_->origin(), true, has_server(*connection_)};
   }
 
-  std::function<std::unique_ptr<SagaStore>()> transactions() override {
+  std::function<std::unique_ptr<Database>()> transactions() override {
     return [connection = connection_] { return make_saga_store(connection); };
   }
 

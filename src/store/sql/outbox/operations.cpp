@@ -2,9 +2,10 @@
 
 #include <utility>
 
+#include <postrider/operations.hpp>
+
 #include "store/common/durations_codec.hpp"
 #include "store/sql/audit.hpp"
-#include "store/sql/factories.hpp"
 #include "store/sql/outbox/counts.hpp"
 #include "store/sql/outbox/listing.hpp"
 #include "store/sql/rows.hpp"
@@ -58,194 +59,192 @@ struct DeadChange {
   }
 };
 
-class SqlOperations final : public Operations {
- public:
-  SqlOperations(SharedConnection reader, SharedConnection writer)
-      : reader_(std::move(reader)), writer_(std::move(writer)), random_(system_random()) {}
-
-  Result<Status> status(std::optional<Timestamp> now, Deadline deadline) override {
-    return count_status(*reader_, {now, std::nullopt}, deadline);
-  }
-  Result<Status> bounded_status(std::int64_t exact_rows, Deadline deadline) override {
-    return count_status(*reader_, {std::nullopt, exact_rows}, deadline);
-  }
-
-  Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
-                           Deadline deadline) override {
-    if (auto checked = check(filter); !checked) return checked.error();
-    return reader_->read_at(now, deadline,
-                            [&](Timestamp at) { return list_events(*reader_, filter, at); });
-  }
-
-  Result<std::optional<EventDetail>> event(const EventId& id, bool with_payload,
-                                           Deadline deadline) override {
-    return reader_->read(deadline, [&] { return show_event(*reader_, id, with_payload); });
-  }
-
-  Result<DeliveryPage> deliveries(const DeliveryFilter& filter, std::optional<Timestamp> now,
-                                  Deadline deadline) override {
-    if (auto checked = check(filter); !checked) return checked.error();
-    return reader_->read_at(now, deadline,
-                            [&](Timestamp at) { return list_deliveries(*reader_, filter, at); });
-  }
-
-  Result<std::vector<DeadLetter>> dead_letters(const DeadFilter& filter,
-                                               Deadline deadline) override {
-    if (auto checked = check_limit(*reader_, filter.limit); !checked) return checked.error();
-    return reader_->read(deadline, [&] { return find_dead(*reader_, filter); });
-  }
-
-  DeliveryIds dead_retry(const DeadFilter& filter, const Operator& who,
-                         std::optional<Timestamp> now, Deadline deadline) override {
-    return change_dead(filter, {true, who}, now, deadline);
-  }
-
-  DeliveryIds dead_retry_with(const RetryPolicy& policy, const DeadFilter& filter,
-                              const Operator& who, std::optional<Timestamp> now,
-                              Deadline deadline) override {
-    return change_dead(filter, {true, who, &policy}, now, deadline);
-  }
-
-  DeliveryIds dead_discard(const DeadFilter& filter, const Operator& who,
-                           std::optional<Timestamp> now, Deadline deadline) override {
-    return change_dead(filter, {false, who}, now, deadline);
-  }
-
-  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
-                                                 Deadline deadline) override {
-    return reader_->read(deadline, [&] {
-      auto rows = reader_->named("audit_list");
-      rows.bind(":below", below).bind(":limit", static_cast<std::int64_t>(limit));
-      return rows.all([](const Query& row) {
-        return AuditRecord{row.integer(0), row.time(1).value_or(Timestamp()),
-                           row.text(2),    row.text(3),
-                           row.text(4),    row.text(5),
-                           row.text(6)};
-      });
-    });
-  }
-
-  Result<void> record_in_audit(const std::string& action, const std::string& object,
-                               const Operator& who, std::optional<Timestamp> now,
-                               Deadline deadline) override {
-    const AuditLine line{who, action, object};
-    return writer_->write_at(now, deadline,
-                             [&](Timestamp at) { return write_audit(*writer_, line, at); });
-  }
-
-  Result<bool> route_pause(const std::string& route, const Operator& who,
-                           std::optional<Timestamp> now, Deadline deadline) override {
-    return change_route({who, "route_pause", route}, now, deadline, [&](Timestamp at) {
-      auto row = writer_->named("routes_pause");
-      row.bind(":route", route).bind(":kind", "paused").bind(":now", at);
-      return writer_->inserted_by(row.bind(":paused_by", who.name).bind(":reason", who.reason));
-    });
-  }
-
-  Result<bool> route_resume(const std::string& route, const Operator& who,
-                            std::optional<Timestamp> now, Deadline deadline) override {
-    return change_route({who, "route_resume", route}, now, deadline, [&](Timestamp at) {
-      auto paused = writer_->changed_by(writer_->named("routes_resume").bind(":route", route));
-      if (!paused) return paused;
-      auto throttled = writer_->changed_by(
-          writer_->named("throttles_end").bind(":route", route).bind(":now", at));
-      return !throttled || *throttled ? throttled : paused;
-    });
-  }
-
- private:
-  template <class Change>
-  Result<bool> change_route(const AuditLine& line, std::optional<Timestamp> now, Deadline deadline,
-                            Change change) {
-    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) -> Result<bool> {
-      auto changed = change(at);
-      // On SQLite, the generation of the only partition also counts changes of routes.
-      if (!changed || !*changed || writer_->dialect() != Dialect::sqlite) return changed;
-      if (auto bumped = writer_->named("partitions_bump").run(); !bumped) return bumped.error();
-      return true;
-    });
-  }
-
-  DeliveryIds change_dead(const DeadFilter& filter, const DeadChange& change,
-                          std::optional<Timestamp> now, Deadline deadline) {
-    if (auto checked = check_limit(*writer_, filter.limit); !checked) return checked.error();
-    return writer_->write(deadline, [&]() -> DeliveryIds {
-      // A settle locks these rows first, too. So none runs from here on, and the rows that are
-      // found are the rows that are changed.
-      if (auto locked = writer_->named("partitions_lock").run_queued(); !locked)
-        return locked.error();
-      const auto at = writer_->now(now);
-      if (!at) return at.error();
-      const auto letters = find_dead(*writer_, filter);
-      if (!letters) return letters.error();
-      std::vector<Uuid> ids;
-      for (const auto& letter : *letters)
-        ids.push_back(letter.delivery.id.value());
-      auto changed = writer_->dialect() == Dialect::postgres ? change_at_once(ids, change, *at)
-                                                             : change_each(ids, change, *at);
-      if (!changed || changed->empty() || change.who.filter.empty()) return changed;
-      const AuditLine summary{change.who, change.action(), change.who.filter,
-                              fmt::format("{} dead letters", changed->size())};
-      if (auto written = write_audit(*writer_, summary, *at); !written) return written.error();
-      return changed;
-    });
-  }
-
-  /// One statement changes the rows, tells their relays and writes the audit.
-  DeliveryIds change_at_once(const std::vector<Uuid>& ids, const DeadChange& change,
-                             Timestamp now) {
-    auto rows = writer_->named(change.retry ? "deliveries_retry_all" : "deliveries_discard_all");
-    rows.bind_ids(":ids", ids).bind(":partition_count", writer_->partitions()).bind(":now", now);
-    change.bind_policy(rows.bind(":who", change.who.name).bind(":reason", change.who.reason));
-    return rows.all([](const Query& row) { return id_in<DeliveryId>(row, 0).value(); });
-  }
-
-  DeliveryIds change_each(const std::vector<Uuid>& ids, const DeadChange& change, Timestamp now) {
-    std::vector<Uuid> new_ids;
-    Result<void> superseded;
-    const auto bind = [&](AnyQuery& row, std::size_t i) {
-      row.bind_id(":id", ids[i]).bind(":now", now);
-      if (!change.retry || !superseded) return;
-      // The old row goes first: only one row of an event and route is the current one.
-      superseded = writer_->named("deliveries_supersede").bind_id(":id", ids[i]).run_queued();
-      change.bind_policy(row.bind_id(":new_id", new_ids.emplace_back(ids_.next())));
-    };
-    std::vector<DeliveryId> changed;
-    std::vector<AuditLine> lines;
-    const auto read = [&](Query& row, std::size_t i) -> Result<void> {
-      const auto found = superseded ? writer_->changed_by(row) : superseded.error();
-      if (!found) return found.error();
-      if (!*found) return {};
-      changed.emplace_back(change.retry ? new_ids[i] : ids[i]);
-      lines.push_back({change.who, change.action(), ids[i].to_string(),
-                       change.retry ? new_ids[i].to_string() : ""});
-      return {};
-    };
-    const auto* statement = change.retry ? "deliveries_insert_generation" : "deliveries_discard";
-    if (auto done = writer_->run_each(statement, ids.size(), bind, read); !done)
-      return done.error();
-    for (const auto& line : lines) {
-      if (auto written = write_audit(*writer_, line, now); !written) return written.error();
-    }
-    if (changed.empty()) return changed;
-    auto bump = writer_->named("partitions_bump");
-    if (bump.has(":ids")) {
-      bump.bind_ids(":ids", uuids_of(changed)).bind(":partition_count", writer_->partitions());
-    }
-    if (auto bumped = bump.run_queued(); !bumped) return bumped.error();
-    return changed;
-  }
-
-  SharedConnection reader_;
-  SharedConnection writer_;
-  std::unique_ptr<Random> random_;
-  IdGenerator ids_{system_clock(), *random_};
-};
-
-}  // namespace
-
-std::unique_ptr<Operations> make_operations(SharedConnection reader, SharedConnection writer) {
-  return std::make_unique<SqlOperations>(std::move(reader), std::move(writer));
+template <class Change>
+Result<bool> change_route_state(Connection& connection, const AuditLine& line,
+                                std::optional<Timestamp> now, Deadline deadline, Change change) {
+  return change_with_audit(connection, line, now, deadline, [&](Timestamp at) -> Result<bool> {
+    auto changed = change(at);
+    // On SQLite, the generation of the only partition also counts changes of routes.
+    if (!changed || !*changed || connection.dialect() != Dialect::sqlite) return changed;
+    if (auto bumped = connection.named("partitions_bump").run(); !bumped) return bumped.error();
+    return true;
+  });
 }
 
+/// One statement changes the rows, tells their relays and writes the audit.
+DeliveryIds change_at_once(Connection& connection, const std::vector<Uuid>& ids,
+                           const DeadChange& change, Timestamp now) {
+  auto rows = connection.named(change.retry ? "deliveries_retry_all" : "deliveries_discard_all");
+  rows.bind_ids(":ids", ids).bind(":partition_count", connection.partitions()).bind(":now", now);
+  change.bind_policy(rows.bind(":who", change.who.name).bind(":reason", change.who.reason));
+  return rows.all([](const Query& row) { return id_in<DeliveryId>(row, 0).value(); });
+}
+
+DeliveryIds change_each(Connection& connection, IdGenerator& generator,
+                        const std::vector<Uuid>& ids, const DeadChange& change, Timestamp now) {
+  std::vector<Uuid> new_ids;
+  Result<void> superseded;
+  const auto bind = [&](AnyQuery& row, std::size_t i) {
+    row.bind_id(":id", ids[i]).bind(":now", now);
+    if (!change.retry || !superseded) return;
+    // The old row goes first: only one row of an event and route is the current one.
+    superseded = connection.named("deliveries_supersede").bind_id(":id", ids[i]).run_queued();
+    change.bind_policy(row.bind_id(":new_id", new_ids.emplace_back(generator.next())));
+  };
+  std::vector<DeliveryId> changed;
+  std::vector<AuditLine> lines;
+  const auto read = [&](Query& row, std::size_t i) -> Result<void> {
+    const auto found = superseded ? connection.changed_by(row) : superseded.error();
+    if (!found) return found.error();
+    if (!*found) return {};
+    changed.emplace_back(change.retry ? new_ids[i] : ids[i]);
+    lines.push_back({change.who, change.action(), ids[i].to_string(),
+                     change.retry ? new_ids[i].to_string() : ""});
+    return {};
+  };
+  const auto* statement = change.retry ? "deliveries_insert_generation" : "deliveries_discard";
+  if (auto done = connection.run_each(statement, ids.size(), bind, read); !done)
+    return done.error();
+  for (const auto& line : lines) {
+    if (auto written = write_audit(connection, line, now); !written) return written.error();
+  }
+  if (changed.empty()) return changed;
+  auto bump = connection.named("partitions_bump");
+  if (bump.has(":ids")) {
+    bump.bind_ids(":ids", uuids_of(changed)).bind(":partition_count", connection.partitions());
+  }
+  if (auto bumped = bump.run_queued(); !bumped) return bumped.error();
+  return changed;
+}
+
+DeliveryIds change_dead(Connection& connection, IdGenerator& generator, const DeadFilter& filter,
+                        const DeadChange& change, std::optional<Timestamp> now, Deadline deadline) {
+  if (auto checked = check_limit(connection, filter.limit); !checked) return checked.error();
+  return connection.write(deadline, [&]() -> DeliveryIds {
+    // A settle locks these rows first, too. So none runs from here on, and the rows that are
+    // found are the rows that are changed.
+    if (auto locked = connection.named("partitions_lock").run_queued(); !locked)
+      return locked.error();
+    const auto at = connection.now(now);
+    if (!at) return at.error();
+    const auto letters = find_dead(connection, filter);
+    if (!letters) return letters.error();
+    std::vector<Uuid> ids;
+    for (const auto& letter : *letters)
+      ids.push_back(letter.delivery.id.value());
+    auto changed = connection.dialect() == Dialect::postgres
+                       ? change_at_once(connection, ids, change, *at)
+                       : change_each(connection, generator, ids, change, *at);
+    if (!changed || changed->empty() || change.who.filter.empty()) return changed;
+    const AuditLine summary{change.who, change.action(), change.who.filter,
+                            fmt::format("{} dead letters", changed->size())};
+    if (auto written = write_audit(connection, summary, *at); !written) return written.error();
+    return changed;
+  });
+}
+
+}  // namespace
 }  // namespace postrider::store
+
+namespace postrider {
+
+Result<Status> Operations::status(std::optional<Timestamp> now, Deadline deadline) {
+  return store::count_status(*reader_, {now, std::nullopt}, deadline);
+}
+
+Result<Status> Operations::bounded_status(std::int64_t exact_rows, Deadline deadline) {
+  return store::count_status(*reader_, {std::nullopt, exact_rows}, deadline);
+}
+
+Result<EventPage> Operations::events(const EventFilter& filter, std::optional<Timestamp> now,
+                                     Deadline deadline) {
+  if (auto checked = check(filter); !checked) return checked.error();
+  return reader_->read_at(now, deadline,
+                          [&](Timestamp at) { return store::list_events(*reader_, filter, at); });
+}
+
+Result<std::optional<EventDetail>> Operations::event(const EventId& id, bool with_payload,
+                                                     Deadline deadline) {
+  return reader_->read(deadline, [&] { return store::show_event(*reader_, id, with_payload); });
+}
+
+Result<DeliveryPage> Operations::deliveries(const DeliveryFilter& filter,
+                                            std::optional<Timestamp> now, Deadline deadline) {
+  if (auto checked = check(filter); !checked) return checked.error();
+  return reader_->read_at(
+      now, deadline, [&](Timestamp at) { return store::list_deliveries(*reader_, filter, at); });
+}
+
+Result<std::vector<DeadLetter>> Operations::dead_letters(const DeadFilter& filter,
+                                                         Deadline deadline) {
+  if (auto checked = store::check_limit(*reader_, filter.limit); !checked) return checked.error();
+  return reader_->read(deadline, [&] { return store::find_dead(*reader_, filter); });
+}
+
+Result<std::vector<DeliveryId>> Operations::dead_retry(const DeadFilter& filter,
+                                                       const Operator& who,
+                                                       std::optional<Timestamp> now,
+                                                       Deadline deadline) {
+  return store::change_dead(*writer_, ids_, filter, {true, who}, now, deadline);
+}
+
+Result<std::vector<DeliveryId>> Operations::dead_retry_with(const RetryPolicy& policy,
+                                                            const DeadFilter& filter,
+                                                            const Operator& who,
+                                                            std::optional<Timestamp> now,
+                                                            Deadline deadline) {
+  return store::change_dead(*writer_, ids_, filter, {true, who, &policy}, now, deadline);
+}
+
+Result<std::vector<DeliveryId>> Operations::dead_discard(const DeadFilter& filter,
+                                                         const Operator& who,
+                                                         std::optional<Timestamp> now,
+                                                         Deadline deadline) {
+  return store::change_dead(*writer_, ids_, filter, {false, who}, now, deadline);
+}
+
+Result<std::vector<AuditRecord>> Operations::audit_records(std::int64_t below, std::size_t limit,
+                                                           Deadline deadline) {
+  return reader_->read(deadline, [&] {
+    auto rows = reader_->named("audit_list");
+    rows.bind(":below", below).bind(":limit", static_cast<std::int64_t>(limit));
+    return rows.all([](const store::Query& row) {
+      return AuditRecord{row.integer(0), row.time(1).value_or(Timestamp()),
+                         row.text(2),    row.text(3),
+                         row.text(4),    row.text(5),
+                         row.text(6)};
+    });
+  });
+}
+
+Result<void> Operations::record_in_audit(const std::string& action, const std::string& object,
+                                         const Operator& who, std::optional<Timestamp> now,
+                                         Deadline deadline) {
+  const store::AuditLine line{who, action, object};
+  return writer_->write_at(now, deadline,
+                           [&](Timestamp at) { return store::write_audit(*writer_, line, at); });
+}
+
+Result<bool> Operations::route_pause(const std::string& route, const Operator& who,
+                                     std::optional<Timestamp> now, Deadline deadline) {
+  return store::change_route_state(
+      *writer_, {who, "route_pause", route}, now, deadline, [&](Timestamp at) {
+        auto row = writer_->named("routes_pause");
+        row.bind(":route", route).bind(":kind", "paused").bind(":now", at);
+        return writer_->inserted_by(row.bind(":paused_by", who.name).bind(":reason", who.reason));
+      });
+}
+
+Result<bool> Operations::route_resume(const std::string& route, const Operator& who,
+                                      std::optional<Timestamp> now, Deadline deadline) {
+  return store::change_route_state(
+      *writer_, {who, "route_resume", route}, now, deadline, [&](Timestamp at) {
+        auto paused = writer_->changed_by(writer_->named("routes_resume").bind(":route", route));
+        if (!paused) return paused;
+        auto throttled = writer_->changed_by(
+            writer_->named("throttles_end").bind(":route", route).bind(":now", at));
+        return !throttled || *throttled ? throttled : paused;
+      });
+}
+
+}  // namespace postrider

@@ -53,7 +53,6 @@ InboxStoreFactory sqlite_inbox_store(Connect<sqlite3> connect, EventHandler<sqli
 }
 
 SagaTransaction::SagaTransaction(sqlite3* database, const SchemaNames& names)
-    : connection_(database),
-      owned_(store::make_sql_session(std::make_unique<BorrowedSqlite>(database, names))) {}
+    : connection_(database), owned_(std::make_shared<BorrowedSqlite>(database, names)) {}
 
 }  // namespace postrider

@@ -5,10 +5,9 @@
 #include <thread>
 #include <utility>
 
-#include <postrider/store/sqlite_scaling.hpp>
-
 #include "base/system.hpp"
 #include "store/common/wakeup_reporter.hpp"
+#include "store/sql/sqlite_scaling.hpp"
 #include "store/sqlite/connection/sqlite_commit_watch.hpp"
 #include "store/sqlite/connection/sqlite_connection.hpp"
 

@@ -1,10 +1,9 @@
 #include <gmock/gmock.h>
 
-#include <postrider/runner/http.hpp>
-
 #include "base/http_url.hpp"
 #include "features/jobs/runners/runner_kit.hpp"
 #include "features/jobs/runners/scripted_endpoint.hpp"
+#include "runner/common/http_runner.hpp"
 #include "runner/http/http_verdict.hpp"
 #include "support/servers/http_endpoint.hpp"
 #include "support/servers/loopback.hpp"

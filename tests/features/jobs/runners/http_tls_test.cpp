@@ -4,9 +4,8 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/runner/http.hpp>
-
 #include "features/jobs/runners/runner_kit.hpp"
+#include "runner/common/http_runner.hpp"
 #include "support/patience.hpp"
 #include "support/servers/child_process.hpp"
 #include "support/servers/loopback.hpp"

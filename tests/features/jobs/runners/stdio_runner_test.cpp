@@ -9,9 +9,8 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/runner/stdio.hpp>
-
 #include "features/jobs/runners/runner_kit.hpp"
+#include "runner/stdio/stdio_runner.hpp"
 #include "support/patience.hpp"
 #include "support/run/run_marks.hpp"
 #include "support/servers/loopback.hpp"

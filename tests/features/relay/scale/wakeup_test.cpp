@@ -3,10 +3,9 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/store/postgres_scaling.hpp>
-#include <postrider/store/sqlite_scaling.hpp>
-
 #include "features/relay/scale/deployment.hpp"
+#include "store/sql/postgres_scaling.hpp"
+#include "store/sql/sqlite_scaling.hpp"
 #include "support/patience.hpp"
 
 namespace postrider::testing {

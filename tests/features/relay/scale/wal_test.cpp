@@ -10,9 +10,8 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/store/postgres_scaling.hpp>
-
 #include "features/relay/scale/deployment.hpp"
+#include "store/sql/postgres_scaling.hpp"
 #include "support/patience.hpp"
 #include "support/servers/chaos_proxy.hpp"
 

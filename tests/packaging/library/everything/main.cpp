@@ -16,7 +16,6 @@
 #include <postrider/publisher/redis.hpp>
 #include <postrider/relay.hpp>
 #include <postrider/runner/exec.hpp>
-#include <postrider/runner/http.hpp>
 #include <postrider/runner/process.hpp>
 #include <postrider/runner/thread.hpp>
 #include <postrider/store/mariadb.hpp>
@@ -116,9 +115,6 @@ int main() {
   postrider::ExecOptions command;
   command.command = {"true"};
   made += postrider::make_exec_runner(command) != nullptr ? 1 : 0;
-  postrider::HttpRunnerOptions endpoint;
-  endpoint.url = "http://127.0.0.1:1/";
-  made += postrider::make_http_runner(endpoint) != nullptr ? 1 : 0;
 #endif
   std::cout << made << " parts\n";
   return made >= 2 ? 0 : 1;

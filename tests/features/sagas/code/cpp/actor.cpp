@@ -8,6 +8,7 @@
 #include "clients/cpp/connections.hpp"
 #include "features/sagas/code/cpp/director.hpp"
 #include "features/sagas/code/cpp/requests.hpp"
+#include "store/sql/connection.hpp"
 
 namespace actor {
 namespace {

@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "clients/cpp/connections.hpp"
+#include "store/sql/connection.hpp"
 
 namespace actor {
 namespace {
@@ -33,7 +34,7 @@ class FaultyConnection final : public postrider::AppConnection {
         FaultyTransaction handle{tx};
         if (!work(&handle, tx)) throw RolledBack();
         // On MySQL, a step's savepoint has replaced the one of that name which `transact` expects.
-        if (tx.session().dialect() == postrider::SqlDialect::mariadb)
+        if (tx.session().sql_dialect() == postrider::SqlDialect::mariadb)
           static_cast<void>(
               tx.session().run({"guard", "SAVEPOINT postrider_handler", {}, {}}).value());
         fault = ask({{"ask", "commit"}});

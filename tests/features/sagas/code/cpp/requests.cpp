@@ -8,6 +8,7 @@
 #include <postrider/saga/client.hpp>
 
 #include "clients/cpp/connections.hpp"
+#include "store/sql/connection.hpp"
 
 namespace actor {
 namespace {
@@ -78,7 +79,7 @@ json respond_on(Connection& connection, const json& request) {
   if (request["op"] == "wait") return {{"result", respond(connection.tx(), request)}};
   json response;
   if (request.contains("collected")) {
-    Statements statements(connection.tx().session().dialect());
+    Statements statements(connection.tx().session().sql_dialect());
     respond({statements, outbox_options()}, request);
     for (const auto& each : statements)
       response["result"].push_back(json::array({each.sql, each.values}));

@@ -9,9 +9,10 @@
 #include <string>
 #include <vector>
 
-#include <postrider/event_source.hpp>
 #include <postrider/roster.hpp>
 #include <postrider/store/postgres.hpp>
+
+#include "values/event_source.hpp"
 
 namespace postrider {
 

@@ -8,8 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -17,6 +19,8 @@
 #include <postrider/operations.hpp>
 #include <postrider/receiver_values.hpp>
 #include <postrider/result.hpp>
+
+#include "values/inbox_lookup.hpp"
 
 namespace postrider {
 
@@ -41,39 +45,36 @@ struct InboxFilter {
 
 class InboxOperations {
  public:
-  virtual ~InboxOperations() = default;
+  /// Use a factory of postrider/store/, such as `make_sqlite_inbox_operations`.
+  explicit InboxOperations(std::shared_ptr<store::Connection> connection)
+      : connection_(std::move(connection)) {}
 
-  virtual Result<std::vector<InboxBacklog>> backlog(Deadline deadline) = 0;
+  Result<std::vector<InboxBacklog>> backlog(Deadline deadline);
   /// Order: by id, which is the order of arrival.
-  virtual Result<std::vector<InboxEntry>> list(const InboxFilter& filter, Deadline deadline) = 0;
+  Result<std::vector<InboxEntry>> list(const InboxFilter& filter, Deadline deadline);
   /// Errors: `not_found`, here and below.
-  virtual Result<StoredMessage> get(std::int64_t id, Deadline deadline) = 0;
+  Result<StoredMessage> get(std::int64_t id, Deadline deadline);
 
   /// Makes a message due now, with all its attempts. If the version check stopped it, that check
   /// is waived.
-  virtual Result<void> retry(std::int64_t id, const Operator& who, Deadline deadline) = 0;
+  Result<void> retry(std::int64_t id, const Operator& who, Deadline deadline);
   /// Deletes a dead letter and counts it as processed: its line goes on, the next version is
   /// expected, and a later copy is a duplicate. Errors: `invalid_argument` when it is pending.
-  virtual Result<void> discard(std::int64_t id, const Operator& who, Deadline deadline) = 0;
+  Result<void> discard(std::int64_t id, const Operator& who, Deadline deadline);
 
-  // The next two serve a receiver whose handler runs in another process. They write no audit.
+  // The next three serve a receiver whose handler runs in another process. They write no audit.
 
   /// Returns whether the message has a receipt. Errors: `other_content` if its hash differs.
-  virtual Result<bool> has_receipt(const InboxMessage& /*identity*/, Deadline /*deadline*/) {
-    return cannot_receive();
-  }
+  Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline);
+  /// Opens no transaction and takes no lock.
+  Result<InboxTraces> find_traces(const InboxLookup& lookup, Deadline deadline);
   using Work = std::function<Result<void>(InboxStore&)>;
   /// Runs `work` in one transaction, which its error rolls back. After a deadlock it may run again.
   /// The store that it gets has no handler, and leaves the transaction to this function.
-  virtual Result<void> transact(Deadline /*deadline*/, const Work& /*work*/) {
-    return cannot_receive();
-  }
+  Result<void> transact(Deadline deadline, const Work& work);
 
  private:
-  static Error cannot_receive() {
-    return {ErrorCode::unsupported, Disposition::stop,
-            "this store cannot receive messages. Use PostgreSQL, MariaDB or SQLite.", "inbox", ""};
-  }
+  std::shared_ptr<store::Connection> connection_;
 };
 
 }  // namespace postrider

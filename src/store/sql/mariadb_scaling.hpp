@@ -4,8 +4,9 @@
 
 #include <memory>
 
-#include <postrider/event_source.hpp>
 #include <postrider/store/mariadb.hpp>
+
+#include "values/event_source.hpp"
 
 namespace postrider {
 
