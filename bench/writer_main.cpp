@@ -112,7 +112,7 @@ class Writer {
   std::unique_ptr<PGconn, decltype(&PQfinish)> connection_;
   By by_;
   PostgresOutbox outbox_;
-  std::unique_ptr<PostgresDriver> driver_ = make_preparing_driver(connection_.get());
+  std::unique_ptr<SqlDriver> driver_ = make_preparing_driver(connection_.get());
   std::minstd_rand chance_{std::random_device()()};
   std::string payload_ = "{\"text\":\"" + std::string(payload_bytes - 11, 'x') + "\"}";
 };

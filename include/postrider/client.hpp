@@ -50,7 +50,7 @@ class LentHandle;
 /// Without options, a handle that an `App` has passed to this thread uses that app's tables. So
 /// does a subtransaction of it.
 ///
-/// Requires: the connection is set up as its database's outbox says, such as `SqliteOutbox`.
+/// Requires: the connection is set up as its database's header says, such as postrider/sqlite.hpp.
 /// Ownership: borrows the connection, and must be destroyed before that is closed. It never begins
 /// or ends a transaction.
 class Transaction {
@@ -120,7 +120,8 @@ struct AddOptions {
   std::string idempotency_scope = "default";
 };
 
-/// Writes an event, which is published if the transaction commits.
+/// Writes an event, which is published if the transaction commits. The events of one aggregate
+/// leave in the order in which their transactions commit.
 ///
 /// Blocking: until other open transactions with the same aggregate or idempotency key have ended.
 /// Errors: `already_exists` if the id or the aggregate's version is taken.

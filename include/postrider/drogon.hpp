@@ -35,7 +35,7 @@
 #include <drogon/utils/coroutine.h>
 
 #include <postrider/app.hpp>
-#include <postrider/postgres_driver.hpp>
+#include <postrider/libpq.hpp>
 
 namespace postrider {
 

@@ -7,24 +7,20 @@
 /// one of two deliveries through; the other finds the receipt.
 ///
 ///     BEGIN
-///       process(…, handler)     insert (consumer, source, message id)
-///         inserted              → handler writes the effect        → processed
-///         was there             → handler is not called            → duplicate
+///       claim(…)                insert (consumer, source, message id)
+///         inserted              → write the effect                 → processed
+///         was there             → skip the effect                  → duplicate
 ///         was there, other hash → error `conflict`
 ///     COMMIT, then acknowledge; after an error: ROLLBACK and do not acknowledge
 ///
 /// A process that dies before the commit leaves neither receipt nor effect, so the redelivery does
 /// it; one that dies behind it leaves both, so the redelivery is a duplicate.
 ///
-/// `SqliteInbox` stands in postrider/sqlite.hpp, `PostgresInbox` in postrider/libpq.hpp,
-/// `PqxxInbox` in postrider/pqxx.hpp.
+/// `claim` of postrider/client.hpp writes the receipt.
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
-#include <type_traits>
-#include <utility>
 
 #include <postrider/content_hash.hpp>
 #include <postrider/result.hpp>
@@ -53,33 +49,5 @@ enum class InboxResult : std::uint8_t {
 /// The error of a message id that comes with other content than before: somebody reuses ids, or a
 /// message was changed on its way. Set it aside for a person; never acknowledge it away.
 [[nodiscard]] Error other_content(std::string_view origin);
-
-/// Claims with `inbox` and calls the handler when the claim was the first: with the handle, or
-/// without arguments. It may return nothing or a `Result<void>`.
-///
-/// Errors: those of the claim, and the handler's. After any error, and when the handler throws,
-///   which goes on to the caller, the caller rolls its transaction back.
-template <class Inbox, class Handle, class Handler>
-Result<InboxResult> process_in(const Inbox& inbox, Handle&& handle, const InboxMessage& message,
-                               Handler&& handler) {
-  auto claimed = inbox.claim(handle, message);
-  if (!claimed || *claimed == InboxResult::duplicate) return claimed;
-  const auto call = [&]() -> decltype(auto) {
-    if constexpr (std::is_invocable_v<Handler, Handle>) {
-      return std::invoke(std::forward<Handler>(handler), handle);
-    } else {
-      return std::invoke(std::forward<Handler>(handler));
-    }
-  };
-  using Returned = std::invoke_result_t<decltype(call)>;
-  static_assert(std::is_void_v<Returned> || std::is_same_v<Returned, Result<void>>,
-                "a handler of the inbox returns nothing or a postrider::Result<void>");
-  if constexpr (std::is_void_v<Returned>) {
-    call();
-  } else {
-    if (auto handled = call(); !handled) return std::move(handled).error();
-  }
-  return claimed;
-}
 
 }  // namespace postrider

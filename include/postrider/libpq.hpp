@@ -3,10 +3,9 @@
 /// For applications on PostgreSQL with libpq: events and receipts inside a transaction of their own
 /// `PGconn*` (`pg_conn*` to the compiler).
 ///
-///     postrider::PostgresOutbox outbox;
-///     auto placed = postrider::transaction(connection, [&]() -> postrider::Result<…> {
+///     auto placed = postrider::transaction(connection, [&] {
 ///       … INSERT INTO orders …
-///       return outbox.add(connection, event);
+///       return postrider::add(connection, event);
 ///     });
 ///     if (!placed && placed.error().code == postrider::ErrorCode::commit_unknown) {
 ///       … connect again, then ask: resolve_commit(connection, *commit_ticket(placed.error()))
@@ -15,88 +14,45 @@
 /// Ownership: a connection is borrowed for the length of the call; nothing is left prepared on it.
 /// Blocking: calls wait for the server as PQexec does. A connection with `tcp_user_timeout` does
 ///   not wait for ever when the network is gone.
-/// Thread safety: `PostgresOutbox` may be shared by threads that each have a connection of their
-/// own.
+/// Errors: after `conflict` (deadlock, serialization failure) and `busy` (lock timeout), roll back
+///   and repeat the whole transaction. A call is `invalid_argument` while a command runs on the
+///   connection or in pipeline mode, and `unsupported` when `client_encoding` is not UTF8.
+/// Cost: an event takes one round trip, or two with an idempotency key.
 
 #include <cstdint>
 #include <memory>
-#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
-#include <vector>
 
-#include <postrider/inbox.hpp>
-#include <postrider/outbox.hpp>
-#include <postrider/postgres_driver.hpp>
+#include <postrider/sql_driver.hpp>
 #include <postrider/transaction.hpp>
 
 struct pg_conn;
 
 namespace postrider {
 
-/// A driver that prepares each statement on `connection` when it first runs it, which spares the
-/// server parsing and planning. Keep one beside each connection and pass it in its place:
+/// A driver that prepares the statements that write on `connection` when it first runs them, which
+/// spares the server parsing and planning. Keep one beside each connection and pass it instead:
 ///
 ///     const auto driver = postrider::make_preparing_driver(connection);
-///     outbox.add(*driver, event);
+///     postrider::add(*driver, event);
 ///
 /// Requires: the session keeps its prepared statements, so no pooler in transaction mode. After
 ///   `DISCARD ALL` or `PQreset` one call fails, and the next transaction prepares anew.
 /// Ownership: borrows the connection; what was prepared stays until the session ends.
 /// Thread safety: that of the connection.
-[[nodiscard]] std::unique_ptr<PostgresDriver> make_preparing_driver(pg_conn* connection);
+[[nodiscard]] std::unique_ptr<SqlDriver> make_preparing_driver(pg_conn* connection);
 
-/// Writes events. The contract stands at `Outbox`.
-///
-/// Errors: besides, `conflict` (deadlock, serialization failure) and `busy` (lock timeout): roll
-///   back and repeat the whole transaction. `invalid_argument` when a command still runs on the
-///   connection or it is in pipeline mode; `unsupported` when `client_encoding` is not UTF8.
-/// Cost: one round trip, two with a key or with several aggregates.
-class PostgresOutbox {
- public:
-  explicit PostgresOutbox(OutboxOptions options = {});
-  ~PostgresOutbox();
-  PostgresOutbox(PostgresOutbox&&) noexcept;
-  PostgresOutbox& operator=(PostgresOutbox&&) noexcept;
+using PostgresOutbox = OutboxWriter;
 
-  Result<EventId> add(pg_conn* connection, const NewEvent& event) const;
-  Result<EventId> add(pg_conn* connection, const NewEvent& event, const IdempotencyKey& key) const;
-  Result<std::vector<EventId>> add_all(pg_conn* connection, std::span<const NewEvent> events) const;
+/// The error that a SQLSTATE stands for, for a `SqlDriver`. An empty one means that the connection
+/// was lost. `constraint` and `server_message` may be empty; neither may hold a value of a row.
+[[nodiscard]] Error postgres_error(std::string_view sqlstate, std::string_view server_message,
+                                   std::string_view constraint, std::string_view doing);
 
-  /// The same through another driver.
-  Result<EventId> add(PostgresDriver& driver, const NewEvent& event) const;
-  Result<EventId> add(PostgresDriver& driver, const NewEvent& event,
-                      const IdempotencyKey& key) const;
-  Result<std::vector<EventId>> add_all(PostgresDriver& driver,
-                                       std::span<const NewEvent> events) const;
-
- private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
-};
-
-/// Receipts of messages. The contract stands in postrider/inbox.hpp, the errors at
-/// `PostgresOutbox`.
-///
-/// Blocking: until an open transaction that has recorded the same message has ended.
-/// Thread safety: any thread, each with a connection of its own.
-class PostgresInbox {
- public:
-  explicit PostgresInbox(SchemaNames names = {}) : names_(std::move(names)) {}
-
-  /// Records the message: `processed` when the effect is now to be written, in this transaction.
-  Result<InboxResult> claim(pg_conn* connection, const InboxMessage& message) const;
-  Result<InboxResult> claim(PostgresDriver& driver, const InboxMessage& message) const;
-
-  template <class Handler>
-  Result<InboxResult> process(pg_conn* connection, const InboxMessage& message,
-                              Handler&& handler) const {
-    return process_in(*this, connection, message, std::forward<Handler>(handler));
-  }
-
- private:
-  SchemaNames names_;
-};
+/// Whether text travels unchanged in this client encoding. Errors: `unsupported`.
+[[nodiscard]] Result<void> check_client_encoding(std::string_view encoding);
 
 /// What identifies a transaction after its connection is gone.
 struct CommitTicket {
@@ -164,19 +120,6 @@ class PostgresTransaction {
 template <class Work>
 auto transaction(pg_conn* connection, Work&& work) {
   return complete_transaction(PostgresTransaction::begin(connection), std::forward<Work>(work));
-}
-
-/// Runs `work(Outbox&)` in a transaction.
-template <class Work>
-auto unit_of_work(pg_conn* connection, const PostgresOutbox& outbox, Work&& work) {
-  return complete_unit(PostgresTransaction::begin(connection), BoundOutbox(outbox, connection),
-                       std::forward<Work>(work));
-}
-
-/// The same with default options.
-template <class Work>
-auto unit_of_work(pg_conn* connection, Work&& work) {
-  return unit_of_work(connection, PostgresOutbox(), std::forward<Work>(work));
 }
 
 }  // namespace postrider

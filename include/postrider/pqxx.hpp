@@ -8,18 +8,15 @@
 ///     postrider::add(tx, OrderPlaced{17});
 ///     tx.commit();
 ///
-/// `PqxxOutbox` and `PqxxInbox` return their errors instead of throwing them.
 /// Cost: each call has one more round trip than with libpq, which checks the transaction.
 ///
 /// Header-only and compiled by its user alone, so that Postrider itself does not depend on libpqxx.
 /// Exceptions: what libpqxx throws is turned into an `Error`.
-/// Thread safety: as `PostgresOutbox`.
 
 #include <charconv>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,14 +29,10 @@
 
 #include <postrider/client.hpp>
 #include <postrider/libpq.hpp>
-#include <postrider/outbox.hpp>
-#include <postrider/postgres_driver.hpp>
 
 namespace postrider {
 
 namespace pqxx_parts {
-
-enum class Format : bool { text, binary };
 
 /// libpqxx 7.10.1 throws for a command without a count, such as SET. It also declares the function
 /// pure, so Clang would leave out the handler around a direct call.
@@ -54,23 +47,13 @@ inline std::int64_t affected_rows(const pqxx::result& result) {
 
 /// Each major version passes a list of parameters in its own way.
 inline pqxx::result execute(pqxx::transaction_base& transaction, const std::string& sql,
-                            const std::vector<std::string>& values, Format format) {
+                            const std::vector<std::string>& values) {
 #if PQXX_VERSION_MAJOR * 100 + PQXX_VERSION_MINOR < 706
-  if (format == Format::text)
-    return transaction.exec_params(sql, pqxx::prepare::make_dynamic_params(values));
-  std::vector<pqxx::binarystring> bytes;
-  for (const auto& value : values)
-    bytes.emplace_back(value.data(), value.size());
-  return transaction.exec_params(sql, pqxx::prepare::make_dynamic_params(bytes));
+  return transaction.exec_params(sql, pqxx::prepare::make_dynamic_params(values));
 #else
   pqxx::params parameters;
-  for (const auto& value : values) {
-    if (format == Format::text) {
-      parameters.append(pqxx::zview(value));
-    } else {
-      parameters.append(pqxx::binary_cast(value));
-    }
-  }
+  for (const auto& value : values)
+    parameters.append(pqxx::zview(value));
 #if PQXX_VERSION_MAJOR * 100 + PQXX_VERSION_MINOR < 710
   return transaction.exec_params(sql, parameters);
 #else
@@ -107,10 +90,14 @@ Result<T> guarded(std::string_view doing, Call call) {
 }  // namespace pqxx_parts
 
 /// A transaction of libpqxx as a driver. Ownership: borrows the transaction.
-class PqxxDriver final : public PostgresDriver {
+///
+/// Requires: `DateStyle` and `bytea_output` have their defaults. Reading a time or bytes is
+/// `unsupported` otherwise.
+class PqxxSqlDriver final : public SqlDriver {
  public:
-  explicit PqxxDriver(pqxx::transaction_base& transaction) : transaction_(&transaction) {}
+  explicit PqxxSqlDriver(pqxx::transaction_base& transaction) : transaction_(&transaction) {}
 
+  [[nodiscard]] SqlDialect dialect() const override { return SqlDialect::postgres; }
   Result<void> check_transaction() override {
     if (dynamic_cast<pqxx::nontransaction*>(transaction_) != nullptr) {
       return Error{ErrorCode::no_transaction, Disposition::reject,
@@ -125,48 +112,9 @@ class PqxxDriver final : public PostgresDriver {
     });
   }
 
-  Result<PostgresAnswer> run(const PostgresCall& call) override {
-    return pqxx_parts::guarded<PostgresAnswer>(call.name, [&]() -> Result<PostgresAnswer> {
-      return read(pqxx_parts::execute(*transaction_, call.sql, call.parameters,
-                                      pqxx_parts::Format::binary));
-    });
-  }
-
- private:
-  static PostgresAnswer read(const pqxx::result& result) {
-    PostgresAnswer answer;
-    answer.affected = pqxx_parts::affected_rows(result);
-    if (result.empty()) return answer;
-    for (const auto& field : result.front()) {
-      if (field.is_null()) {
-        answer.first_row.emplace_back(std::nullopt);
-      } else {
-        answer.first_row.emplace_back(std::string(field.c_str(), field.size()));
-      }
-    }
-    return answer;
-  }
-
-  pqxx::transaction_base* transaction_;
-};
-
-/// The same for postrider/client.hpp.
-///
-/// Requires: `DateStyle` and `bytea_output` have their defaults. Reading a time or bytes is
-/// `unsupported` otherwise.
-class PqxxSqlDriver final : public SqlDriver {
- public:
-  explicit PqxxSqlDriver(pqxx::transaction_base& transaction) : transaction_(&transaction) {}
-
-  [[nodiscard]] SqlDialect dialect() const override { return SqlDialect::postgres; }
-  Result<void> check_transaction() override {
-    return PqxxDriver(*transaction_).check_transaction();
-  }
-
   Result<SqlTextRows> run(const SqlStatement& statement) override {
     return pqxx_parts::guarded<SqlTextRows>(statement.name, [&] {
-      return read(pqxx_parts::execute(*transaction_, statement.sql, statement.values,
-                                      pqxx_parts::Format::text));
+      return read(pqxx_parts::execute(*transaction_, statement.sql, statement.values));
     });
   }
 
@@ -214,52 +162,6 @@ template <std::derived_from<pqxx::transaction_base> Handle>
 struct SqlDriverFor<Handle> {
   using type = PqxxSqlDriver;
   static const void* connection_of(pqxx::transaction_base& handle) { return &handle.conn(); }
-};
-
-/// Writes events. The contract stands at `Outbox`, the errors at `PostgresOutbox`. Cost: one more
-/// round trip than that.
-class PqxxOutbox {
- public:
-  explicit PqxxOutbox(OutboxOptions options = {}) : outbox_(std::move(options)) {}
-
-  Result<EventId> add(pqxx::transaction_base& transaction, const NewEvent& event) const {
-    PqxxDriver driver(transaction);
-    return outbox_.add(driver, event);
-  }
-  Result<EventId> add(pqxx::transaction_base& transaction, const NewEvent& event,
-                      const IdempotencyKey& key) const {
-    PqxxDriver driver(transaction);
-    return outbox_.add(driver, event, key);
-  }
-  Result<std::vector<EventId>> add_all(pqxx::transaction_base& transaction,
-                                       std::span<const NewEvent> events) const {
-    PqxxDriver driver(transaction);
-    return outbox_.add_all(driver, events);
-  }
-
- private:
-  PostgresOutbox outbox_;
-};
-
-/// Receipts of messages. The contract stands in postrider/inbox.hpp.
-class PqxxInbox {
- public:
-  explicit PqxxInbox(SchemaNames names = {}) : inbox_(std::move(names)) {}
-
-  Result<InboxResult> claim(pqxx::transaction_base& transaction,
-                            const InboxMessage& message) const {
-    PqxxDriver driver(transaction);
-    return inbox_.claim(driver, message);
-  }
-
-  template <class Handler>
-  Result<InboxResult> process(pqxx::transaction_base& transaction, const InboxMessage& message,
-                              Handler&& handler) const {
-    return process_in(*this, transaction, message, std::forward<Handler>(handler));
-  }
-
- private:
-  PostgresInbox inbox_;
 };
 
 }  // namespace postrider

@@ -9,65 +9,25 @@
 ///     });
 ///
 /// Ownership: a handle is borrowed for the length of the call; nothing is left prepared on it.
-/// Thread safety: `SqliteOutbox` may be shared by threads that each have a handle of their own.
+/// Requires: the outbox is in the main database of the handle, not in an attached one.
+/// Errors: a write is `no_transaction` in autocommit mode, and in a deferred transaction that has
+///   only read: another writer may have committed since, and then it can never write. Begin with
+///   BEGIN IMMEDIATE. It is `unsupported` with PRAGMA synchronous below FULL: a power cut could
+///   undo a commit whose event was sent.
+///   After an error of the database other than `already_exists` and `busy`, the commit fails,
+///   unless the transaction is rolled back to a savepoint from before the call.
+/// Cost: a statement is prepared in each call.
 
-#include <memory>
-#include <span>
 #include <utility>
-#include <vector>
 
-#include <postrider/inbox.hpp>
-#include <postrider/outbox.hpp>
 #include <postrider/transaction.hpp>
 
 struct sqlite3;
 
 namespace postrider {
 
-/// Writes events. The contract stands at `Outbox`.
-///
-/// Requires: the outbox is in the main database of the handle, not in an attached one.
-/// Errors: `no_transaction` in autocommit mode, and in a deferred transaction that has only read:
-///   another writer may have committed since, and then it can never write. Begin with BEGIN
-///   IMMEDIATE. `unsupported` with PRAGMA synchronous below FULL: a power cut could take back a
-///   commit whose event was sent.
-///   After an error of the database other than `already_exists` and `busy`, the commit fails,
-///   unless the transaction is rolled back to a savepoint from before the call.
-/// Cost: a statement is prepared in each call.
-class SqliteOutbox {
- public:
-  explicit SqliteOutbox(OutboxOptions options = {});
-  ~SqliteOutbox();
-  SqliteOutbox(SqliteOutbox&&) noexcept;
-  SqliteOutbox& operator=(SqliteOutbox&&) noexcept;
-
-  Result<EventId> add(sqlite3* database, const NewEvent& event) const;
-  Result<EventId> add(sqlite3* database, const NewEvent& event, const IdempotencyKey& key) const;
-  Result<std::vector<EventId>> add_all(sqlite3* database, std::span<const NewEvent> events) const;
-
- private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
-};
-
-/// Receipts of messages. The contract stands in postrider/inbox.hpp; what transactions it takes, at
-/// `SqliteOutbox`. Thread safety: any thread, each with a handle of its own.
-class SqliteInbox {
- public:
-  explicit SqliteInbox(SchemaNames names = {}) : names_(std::move(names)) {}
-
-  /// Records the message: `processed` when the effect is now to be written, in this transaction.
-  Result<InboxResult> claim(sqlite3* database, const InboxMessage& message) const;
-
-  template <class Handler>
-  Result<InboxResult> process(sqlite3* database, const InboxMessage& message,
-                              Handler&& handler) const {
-    return process_in(*this, database, message, std::forward<Handler>(handler));
-  }
-
- private:
-  SchemaNames names_;
-};
+using SqliteOutbox = OutboxWriter;
+using SqliteInbox = InboxWriter;
 
 /// A transaction that ends with its object: rolled back, unless it was committed.
 ///
@@ -98,19 +58,6 @@ class SqliteTransaction {
 template <class Work>
 auto transaction(sqlite3* database, Work&& work) {
   return complete_transaction(SqliteTransaction::begin(database), std::forward<Work>(work));
-}
-
-/// Runs `work(Outbox&)` in a transaction.
-template <class Work>
-auto unit_of_work(sqlite3* database, const SqliteOutbox& outbox, Work&& work) {
-  return complete_unit(SqliteTransaction::begin(database), BoundOutbox(outbox, database),
-                       std::forward<Work>(work));
-}
-
-/// The same with default options.
-template <class Work>
-auto unit_of_work(sqlite3* database, Work&& work) {
-  return unit_of_work(database, SqliteOutbox(), std::forward<Work>(work));
 }
 
 }  // namespace postrider

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// What `transaction(handle, work)` and `unit_of_work(handle, work)` of every driver have in
-/// common.
+/// Transactions and writers for code that passes errors on as a `Result`. The header of each
+/// database has its `transaction(handle, work)`.
 ///
 /// `work` may return nothing, a value, or a `Result`. A value commits and comes back; an error
 /// rolls back and comes back; an exception, of whatever type, rolls back and goes on to the caller
@@ -10,9 +10,12 @@
 #include <concepts>
 #include <coroutine>
 #include <functional>
+#include <span>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
+#include <postrider/client.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
@@ -53,25 +56,101 @@ WorkResult<Work, Arguments...> call_work(Work&& work, Arguments&&... arguments) 
 }
 
 /// Runs `work` in the transaction that was begun, which rolls back when it is left uncommitted.
-template <class Transaction, class Work>
-WorkResult<Work> complete_transaction(Result<Transaction> begun, Work&& work) {
+template <class Begun, class Work>
+WorkResult<Work> complete_transaction(Result<Begun> begun, Work&& work) {
   if (!begun) return std::move(begun).error();
-  Transaction transaction = std::move(begun).value();
+  Begun transaction = std::move(begun).value();
   auto result = call_work(std::forward<Work>(work));
   if (!result) return result;
   if (auto committed = transaction.commit(); !committed) return std::move(committed).error();
   return result;
 }
 
-/// The same with an outbox. A unit in which a call of the outbox failed is rolled back with that
-/// error, also when `work` took no notice: its other rows must not commit without the event.
-template <class Transaction, class Bound, class Work>
-WorkResult<Work, Bound&> complete_unit(Result<Transaction> begun, Bound outbox, Work&& work) {
-  return complete_transaction(std::move(begun), [&]() -> WorkResult<Work, Bound&> {
+/// Keeps the options for an `Outbox` on any handle that converts to a `Transaction`.
+///
+/// Thread safety: any thread, each with a handle of its own.
+class OutboxWriter {
+ public:
+  explicit OutboxWriter(OutboxOptions options = {}) : options_(std::move(options)) {}
+
+  template <class Handle>
+  Result<EventId> add(Handle&& handle, const NewEvent& event) const {
+    return Outbox(Transaction(handle, options_)).add(event);
+  }
+  template <class Handle>
+  Result<EventId> add(Handle&& handle, const NewEvent& event, const IdempotencyKey& key) const {
+    return Outbox(Transaction(handle, options_)).add(event, key);
+  }
+  template <class Handle>
+  Result<std::vector<EventId>> add_all(Handle&& handle, std::span<const NewEvent> events) const {
+    return Outbox(Transaction(handle, options_)).add_all(events);
+  }
+
+  [[nodiscard]] const OutboxOptions& options() const noexcept { return options_; }
+
+ private:
+  OutboxOptions options_;
+};
+
+/// Calls `claim` of postrider/client.hpp on such a handle, and returns its errors instead of
+/// throwing them. Thread safety: the same.
+class InboxWriter {
+ public:
+  explicit InboxWriter(SchemaNames names = {}) : options_{.names = std::move(names)} {}
+
+  /// Returns `processed` if the caller is to write the effect now, in this transaction.
+  template <class Handle>
+  Result<InboxResult> claim(Handle&& handle, const InboxMessage& message) const {
+    try {
+      const bool is_new = postrider::claim(Transaction(handle, options_), message);
+      return is_new ? InboxResult::processed : InboxResult::duplicate;
+    } catch (const Exception& failure) {
+      return failure.error();
+    }
+  }
+
+  /// Also calls `handler` unless the message is a duplicate, with the handle or without arguments.
+  /// The handler returns nothing or a `Result<void>`. Roll back after an error or an exception.
+  template <class Handle, class Handler>
+  Result<InboxResult> process(Handle&& handle, const InboxMessage& message,
+                              Handler&& handler) const {
+    auto claimed = claim(handle, message);
+    if (!claimed || *claimed == InboxResult::duplicate) return claimed;
+    auto handled = [&] {
+      if constexpr (std::is_invocable_v<Handler, Handle&>) {
+        return call_work(std::forward<Handler>(handler), handle);
+      } else {
+        return call_work(std::forward<Handler>(handler));
+      }
+    }();
+    static_assert(std::is_same_v<decltype(handled), Result<void>>,
+                  "a handler of the inbox returns nothing or a postrider::Result<void>");
+    if (!handled) return std::move(handled).error();
+    return claimed;
+  }
+
+ private:
+  OutboxOptions options_;
+};
+
+/// Runs `work(Outbox&)` in the `transaction` of the connection's header. If a call of the outbox
+/// has failed, it rolls back with that error even if `work` has ignored it, because the other rows
+/// must not commit without their event.
+template <class Connection, class Work>
+auto unit_of_work(Connection* connection, const OutboxWriter& writer, Work&& work) {
+  return transaction(connection, [&]() -> WorkResult<Work, Outbox&> {
+    const Transaction tx(connection, writer.options());
+    Outbox outbox(tx);
     auto result = call_work(std::forward<Work>(work), outbox);
-    if (result.ok() && outbox.failure()) return *outbox.failure();
+    if (const auto& failure = outbox.failure(); failure && result.ok()) return *failure;
     return result;
   });
+}
+
+/// The same with default options.
+template <class Connection, class Work>
+auto unit_of_work(Connection* connection, Work&& work) {
+  return postrider::unit_of_work(connection, OutboxWriter(), std::forward<Work>(work));
 }
 
 }  // namespace postrider

@@ -38,8 +38,31 @@ FieldValue fields_of(const NewEvent& event, std::optional<milliseconds> delay) {
   return {std::move(fields)};
 }
 
+/// The usual case, which spares the server the JSON and the sorting of locks.
+void write_one_on_postgres(store::Session& session, const NewEvent& event) {
+  auto row = statement(session, "write_one_event");
+  row.bind_id(":id", event.id->value()).bind(":type", event.type);
+  row.bind(":content_type", event.content_type);
+  if (is_text(event.payload)) {
+    row.bind(":payload", event.payload);
+  } else {
+    row.bind_bytes(":payload_bytes", event.payload);
+  }
+  if (event.aggregate)
+    row.bind(":aggregate_type", event.aggregate->type).bind(":aggregate_id", event.aggregate->id);
+  // A `SqlDriver` would get a number as a literal, and prepare a statement for each version.
+  if (event.aggregate_version) row.bind(":version", std::to_string(*event.aggregate_version));
+  if (!event.headers.empty()) row.bind(":headers", store::encode_headers(event.headers).value());
+  static_cast<void>(row.run());
+  check_written(row);
+  if (session.changes() != 1) throw Exception(store::nothing_written(session.origin()));
+}
+
 void write_on_postgres(store::Session& session, std::span<const NewEvent> events,
                        std::optional<milliseconds> delay) {
+  const auto& first = events.front();
+  if (events.size() == 1 && !delay && !first.available_at && !first.created_at)
+    return write_one_on_postgres(session, first);
   FieldItems rows;
   for (const auto& event : events)
     rows.push_back(fields_of(event, delay));
@@ -60,6 +83,17 @@ std::optional<milliseconds> apply_options(const AddOptions& options, NewEvent& e
   const auto due = due_of(options.delay, options.at);
   if (due) event.available_at = due->at;
   return due && !due->at ? std::optional(due->in) : std::nullopt;
+}
+
+/// Returns what `write` returns or throws, and keeps the first error.
+template <class Write>
+Result<std::invoke_result_t<Write>> result_of_write(std::optional<Error>& first, Write write) {
+  try {
+    return write();
+  } catch (const Exception& failure) {
+    if (!first) first = failure.error();
+    return failure.error();
+  }
 }
 
 }  // namespace
@@ -134,6 +168,21 @@ std::vector<EventId> add_all(const Transaction& tx, std::vector<NewEvent> events
   if (!events.empty())
     client::atomically(session, [&] { client::write_events(session, events, delay); });
   return ids;
+}
+
+Result<EventId> Outbox::add(const NewEvent& event) {
+  return client::result_of_write(failure_, [&] { return postrider::add(*tx_, event); });
+}
+
+Result<EventId> Outbox::add(const NewEvent& event, const IdempotencyKey& key) {
+  const AddOptions options{.idempotency_key = key.key, .idempotency_scope = key.scope};
+  return client::result_of_write(failure_, [&] { return postrider::add(*tx_, event, options); });
+}
+
+Result<std::vector<EventId>> Outbox::add_all(std::span<const NewEvent> events) {
+  return client::result_of_write(failure_, [&] {
+    return postrider::add_all(*tx_, std::vector<NewEvent>(events.begin(), events.end()));
+  });
 }
 
 }  // namespace postrider

@@ -11,6 +11,7 @@ Result<SqlTextRows> Statements::run(const SqlStatement& statement) {
   SqlTextRows answer;
   if (name.starts_with("write_") || name.starts_with("jobs_enqueue")) {
     statements_.push_back(statement);
+    if (name == "write_one_event") answer.affected = 1;
   } else if (name.starts_with("saga_add_")) {
     // The row counts as new, because one more turn does a saga no harm.
     auto& sql = statements_.emplace_back(statement).sql;

@@ -81,7 +81,7 @@ class PqxxAppConnection final : public AppConnection {
       if (auto* const raw = connection_.libpq()) {
         make_preparing_driver(raw)->check_transaction().value();  // This needs no round trip.
       } else {
-        PqxxDriver(open).check_transaction().value();
+        PqxxSqlDriver(open).check_transaction().value();
       }
       open.commit();
     } catch (const pqxx::broken_connection&) {

@@ -6,6 +6,20 @@
 SELECT {schema}{prefix}postrider_emit_events(:events::jsonb)
 WHERE {has_one_set};
 
+-- name: write_one_event_postgres
+-- It locks the aggregate, as the insert mode `direct` has no trigger that would. Unique: id,
+-- aggregate's version.
+INSERT INTO {schema}{prefix}outbox_events (
+  id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
+  headers)
+SELECT :id, :aggregate_type, :aggregate_id, CAST(:version AS bigint), :type, :payload,
+  :payload_bytes, :content_type, :headers
+WHERE {has_one_set}
+  AND (
+    :aggregate_type IS NULL
+    OR {schema}{prefix}outbox_lock_aggregate(hashtext(:aggregate_type || '/' || :aggregate_id))
+      IS NOT NULL);
+
 -- name: write_jobs_postgres
 -- Returns a row for each job. Index: outbox_jobs_unique.
 SELECT j.id, j.outcome

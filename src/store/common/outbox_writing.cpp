@@ -2,12 +2,14 @@
 
 namespace postrider::store {
 
-OutboxIds::OutboxIds() : random_(system_random()), ids_(system_clock(), *random_) {}
-
 EventId OutboxIds::id_of(const NewEvent& event) {
   if (event.id) return *event.id;
   const MutexLock lock(mutex_);
-  return EventId(ids_.next());
+  if (!ids_) {
+    random_ = system_random();
+    ids_.emplace(system_clock(), *random_);
+  }
+  return EventId(ids_->next());
 }
 
 Error nothing_written(std::string_view origin) {

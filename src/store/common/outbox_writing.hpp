@@ -3,6 +3,7 @@
 /// What every SQL outbox needs to write the events of an application.
 
 #include <memory>
+#include <optional>
 
 #include <postrider/clock.hpp>
 #include <postrider/event.hpp>
@@ -15,15 +16,14 @@ namespace postrider::store {
 /// Thread safety: any thread.
 class OutboxIds {
  public:
-  OutboxIds();
-
   /// The event's own id, or a new one.
   [[nodiscard]] EventId id_of(const NewEvent& event);
 
  private:
   Mutex mutex_;
-  std::unique_ptr<Random> random_;
-  IdGenerator ids_ POSTRIDER_GUARDED_BY(mutex_);
+  /// Seeding is slow, and most sessions need no id, so the first one makes these two.
+  std::unique_ptr<Random> random_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<IdGenerator> ids_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
 /// The answer when an insert that ought to write one row wrote none: a trigger of the application

@@ -1,7 +1,7 @@
 postrider_library(store_mariadb
   SOURCES mariadb_factories.cpp
   SUBJECTS connection binlog jobs outbox schema doctor
-  DEPENDS base values store_common store_sql
+  DEPENDS base values client store_common store_sql
   PRIVATE_DEPENDS postrider_dep_libmariadb postrider_dep_fmt)
 
 postrider_embed_migrations(store_mariadb DIR schema/mariadb/migrations)

@@ -74,7 +74,7 @@ SagaTransaction::SagaTransaction(pg_conn* connection, const SchemaNames& names)
 InboxStoreFactory postgres_inbox_store(Connect<pg_conn> connect, EventHandler<pg_conn> handler,
                                        SchemaNames names) {
   using Bound = store::inbox::BoundInboxStore<pg_conn, store::postgres::BorrowedPostgres,
-                                              PostgresTransaction, PostgresInbox>;
+                                              PostgresTransaction>;
   return Bound::factory(std::move(connect), std::move(handler), std::move(names));
 }
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include <postrider/postgres_driver.hpp>
+#include <postrider/libpq.hpp>
 #include <postrider/store/inbox.hpp>
 
 #include "features/inbox/receiver_suite.hpp"

@@ -35,7 +35,7 @@ class MariadbShopTest : public ::testing::Test {
 
   std::unique_ptr<MariadbDatabase> database_;
   std::unique_ptr<MariadbSession> app_;
-  MariadbOutbox outbox_;
+  OutboxWriter outbox_;
 };
 
 #define NEEDS_SHOP() \
@@ -70,7 +70,8 @@ TEST_F(MariadbShopTest, R016_the_event_commits_and_rolls_back_with_its_data) {
 TEST_F(MariadbShopTest, Without_a_transaction_nothing_is_written) {
   NEEDS_SHOP();
   expect_code(outbox_.add(handle(), order_event("1")), ErrorCode::no_transaction);
-  expect_code(outbox_.add(nullptr, order_event("1")), ErrorCode::invalid_argument);
+  expect_code(outbox_.add(static_cast<st_mysql*>(nullptr), order_event("1")),
+              ErrorCode::invalid_argument);
   EXPECT_EQ(events(), "0");
   app_->run("SET autocommit = 0");
   value_of(outbox_.add(handle(), order_event("1")));
@@ -229,7 +230,7 @@ TEST_F(MariadbShopTest, Units_roll_back_when_the_outbox_refused) {
 
 TEST_F(MariadbShopTest, R137_a_message_that_comes_again_has_one_effect) {
   NEEDS_SHOP();
-  const MariadbInbox inbox;
+  const InboxWriter inbox;
   const auto deliver = [&](const InboxMessage& delivered) {
     return transaction(handle(), [&] {
       return inbox.process(handle(), delivered, [&](st_mysql*) { insert_order(); });

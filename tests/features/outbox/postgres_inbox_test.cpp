@@ -36,7 +36,7 @@ class PostgresInboxTest : public ::testing::Test {
   }
 
   std::unique_ptr<PostgresShop> shop_;
-  PostgresInbox inbox_;
+  InboxWriter inbox_;
 };
 
 TEST_F(PostgresInboxTest, R137_R147_one_effect_after_any_number_of_deliveries) {
@@ -101,9 +101,9 @@ TEST_F(PostgresInboxTest, Only_an_open_transaction_and_sound_names_are_taken) {
   expect_refused(inbox_.process(shop_->handle(), message(), never), ErrorCode::no_transaction);
   shop_->app().must("BEGIN");
   expect_refused(inbox_.process(shop_->handle(), message(""), never), ErrorCode::invalid_argument);
-  expect_refused(PostgresInbox({"", "x;"}).claim(shop_->handle(), message()),
+  expect_refused(InboxWriter({"", "x;"}).claim(shop_->handle(), message()),
                  ErrorCode::config_invalid);
-  expect_refused(PostgresInbox({"", "other_"}).claim(shop_->handle(), message()),
+  expect_refused(InboxWriter({"", "other_"}).claim(shop_->handle(), message()),
                  ErrorCode::schema_mismatch);
 }
 

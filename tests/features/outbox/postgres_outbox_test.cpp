@@ -5,6 +5,7 @@
 
 #include <postrider/libpq.hpp>
 
+#include "features/outbox/inbox_builders.hpp"
 #include "features/outbox/outbox_builders.hpp"
 #include "features/outbox/postgres_shop.hpp"
 #include "support/servers/chaos_proxy.hpp"
@@ -50,6 +51,30 @@ TEST_F(PostgresOutboxTest, A_preparing_driver_prepares_once_and_others_leave_not
   }
   EXPECT_EQ(shop_->events(), "4");
   EXPECT_EQ(app().value(prepared), "1");
+}
+
+TEST_F(PostgresOutboxTest, A_preparing_driver_prepares_no_statement_for_each_version_or_page) {
+  const auto driver = make_preparing_driver(handle());
+  app().must("BEGIN");
+  for (int number = 1; number <= 5; ++number) {
+    postrider::add(*driver, order_placed(), {.version = number});
+    EXPECT_TRUE(list_jobs(*driver, {.limit = number}).jobs.empty());
+  }
+  EXPECT_EQ(app().value("SELECT count(*) FROM pg_prepared_statements"), "1");
+  EXPECT_EQ(app().value("SELECT sum(aggregate_version) FROM outbox_events"), "15");
+}
+
+TEST_F(PostgresOutboxTest, A_preparing_driver_writes_keys_receipts_and_jobs_and_reads_them) {
+  const auto driver = make_preparing_driver(handle());
+  app().must("BEGIN");
+  const auto first = value_of(outbox_.add(*driver, order_placed(), {"api", "1"}));
+  EXPECT_EQ(value_of(outbox_.add(*driver, order_placed(), {"api", "1"})), first);
+  EXPECT_TRUE(postrider::claim(*driver, message()));
+  EXPECT_FALSE(postrider::claim(*driver, message()));
+  const auto job = enqueue(*driver, JobType<>("report"), {.delay = std::chrono::hours(1)});
+  EXPECT_GT(get_job(*driver, job.id).value().run_at, std::chrono::system_clock::now());
+  app().must("SET DateStyle = German");
+  EXPECT_THROW(static_cast<void>(get_job(*driver, job.id)), Exception);
 }
 
 TEST_F(PostgresOutboxTest, A_preparing_driver_recovers_from_a_failed_and_from_a_discarded_prepare) {

@@ -19,7 +19,7 @@ class PqxxOutboxTest : public ::testing::Test {
 
   std::unique_ptr<PostgresShop> shop_;
   std::unique_ptr<pqxx::connection> connection_;
-  PqxxOutbox outbox_;
+  OutboxWriter outbox_;
 };
 
 TEST_F(PqxxOutboxTest, R016_R018_event_and_data_commit_or_roll_back_together) {
@@ -117,7 +117,7 @@ TEST_F(PqxxOutboxTest, R038_keys_work_as_with_libpq) {
 }
 
 TEST_F(PqxxOutboxTest, R143_receipts_work_as_with_libpq) {
-  const PqxxInbox inbox;
+  const InboxWriter inbox;
   for (const auto expected : {InboxResult::processed, InboxResult::duplicate}) {
     pqxx::work transaction(*connection_);
     const auto effect = [](pqxx::transaction_base& same) {

@@ -92,7 +92,8 @@ TEST_F(SqliteInboxTest, R145_an_error_of_the_handler_takes_the_receipt_back) {
 TEST_F(SqliteInboxTest, Only_a_transaction_that_can_write_durably_is_taken) {
   const auto never = [] { ADD_FAILURE() << "called"; };
   expect_refused(inbox_.process(shop_.handle(), message(), never), ErrorCode::no_transaction);
-  expect_refused(inbox_.process(nullptr, message(), never), ErrorCode::invalid_argument);
+  expect_refused(inbox_.process(static_cast<sqlite3*>(nullptr), message(), never),
+                 ErrorCode::invalid_argument);
   shop_.app().must("PRAGMA synchronous = NORMAL; BEGIN IMMEDIATE");
   expect_refused(inbox_.process(shop_.handle(), message(), never), ErrorCode::unsupported);
 }

@@ -225,7 +225,8 @@ TEST_F(SqliteOutboxTest, A_row_that_a_foreign_trigger_swallows_is_an_error) {
 }
 
 TEST_F(SqliteOutboxTest, What_is_missing_or_in_the_way_is_named) {
-  expect_refused(outbox_.add(nullptr, order_placed()), ErrorCode::invalid_argument);
+  expect_refused(outbox_.add(static_cast<sqlite3*>(nullptr), order_placed()),
+                 ErrorCode::invalid_argument);
 
   RawConnection other(shop_.database().path());
   other.must("BEGIN IMMEDIATE");

@@ -38,7 +38,7 @@ class Receiver {
 
  private:
   LibpqConnection app_;
-  PostgresInbox inbox_;
+  InboxWriter inbox_;
   std::size_t duplicates_ = 0;
 };
 

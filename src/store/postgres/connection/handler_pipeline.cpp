@@ -60,8 +60,7 @@ void HandlerPipeline::join() {
 Result<void> HandlerPipeline::commit() {
   if (has_committed() || owes_begin()) return {};
   // The server would answer the COMMIT of a failed transaction without an error.
-  if (PQtransactionStatus(handle()) != PQTRANS_INTRANS)
-    return LibpqDriver(handle()).check_transaction();
+  if (PQtransactionStatus(handle()) != PQTRANS_INTRANS) return check_open_transaction(handle());
   return send(Then::commit);
 }
 

@@ -6,12 +6,13 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <postrider/libpq.hpp>
 
+#include "base/try.hpp"
 #include "store/postgres/connection/postgres_error_field.hpp"
 #include "store/postgres/connection/postgres_errors.hpp"
-#include "store/postgres/connection/postgres_values.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -28,60 +29,82 @@ std::int64_t affected_rows(pg_result* result) {
   return rows;
 }
 
-Result<PostgresAnswer> read_answer(pg_conn* connection, pg_result* result, std::string_view doing) {
+/// Returns a value as `SqlTextRows` wants it.
+Result<std::string> text_of_cell(const pg_result* result, int row, int column) {
+  constexpr Oid bytea_type = 17;
+  constexpr Oid timestamptz_type = 1184;
+  const char* const value = PQgetvalue(result, row, column);
+  if (PQftype(result, column) == bytea_type) {
+    std::size_t size = 0;
+    const std::unique_ptr<unsigned char, decltype(&PQfreemem)> bytes(
+        PQunescapeBytea(reinterpret_cast<const unsigned char*>(value), &size), &PQfreemem);
+    return std::string(reinterpret_cast<const char*>(bytes.get()), size);
+  }
+  std::string text = value;
+  if (PQftype(result, column) == timestamptz_type && text.find('-') != 4 &&
+      !text.ends_with("infinity")) {
+    return Error{ErrorCode::unsupported, Disposition::stop,
+                 "the server's answer cannot be read. Set DateStyle to ISO.", "postgres", ""};
+  }
+  return text;
+}
+
+Result<SqlTextRows> read_answer(pg_conn* connection, pg_result* result, std::string_view doing) {
   const auto status = PQresultStatus(result);
   if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) {
     return error_of(connection, result, doing);
   }
-  PostgresAnswer answer;
-  answer.affected = affected_rows(result);
-  if (PQntuples(result) == 0) return answer;
-  for (int column = 0; column < PQnfields(result); ++column) {
-    if (PQgetisnull(result, 0, column) != 0) {
-      answer.first_row.emplace_back(std::nullopt);
-    } else {
-      answer.first_row.emplace_back(PQgetvalue(result, 0, column));
+  SqlTextRows answer{{}, affected_rows(result)};
+  for (int row = 0; row < PQntuples(result); ++row) {
+    auto& values = answer.rows.emplace_back();
+    for (int column = 0; column < PQnfields(result); ++column) {
+      auto& value = values.emplace_back();
+      if (PQgetisnull(result, row, column) != 0) continue;
+      value = POSTRIDER_TRY(text_of_cell(result, row, column));
     }
   }
   return answer;
 }
 
-Parameters::Raw raw_parameters(const PostgresCall& call) {
-  Parameters::Raw raw;
-  for (const auto& parameter : call.parameters) {
-    raw.values.push_back(parameter.data());
-    raw.lengths.push_back(static_cast<int>(parameter.size()));
-  }
-  raw.formats.assign(raw.values.size(), 1);
-  return raw;
-}
-
-class PreparingDriver final : public PostgresDriver {
+class PreparingDriver final : public SqlDriver {
  public:
   explicit PreparingDriver(pg_conn* connection) : connection_(connection) {}
 
-  Result<void> check_transaction() override { return LibpqDriver(connection_).check_transaction(); }
+  [[nodiscard]] SqlDialect dialect() const override { return SqlDialect::postgres; }
+  Result<void> check_transaction() override { return check_open_transaction(connection_); }
 
-  Result<PostgresAnswer> run(const PostgresCall& call) override {
-    const auto name = prepare(call);
-    if (!name) return name.error();
-    const auto raw = raw_parameters(call);
-    const ResultHandle result(PQexecPrepared(connection_, *name,
-                                             static_cast<int>(raw.values.size()), raw.values.data(),
-                                             raw.lengths.data(), raw.formats.data(), 0));
-    if (error_field(result.get(), PG_DIAG_SQLSTATE) == unknown_statement_state) names_.clear();
-    return read_answer(connection_, result.get(), call.name);
+  Result<SqlTextRows> run(const SqlStatement& statement) override {
+    std::vector<const char*> values;
+    values.reserve(statement.values.size());
+    for (const auto& value : statement.values)
+      values.push_back(value.c_str());
+    const auto count = static_cast<int>(values.size());
+    ResultHandle result;
+    if (has_few_texts(statement.name)) {
+      const char* const name = POSTRIDER_TRY(prepare(statement));
+      result.reset(PQexecPrepared(connection_, name, count, values.data(), nullptr, nullptr, 0));
+      if (error_field(result.get(), PG_DIAG_SQLSTATE) == unknown_statement_state) names_.clear();
+    } else {
+      result.reset(PQexecParams(connection_, statement.sql.c_str(), count, nullptr, values.data(),
+                                nullptr, nullptr, 0));
+    }
+    return read_answer(connection_, result.get(), statement.name);
   }
 
  private:
+  /// The texts of other statements have numbers in them, so the session would collect ever more.
+  static bool has_few_texts(std::string_view name) {
+    return name.starts_with("write_") || name.starts_with("keys_") || name.starts_with("inbox_");
+  }
+
   // Names are random: a session may have had other drivers, even those of other processes.
-  Result<const char*> prepare(const PostgresCall& call) {
-    if (const auto known = names_.find(call.sql); known != names_.end())
-      return known->second.c_str();
+  Result<const char*> prepare(const SqlStatement& statement) {
+    const auto& text = statement.sql;
+    if (const auto known = names_.find(text); known != names_.end()) return known->second.c_str();
     auto name = "postrider_" + std::to_string(system_random()->next());
-    const ResultHandle result(PQprepare(connection_, name.c_str(), call.sql.c_str(), 0, nullptr));
-    if (auto done = read_answer(connection_, result.get(), call.name); !done) return done.error();
-    return names_.emplace(call.sql, std::move(name)).first->second.c_str();
+    const ResultHandle result(PQprepare(connection_, name.c_str(), text.c_str(), 0, nullptr));
+    POSTRIDER_TRY(read_answer(connection_, result.get(), statement.name));
+    return names_.emplace(text, std::move(name)).first->second.c_str();
   }
 
   pg_conn* connection_;
@@ -128,11 +151,11 @@ Result<void> check_idle_handle(pg_conn* connection) {
   return {};
 }
 
-Result<void> LibpqDriver::check_transaction() {
-  if (auto checked = check_idle_handle(connection_); !checked) return checked;
-  switch (PQtransactionStatus(connection_)) {
+Result<void> check_open_transaction(pg_conn* connection) {
+  if (auto checked = check_idle_handle(connection); !checked) return checked;
+  switch (PQtransactionStatus(connection)) {
     case PQTRANS_INTRANS:
-      return check_client_encoding(pg_encoding_to_char(PQclientEncoding(connection_)));
+      return check_client_encoding(pg_encoding_to_char(PQclientEncoding(connection)));
     case PQTRANS_INERROR:
       return refused(
           ErrorCode::no_transaction,
@@ -144,17 +167,9 @@ Result<void> LibpqDriver::check_transaction() {
   }
 }
 
-Result<PostgresAnswer> LibpqDriver::run(const PostgresCall& call) {
-  const auto raw = raw_parameters(call);
-  const ResultHandle result(
-      PQexecParams(connection_, call.sql.c_str(), static_cast<int>(raw.values.size()), nullptr,
-                   raw.values.data(), raw.lengths.data(), raw.formats.data(), 0));
-  return read_answer(connection_, result.get(), call.name);
-}
-
 }  // namespace store::postgres
 
-std::unique_ptr<PostgresDriver> make_preparing_driver(pg_conn* connection) {
+std::unique_ptr<SqlDriver> make_preparing_driver(pg_conn* connection) {
   return std::make_unique<store::postgres::PreparingDriver>(connection);
 }
 

@@ -1,12 +1,13 @@
 #pragma once
 /// \file
-/// The application's own connection of libpq as a driver.
+/// The checks and errors of the application's own connection of libpq.
 ///
 /// Thread safety: that of the connection.
 
 #include <memory>
+#include <string_view>
 
-#include <postrider/postgres_driver.hpp>
+#include <postrider/result.hpp>
 
 struct pg_conn;
 struct pg_result;
@@ -27,15 +28,8 @@ using ResultHandle = std::unique_ptr<pg_result, ClearResult>;
 /// pipeline mode; `unavailable` when the connection is gone.
 [[nodiscard]] Result<void> check_idle_handle(pg_conn* connection);
 
-class LibpqDriver final : public PostgresDriver {
- public:
-  explicit LibpqDriver(pg_conn* connection) : connection_(connection) {}
-
-  Result<void> check_transaction() override;
-  Result<PostgresAnswer> run(const PostgresCall& call) override;
-
- private:
-  pg_conn* connection_;
-};
+/// Errors: also `no_transaction` if none is open or it has failed, and `unsupported` unless the
+/// client's encoding is UTF-8.
+[[nodiscard]] Result<void> check_open_transaction(pg_conn* connection);
 
 }  // namespace postrider::store::postgres

@@ -61,18 +61,6 @@ Parameters NewEventColumns::insert_parameters() const {
   return parameters;
 }
 
-std::optional<Parameters> NewEventColumns::insert_one_parameters() const {
-  if (ids_.size() != 1 || available_at_[0] || created_at_[0]) return std::nullopt;
-  const auto& version = aggregate_versions_[0];
-  Parameters parameters;
-  parameters.uuid(ids_[0]);
-  parameters.text(aggregate_types_[0].value_or("")).text(aggregate_ids_[0].value_or(""));
-  parameters.text(version ? std::to_string(*version) : "").text(*types_[0]);
-  parameters.text(payloads_[0].value_or("")).bytes(payload_bytes_[0].value_or(""));
-  parameters.text(*content_types_[0]).text(headers_[0]);
-  return parameters;
-}
-
 Parameters NewEventColumns::lock_parameters() const {
   Parameters parameters;
   parameters.texts(std::vector<std::string>(keys_.begin(), keys_.end()));

@@ -25,8 +25,6 @@ class NewEventColumns {
 
   /// Of `events_insert`.
   [[nodiscard]] Parameters insert_parameters() const;
-  /// Of `events_insert_one`; none unless that can write these events.
-  [[nodiscard]] std::optional<Parameters> insert_one_parameters() const;
   /// Of `events_lock_aggregates`; needed when there is more than one.
   [[nodiscard]] Parameters lock_parameters() const;
   [[nodiscard]] std::size_t aggregates() const noexcept { return keys_.size(); }

@@ -7,6 +7,8 @@
 #include <functional>
 #include <map>
 
+#include <postrider/libpq.hpp>
+
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "store/common/outbox_writing.hpp"
@@ -200,7 +202,7 @@ Result<void> PostgresSession::run_reading(Deadline deadline, const Work& work) {
 Result<void> BorrowedPostgres::check_transaction() {
   if (pipeline_ != nullptr && pipeline_->owes_begin())
     return check_client_encoding(pg_encoding_to_char(PQclientEncoding(handle())));
-  return LibpqDriver(handle()).check_transaction();
+  return check_open_transaction(handle());
 }
 
 pg_conn* BorrowedPostgres::handle() const {

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <libpq-fe.h>
 
+#include <array>
 #include <charconv>
 
 #include <postrider/libpq.hpp>
@@ -14,7 +15,6 @@ namespace {
 
 namespace statements = sql::store_postgres;
 using store::postgres::check_idle_handle;
-using store::postgres::LibpqDriver;
 using store::postgres::ResultHandle;
 using store::postgres::Stage;
 
@@ -82,13 +82,16 @@ Result<CommitState> resolve_commit(pg_conn* connection, const CommitTicket& tick
         ErrorCode::invalid_argument,
         "a transaction is open on the connection. End it, or use another connection.");
   }
-  const PostgresCall call{"transactions_status",
-                          std::string(statements::transactions_status),
-                          {std::to_string(ticket.xid), ticket.server}};
-  const auto answer = LibpqDriver(connection).run(call);
-  if (!answer && is_foreign_number(answer.error())) return cannot_know();
-  if (!answer) return answer.error();
-  const auto status = answer->first_row.at(0);
+  const auto xid = std::to_string(ticket.xid);
+  const std::array values = {xid.c_str(), ticket.server.c_str()};
+  const ResultHandle result(PQexecParams(connection,
+                                         std::string(statements::transactions_status).c_str(), 2,
+                                         nullptr, values.data(), nullptr, nullptr, 0));
+  if (PQresultStatus(result.get()) != PGRES_TUPLES_OK) {
+    auto error = store::postgres::error_of(connection, result.get(), "transactions_status");
+    return is_foreign_number(error) ? cannot_know() : std::move(error);
+  }
+  const std::string_view status = PQgetvalue(result.get(), 0, 0);  // NULL is empty.
   if (status == "committed") return CommitState::committed;
   if (status == "aborted") return CommitState::aborted;
   if (status == "in progress") return CommitState::open;

@@ -7,7 +7,6 @@ postrider_subject(outbox
     postgres_event_listener.cpp
     postgres_mark_delay.hpp
     postgres_open_rows.hpp postgres_open_rows.cpp
-    postgres_outbox.cpp
     postgres_purger.cpp
     postgres_range_check.hpp postgres_range_check.cpp
     postgres_read_mark.hpp postgres_read_mark.cpp

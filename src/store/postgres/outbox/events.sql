@@ -23,20 +23,6 @@ WHERE n.aggregate_type IS NULL
     IS NOT NULL
 ORDER BY n.position;
 
--- name: events_insert_one
--- One event that is neither delayed nor imported; an empty text stands for null. Planning
--- events_insert for each call would cost an application more than the insert does.
--- Only here: SQLite always goes row by row.
-INSERT INTO {schema}{prefix}outbox_events (
-  id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
-  headers)
-SELECT
-  $1::uuid, nullif($2::text, ''), nullif($3::text, ''), nullif($4::text, '')::bigint, $5::text,
-  CASE WHEN $7::bytea = '' THEN $6::text END, nullif($7::bytea, ''), $8::text,
-  nullif($9::text, '')
-WHERE $2::text = ''
-  OR {schema}{prefix}outbox_lock_aggregate(hashtext($2::text || '/' || $3::text)) IS NOT NULL;
-
 -- name: events_lock_aggregates
 -- Takes the locks of several aggregates in one order, as two writers that take them in the order of
 -- their events would wait for each other. What the trigger asks for later is then held already.

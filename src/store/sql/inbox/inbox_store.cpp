@@ -67,11 +67,10 @@ Result<InboxResult> write_receipt(Session& session, const InboxMessage& message)
   return InboxResult::duplicate;
 }
 
-Result<InboxResult> claim_receipt(Borrowed&& connection, const InboxMessage& message) {
-  if (auto checked = connection.check_names(); !checked) return checked.error();
-  if (auto checked = check(message); !checked) return checked.error();
-  if (auto checked = connection.check_transaction(); !checked) return checked.error();
-  return write_receipt(connection, message);
+Result<InboxResult> SqlInboxStore::claim(const InboxMessage& identity) {
+  if (auto checked = check(identity); !checked) return checked.error();
+  if (auto open = check_transaction(); !open) return open.error();
+  return write_receipt(session(), identity);
 }
 
 Result<InboxLine> SqlInboxStore::line(const InboxMessage& identity, const InboxPlace& place,

@@ -18,12 +18,10 @@ namespace postrider::store::inbox {
 Result<bool> find_receipt(Session& session, const InboxMessage& message);
 Result<InboxResult> write_receipt(Session& session, const InboxMessage& message);
 
-/// The implementation of `SqliteInbox::claim` and `MariadbInbox::claim`.
-Result<InboxResult> claim_receipt(Borrowed&& connection, const InboxMessage& message);
-
 /// The calls that are statements. Each checks the transaction, as a handler might have ended it.
 class SqlInboxStore : public InboxStore {
  public:
+  Result<InboxResult> claim(const InboxMessage& identity) final;
   Result<bool> has_equal_receipt(const InboxMessage& identity) final;
   Result<InboxScanResult> scan(const InboxScan& request) final;
   Result<InboxLine> line(const InboxMessage& identity, const InboxPlace& place, bool halt) final;
@@ -47,7 +45,7 @@ class SqlInboxStore : public InboxStore {
 };
 
 /// The calls that need the application's handle, with the store's types for that handle.
-template <class Handle, class Statements, class Transaction, class Inbox>
+template <class Handle, class Statements, class Transaction>
 class BoundInboxStore final : public SqlInboxStore {
  public:
   static InboxStoreFactory factory(Connect<Handle> connect, EventHandler<Handle> handler,
@@ -62,10 +60,7 @@ class BoundInboxStore final : public SqlInboxStore {
 
   BoundInboxStore(const std::shared_ptr<Handle>& handle, EventHandler<Handle> handler,
                   const SchemaNames& names)
-      : handle_(handle),
-        statements_(handle.get(), names),
-        handler_(std::move(handler)),
-        inbox_(names) {}
+      : handle_(handle), statements_(handle.get(), names), handler_(std::move(handler)) {}
 
   Result<void> begin() override {
     auto begun = Transaction::begin(handle_.get());
@@ -76,9 +71,6 @@ class BoundInboxStore final : public SqlInboxStore {
   Result<void> commit() override { return transaction_.value().commit(); }
   void roll_back() noexcept override { transaction_.reset(); }
 
-  Result<InboxResult> claim(const InboxMessage& identity) override {
-    return inbox_.claim(handle_.get(), identity);
-  }
   Result<void> handle(const ReceivedEvent& event) override {
     return handler_(handle_.get(), event);
   }
@@ -90,7 +82,6 @@ class BoundInboxStore final : public SqlInboxStore {
   std::shared_ptr<Handle> handle_;
   Statements statements_;
   EventHandler<Handle> handler_;
-  Inbox inbox_;
   std::optional<Transaction> transaction_;
 };
 

@@ -45,35 +45,4 @@ Result<EventId> insert_once(Session& session, const NewEvent& event, const Idemp
   return id;
 }
 
-Result<EventId> SqlOutbox::add(Borrowed&& connection, const NewEvent& event) {
-  if (auto checked = check_call(connection, {&event, 1}); !checked) return checked.error();
-  const auto id = ids_.id_of(event);
-  if (auto written = connection.insert_event(event, id); !written) return written.error();
-  return id;
-}
-
-Result<EventId> SqlOutbox::add(Borrowed&& connection, const NewEvent& event,
-                               const IdempotencyKey& key) {
-  if (auto checked = check_call(connection, {&event, 1}, &key); !checked) return checked.error();
-  return connection.all_or_nothing([&] { return insert_once(connection, event, key, ids_); });
-}
-
-Result<std::vector<EventId>> SqlOutbox::add_all(Borrowed&& connection,
-                                                std::span<const NewEvent> events) {
-  if (auto checked = check_call(connection, events); !checked) return checked.error();
-  return connection.all_or_nothing([&] { return insert_all(connection, events, ids_); });
-}
-
-Result<void> SqlOutbox::check_call(Borrowed& connection, std::span<const NewEvent> events,
-                                   const IdempotencyKey* key) const {
-  if (auto checked = connection.check_names(); !checked) return checked;
-  for (const auto& event : events) {
-    if (auto checked = check(event, options_.limits); !checked) return checked;
-  }
-  if (key != nullptr) {
-    if (auto checked = check(*key); !checked) return checked;
-  }
-  return connection.check_transaction();
-}
-
 }  // namespace postrider::store

@@ -27,23 +27,4 @@ Result<std::optional<EventId>> claim_key(Session& session, const IdempotencyKey&
 Result<EventId> insert_once(Session& session, const NewEvent& event, const IdempotencyKey& key,
                             OutboxIds& ids);
 
-/// The implementation of `SqliteOutbox` and `MariadbOutbox`. Thread safety: any thread.
-class SqlOutbox {
- public:
-  explicit SqlOutbox(OutboxOptions options) : options_(std::move(options)) {}
-
-  [[nodiscard]] const SchemaNames& names() const { return options_.names; }
-
-  Result<EventId> add(Borrowed&& connection, const NewEvent& event);
-  Result<EventId> add(Borrowed&& connection, const NewEvent& event, const IdempotencyKey& key);
-  Result<std::vector<EventId>> add_all(Borrowed&& connection, std::span<const NewEvent> events);
-
- private:
-  Result<void> check_call(Borrowed& connection, std::span<const NewEvent> events,
-                          const IdempotencyKey* key = nullptr) const;
-
-  OutboxOptions options_;
-  OutboxIds ids_;
-};
-
 }  // namespace postrider::store

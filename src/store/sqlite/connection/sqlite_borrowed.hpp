@@ -20,7 +20,7 @@ class BorrowedSqlite final : public Borrowed, private SqliteFailures {
       : Borrowed(names), database_(database) {}
 
   /// Tells whether rows may be written that must be durable with the commit. Errors: see
-  /// `SqliteOutbox`.
+  /// postrider/sqlite.hpp.
   Result<void> check_transaction() override;
 
   [[nodiscard]] Dialect dialect() const override { return Dialect::sqlite; }

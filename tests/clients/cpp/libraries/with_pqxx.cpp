@@ -28,7 +28,7 @@ int main(int /*argc*/, char** argv) {
   for (const int id : {1, 2}) {
     pqxx::work tx(db);
     place({tx, options_in(argv)}, id);
-    const postrider::PqxxOutbox released(options_in(argv));
+    const postrider::OutboxWriter released(options_in(argv));
     if (id == 1) {
       static_cast<void>(*released.add(tx, *postrider::make_event(Order{id})));
       continue;

@@ -1,5 +1,0 @@
-postrider_subject(inbox
-  USES connection
-  SOURCES
-    postgres_inbox.cpp
-    inbox.sql)
