@@ -1,4 +1,3 @@
-
 #include "values/event_source.hpp"
 
 namespace postrider {

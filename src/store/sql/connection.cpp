@@ -85,7 +85,7 @@ Result<std::vector<SqlAnswer>> Session::run_all(std::span<const SqlCall> calls, 
 }
 
 Result<void> Session::add(std::span<const NewEvent> events) {
-  POSTRIDER_TRY(insert_all(*this, events, event_ids_ ? *event_ids_ : event_ids_.emplace()));
+  POSTRIDER_TRY(insert_all(*this, events, event_ids_));
   return {};
 }
 

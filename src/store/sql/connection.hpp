@@ -114,7 +114,7 @@ class Session {
   std::unique_ptr<Query> query_of(const SqlCall& call);
   Result<SqlAnswer> read_answer(const SqlCall& call, Query& query) const;
 
-  std::optional<OutboxIds> event_ids_;
+  OutboxIds event_ids_;
 };
 
 /// A connection of our own. It is opened when it is needed.
