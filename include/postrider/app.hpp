@@ -20,6 +20,7 @@
 /// `Exception` that no retry can mend. It can also return a `JobOutcome`, such as `fail`. A
 /// transaction that loses its database uses no attempt.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -76,7 +77,25 @@ struct SubscriberOptions {
   /// By default, a dead letter holds up its aggregate's later events until it is retried or
   /// discarded. With `skip`, they pass it.
   std::optional<OnFailed> on_failed = {};
+  /// These take the place of the same `JobOptions` of the subscriber's job.
+  std::optional<int> max_attempts = {};
+  std::vector<milliseconds> retry_delays = {};
+  std::optional<RetryBackoff> backoff = {};
+  std::optional<milliseconds> timeout = {};
 };
+
+/// What a middleware is called for.
+struct HandlerInfo {
+  enum class Kind : std::uint8_t { job, message, command, saga_step };
+
+  Kind kind;              ///< A subscriber is a job.
+  std::string_view name;  ///< of the job or the step, or the type of the message or the command
+  const Event& event;     ///< For a saga's step, it is that of the job which runs the saga.
+};
+
+/// Runs the handler and returns its outcome, or throws its exception.
+using NextHandler = std::function<const JobOutcome&()>;
+using Middleware = std::function<void(const HandlerInfo& handler, const NextHandler& next)>;
 
 struct AppHealth {
   bool live = true;    ///< False if the work has stalled or handlers hang, so a restart would help.
@@ -117,6 +136,7 @@ class App {
     if constexpr (!app_parts::check_job(handler_parts::Given<Function>())) {
     } else if constexpr (!app_parts::is_transactional<Taken>) {
       handlers_for(type, std::nullopt).bind(type, std::move(handler));
+      add_middleware_to(type.name());
     } else if constexpr (app_parts::check_transaction<Function>()) {
       handlers_for(type, app_parts::DriverOf<Function>::connector)
           .bind(type, app_parts::in_transaction(*state_, std::move(handler), Taken()));
@@ -132,12 +152,22 @@ class App {
     if constexpr (IntegrationEvent<Payload>) {
       choose_events(type.name(), event_name<Payload>(), options.events);
     }
-    return add_subscriber(type, options).job(type, std::move(handler));
+    const JobType<Payload> subscriber(type.name(), with_retries(type.defaults(), options));
+    return add_subscriber(subscriber, options).job(subscriber, std::move(handler));
   }
   /// The same for a job with the default options.
   template <JobPayload Payload, handler_parts::HasSignature Function>
   App& on(const std::string& name, Function handler, SubscriberOptions options = {}) {
     return on(JobType<Payload>(name), std::move(handler), std::move(options));
+  }
+  /// The same for several types of events, which keep their order among each other. The handler
+  /// takes the `std::variant` as its payload. Requires: `options.events` is empty.
+  template <EventVariant Events, handler_parts::HasSignature Function>
+  App& on(const std::string& name, Function handler, SubscriberOptions options = {}) {
+    static_assert(app_parts::takes_variant<Events>(app_parts::Taken<Function>()),
+                  "POSTRIDER: the handler takes another payload than the std::variant of `on`.");
+    choose_variant(name, EventTypes<Events>::names(), options.events);
+    return on(JobType<JsonText>(name), std::move(handler), std::move(options));
   }
   /// Ends the subscription of this job once no process has it. Its earlier jobs remain.
   App& retire(const std::string& subscriber);
@@ -218,6 +248,13 @@ class App {
     return *this;
   }
 
+  /// Calls `middleware` around every handler, and around each step and undo of a saga that is a
+  /// function. The first one added is the outermost. It runs on the handler's thread, inside its
+  /// transaction, and must call `next` once. The handler's exception counts even if the middleware
+  /// catches it, and one of the middleware counts like the handler's. With a `Completion`, `next`
+  /// returns when the handler does.
+  App& use(Middleware middleware);
+
   /// Adds a route to those of the configuration. It leads to `publisher`, or else to its URL.
   App& route(Route definition, std::unique_ptr<Publisher> publisher = nullptr);
   /// Returns all routes, with the job routes "app.message" and "app.saga" that feed the handlers.
@@ -294,6 +331,10 @@ class App {
   Handlers& handlers_for(const JobDefinition& type, const std::optional<AppConnector>& transaction);
   void choose_events(const std::string& job, std::string_view type,
                      std::vector<std::string>& events);
+  static void choose_variant(const std::string& job, std::vector<std::string> types,
+                             std::vector<std::string>& events);
+  static JobOptions with_retries(JobOptions job, const SubscriberOptions& options);
+  void add_middleware_to(const std::string& job);
   App& add_subscriber(const JobDefinition& type, const SubscriberOptions& options);
   void add_set_up(const AppConnector& connector, AppConnection::Work work);
   App& add_saga(app_parts::SagaBinding saga);

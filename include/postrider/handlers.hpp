@@ -11,10 +11,11 @@
 ///
 /// A handler asks for what it needs by the types of its parameters, in any order:
 ///   - `const Event&`, or the payload as `JsonText` or as a type described by POSTRIDER_EVENT or
-///     POSTRIDER_STRUCT, which is decoded before the call;
+///     POSTRIDER_STRUCT, or as a `std::variant` of events, which is decoded before the call;
 ///   - `DeliveryId`, `EventId`, `DispatchId`, `LastAttempt`, `std::stop_token`, `Attempt&`;
 ///   - a `Completion`, with which it finishes later instead of returning a result;
-///   - a service, by reference: any other class, given to `inject`.
+///   - a service, by reference: any other class, given to `inject`. An `App` injects none, so
+///     capture it there. Its handlers may take a transaction first; see postrider/app.hpp.
 /// Anything else does not compile, unless it has a default argument and stands behind all others.
 ///
 /// It returns nothing (done), the job's result as a described struct or `JsonText`, a `JobOutcome`,
@@ -23,8 +24,9 @@
 /// completes the job. Any other success counts as `JobOutcome::cancelled()`.
 ///
 /// What it throws: `RetryableError` is a retry, and an `Exception` counts like its error. Anything
-/// else is final, with the code handler_error. The exception's type and its `what()` are stored
-/// with the failure for operators. Only the type is logged.
+/// else has the code handler_error. An `App` retries that, and a bare `Worker` does not. The
+/// exception's type and its `what()` are stored with the failure for operators. Only the type is
+/// logged.
 
 #include <chrono>
 #include <concepts>
@@ -147,7 +149,7 @@ struct IsScalar<std::optional<T>> : std::true_type {};
 /// Everything that comes with the task.
 template <class T>
 inline constexpr bool is_of_task =
-    std::same_as<T, Event> || IntegrationEvent<T> || std::same_as<T, JsonText> ||
+    std::same_as<T, Event> || IntegrationEvent<T> || EventVariant<T> || std::same_as<T, JsonText> ||
     std::same_as<T, DeliveryId> || std::same_as<T, EventId> || std::same_as<T, DispatchId> ||
     std::same_as<T, LastAttempt> || std::same_as<T, std::stop_token> || std::same_as<T, Completion>;
 
@@ -320,6 +322,20 @@ class Argument<P> {
 
   const Typed* service_;
   Result<Typed> payload_;
+};
+
+template <class P>
+requires EventVariant<std::remove_cvref_t<P>>
+class Argument<P> {
+ public:
+  using Typed = std::remove_cvref_t<P>;
+  explicit Argument(const HandlerCall& call)
+      : event_(decode_event<Typed>(call.task.event->type, call.task.event->payload, call.codec)) {}
+  [[nodiscard]] const Error* fault() const { return event_ ? nullptr : &event_.error(); }
+  [[nodiscard]] const Typed& value() const { return *event_; }
+
+ private:
+  Result<Typed> event_;
 };
 
 /// Completes the job, also if its result could not be encoded.

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -56,6 +57,21 @@ class Uuid {
  private:
   std::array<std::uint8_t, 16> bytes_{};
 };
+
+/// For fmt, include postrider/fmt.hpp.
+template <class Traits>
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                             const Uuid& id) {
+  return out << id.to_string();
+}
+template <class Traits, class T, class Tag>
+requires requires(std::basic_ostream<char, Traits>& out, const T& value) {
+  out << value;
+}
+std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                             const Named<T, Tag>& named) {
+  return out << named.value();
+}
 
 /// Identity of an event on the wire: the same over all retries, on every route. A UUIDv7.
 using EventId = Named<Uuid, struct EventIdTag>;

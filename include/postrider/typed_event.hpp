@@ -18,6 +18,9 @@
 ///   - POSTRIDER_STRUCT(Type, fields…)         an object inside events;
 ///   - POSTRIDER_ENUM(Type, enumerators…)      an enumeration that is written by name.
 ///
+/// POSTRIDER_AGGREGATE(Type, "order", member) gives each event of the type its aggregate. The
+/// member, or a const function of that name, is a string, an integer or a Uuid.
+///
 /// Every member has to be listed, each once, in any order: what is forgotten would vanish silently.
 /// The compiler counts them, by binding the listed names to the members of the type: one that is
 /// missing is the error "N names provided for structured binding, while 'Type' decomposes into M
@@ -52,8 +55,10 @@
 #include <atomic>
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
+#include <memory>
 #include <new>
 #include <optional>
 #include <set>
@@ -66,6 +71,7 @@
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -649,6 +655,32 @@ template <IntegrationEvent T>
   return postrider_event_name(static_cast<const T*>(nullptr));
 }
 
+/// A `std::variant` of events. A subscriber that takes one gets all of their types.
+template <class T>
+struct EventTypes : std::false_type {};
+template <IntegrationEvent... T>
+struct EventTypes<std::variant<T...>> : std::true_type {
+  [[nodiscard]] static std::vector<std::string> names() {
+    return {std::string(event_name<T>())...};
+  }
+};
+template <class T>
+concept EventVariant = EventTypes<T>::value;
+
+/// Returns the id of an aggregate for POSTRIDER_AGGREGATE.
+template <class Id>
+[[nodiscard]] std::string aggregate_id_of(const Id& id) {
+  if constexpr (std::same_as<Id, Uuid>) {
+    return id.to_string();
+  } else if constexpr (std::integral<Id>) {
+    return std::to_string(id);
+  } else {
+    static_assert(std::convertible_to<Id, std::string_view>,
+                  "POSTRIDER: the id of an aggregate is a string, an integer or a Uuid.");
+    return std::string(std::string_view(id));
+  }
+}
+
 /// What a job can have as its payload or its result.
 template <class T>
 concept JobPayload = DescribedStruct<T> || std::same_as<T, JsonText>;
@@ -692,8 +724,10 @@ template <class T>
   return decode_payload<T>(payload, codec);
 }
 
-/// The event to give to an outbox. Errors: `invalid_argument` with the path of what cannot be
-/// written; nothing has been sent to the database then, and its transaction goes on.
+/// The event to give to an outbox. Without `aggregate`, it has that of POSTRIDER_AGGREGATE.
+///
+/// Errors: `invalid_argument` with the path of what cannot be written; nothing has been sent to the
+/// database then, and its transaction goes on.
 template <IntegrationEvent T>
 [[nodiscard]] Result<NewEvent> make_event(const T& value,
                                           std::optional<Aggregate> aggregate = std::nullopt,
@@ -702,6 +736,9 @@ template <IntegrationEvent T>
   if (!payload) return std::move(payload).error();
   NewEvent event;
   event.aggregate = std::move(aggregate);
+  if constexpr (requires { postrider_aggregate(std::addressof(value)); }) {
+    if (!event.aggregate) event.aggregate = postrider_aggregate(std::addressof(value));
+  }
   event.type = event_name<T>();
   event.payload = std::move(payload).value();
   event.content_type = codec.content_type();
@@ -718,6 +755,19 @@ template <IntegrationEvent T>
                                      const Codec& codec = json_codec()) {
   if (type != event_name<T>()) return wrong_event_type(event_name<T>(), type);
   return decode_handled_payload<T>(payload, codec);
+}
+
+/// The same for the first alternative that has this type.
+template <EventVariant Variant, std::size_t Index = 0>
+[[nodiscard]] Result<Variant> decode_event(std::string_view type, std::string_view payload,
+                                           const Codec& codec = json_codec()) {
+  using T = std::variant_alternative_t<Index, Variant>;
+  if constexpr (Index + 1 < std::variant_size_v<Variant>) {
+    if (type != event_name<T>()) return decode_event<Variant, Index + 1>(type, payload, codec);
+  }
+  auto value = decode_event<T>(type, payload, codec);
+  if (!value) return std::move(value).error();
+  return Variant(std::in_place_index<Index>, std::move(value).value());
 }
 
 }  // namespace postrider
@@ -773,6 +823,12 @@ template <IntegrationEvent T>
   POSTRIDER_STRUCT(Type __VA_OPT__(, ) __VA_ARGS__)                                          \
   [[maybe_unused]] constexpr ::std::string_view postrider_event_name(const Type*) {          \
     return name;                                                                             \
+  }
+
+#define POSTRIDER_AGGREGATE(Type, name, member)                                                  \
+  [[maybe_unused]] inline ::postrider::Aggregate postrider_aggregate(                            \
+      const Type* postrider_event) {                                                             \
+    return {name, ::postrider::aggregate_id_of(::std::invoke(&Type::member, *postrider_event))}; \
   }
 
 #define POSTRIDER_CLASS_FIELD(Type, field)                         \

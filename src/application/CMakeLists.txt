@@ -7,6 +7,7 @@ postrider_library(application
     handler_connections.hpp handler_connections.cpp
     handler_pool.hpp handler_pool.cpp
     lifetime.cpp
+    middleware.hpp middleware.cpp
     native_connections.hpp native_connections.cpp
     run.hpp run.cpp
     run_stores.cpp

@@ -2,11 +2,13 @@
 
 #include <utility>
 #include "application/app_stores.hpp"
+#include "application/middleware.hpp"
 #include "client/job_request.hpp"
 #include "values/rename_check.hpp"
 
 namespace postrider {
 
+using app_parts::call_through;
 using app_parts::State;
 
 namespace {
@@ -22,11 +24,13 @@ RenameWarnings::Writer rename_log(const State& state) {
   };
 }
 
-app_parts::Effect with_rename_log(const State& state, app_parts::Effect effect) {
-  effect.apply = [log = rename_log(state), apply = std::move(effect.apply)](
+/// Adds the log of renamed members and the middleware.
+app_parts::Effect as_handler(const State& state, HandlerInfo::Kind kind, app_parts::Effect effect) {
+  effect.apply = [&state, kind, log = rename_log(state), apply = std::move(effect.apply)](
                      void* handle, const Transaction& tx, const Event& event) {
     const RenameWarnings warnings(log);
-    return apply(handle, tx, event);
+    return call_through(state.middleware, {kind, event.type, event},
+                        [&] { return apply(handle, tx, event); });
   };
   return effect;
 }
@@ -35,7 +39,14 @@ app_parts::Effect with_rename_log(const State& state, app_parts::Effect effect) 
 
 JobOutcome app_parts::apply_once(State& state, Attempt& attempt, const Event& event,
                                  const Effect& effect) {
-  return state.store(attempt.store())->connections.apply_job(effect, event, attempt);
+  const auto store = state.store(attempt.store());
+  auto& connections = store->connections;
+  if (state.middleware.empty()) return connections.apply_job(effect, event, attempt);
+  const auto apply = [&](void* handle, const Transaction& tx, const Event& /*same*/) {
+    return call_through(state.middleware, {HandlerInfo::Kind::job, attempt.job(), event},
+                        [&] { return effect.apply(handle, tx, event); });
+  };
+  return connections.apply_job({effect.connector, apply}, event, attempt);
 }
 
 AppOptions load_config(std::string file) {
@@ -68,6 +79,41 @@ void App::choose_events(const std::string& job, std::string_view type,
   if (events.empty()) events.emplace_back(type);
   if (events.size() > 1 || events.front() != type)
     State::to_register(*this).widened_subscribers[job] = type;
+}
+
+void App::choose_variant(const std::string& job, std::vector<std::string> types,
+                         std::vector<std::string>& events) {
+  if (!events.empty()) {
+    throw Exception(runtime::config_error(
+        "subscriber '" + job + "' takes a std::variant, which names its events. Remove `events`."));
+  }
+  events = std::move(types);
+}
+
+JobOptions App::with_retries(JobOptions job, const SubscriberOptions& options) {
+  if (options.max_attempts) job.max_attempts = options.max_attempts;
+  if (options.timeout) job.timeout = options.timeout;
+  if (options.backoff || !options.retry_delays.empty()) {
+    job.backoff = options.backoff;
+    job.retry_delays = options.retry_delays;
+  }
+  return job;
+}
+
+App& App::use(Middleware middleware) {
+  State::to_register(*this).middleware.push_back(std::move(middleware));
+  return *this;
+}
+
+void App::add_middleware_to(const std::string& job) {
+  const auto bound = state_->handlers.bindings_.find(job);
+  if (bound == state_->handlers.bindings_.end()) return;  // `run` reports the invalid name.
+  auto& call = bound->second.call;
+  call = [&state = *state_, handler = std::move(call)](const HandlerCall& given) {
+    return call_through(state.middleware,
+                        {HandlerInfo::Kind::job, given.attempt.job(), *given.task.event},
+                        [&] { return handler(given); });
+  };
 }
 
 App& App::add_subscriber(const JobDefinition& type, const SubscriberOptions& options) {
@@ -120,8 +166,8 @@ void App::subscribe() {
 }
 
 std::string App::store() const {
-  const bool is_handler = state_->stores && HandlerScope::current != nullptr;
-  return is_handler ? std::string(HandlerScope::current->store)
+  const bool is_handler = state_->stores && HandlerScope::current() != nullptr;
+  return is_handler ? std::string(HandlerScope::current()->store)
                     : state_->session.settings().store_name;
 }
 
@@ -177,18 +223,28 @@ App& App::add_saga(app_parts::SagaBinding saga) {
   host.transact = [&state, connector](const auto& work, const std::stop_token& stop,
                                       bool& is_lost) {
     std::optional<HandlerScope> scope;
-    if (HandlerScope::current == nullptr) scope.emplace(stop);
+    if (HandlerScope::current() == nullptr) scope.emplace(stop);
     state.store()->connections.transact_unguarded(connector, work, is_lost);
   };
   host.log = [&state](Severity severity, std::string_view kind, const auto& fields) {
     observe::Fields line(fields.begin(), fields.end());
-    if (state.stores && HandlerScope::current != nullptr)
-      line.emplace_back("store", std::string(HandlerScope::current->store));
+    if (state.stores && HandlerScope::current() != nullptr)
+      line.emplace_back("store", std::string(HandlerScope::current()->store));
     if (state.log) state.log->write(severity, kind, line);
   };
   host.keeps_errors = state.session.settings().worker.keep_errors;
-  const auto resume = [host, run = std::move(saga.run)](Attempt& attempt, const Event& event) {
-    return run(host, attempt, event);
+  const auto resume = [&state, host, run = std::move(saga.run)](Attempt& attempt,
+                                                                const Event& event) {
+    auto own = host;
+    own.around_step = [&](std::string_view step, const std::function<void()>& code) {
+      const auto handler = [&] {
+        code();
+        return JobOutcome::done();
+      };
+      static_cast<void>(
+          call_through(state.middleware, {HandlerInfo::Kind::saga_step, step, event}, handler));
+    };
+    return run(own, attempt, event);
   };
   handlers_for(saga.job, std::nullopt).bind(saga.job.name(), resume);
   state.subscriptions.add_reply(saga.job.name() + ".reply", std::move(saga.store_reply));
@@ -197,15 +253,15 @@ App& App::add_saga(app_parts::SagaBinding saga) {
 }
 
 App& App::add_message(const std::string& type, app_parts::Effect effect) {
-  State::to_register(*this).subscriptions.add_message(type,
-                                                      with_rename_log(*state_, std::move(effect)));
+  State::to_register(*this).subscriptions.add_message(
+      type, as_handler(*state_, HandlerInfo::Kind::message, std::move(effect)));
   state_->must_subscribe = true;
   return *this;
 }
 
 App& App::add_command(const std::string& type, app_parts::Effect effect) {
-  State::to_register(*this).subscriptions.add_command(type,
-                                                      with_rename_log(*state_, std::move(effect)));
+  State::to_register(*this).subscriptions.add_command(
+      type, as_handler(*state_, HandlerInfo::Kind::command, std::move(effect)));
   state_->must_subscribe = true;
   return *this;
 }

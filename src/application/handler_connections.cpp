@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 #include "application/native_connections.hpp"
+#include "base/thread_pointer.hpp"
 #include "client/guard.hpp"
 #include "client/lending.hpp"
 #include "config/secret_files.hpp"
@@ -44,17 +45,19 @@ bool has_lost_database(AppConnection& connection, const std::exception_ptr& thro
 class OpenTransaction {
  public:
   OpenTransaction(const HandlerConnections& of, AppConnection& on) : owner(&of), connection(&on) {}
-  ~OpenTransaction() { current = outer_; }
+  ~OpenTransaction() { Current::exchange(outer_); }
   OpenTransaction(const OpenTransaction&) = delete;
   OpenTransaction& operator=(const OpenTransaction&) = delete;
 
-  static inline thread_local const OpenTransaction* current = nullptr;
+  [[nodiscard]] static const OpenTransaction* current() { return Current::get(); }
 
   const HandlerConnections* const owner;
   AppConnection* const connection;
 
  private:
-  const OpenTransaction* const outer_ = std::exchange(current, this);
+  using Current = ThreadPointer<const OpenTransaction, ThreadSlot::open_transaction>;
+
+  const OpenTransaction* const outer_ = Current::exchange(this);
 };
 
 registry::StoreLogin login_of(const runtime::Session& session) {
@@ -64,7 +67,7 @@ registry::StoreLogin login_of(const runtime::Session& session) {
 }
 
 bool was_handler_interrupted() {
-  return HandlerScope::current != nullptr && HandlerScope::current->was_interrupted;
+  return HandlerScope::current() != nullptr && HandlerScope::current()->was_interrupted;
 }
 
 /// The error becomes the handler's own, which is stored, retried and thrown by `run_jobs`.
@@ -80,7 +83,7 @@ struct Leftovers {
 };
 
 std::optional<bool> has_committed_later() {
-  auto* const watched = dynamic_cast<WatchedConnection*>(OpenTransaction::current->connection);
+  auto* const watched = dynamic_cast<WatchedConnection*>(OpenTransaction::current()->connection);
   return watched != nullptr ? watched->has_committed_later() : std::nullopt;
 }
 
@@ -145,7 +148,7 @@ JobOutcome outcome_of_thrown(const std::exception_ptr& thrown) {
   auto outcome = job_outcome_of(thrown);
   if (outcome.code != job_code::handler_error) return outcome;
   // Throwing is how most C++ code obeys a stop token.
-  if (HandlerScope::current != nullptr && HandlerScope::current->stop.stop_requested())
+  if (HandlerScope::current() != nullptr && HandlerScope::current()->stop.stop_requested())
     return JobOutcome::cancelled();
   outcome.kind = JobOutcome::Kind::retry;
   return outcome;
@@ -187,7 +190,7 @@ void HandlerConnections::add_set_up(const AppConnector& connector, AppConnection
 
 void HandlerConnections::transact(const AppConnector& connector, const AppConnection::Work& work) {
   check(connector);
-  const auto* const outer = OpenTransaction::current;
+  const auto* const outer = OpenTransaction::current();
   if (dialect_ == SqlDialect::sqlite && outer != nullptr && outer->owner == this) {
     throw std::logic_error(
         "transact was called inside another transaction, whose lock it would wait for on SQLite. "
@@ -291,7 +294,7 @@ JobOutcome HandlerConnections::apply_together(std::span<const Message> messages)
     for (const auto& message : messages) {
       last = &message;
       const auto handler = [&] {
-        if (HandlerScope::current->stop.stop_requested()) return JobOutcome::cancelled();
+        if (HandlerScope::current()->stop.stop_requested()) return JobOutcome::cancelled();
         const TraceScope trace(message.event->headers, message.event->aggregate);
         auto own = message.effect->apply(handle, tx, *message.event);
         if (own.kind == JobOutcome::Kind::done && &message != &messages.back())

@@ -67,7 +67,7 @@ class HandlerPool {
 
    private:
     HandlerPool& pool_;
-    HandlerScope* const handler_ = HandlerScope::current;
+    HandlerScope* const handler_ = HandlerScope::current();
     std::list<Holder>::iterator holder_;
   };
 

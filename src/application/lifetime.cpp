@@ -51,7 +51,7 @@ void finish_fork() {
 bool end_run(State& state) {
   if (!state.has_started || state.run_ended.wait_for(milliseconds(0)) == std::future_status::ready)
     return true;
-  if (state.runs_in_parent || HandlerScope::current != nullptr ||
+  if (state.runs_in_parent || HandlerScope::current() != nullptr ||
       state.run_thread == std::this_thread::get_id())
     return false;
   state.stop.request_stop();

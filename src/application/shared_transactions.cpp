@@ -43,8 +43,8 @@ JobOutcome SharedTransactions::apply(const Effect& effect, const Event& event,
     return outcome;
   }
   if (leads ? commit(*group) : follow(*group)) return JobOutcome::done();
-  if (!HandlerScope::current->stop.stop_requested()) return alone();
-  HandlerScope::current->was_interrupted = true;
+  if (!HandlerScope::current()->stop.stop_requested()) return alone();
+  HandlerScope::current()->was_interrupted = true;
   return JobOutcome::cancelled();
 }
 
@@ -67,7 +67,7 @@ SharedTransactions::Place SharedTransactions::join(const HandlerConnections::Mes
 }
 
 bool SharedTransactions::commit(Group& group) {
-  const auto& own = *HandlerScope::current;
+  const auto& own = *HandlerScope::current();
   const std::stop_callback forward(own.stop, [&group] { group.stop.request_stop(); });
   HandlerScope of_group(group.stop.get_token(), own.store);
   const auto outcome = connections_.apply_together(group.messages);

@@ -140,8 +140,8 @@ std::shared_ptr<State> State::store(std::string_view store_name) {
         "this app serves one store, and another was named. Configure [stores] without store_name, "
         "or leave out the name."));
   }
-  if (store_name.empty() && HandlerScope::current != nullptr)
-    store_name = HandlerScope::current->store;
+  if (store_name.empty() && HandlerScope::current() != nullptr)
+    store_name = HandlerScope::current()->store;
   if (!store_name.empty()) return stores->open(std::string(store_name));
   throw Exception(runtime::config_error(
       "this app has many stores, and no handler runs on this thread. Pass the store's name to "

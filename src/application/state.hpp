@@ -78,6 +78,7 @@ class State {
   std::set<std::string> transactional_jobs;
   /// The subscribers of a typed event that ask for other types, each with that event's type.
   std::map<std::string, std::string> widened_subscribers;
+  std::vector<Middleware> middleware;
   std::vector<ScheduledJob> schedules;
   std::vector<Route> routes;
   runtime::Declarations declared;                                ///< the subscribers

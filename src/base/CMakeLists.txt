@@ -30,6 +30,7 @@ postrider_library(base
     sigpipe_guard.hpp
     system.hpp system.cpp
     text.hpp text.cpp
+    thread_pointer.hpp thread_pointer.cpp
     timestamp_text.hpp timestamp_text.cpp
     try.hpp
     urgent_scope.hpp
@@ -43,3 +44,8 @@ option(POSTRIDER_PORTABLE_SYSTEM "Use the library's portable system calls on Lin
 set_source_files_properties(system.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS $<$<BOOL:${POSTRIDER_PORTABLE_SYSTEM}>:POSTRIDER_PORTABLE_SYSTEM>)
+
+math(EXPR version_number "${PROJECT_VERSION_MAJOR} * 1000 + ${PROJECT_VERSION_MINOR}")
+set_source_files_properties(thread_pointer.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS POSTRIDER_VERSION_NUMBER=${version_number})

@@ -1,6 +1,6 @@
-
 #include "client/lending.hpp"
-#include <utility>
+
+#include "base/thread_pointer.hpp"
 #include "client/guard.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
 
@@ -9,7 +9,7 @@ namespace client {
 namespace {
 
 /// There are several if a handler calls `App::transact`.
-thread_local const LentHandle* innermost_handle = nullptr;
+using InnermostHandle = ThreadPointer<const LentHandle, ThreadSlot::lent_handle>;
 
 Result<void> run_guard(const Transaction& tx, std::string_view name) {
   return statement(tx.session(), name).run();
@@ -28,7 +28,7 @@ Result<void> store_hash(const Transaction& tx, const InboxMessage& receipt) {
 }  // namespace
 
 LentHandle::LentHandle(const void* handle, const SchemaNames& names)
-    : handle_(handle), names_(names), outer_(std::exchange(innermost_handle, this)) {}
+    : handle_(handle), names_(names), outer_(InnermostHandle::exchange(this)) {}
 
 LentHandle::LentHandle(const void* handle, const Transaction& tx, const SchemaNames& names)
     : LentHandle(handle, names) {
@@ -36,11 +36,11 @@ LentHandle::LentHandle(const void* handle, const Transaction& tx, const SchemaNa
 }
 
 LentHandle::~LentHandle() {
-  innermost_handle = outer_;
+  InnermostHandle::exchange(outer_);
 }
 
 const SchemaNames* LentHandle::names_of(const void* handle) {
-  for (const auto* lent = innermost_handle; lent != nullptr; lent = lent->outer_) {
+  for (const auto* lent = InnermostHandle::get(); lent != nullptr; lent = lent->outer_) {
     if (handle != nullptr && (lent->handle_ == handle || lent->connection_ == handle))
       return &lent->names_;
   }
@@ -83,6 +83,13 @@ OutboxOptions Transaction::options_of(const void* handle, const void* connection
   OutboxOptions options;
   const auto* names = client::LentHandle::names_of(handle);
   if (names == nullptr) names = client::LentHandle::names_of(connection);
+  if (names == nullptr && has_copy_of_other_version()) {
+    throw Exception({ErrorCode::config_invalid, Disposition::stop,
+                     "this process has two versions of Postrider, so the tables of this connection "
+                     "are unknown. Build all its libraries with one version, or pass a Transaction "
+                     "with options.",
+                     "client", ""});
+  }
   if (names != nullptr) options.names = *names;
   return options;
 }

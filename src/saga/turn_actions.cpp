@@ -104,9 +104,12 @@ class UserStep : public Step {
     const Arguments arguments{
         handle, tx,    turn_.replay().attempt->key, std::bind_front(&Turn::take_attempt, &turn_),
         input,  result};
-    if (!is_undo_) return checked_result(name_, code_.action(arguments));
-    code_.undo(arguments);
-    return result;
+    auto returned = result;
+    ledger_.around_step(name_, [&] {
+      if (is_undo_) return code_.undo(arguments);
+      returned = checked_result(name_, code_.action(arguments));
+    });
+    return returned;
   }
 
   void record_failure(Entry entry, const Failure& failure) {

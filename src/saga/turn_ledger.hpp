@@ -117,6 +117,9 @@ class Ledger {
   [[nodiscard]] bool is_untouched() const;
   [[nodiscard]] bool has_all_entries() const;
   [[nodiscard]] bool keeps_errors() const { return host_.keeps_errors; }
+  void around_step(std::string_view step, const std::function<void()>& code) const {
+    host_.around_step(step, code);
+  }
   /// Returns the step's name in ids and keys, which has the store's identity.
   [[nodiscard]] std::string qualify(const std::string& step) const;
   /// Returns the headers by which a participant knows the step.

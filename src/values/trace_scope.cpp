@@ -1,5 +1,6 @@
 #include <postrider/trace_scope.hpp>
 
+#include "base/thread_pointer.hpp"
 #include "values/cause.hpp"
 #include "values/name_check.hpp"
 
@@ -9,17 +10,17 @@ namespace {
 /// W3C Trace Context does not require anybody to pass on a longer value.
 constexpr std::size_t max_trace_header_bytes = 512;
 
-thread_local const TraceScope* innermost_scope = nullptr;
+using InnermostScope = ThreadPointer<const TraceScope, ThreadSlot::trace_scope>;
 
 }  // namespace
 
-TraceScope::TraceScope(const Headers& headers) : cause_(cause()), outer_(innermost_scope) {
+TraceScope::TraceScope(const Headers& headers) : cause_(cause()), outer_(InnermostScope::get()) {
   for (const auto* name : {"traceparent", "tracestate"}) {
     const auto found = headers.find(name);
     if (found == headers.end() || !check_name(name, found->second, max_trace_header_bytes)) break;
     context_.insert(*found);
   }
-  innermost_scope = this;
+  InnermostScope::exchange(this);
 }
 
 TraceScope::TraceScope(const Headers& headers, const std::optional<Aggregate>& aggregate)
@@ -28,16 +29,18 @@ TraceScope::TraceScope(const Headers& headers, const std::optional<Aggregate>& a
 }
 
 TraceScope::~TraceScope() {
-  innermost_scope = outer_;
+  InnermostScope::exchange(outer_);
 }
 
 std::string TraceScope::cause() {
-  return innermost_scope == nullptr ? std::string() : innermost_scope->cause_;
+  const auto* const innermost = InnermostScope::get();
+  return innermost == nullptr ? std::string() : innermost->cause_;
 }
 
 void TraceScope::inject(Headers& headers) {
-  if (innermost_scope == nullptr || headers.contains("traceparent")) return;
-  headers.insert(innermost_scope->context_.begin(), innermost_scope->context_.end());
+  const auto* const innermost = InnermostScope::get();
+  if (innermost == nullptr || headers.contains("traceparent")) return;
+  headers.insert(innermost->context_.begin(), innermost->context_.end());
 }
 
 }  // namespace postrider

@@ -100,6 +100,14 @@ constexpr bool check_event_handler() {
   return false;
 }
 
+/// False if the handler takes another variant, or a single event.
+template <class Events, class... P>
+constexpr bool takes_variant(Parameters<P...> /*taken*/) {
+  return ((std::same_as<std::remove_cvref_t<P>, Events> ||
+           !(EventVariant<std::remove_cvref_t<P>> || DescribedStruct<std::remove_cvref_t<P>>)) &&
+          ...);
+}
+
 template <class Handle, class... Rest>
 AppDriver<Handle> driver_in(Parameters<Handle, Rest...>);
 template <class Function>
@@ -126,6 +134,8 @@ struct SagaHost {
                      const std::vector<std::pair<std::string, std::string>>& fields)>
       log;
   bool keeps_errors = true;
+  /// Runs the user's code of a step inside the app's middleware.
+  std::function<void(std::string_view step, const std::function<void()>& code)> around_step;
 };
 
 struct SagaBinding {

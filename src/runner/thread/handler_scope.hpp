@@ -4,17 +4,19 @@
 #include <string_view>
 #include <utility>
 
+#include "base/thread_pointer.hpp"
+
 namespace postrider {
 
 /// Marks the thread as running a handler, so that the transactions which it opens end with it.
 struct HandlerScope {
   explicit HandlerScope(std::stop_token token, std::string_view store_name = {})
       : stop(std::move(token)), store(store_name) {}
-  ~HandlerScope() { current = outer_; }
+  ~HandlerScope() { Current::exchange(outer_); }
   HandlerScope(const HandlerScope&) = delete;
   HandlerScope& operator=(const HandlerScope&) = delete;
 
-  static inline thread_local HandlerScope* current = nullptr;
+  [[nodiscard]] static HandlerScope* current() { return Current::get(); }
 
   const std::stop_token stop;
   const std::string_view store;  ///< the name of the job's store, if there are many
@@ -22,7 +24,9 @@ struct HandlerScope {
   bool was_interrupted = false;  ///< One of its transactions was ended because of `stop`.
 
  private:
-  HandlerScope* const outer_ = std::exchange(current, this);
+  using Current = ThreadPointer<HandlerScope, ThreadSlot::handler_scope>;
+
+  HandlerScope* const outer_ = Current::exchange(this);
 };
 
 }  // namespace postrider

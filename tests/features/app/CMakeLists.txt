@@ -1,11 +1,18 @@
 # Postrider inside a C++ service.
 postrider_test_folder()
 
+add_library(app_domain_library SHARED domain_library.hpp domain_library.cpp)
+postrider_compile_flags(app_domain_library)
+target_include_directories(app_domain_library PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_compile_options(app_domain_library PRIVATE -O0 -g0 -fvisibility=hidden)
+target_link_libraries(app_domain_library PRIVATE postrider::sqlite)
+target_link_options(app_domain_library PRIVATE LINKER:--exclude-libs,ALL)
+
 postrider_test(app_test
   ONE_PROCESS ON
-  SOURCES app_test.cpp habits_test.cpp
+  SOURCES app_test.cpp habits_test.cpp service_test.cpp
   DEPENDS app base test_servers)
-target_link_libraries(app_test PRIVATE postrider_dep_sqlite3)
+target_link_libraries(app_test PRIVATE app_domain_library postrider_dep_fmt postrider_dep_sqlite3)
 if(TARGET postrider_test_postgres_database AND TARGET postrider_dep_pqxx)
   target_sources(app_test PRIVATE app_guide_test.cpp)
   target_link_libraries(app_test PRIVATE postrider::test_postgres_database postrider_dep_pqxx postrider_dep_libpq)
