@@ -7,6 +7,9 @@
 #include <idn2.h>
 #endif
 
+#include "base/base64.hpp"
+#include "base/percent_encoding.hpp"
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 
 namespace postrider::mail {
@@ -32,11 +35,38 @@ std::string_view without_spaces(std::string_view text) {
   return text;
 }
 
+/// Reads an encoded word of RFC 2047 in UTF-8, such as "=?utf-8?q?J=C3=BCrgen?=".
+std::optional<std::string> decoded_word(const std::string& word) {
+  const auto start = lower_case(word.substr(0, 10));
+  if (word.size() < start.size() + 2 || !word.ends_with("?=")) return std::nullopt;
+  const auto content = word.substr(start.size(), word.size() - start.size() - 2);
+  if (start == "=?utf-8?b?") return decode_base64(content);
+  if (start != "=?utf-8?q?") return std::nullopt;
+  auto escaped = with_encoded(content, "%");
+  std::ranges::replace(escaped, '=', '%');
+  std::ranges::replace(escaped, '_', ' ');
+  return percent_decoded(escaped);
+}
+
+/// The mail libraries of Python, Go and Java write a name that is not ASCII as encoded words.
+std::string with_decoded_words(std::string_view text) {
+  if (!text.contains("=?")) return std::string(text);
+  std::string name;
+  bool follows_encoded = true;  // The space between two encoded words is no part of the name.
+  for (const auto& word : split(text, ' ')) {
+    const auto decoded = decoded_word(word);
+    if (!name.empty() && !(decoded && follows_encoded)) name += ' ';
+    name += decoded.value_or(word);
+    follows_encoded = decoded.has_value();
+  }
+  return first_invalid_utf8(name) ? std::string(text) : name;
+}
+
 /// Returns nothing if `text` could be the beginning of an address list.
 std::optional<std::string> parse_name(std::string_view text) {
   if (text.size() < 2 || !text.starts_with('"') || !text.ends_with('"')) {
     if (text.find_first_of("<>@") != std::string_view::npos) return std::nullopt;
-    return std::string(text);
+    return with_decoded_words(text);
   }
   std::string name;
   for (std::size_t i = 1; i + 1 < text.size(); ++i) {

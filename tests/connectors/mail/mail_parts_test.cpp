@@ -44,6 +44,17 @@ TEST(MailAddress, A_string_is_one_mailbox_and_never_a_list) {
   }
 }
 
+TEST(MailAddress, A_name_in_encoded_words_is_decoded) {
+  const auto name_in = [](const std::string& name) {
+    return parse_mailbox(name + " <j@x.example>").value().name;
+  };
+  EXPECT_EQ(name_in("=?utf-8?q?J=C3=BCrgen_100%?="), "Jürgen 100%");
+  EXPECT_EQ(name_in("Dr. =?UTF-8?B?SsO8cg==?= =?UTF-8?Q?gen?= Roth"), "Dr. Jürgen Roth");
+  for (const auto* plain : {"=?utf-8?q?=", "=?utf-8?q?=FF?=", "=?utf-8?b?*?=", "=?x?q?a?="})
+    EXPECT_EQ(name_in(plain), plain);
+  EXPECT_EQ(name_in(R"("=?utf-8?q?a?=")"), "=?utf-8?q?a?=");
+}
+
 TEST(MailPayload, A_fault_names_the_field_and_does_not_quote_it) {
   const std::string start = R"({"to":"a@x","subject":"c4n4ry","text":"c4n4ry",)";
   const auto attached = [&](const std::string& fields) {
