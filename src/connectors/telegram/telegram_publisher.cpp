@@ -45,7 +45,7 @@ struct Pending {
 /// Tells whether a chat is dead by its own choice, which is no fault that an operator could repair.
 bool has_left(std::string_view reason) {
   return reason == "blocked" || reason == "kicked" || reason == "deactivated" ||
-         reason == "deleted";
+         reason == "deleted" || reason == "not_a_member";
 }
 
 /// Of a message to a target that is dead or throttled.

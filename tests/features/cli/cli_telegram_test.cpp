@@ -146,6 +146,15 @@ TEST_F(CliTelegram, A_user_who_blocks_the_bot_need_not_fail_the_check_but_an_unk
   EXPECT_EQ(shop_.run({"check"}).code, 1);
 }
 
+TEST_F(CliTelegram, A_chat_of_which_the_bot_is_no_longer_a_member_counts_as_one_that_blocks_it) {
+  configure("${BOT_TOKEN}", "drop_if_blocked = true\n");
+  api_.refuse_next("-100", BotApi::error(403, "Forbidden: bot is not a member of the group chat"));
+  sql(notify("-100", "a"));
+  said({"relay"});
+  EXPECT_THAT(said({"target", "list"}), ContainsRegex("-100 +dead: not_a_member"));
+  EXPECT_EQ(shop_.run({"check"}).code, 0);
+}
+
 TEST_F(CliTelegram, The_route_has_the_defaults_of_its_destination) {
   EXPECT_THAT(said({"config", "show"}),
               AllOf(ContainsRegex("bot.timeout[^0-9]+2m"), HasSubstr("retry_once")));
