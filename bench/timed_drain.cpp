@@ -41,6 +41,9 @@ class TimedStore final : public Store {
   [[nodiscard]] double idle_look_ms() const { return quantile(idle_look_times_, 0.5) * 1000; }
 
   StoreTraits traits() const override { return inner_->traits(); }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return inner_->stored_routes(deadline);
+  }
   Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
     return inner_->add(events, deadline);

@@ -86,10 +86,7 @@ class JobStore {
   ///   no worker has started. No attempt is used.
   /// To a broker: moves pending jobs, unless a live worker takes their queue from the database.
   /// It also releases, without counting them, the jobs of `SettleRequest::defer_locked_jobs`.
-  /// The default moves nothing.
-  virtual Result<std::size_t> reroute(const RerouteRequest& /*request*/, Deadline /*deadline*/) {
-    return std::size_t{0};
-  }
+  virtual Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) = 0;
 
   /// Applies ends of attempts, each by itself; answers are in the order of the updates. No end that
   /// leaves the job pending is applied after a cancel request, so that none is ever forgotten.

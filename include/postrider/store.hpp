@@ -120,10 +120,10 @@ class Store {
   [[nodiscard]] virtual std::unique_ptr<LeaseRenewer> make_lease_renewer() const { return nullptr; }
 
   /// Returns the routes that an `App` has stored for all relays, as it has written them, or an
-  /// empty string. A relay asks when it has new fencing tokens. A wrapper should pass the call on.
+  /// empty string. A relay asks when it has new fencing tokens. A wrapper must pass the call on.
   /// An error counts as one of `lease`. Only if the store grants no `LeaseGrant::routes` does the
   /// relay go on without them after `permission_denied`.
-  virtual Result<std::string> stored_routes(Deadline /*deadline*/) { return std::string(); }
+  virtual Result<std::string> stored_routes(Deadline deadline) = 0;
 };
 
 }  // namespace postrider

@@ -68,6 +68,8 @@ class RegisteredStore final : public SharingStore {
   }
 
   [[nodiscard]] StoreTraits traits() const override { return store_->traits(); }
+  /// The leases carry the routes in force instead.
+  Result<std::string> stored_routes(Deadline /*deadline*/) override { return std::string(); }
   Result<void> check_schema(Deadline deadline) override { return store_->check_schema(deadline); }
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
     return store_->add(events, deadline);

@@ -391,6 +391,7 @@ class MemoryStore final : public Store {
     return traits;
   }
 
+  Result<std::string> stored_routes(Deadline /*deadline*/) override { return std::string(); }
   Result<void> check_schema(Deadline /*deadline*/) override { return {}; }
 
   Result<std::vector<EventId>> add(std::span<const NewEvent> events,

@@ -12,6 +12,9 @@ class MortalStore final : public Store {
       : store_(std::move(store)), death_(std::move(death)) {}
 
   StoreTraits traits() const override { return store_->traits(); }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return alive([&] { return store_->stored_routes(deadline); });
+  }
   Result<void> check_schema(Deadline deadline) override {
     return alive([&] { return store_->check_schema(deadline); });
   }

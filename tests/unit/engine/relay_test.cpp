@@ -84,6 +84,9 @@ class FullStore final : public Store {
       : store_(std::move(store)), full_(full), refused_(refused) {}
 
   StoreTraits traits() const override { return store_->traits(); }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return store_->stored_routes(deadline);
+  }
   Result<void> check_schema(Deadline deadline) override { return store_->check_schema(deadline); }
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
     return store_->add(events, deadline);

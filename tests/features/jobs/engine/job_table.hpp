@@ -144,6 +144,7 @@ class TableJobStore final : public JobStore {
   explicit TableJobStore(JobTable& table) : table_(table) {}
 
   [[nodiscard]] JobStoreTraits traits() const override { return {"table", false, true}; }
+  Result<std::size_t> reroute(const RerouteRequest&, Deadline) override { return std::size_t{0}; }
   Result<void> check_schema(Deadline) override {
     const std::lock_guard lock(table_.mutex_);
     ++table_.schema_checks;

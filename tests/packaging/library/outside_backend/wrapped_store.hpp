@@ -21,6 +21,9 @@ class WrappedStore : public postrider::Store {
   explicit WrappedStore(std::unique_ptr<postrider::Store> inner) : inner_(std::move(inner)) {}
 
   [[nodiscard]] postrider::StoreTraits traits() const override { return inner_->traits(); }
+  Result<std::string> stored_routes(Deadline deadline) override {
+    return inner_->stored_routes(deadline);
+  }
   Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
   Result<std::vector<postrider::EventId>> add(std::span<const postrider::NewEvent> events,
                                               Deadline deadline) override {
