@@ -1,6 +1,5 @@
-"""The README's C++ example at its defaults, on PostgreSQL and SQLite. POSTRIDER_BASELINE adds another build of it."""
+"""The README's C++ example at its defaults, on PostgreSQL and SQLite."""
 
-import os
 import sqlite3
 import time
 from collections.abc import Callable
@@ -8,16 +7,13 @@ from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from block import Block, Figures, Goal
+from block import Block, Figures
 from blocks import Bench, analyze, load
 from contestants import open_subscriber_jobs
 from machine import LIVE, POSTRIDER, Process, call, sql, until
 
 SUBSCRIBERS, EVENTS = 2, 2500
-OURS, BASELINE = "Postrider, C++", "the previous release"
-PROGRAMS = {OURS: POSTRIDER.parents[1] / "bench/bench-example"}
-if baseline := os.environ.get("POSTRIDER_BASELINE"):
-    PROGRAMS[BASELINE] = Path(baseline).resolve()
+PROGRAMS = {"Postrider, C++": POSTRIDER.parents[1] / "bench/bench-example"}
 EFFECTS = "CREATE TABLE effects (n bigint)"
 SQLITE_EVENTS = f"""
     WITH RECURSIVE numbers (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM numbers WHERE n + 1 < ?)
@@ -61,7 +57,5 @@ def on_sqlite(bench: Bench, name: str) -> Figures:
             return run_jobs(bench, name, f"sqlite:{file}", lambda query: int(db.execute(query).fetchall()[0][0]))
 
 
-GOALS = [Goal("CPU time for a job of the README's example", "cpu_us", OURS, [BASELINE], "0.75 or less"),
-         Goal("jobs of the README's example", "per_s", OURS, [BASELINE])]
-BLOCKS = [Block("example_postgres", list(PROGRAMS), on_postgres, GOALS, profile="subscribers"),
-          Block("example_sqlite", list(PROGRAMS), on_sqlite, GOALS, profile="subscribers")]
+BLOCKS = [Block("example_postgres", list(PROGRAMS), on_postgres, profile="subscribers"),
+          Block("example_sqlite", list(PROGRAMS), on_sqlite, profile="subscribers")]

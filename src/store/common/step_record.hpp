@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// How `postrider_schema` records a step, and which versions may run on it. See ADR 0078.
+/// How `postrider_schema` records a step, and which versions may run on it.
 
 #include <cstdint>
 #include <span>

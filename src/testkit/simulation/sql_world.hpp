@@ -2,7 +2,7 @@
 /// \file
 /// What the relay world takes as one atomic call of the store, statement by statement on the
 /// model of PostgreSQL: the insert trigger, reading by position and in-flight list, the takeover
-/// and the fenced settle with row and cursor mark (ADR 0001 to 0003, 0042). The read mark is moved
+/// and the fenced settle with row and cursor mark. The read mark is moved
 /// and swept by the store's own code; the statements model those in src/store/postgres/outbox.
 
 #include <array>

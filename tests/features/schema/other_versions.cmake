@@ -1,5 +1,5 @@
 # postrider-next is the program with ${next_migrations} in addition, which alter the tables that a
-# relay works on; see ADR 0039.
+# relay works on; see docs/internals/schema.md.
 #
 # Only the file of each store that reads the migrations is compiled again. The linker then
 # leaves its namesake in the archive, so that one is in no unity file: see

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// What a store remembers about the lines of one route between two polls (ADR 0069).
+/// What a store remembers about the lines of one route between two polls.
 ///
 /// Every line whose head can be sent is *watched*, or has that head at or behind the *cursor*,
 /// which moves through the route's rows by due time. So a poll reads the watched lines and the rows

@@ -1,4 +1,4 @@
--- What a settle runs under mark = "cursor" (ADR 0042).
+-- What a settle runs under mark = "cursor".
 
 -- name: events_insert_ranges
 -- In place of events_set_routed, with the same parameters; returns the ranges that it has stored. A

@@ -1,5 +1,5 @@
 // WAL mode: a store that takes new events from logical replication, around one that reads the
-// table. ADR 0040 has the reasons.
+// table. docs/internals/reading.md has the reasons.
 //
 //              attached                  table read to its end
 //   polling ─────────────▶ catching up ─────────────────────────▶ streaming
