@@ -70,7 +70,7 @@ func (job *NewJob) prepare() (preparedJob, error) {
 		when}, err
 }
 
-// jobFields has the options of docs/reference/job-contracts.md. A field that is left out has its default.
+// jobFields has the options of docs/reference/job-options.md. A field that is left out has its default.
 type jobFields struct {
 	Job            string            `json:"job,omitempty"`
 	Queue          string            `json:"queue,omitempty"`

@@ -52,7 +52,7 @@ func (c *Client[Tx]) RunCommittedJobs(ctx context.Context, worker *Worker, optio
 	}}).run()
 }
 
-// testRunner implements "Running jobs in a test" of docs/reference/job-contracts.md.
+// testRunner implements "Running jobs in a test" of docs/internals/job-contracts.md.
 type testRunner struct {
 	ctx     context.Context
 	worker  *Worker

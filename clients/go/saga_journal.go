@@ -30,7 +30,7 @@ var sagaJobDelays = func() []time.Duration {
 	return delays
 }()
 
-// journal has the statements of docs/reference/saga-journal.md.
+// journal has the statements of docs/internals/saga-journal.md.
 type journal struct {
 	*statements
 	tx     any

@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 )
 
-// This file has the names, IDs and stored values of docs/reference/saga-journal.md. Results stay
+// This file has the names, IDs and stored values of docs/internals/saga-journal.md. Results stay
 // JSON text inside of the engine, so that no number loses digits.
 
 const (

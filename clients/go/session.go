@@ -24,7 +24,7 @@ const (
 	newerWorkerDelayMs = 15_000
 )
 
-// frame has the fields of all frames that Postrider sends; see docs/reference/handler-protocol.md.
+// frame has the fields of all frames that Postrider sends; see docs/internals/handler-protocol.md.
 type frame struct {
 	Type        string `json:"type"`
 	ID          int64  `json:"id"`

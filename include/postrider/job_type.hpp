@@ -30,7 +30,7 @@ struct RetryBackoff {
 };
 
 /// What a call leaves out comes from the `JobType`, and otherwise has the default that is named
-/// here. C++ wants designated initializers in this order. docs/reference/job-contracts.md has the
+/// here. C++ wants designated initializers in this order. docs/reference/job-options.md has the
 /// ranges.
 struct JobOptions {
   std::optional<std::string> queue = {};  ///< "default"

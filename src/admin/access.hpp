@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Who may ask what of the admin server. Decisions only; the threats are in
-/// docs/reference/controls.md.
+/// docs/internals/controls.md.
 
 #include <map>
 #include <optional>

@@ -1,4 +1,4 @@
-// Enqueues jobs as docs/reference/job-contracts.md says. PostgreSQL has a function for it. The
+// Enqueues jobs as docs/internals/job-contracts.md says. PostgreSQL has a function for it. The
 // other databases get the statements of `postrider job enqueue`, and locking reads, because the
 // application's transaction can have an old snapshot and cannot be repeated from here.
 

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// What anybody writes for a saga that is a function: a row, and a job that makes the saga read it.
-/// docs/reference/saga-journal.md defines both.
+/// docs/internals/saga-journal.md defines both.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The rows of sagas that are written as code, within one transaction. The clients write the same
-/// rows, so this follows docs/reference/saga-journal.md and keeps fields that it does not know.
+/// rows, so this follows docs/internals/saga-journal.md and keeps fields that it does not know.
 
 #include <cstdint>
 #include <optional>

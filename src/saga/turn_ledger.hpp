@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// What a turn of a C++ function knows of its saga, and its writes behind the fence. A *turn* is
-/// one job that runs the function; docs/reference/saga-journal.md defines it for all clients.
+/// one job that runs the function; docs/internals/saga-journal.md defines it for all clients.
 ///
 /// A turn runs inside the user's function, so it ends by throwing a `Stop`.
 

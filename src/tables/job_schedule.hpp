@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A schedule that an application defines in code. It enqueues a job directly, so it needs neither
-/// a route nor a relay. The contract is docs/reference/job-contracts.md.
+/// a route nor a relay. The contract is docs/internals/job-contracts.md.
 
 #include <cstddef>
 #include <string>

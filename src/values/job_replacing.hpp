@@ -14,7 +14,7 @@ namespace postrider {
 
 /// Returns the policy that is stored for `request`. A job that replaces another one gets a serial
 /// key, so that it waits for a running predecessor, which could otherwise finish last. The clients
-/// derive the same key; see docs/reference/job-contracts.md.
+/// derive the same key; see docs/internals/job-contracts.md.
 [[nodiscard]] inline JobPolicy stored_policy(const EnqueueRequest& request) {
   auto policy = request.policy;
   if (request.replace && policy.serial_key.empty()) {

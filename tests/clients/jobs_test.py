@@ -1,4 +1,4 @@
-"""The operations of docs/reference/job-contracts.md in one client on one database. contract_test.py has the setup.
+"""The operations of docs/internals/job-contracts.md in one client on one database. contract_test.py has the setup.
 
 The actors' handler app.tasks:value follows its payload, in this order. `log` names a file to which it appends `name`.
 `gate` names a file for which it waits. It asks for a retry until attempt `fail_until`, or fails if `fail` is set. It

@@ -1,4 +1,4 @@
-"""Reads, lists, cancels and reschedules jobs, by docs/reference/job-contracts.md."""
+"""Reads, lists, cancels and reschedules jobs, by docs/internals/job-contracts.md."""
 
 import json
 import math

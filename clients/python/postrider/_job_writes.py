@@ -1,4 +1,4 @@
-"""Batches, a job's further options and replacing, by docs/reference/job-contracts.md."""
+"""Batches, a job's further options and replacing, by docs/internals/job-contracts.md."""
 
 import dataclasses
 import hashlib

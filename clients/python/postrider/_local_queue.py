@@ -1,4 +1,4 @@
-"""The worker's side of the job tables for `run_jobs`, by docs/reference/job-contracts.md."""
+"""The worker's side of the job tables for `run_jobs`, by docs/internals/job-contracts.md."""
 
 import base64
 import json

@@ -1,4 +1,4 @@
-"""One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md."""
+"""One connection to the `postrider` program, by the protocol of docs/internals/handler-protocol.md."""
 
 import asyncio
 import atexit

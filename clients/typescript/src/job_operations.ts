@@ -1,4 +1,4 @@
-/** Replaces, reads, lists, cancels and reschedules jobs, as docs/reference/job-contracts.md defines. */
+/** Replaces, reads, lists, cancels and reschedules jobs, as docs/internals/job-contracts.md defines. */
 
 import { isDenied, noTransaction } from "./database_errors.js";
 import { PostriderError, SchemaOutdated } from "./errors.js";

@@ -1,4 +1,4 @@
-/** What a worker does in the database, for `runJobs`. docs/reference/job-contracts.md has the statements. */
+/** What a worker does in the database, for `runJobs`. docs/internals/job-contracts.md has the statements. */
 
 import type { RunFrame } from "./attempt.js";
 import { firstId } from "./job_operations.js";
@@ -157,7 +157,7 @@ export function waitInMs(sql: Statements): string {
   }[sql.dialect];
 }
 
-/** The code and the detail, as docs/reference/handler-protocol.md says that they are stored. */
+/** The code and the detail, as docs/internals/handler-protocol.md says that they are stored. */
 function failureOf({ outcome, code = "", detail = "" }: Outcome): [string, string] {
   if (outcome === "cancelled") return [outcome, ""];
   if (outcome === "retry" || outcome === "fail") code ||= "handler_error";

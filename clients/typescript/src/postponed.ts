@@ -1,4 +1,4 @@
-/** The outcomes with which the client itself puts a job off. docs/reference/handler-protocol.md lists their codes. */
+/** The outcomes with which the client itself puts a job off. docs/internals/handler-protocol.md lists their codes. */
 
 import { PostriderError, Snooze } from "./errors.js";
 import { OUTCOME } from "./reasons.js";

@@ -1,4 +1,4 @@
-/** Schedules that enqueue a job: their checks, and the statements of docs/reference/job-contracts.md. */
+/** Schedules that enqueue a job: their checks, and the statements of docs/internals/job-contracts.md. */
 
 import { checkCron, checkTimeZone } from "./cron.js";
 import { checkOptions } from "./options.js";

@@ -1,4 +1,4 @@
-/** One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md. */
+/** One connection to the `postrider` program, by the protocol of docs/internals/handler-protocol.md. */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Attempt, Handler, RunFrame, State } from "./attempt.js";

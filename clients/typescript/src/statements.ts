@@ -71,7 +71,7 @@ export const headersColumn = ({ headers }: Event) =>
 
 export const digestOf = (name: string) => createHash("sha256").update(name).digest("hex").slice(0, 32);
 
-/** The options of docs/reference/job-contracts.md that both a job and a schedule have. */
+/** The options of docs/reference/job-options.md that both a job and a schedule have. */
 export function optionsOf({ event, priority, uniqueKey, serialKey, policy }: NewJob): object {
   const { retry_delays, hooks, ...numbers } = policy;
   const options = {

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// Runs jobs in a long-lived handler process, which exchanges JSON frames with the worker over a
-/// pair of pipes. The contract is docs/reference/handler-protocol.md.
+/// pair of pipes. The contract is docs/internals/handler-protocol.md.
 
 #include <cstddef>
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A saga that is written as code, and what an operator's repair does to it. The clients run such
-/// sagas; docs/reference/saga-journal.md defines every field.
+/// sagas; docs/internals/saga-journal.md defines every field.
 
 #include <cstdint>
 #include <map>

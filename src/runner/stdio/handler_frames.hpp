@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Reads and writes the frames of docs/reference/handler-protocol.md. No error quotes a frame,
+/// Reads and writes the frames of docs/internals/handler-protocol.md. No error quotes a frame,
 /// because it can hold a payload.
 
 #include <cstddef>

@@ -1,4 +1,4 @@
--- The journal of sagas that are written as code; see docs/reference/saga-journal.md.
+-- The journal of sagas that are written as code; see docs/internals/saga-journal.md.
 
 -- name: journal_progress
 -- Primary key.

@@ -1,4 +1,4 @@
--- What a turn of a C++ function reads and writes; see docs/reference/saga-journal.md. These join
+-- What a turn of a C++ function reads and writes; see docs/internals/saga-journal.md. These join
 -- the statements of src/client, because they run on a connection of the application.
 
 -- name: turn_instance

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// A job's options as the JSON object of docs/reference/job-contracts.md.
+/// A job's options as the JSON object of docs/reference/job-options.md.
 ///
 /// Requires: the request passes `check`, and its headers are UTF-8.
 

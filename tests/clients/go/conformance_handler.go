@@ -11,7 +11,7 @@ import (
 	"postrider"
 )
 
-// serveConformance is the conformance handler of docs/reference/handler-protocol.md.
+// serveConformance is the conformance handler of docs/internals/handler-protocol.md.
 func serveConformance(ctx context.Context) error {
 	var worker postrider.Worker
 	returning := func(err error) postrider.Handler {

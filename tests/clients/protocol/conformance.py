@@ -2,7 +2,7 @@
 
     POSTRIDER=build/ci/bin/postrider python3 tests/clients/protocol/conformance.py COMMAND [ARGUMENT...]
 
-COMMAND is the client's conformance handler, which docs/reference/handler-protocol.md describes. It runs in the current
+COMMAND is the client's conformance handler, which docs/internals/handler-protocol.md describes. It runs in the current
 directory. Without a command, the suite tests reference_handler.py. CONFORMANCE_ONLY=WORD selects tests by name.
 """
 

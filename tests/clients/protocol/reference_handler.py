@@ -1,4 +1,4 @@
-"""The conformance handler of docs/reference/handler-protocol.md, written without a client library."""
+"""The conformance handler of docs/internals/handler-protocol.md, written without a client library."""
 
 import base64
 import json

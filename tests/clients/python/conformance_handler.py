@@ -1,4 +1,4 @@
-"""The conformance handler of docs/reference/handler-protocol.md."""
+"""The conformance handler of docs/internals/handler-protocol.md."""
 
 import asyncio
 import os

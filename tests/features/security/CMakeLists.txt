@@ -1,4 +1,4 @@
-# The controls of docs/reference/controls.md.
+# The controls of docs/internals/controls.md.
 postrider_test_folder()
 
 postrider_python_tests(build_test Build)

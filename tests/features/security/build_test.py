@@ -16,7 +16,7 @@ def output_of(*words):
 
 class Build(unittest.TestCase):
     def test_each_control_of_the_manual_has_a_test(self):
-        manual = (SOURCE / "docs/reference/controls.md").read_text()
+        manual = (SOURCE / "docs/internals/controls.md").read_text()
         tests = "".join(path.read_text() for path in SOURCE.glob("tests/**/*_test.py"))
         for number in range(1, 41):
             self.assertTrue(re.search(rf"^\| (S\d+, )?S{number}\b", manual, re.M), number)

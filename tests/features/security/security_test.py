@@ -1,4 +1,4 @@
-"""The controls of the admin server, as docs/reference/controls.md numbers them."""
+"""The controls of the admin server, as docs/internals/controls.md numbers them."""
 
 import concurrent.futures
 import contextlib

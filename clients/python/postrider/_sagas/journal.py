@@ -1,4 +1,4 @@
-"""The statements of docs/reference/saga-journal.md. Like those of `Statements`, they do no input or output."""
+"""The statements of docs/internals/saga-journal.md. Like those of `Statements`, they do no input or output."""
 
 import json
 from collections.abc import Sequence

@@ -1,4 +1,4 @@
-/** A saga's function in a worker: it handles the turns, timers and replies of docs/reference/saga-journal.md. */
+/** A saga's function in a worker: it handles the turns, timers and replies of docs/internals/saga-journal.md. */
 
 import type { Attempt } from "../attempt.js";
 import type { Client } from "../client.js";

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The statements of docs/reference/job-contracts.md that write jobs. */
+/** The statements of docs/internals/job-contracts.md that write jobs. */
 record JobWriter(Sql sql) {
   private static final int MAX_UNIQUE_KEY_TRIES = 10;
   private static final String HAS_KEY = "job = ? AND open_unique_key = ?";

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A job to be written. docs/reference/job-contracts.md defines its options. */
+/** A job to be written. docs/reference/job-options.md defines its options. */
 public final class NewJob extends NewRow<NewJob> {
   /** The changes of a job's state for which Postrider can write an event. */
   public enum Hook { COMPLETED, RETRY, FAILED, DEATH }
