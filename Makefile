@@ -243,9 +243,12 @@ schema: ## Generate all that follows from the migrations: current.sql, the clien
 	cmake --build --preset $(daily) --target test_tools sqlite_store_test postgres_process_test mariadb_process_test
 	$(regenerate) 'current_schema_test|shipped_schema|Schema.*(golden|The_migrations_make)|^mysql/mariadb_process_test$$'
 
-docs: ## Build the documentation site, with search and the clients' reference: build/docs/site
+docs: ## Build the documentation site, with search and all references: build/docs/site
 	scripts/install-deps run build test lint
-	scripts/build-docs
+	scripts/fetch-python
+	cmake --preset $(daily) -DPOSTRIDER_BUILD_TESTS=ON
+	cmake --build --preset $(daily) --target postrider-manual
+	scripts/build-docs build/$(daily)
 
 bench: ## Measure against pollers and bare clients; B="--only writer" for one block
 	scripts/install-deps run build test

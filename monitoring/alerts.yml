@@ -70,7 +70,8 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             Jobs are due in the queue {{ $labels.queue }}, and no worker serves it.
-          runbook: docs/operate/runbooks.md#a-queue-has-no-worker
+          description: >-
+            `postrider check` names the queue and the remedy. To stop a queue on purpose, pause it.
 
       - alert: PostriderNoSubscriberWorker
         expr: max by (job, store, subscriber) (postrider_subscriber_unattended) == 1
@@ -81,7 +82,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             Events wait for the subscriber {{ $labels.subscriber }}, and no running worker has it.
-          runbook: docs/operate/runbooks.md#a-subscriber-has-no-worker
+          description: >-
+            Start a worker with the code of this subscriber, because a relay does not run it. Nothing is lost
+            meanwhile. If you no longer need the subscriber, retire it.
 
       - alert: PostriderAbsent
         expr: absent(postrider_sample_success) and absent(postrider_store_discovery_success)
@@ -146,7 +149,8 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $labels.consumer }} has given up {{ $value }} received messages.
-          runbook: docs/operate/runbooks.md#a-receiver-has-dead-letters
+          description: >-
+            Deploy a fixed handler, and then run `postrider inbox retry`, or `postrider inbox discard`.
 
       - alert: PostriderReceiverDown
         expr: >-
@@ -158,7 +162,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $labels.consumer }} cannot reach {{ $labels.queue }} or its handler.
-          runbook: docs/operate/runbooks.md#a-receiver-is-down
+          description: >-
+            `postrider inbox status` says whether the broker or the handler is at fault. Messages wait, and use no
+            attempts.
 
       - alert: PostriderOverdueHandler
         expr: sum by (job, store, consumer, queue) (postrider_receiver_overdue_handlers) > 0
@@ -169,7 +175,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $value }} handlers of {{ $labels.consumer }} still run after their timeout.
-          runbook: docs/operate/runbooks.md#a-handler-is-overdue
+          description: >-
+            In a C++ App, the log event handler_overdue names the message and the remedy. A client's receiver logs
+            handler_stuck instead. That handler blocks its aggregate until it returns, so restart the application.
 
       - alert: PostriderReceiverMissedMessages
         expr: >-
@@ -182,7 +190,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $labels.queue }} deleted {{ $value }} messages before {{ $labels.consumer }} handled them.
-          runbook: docs/operate/runbooks.md#a-receiver-has-missed-messages
+          description: >-
+            Raise the broker's retention, and have the sender run `postrider replay` for that period. Only Kafka, Redis
+            and unfiltered NATS consumers reveal such a loss.
 
       - alert: PostriderStuckSagas
         expr: max by (job, store, saga, reason) (postrider_stuck_sagas) > 0
@@ -193,7 +203,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $value }} instances of {{ $labels.saga }} are stuck: {{ $labels.reason }}.
-          runbook: docs/operate/runbooks.md#a-saga-is-stuck
+          description: >-
+            Run `postrider saga list --stuck`. `postrider saga show` ends with the remedy. If many sagas have
+            timer_overdue, repair their worker or route instead.
 
       - alert: PostriderHeldEvents
         expr: max by (job, store) (postrider_held_events) > 0
@@ -204,7 +216,8 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $value }} events match no subscriber and no route.
-          runbook: docs/operate/runbooks.md#events-without-a-route
+          description: >-
+            `postrider check` names the types of the held events, and says how to deliver or drop them.
 
       - alert: PostriderRoutePaused
         expr: max by (job, store, route) (postrider_route_paused) == 1
@@ -226,7 +239,9 @@ groups:
           summary: >-
             {{ with $labels.store }}{{ . }}: {{ end -}}
             {{ $labels.feature }} {{ $labels.name }} is stuck or has set items aside.
-          runbook: docs/operate/runbooks.md#background-work-is-stuck
+          description: >-
+            `postrider status` names the work, its failure and the next command. The work continues when the cause is
+            gone, but you must resume a failed replay.
 
       - alert: PostriderStoreDown
         expr: min by (job, store, instance) (postrider_store_ready) == 0
@@ -235,7 +250,9 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: {{ $labels.instance }} cannot serve this store."
-          runbook: docs/operate/runbooks.md#one-of-many-stores-fails
+          description: >-
+            The dashboard's list of stores shows the cause. The process keeps trying, and serves the other stores
+            meanwhile. Only a store that is stalled needs a restart.
 
       - alert: PostriderStoreDiscoveryFails
         expr: min by (job, instance) (postrider_store_discovery_success) == 0
@@ -244,4 +261,6 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot list the stores, so it does not serve new ones."
-          runbook: docs/operate/runbooks.md#one-of-many-stores-fails
+          description: >-
+            The dashboard's list of stores shows the cause. The process keeps trying, and serves the other stores
+            meanwhile. Only a store that is stalled needs a restart.

@@ -1,6 +1,5 @@
 #include "connectors/amqp/amqp_message.hpp"
 
-#include <fstream>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -177,28 +176,6 @@ TEST(AmqpOptions, AllFaultsAreNamedAtOnceWithoutThePassword) {
   options = AmqpOptions{};
   options.url = "amqp:secret";
   EXPECT_EQ(validate(options).size(), 1U);
-}
-
-TEST(AmqpTraits, ThePageForUsersTellsThemAsTheyAre) {
-  AmqpOptions options;
-  options.url = "amqp://localhost";
-  const auto traits = make_amqp_publisher(options)->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/rabbitmq.md");
-  const std::string page(std::istreambuf_iterator<char>(file), {});
-  const auto yes_or_no = [](bool value) { return std::string(value ? "yes" : "no"); };
-  const std::pair<std::string, std::string> rows[] = {
-      {"name", "`" + std::string(traits.name) + "`"},
-      {"window", std::to_string(traits.window)},
-      {"most_payload_bytes", std::to_string(traits.most_payload_bytes)},
-      {"confirms", yes_or_no(traits.confirms)},
-      {"durable", yes_or_no(traits.durable)},
-      {"detects_unroutable", yes_or_no(traits.detects_unroutable)},
-      {"keeps_headers", yes_or_no(traits.keeps_headers)},
-  };
-  for (const auto& [name, value] : rows) {
-    const auto row = "\n| `" + name + "` | " + value + " |\n";
-    EXPECT_NE(page.find(row), std::string::npos) << row;
-  }
 }
 
 TEST(AmqpOptions, AFaultyPublisherSaysSoAtSubmitAndTakesNothing) {

@@ -1,7 +1,6 @@
 // What needs no server: URLs, options, tables of errors, connecting, the pages for users.
 
 #include <atomic>
-#include <fstream>
 #include <future>
 
 #include <gmock/gmock.h>
@@ -200,26 +199,6 @@ TEST(PipelinedPublisher, Connecting_that_hangs_misses_no_deadline_and_is_not_sta
   EXPECT_EQ(stuck->submit({}, Deadline::after(std::chrono::minutes(1))).error().message,
             "no such host");
   EXPECT_EQ(*calls, 1);
-}
-
-TEST(StreamTraits, The_pages_for_users_tell_them_as_they_are) {
-  const auto word = [](bool value) { return value ? "yes" : "no"; };
-  for (const auto& traits :
-       {make_nats_publisher({})->traits(), make_redis_publisher({})->traits()}) {
-    std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/" + std::string(traits.name) +
-                       ".md");
-    const std::string page(std::istreambuf_iterator<char>(file), {});
-    for (const auto& [name, value] :
-         Headers{{"window", std::to_string(traits.window)},
-                 {"most_payload_bytes", std::to_string(traits.most_payload_bytes)},
-                 {"confirms", word(traits.confirms)},
-                 {"durable", word(traits.durable)},
-                 {"detects_unroutable", word(traits.detects_unroutable)},
-                 {"keeps_headers", word(traits.keeps_headers)},
-                 {"deduplicates", word(traits.deduplicates)}}) {
-      EXPECT_THAT(page, HasSubstr("| `" + name + "` | " + value + " |"));
-    }
-  }
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include <fstream>
 #include <iterator>
 
 #include <postrider/publisher/http.hpp>
@@ -394,28 +393,6 @@ TEST(HttpOptions, An_address_that_is_not_public_is_refused_before_anything_is_co
   }
   options.allow = {"169.254.169.254"};
   EXPECT_THAT(validate(options), IsEmpty());
-}
-
-TEST(HttpTraits, The_page_for_users_tells_them_as_they_are) {
-  HttpOptions options;
-  options.url = "https://hook.example/";
-  const auto traits = make_http_publisher(options)->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/http.md");
-  const std::string page((std::istreambuf_iterator<char>(file)), {});
-  const auto yes_or_no = [](bool value) { return std::string(value ? "yes" : "no"); };
-  const std::vector<std::pair<std::string, std::string>> rows = {
-      {"name", "`" + std::string(traits.name) + "`"},
-      {"window", std::to_string(traits.window)},
-      {"send_ahead", std::to_string(traits.send_ahead)},
-      {"most_payload_bytes", std::to_string(traits.most_payload_bytes)},
-      {"confirms", yes_or_no(traits.confirms)},
-      {"durable", yes_or_no(traits.durable)},
-      {"detects_unroutable", yes_or_no(traits.detects_unroutable)},
-      {"keeps_headers", yes_or_no(traits.keeps_headers)},
-      {"one_address", yes_or_no(traits.one_address)},
-  };
-  for (const auto& [name, value] : rows)
-    EXPECT_THAT(page, HasSubstr("\n| `" + name + "` | " + value + " |\n"));
 }
 
 TEST(HttpOptions, A_faulty_publisher_says_so_at_submit_and_takes_nothing) {

@@ -1,11 +1,8 @@
 // What needs no cluster: the error table, the options, and the page that describes them.
 
 #include <algorithm>
-#include <fstream>
 #include <set>
-#include <sstream>
 
-#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -109,21 +106,6 @@ TEST(KafkaParts, A_bad_property_is_named_without_its_value) {
     options.cluster.properties = {"linger.ms: 5", property};
     EXPECT_THAT(validate(options), ElementsAre(AllOf(HasSubstr(fault), Not(HasSubstr("sesame")))));
   }
-}
-
-TEST(KafkaParts, The_page_for_users_states_the_traits) {
-  const auto traits = make_kafka_publisher(options_of())->traits();
-  std::ostringstream page;
-  page << std::ifstream(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/kafka.md").rdbuf();
-  const auto word = [](bool value) { return value ? "yes" : "no"; };
-  EXPECT_THAT(
-      page.str(),
-      HasSubstr(fmt::format(
-          "| `name` | `{}` |\n| `window` | {} |\n| `most_payload_bytes` | {} |\n"
-          "| `confirms` | {} |\n| `durable` | {} |\n| `detects_unroutable` | {} |\n"
-          "| `keeps_headers` | {} |\n",
-          traits.name, traits.window, traits.most_payload_bytes, word(traits.confirms),
-          word(traits.durable), word(traits.detects_unroutable), word(traits.keeps_headers))));
 }
 
 TEST(KafkaParts, All_faults_are_told_at_once) {

@@ -1,7 +1,5 @@
 // What needs no server: payloads, options, and the page that describes them.
 
-#include <fstream>
-
 #include <gmock/gmock.h>
 
 #include <postrider/publisher/mail.hpp>
@@ -130,15 +128,6 @@ TEST(MailSettings, All_faults_are_reported_at_once) {
   EXPECT_THAT(validate(options), SizeIs(4));
   EXPECT_EQ(make_mail_publisher(options)->submit({}, Deadline::after({})).error().code,
             ErrorCode::config_invalid);
-}
-
-TEST(MailTraits, The_page_for_users_states_the_limits) {
-  const auto traits = make_mail_publisher({})->traits();
-  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/integrations/mail.md");
-  const std::string page(std::istreambuf_iterator<char>(file), {});
-
-  EXPECT_THAT(page, HasSubstr("| `window` | " + std::to_string(traits.window) + " |"));
-  EXPECT_THAT(page, HasSubstr("| " + std::to_string(traits.most_payload_bytes) + " |"));
 }
 
 }  // namespace

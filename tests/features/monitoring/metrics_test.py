@@ -259,8 +259,10 @@ class Metrics(Deployment):
         self.assert_firing(replayed(relay=relay.metrics()), ["DatabaseErrors", "BacklogUnknown"])
         self.assert_firing([{"series": "up", "values": "0+0x30"}], ["Absent"])
 
-    def test_the_rules_pass_promtool_and_each_has_a_runbook(self):
+    def test_the_rules_pass_promtool_and_each_has_a_remedy_or_a_runbook(self):
         self.run_program(need("promtool"), "check", "rules", RULES)
         runbooks = (SOURCE / "docs/operate/runbooks.md").read_text()
-        for alert in re.findall(r"alert: (\w+)", RULES.read_text()):
-            self.assertIn(f"`{alert}`", runbooks)
+        for rule in RULES.read_text().split("- alert: ")[1:]:
+            if "description:" not in rule:
+                self.assertIn("runbook: docs/operate/runbooks.md#", rule)
+                self.assertIn(f"`{rule.split()[0]}`", runbooks)

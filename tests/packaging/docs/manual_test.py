@@ -32,12 +32,11 @@ class Manual(Deployment):
                              "TERM": "xterm"}
 
     def test_the_reference_is_current(self):
-        reference = SOURCE / "docs/reference"
-        folder = reference if UPDATE_GOLDEN else self.folder
-        self.run_program(GENERATOR, "markdown", folder)
-        for name in ("commands.md", "configuration.md"):
-            self.assertTrue((folder / name).read_text() == (reference / name).read_text(),
-                            f"docs/reference/{name} is out of date; run `make reference`")
+        self.run_program(GENERATOR, "markdown", self.folder)
+        page, generated = SOURCE / "docs/reference/configuration.md", (self.folder / "configuration.md").read_text()
+        if UPDATE_GOLDEN:
+            page.write_text(generated)
+        self.assertTrue(page.read_text() == generated, f"{page} is out of date; run `make reference`")
 
     def test_the_reference_lists_each_error_code_with_its_exit_code(self):
         numbers = dict(re.findall(r"(\w+) = (\d+),", (SOURCE / "src/cli/exit_code.hpp").read_text()))

@@ -7,7 +7,7 @@ import subprocess
 import threading
 
 from browser import Browser, By, Keys
-from harness import SOURCE, eventually
+from harness import BUILD, SOURCE, eventually
 
 SITE = SOURCE / "build/docs/site"
 # What a newcomer types, and the pages that answer it.
@@ -51,7 +51,7 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
 class Site(Browser):
     @classmethod
     def setUpClass(cls):
-        subprocess.run([SOURCE / "scripts/build-docs"], check=True)
+        subprocess.run([SOURCE / "scripts/build-docs", BUILD], check=True)
         super().setUpClass()
         handler = functools.partial(Quiet, directory=SITE)
         server = cls.enterClassContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler))
@@ -88,6 +88,10 @@ class Site(Browser):
             headings = {re.sub(r"<[^>]*>|&para;|\(\)", "", each).split()[0]
                         for each in re.findall(r"(?s)<h[2-4] .*?</h[2-4]>", page)}
             self.assertEqual(set(names.split()) - headings, set(), client)
+
+    def test_the_page_of_commands_has_their_options(self):
+        page = (SITE / "docs/reference/commands/index.html").read_text()
+        self.assertRegex(page, r'(?s)<h2 id="job-retry">((?!<h2).)*--yes')
 
     def test_examples_have_a_tab_for_each_language(self):
         for page in "events/write", "jobs/run", "jobs/retry", "jobs/cancel", "jobs/timeout":
