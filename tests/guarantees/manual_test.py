@@ -1,4 +1,4 @@
-"""The manual shows table.py in short."""
+"""The README of this suite shows table.py in short."""
 
 import pathlib
 import re
@@ -9,13 +9,13 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support/pytho
 from harness import SOURCE, UPDATE_GOLDEN  # noqa: E402
 from table import DIFFERENCES, ROWS, promise_of  # noqa: E402
 
-PAGE = SOURCE / "docs/start/guarantees.md"
+PAGE = SOURCE / "tests/guarantees/README.md"
 COLUMNS = {"route": "route", "job": "job", "job_route": "job route", "subscriber": "subscriber",
            "message": "received message", "saga": "saga step"}
 
 
 def summary(row: str, column: str) -> str:
-    """The manual shows the promises of the Python client on a database server."""
+    """The table shows the promises of the Python client on a database server."""
     promise = promise_of(row, column, "python", "postgres")
     if promise is None:
         return "–"

@@ -9,7 +9,7 @@ import enum
 
 
 class Outcome(enum.Enum):
-    """What becomes of the troubled work. columns.py says how each is reported, and the values are for the manual."""
+    """What becomes of the troubled work. columns.py says how each is reported, and the values are for README.md."""
 
     DELAYED = "waits"  # It continues by itself, and is a backlog meanwhile.
     FAILING = "is retried"

@@ -1,4 +1,4 @@
-// What needs no cluster: the error table, the options, and the page that describes them.
+// What needs no cluster: the error table and the options.
 
 #include <algorithm>
 #include <set>
