@@ -1,4 +1,4 @@
-"""The profile `production`, which gives the figures in the project's README."""
+"""The profile `production`, which gives most figures in the project's README."""
 
 import functools
 import json

@@ -16,26 +16,19 @@ PROFILES = ("production", "local", "subscribers", "application")
 
 
 class Headline(NamedTuple):
-    """A row in the project's README, from the profile `production`."""
+    """A row in the project's README, from the saved rounds of a profile."""
 
     label: str
+    profile: str
     block: str
-    figure: str
-    ours: str
-    peers: dict[str, str]  # the contestants, and what the README calls them
+    contestant: str
 
 
-QUEUES = {"River, tuned": "River", "graphile-worker, tuned": "graphile-worker"}
-PROMPT_RELAYS = {"Debezium, 1 ms": "Debezium", "poller, tuned": "a poller"}
-BULK_RELAYS = {"Debezium, tuned": "Debezium", "poller, tuned": "a poller"}
 HEADLINES = [
-    Headline("Your commits per second, with an event", "writers", "per_s", "Postrider",
-             {"poller, equal delay": "a poller's table"}),
-    Headline("Your commits per second, with a job", "job_writers", "per_s", "Postrider, Go, tuned", QUEUES),
-    Headline("From commit to Kafka, median in ms", "latency", "p50_ms", "Postrider", PROMPT_RELAYS),
-    Headline("From commit to Kafka, p99 in ms", "latency", "p99_ms", "Postrider", PROMPT_RELAYS),
-    Headline("Backlog to Kafka, events per second", "drain", "per_s", "Postrider", BULK_RELAYS),
-    Headline("Jobs per second", "jobs", "per_s", "Postrider, Go, tuned", QUEUES),
+    Headline("A backlog of events sent to Kafka", "production", "production_drain", "Postrider"),
+    Headline("Jobs in one tuned Go worker", "production", "production_jobs", "Postrider, Go, tuned"),
+    Headline("Jobs of three ordered subscribers in that worker", "subscribers", "production_subscriber_jobs",
+             "Postrider, Go, tuned"),
 ]
 ORDER = "Postrider also locks the aggregate, to keep its events in order."
 TWO_ROWS = "Postrider writes two rows for a job, and the others one."
@@ -151,14 +144,16 @@ def ratios(found: Medians, blocks: dict[str, Block]) -> list[Ratio]:
     return result
 
 
-def headlines(found: Medians) -> str:
+def rounds_file(profile: str) -> Path:
+    return ROOT / "bench/results" / profile / "runs.json"
+
+
+def headlines() -> str:
     rows = []
     for line in HEADLINES:
-        values = {name: number(each[line.figure]) + open_note(each, line.figure)
-                  for name, each in found[f"production_{line.block}"].items()}
-        rows.append([line.label, values[line.ours],
-                     "; ".join(f"{called} {values[name]}" for name, called in line.peers.items())])
-    return table(["workload", "Postrider", "others"], rows)
+        figures = medians(json.loads(rounds_file(line.profile).read_text()))[line.block][line.contestant]
+        rows.append([line.label, number(figures["per_s"]) + open_note(figures, "per_s")])
+    return table(["workload", "per second"], rows)
 
 
 def tables(found: Medians, blocks: dict[str, Block]) -> str:
@@ -214,9 +209,8 @@ def publish(runs: list[Run], blocks: dict[str, Block]) -> list[str]:
             left_out.append(f"publishing the profile {profile}, which lacks a full run of some contestant")
             continue
         fill_in(ROOT / "bench/README.md", profile, summary(found, runs[0]["version"]))
-        rounds = ROOT / "bench/results" / profile / "runs.json"
+        rounds = rounds_file(profile)
         rounds.parent.mkdir(parents=True, exist_ok=True)
         rounds.write_text("[" + ",\n".join(json.dumps(run) for run in runs if run["block"] in found) + "]\n")
-        if profile == "production":
-            fill_in(ROOT / "README.md", "results", headlines(found))
+        fill_in(ROOT / "README.md", "results", headlines())
     return left_out

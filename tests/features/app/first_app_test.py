@@ -10,6 +10,7 @@ from contextlib import closing
 from pathlib import Path
 
 from harness import BUILD, eventually
+from pages import shown
 
 SHOP = Path(os.environ.get("SHOP", BUILD / "examples/first_app")).resolve()
 
@@ -30,4 +31,6 @@ class OnSqlite(unittest.TestCase):
                     eventually(lambda order=order: order in invoices())
                 finally:
                     shop.send_signal(signal.SIGTERM)
+            if order == 1:
+                self.assertEqual((folder / "printed").read_text(), shown("README.md", "Confirmed order"))
         self.assertEqual(invoices(), [1, 2])

@@ -20,6 +20,9 @@ POLLER = "docs/migrate/poller.md"
 ELSEWHERE = {
     README: {
         "make demo": "packaging/docs/first_pages_test.py test_the_make_targets_of_the_readme_exist",
+        "cp -r": "packaging/docs/first_pages_test.py test_the_readmes_project_is_configured_outside_the_checkout",
+        "Confirmed order": "features/app/first_app_test.py "
+                           "test_each_start_confirms_its_order_and_writes_one_invoice",
         "make dist": "clients/examples_test.py test_the_wheel_runs_the_job_of_its_readme",
     },
     EXISTING: {
@@ -171,6 +174,12 @@ class Integrations(Following, application.Sqlite):
             variables = " ".join(f"{each}={secret}" for each in re.findall(r"\$\{(\w+)", text))
             (self.home / "postrider.toml").write_text(text)
             reader.run(f"{variables} DATABASE_URL=sqlite:app.db postrider config check", place=name)
+
+    def test_the_readmes_project_is_configured_outside_the_checkout(self):
+        """package.the_program_of_the_readme builds and runs the same project."""
+        copy, configure, _, _ = shown(README, "cp -r").splitlines()
+        self.reader().run(f"export HOME=$PWD PATH={shlex.quote(os.environ['PATH'])}; cd {shlex.quote(str(SOURCE))}\n"
+                          f"{copy}\n{configure}")
 
 
 class WithPostgres(Following, application.Postgres):

@@ -86,6 +86,7 @@ set_tests_properties(package.an_application_by_conan PROPERTIES PROCESSORS 2 TIM
 # The program of the README, with the lines of CMake that it shows.
 if(TARGET example_first_app)
   package_project(the_program_of_the_readme ../../../examples/cpp/first_app PART library
+    "-DPOSTRIDER_CHECKOUT=${PROJECT_SOURCE_DIR}"
     TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
     "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
     SHOP=shop "${POSTRIDER_PYTHON}" -B -m unittest first_app_test)
