@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import json
+import re
 import shutil
 import tomllib
 import zipfile
@@ -12,6 +13,8 @@ from .files import SOURCE, archive, copy, run
 from .tree import Tree
 
 NPM_CPUS = {"x86_64": "x64", "aarch64": "arm64"}
+# Such a link would lead nowhere in a package, so only its text stays.
+CHECKOUT_LINK = re.compile(r"\[([^\[\]]*)\]\(\.\./[^)]*\)")
 
 
 def pack_wheel(root: Path, name: str, platforms: list[str], out: Path) -> None:
@@ -40,7 +43,7 @@ def write_wheels(tree: Tree, work: Path, out: Path, portable: Path) -> None:
         f"Metadata-Version: 2.1\nName: {project['name']}\nVersion: {tree.version}\n"
         f"Summary: {project['description']}\nLicense: {project['license']}\n"
         f"Requires-Python: {project['requires-python']}\nDescription-Content-Type: text/markdown\n\n"
-        + (client / "README.md").read_text())
+        + CHECKOUT_LINK.sub(r"\1", (client / "README.md").read_text()))
     pack_wheel(root, name, ["any"], portable)
 
     shutil.copytree(tree.folder, root / "postrider/program")

@@ -19,7 +19,7 @@ namespace {
 
 // Only what a new user may want to change; docs/reference/configuration.md has every key.
 constexpr std::string_view file_text = R"(# Postrider's configuration.
-# docs/reference/configuration.md describes every key.
+# `postrider config show` lists the settings with their values.
 #
 # Environment variables such as POSTRIDER_STORE and POSTRIDER_RELAY_BATCH override this file.
 # To keep a secret out of it, write ${{NAME}} for an environment variable, or ${{file:PATH}}.

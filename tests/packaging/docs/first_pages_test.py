@@ -14,7 +14,8 @@ from pages import Block, Reader, blocks_of, shown
 
 README, START, DJANGO = "README.md", "docs/start/first-steps.md", "examples/python/django_rabbitmq/README.md"
 EXISTING, INSTALL = "docs/integrations/orms.md", "docs/start/install.md"
-POLLER = "docs/migrate/poller.md"
+POLLER, TUTORIAL = "docs/migrate/poller.md", "docs/start/first-job.md"
+DEPLOY = "docs/operate/deploy-application.md"
 
 # Blocks that need a package or a toolchain, by their beginning, with the test that reads and runs each.
 ELSEWHERE = {
@@ -46,6 +47,13 @@ NEED_CONTAINERS = ("export COMPOSE_FILE",)
 
 def blocks_to_follow(page):
     return [block for block in blocks_of(page) if not block.text.startswith(tuple(ELSEWHERE.get(page, ())))]
+
+
+def tutorial_parts():
+    """Returns the blocks for SQLite, and those that move the shop to PostgreSQL."""
+    blocks = blocks_of(TUTORIAL)
+    [move] = [number for number, block in enumerate(blocks) if "import psycopg" in block.text]
+    return blocks[:move], blocks[move:]
 
 
 class Following:
@@ -103,11 +111,10 @@ class OnSqlite(Following, application.Sqlite):
 
     def test_the_first_job_and_subscribers_and_their_deployment(self):
         reader = self.reader()
-        reader.follow(blocks_of("docs/start/first-job.md"), {"python3 shop.py": "python3 -u shop.py > printed"})
+        reader.follow(tutorial_parts()[0], {"python3 shop.py": "python3 -u shop.py > printed"})
         reader.run("cat printed", "Confirmed order 1")
         reader.run("kill %1; wait")
-        reader.follow(blocks_of("docs/operate/deploy-application.md"),
-                      {"migrate --grants": "migrate", "python3 shop.py": "python3 shop.py 2> worker.log &"})
+        reader.follow(blocks_of(DEPLOY), {"python3 shop.py": "python3 shop.py 2> worker.log &"})
         reader.run("python3 -c 'import shop; shop.place(2)'")
         reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT count(*), sum(id) FROM invoices'", "2|3")
         reader.run("postrider check; postrider doctor --strict")
@@ -190,6 +197,16 @@ class WithPostgres(Following, application.Postgres):
 
 
 class OnPostgres(WithPostgres):
+    def test_the_tutorials_shop_is_deployed(self):
+        reader = self.reader()
+        reader.run(f"PATH={SOURCE}/build/python/bin:$PATH")  # It has psycopg.
+        reader.follow(tutorial_parts()[1] + blocks_of(DEPLOY),
+                      self.own_database | {"python3 shop.py": "python3 -u shop.py > printed 2> worker.log &"})
+        reader.run("python3 -c 'import shop; shop.place(1)'")
+        reader.run("cat printed", "Confirmed order 1")
+        eventually(lambda: self.sql("SELECT id FROM invoices") == [(1,)])
+        reader.run("postrider check")
+
     def test_an_existing_application(self):
         reader = self.reader(f"psql -X -v ON_ERROR_STOP=1 {self.environment['POSTRIDER_STORE']}")
         # The application's table exists first. The first relay must end before the adoption.

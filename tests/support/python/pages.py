@@ -12,6 +12,7 @@ import tempfile
 from harness import PATIENCE, SOURCE, eventually, keep_log
 
 Block = collections.namedtuple("Block", "language text place has_source", defaults=[False])
+ID_OR_TIME = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z")
 
 
 def blocks_of(page):
@@ -29,9 +30,12 @@ def shown(page, beginning):
 
 
 def contains_lines(output, expected):
-    """The width of a table's columns may differ, and lines may be shortened at either end."""
-    lines = [" ".join(line.split()) for line in output.splitlines()]
-    return all(any(" ".join(wanted.split()) in line for line in lines) for wanted in expected.splitlines())
+    """Ids, times and the width of a table's columns may differ, and lines may be shortened at either end."""
+    def normalized(text):
+        return [" ".join(ID_OR_TIME.sub("*", line).split()) for line in text.splitlines()]
+
+    lines = normalized(output)
+    return all(any(wanted in line for line in lines) for wanted in normalized(expected))
 
 
 class Reader:
