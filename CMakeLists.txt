@@ -82,7 +82,6 @@ set(postrider_folders
     src/engine
     src/saga
     src/store/adoption
-    src/store/memory
     src/store/sqlite
     src/store/postgres
     src/store/mariadb
@@ -105,8 +104,7 @@ if(POSTRIDER_HAS_APP)
 endif()
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
-       src/testkit/checker
-       src/testkit/simulation
+       src/checker
        src/admin
        src/receive
        src/cli

@@ -66,7 +66,7 @@ endfunction()
 #                   [PRIVATE_DEPENDS <target>...] [SUBJECTS <folder>...])
 #
 # The library of one folder below src/: target postrider_<name>, alias postrider::<name>. <name> is
-# the folder with `/` replaced by `_`, and without `testkit/`. A connector has up to three libraries:
+# the folder with `/` replaced by `_`. A connector has up to three libraries:
 # broker_<folder>, publisher_<folder> and consumer_<folder>. DEPENDS are libraries that the folder's
 # own headers include, PRIVATE_DEPENDS those that only its .cpp files include. OPTIMIZE is for code
 # that does not run for each event: see postrider_optimize_less. SUBJECTS are subfolders that call
@@ -86,7 +86,6 @@ function(postrider_library name)
 
   file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}/src" "${CMAKE_CURRENT_SOURCE_DIR}")
   string(REPLACE "/" "_" expected_name "${folder}")
-  string(REGEX REPLACE "^testkit_" "" expected_name "${expected_name}")
   string(REGEX REPLACE "^connectors_" "(broker|publisher|consumer)_" expected_name "${expected_name}")
   string(REGEX REPLACE "^(registry|application)$" "\\1(_[a-z0-9]+)?" expected_name "${expected_name}")
   if(NOT name MATCHES "^${expected_name}$" AND NOT folder STREQUAL "connectors/common")
@@ -231,6 +230,23 @@ function(postrider_test_library name)
   postrider_test_flags(${target})
   postrider_resolve_targets(targets ${arg_DEPENDS})
   target_link_libraries(${target} PUBLIC ${targets} GTest::gmock)
+endfunction()
+
+# postrider_optimized_test_library(<name> SOURCES <file>... [DEPENDS <target>...])
+#
+# Test code in which tests spend their time, such as the simulator. It has the compiler and the flags
+# of the product, with -O1 in every release build, and does not use GoogleTest.
+function(postrider_optimized_test_library name)
+  postrider_parse(postrider_optimized_test_library "" "SOURCES;DEPENDS")
+  set(target postrider_${name})
+  add_library(${target} STATIC EXCLUDE_FROM_ALL ${arg_SOURCES})
+  add_library(postrider::${name} ALIAS ${target})
+  set(POSTRIDER_TEST_CLANG "") # See postrider_compile_flags.
+  postrider_library_flags(${target} -O1)
+  postrider_precompile_for(${target} -O1 ${arg_DEPENDS})
+  target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+  postrider_resolve_targets(targets ${arg_DEPENDS})
+  target_link_libraries(${target} PUBLIC ${targets})
 endfunction()
 
 # postrider_suite(<name> SOURCES <file>... [DEPENDS <target>...])

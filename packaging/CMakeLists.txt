@@ -81,8 +81,8 @@ else()
 endif()
 
 postrider_component(memory
-  DESCRIPTION "Postrider's store and destination in memory, for tests of applications"
-  LIBRARIES store_memory publisher_memory)
+  DESCRIPTION "Postrider's destination in memory, for tests of applications"
+  LIBRARIES publisher_memory)
 
 if(POSTRIDER_INSTALL)
   postrider_install_package()

@@ -1,6 +1,9 @@
-# Time in tests is spent in the product and the servers, so optimising test code only costs time.
-add_compile_options(-O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
 add_link_options($<$<BOOL:${POSTRIDER_HAS_MOLD}>:-fuse-ld=mold>)
+
+# Only these are optimised. Other tests spend their time in the product and the servers.
+add_subdirectory(stores/memory)
+add_subdirectory(simulator)
+add_compile_options(-O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
 
 # The checks of structure and documents in `make lint` are programs of ours as well.
 add_test(NAME lint_tree_self_test

@@ -50,7 +50,7 @@ postrider_library(features
   SOURCES ${sources}
   DEPENDS cli daemon registry_all
   PRIVATE_DEPENDS
-    base checker core engine receive saga service simulation store_adoption store_common values
+    base checker core engine receive saga service store_adoption store_common values
     postrider_dep_fmt postrider_dep_json Threads::Threads)
 set_target_properties(postrider_features PROPERTIES UNITY_BUILD_MODE GROUP)
 

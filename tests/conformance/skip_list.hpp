@@ -19,7 +19,7 @@
 namespace postrider::testing {
 
 /// Names of skipped tests by "suite/case". A line is "suite/case test", or "suite/case -" for a
-/// case that skips nothing; '#' begins a comment.
+/// case that skips nothing. The case "*" stands for all that the list names. '#' begins a comment.
 using SkipList = std::map<std::string, std::set<std::string>>;
 
 inline SkipList read_skip_list() {
@@ -49,7 +49,9 @@ inline void expect_known_skip(const std::string& case_name) {
 
   const std::string name = info->name();
   const auto test = name.substr(0, name.find('/'));
-  const bool listed = known->second.contains(test);
+  const auto all_cases = list.find(std::string(info->test_suite_name()) + "/*");
+  const bool listed =
+      known->second.contains(test) || (all_cases != list.end() && all_cases->second.contains(test));
   if (info->result()->Skipped() && !listed) {
     ADD_FAILURE() << "skipped without being listed. Make it run, or add the line '" << backend
                   << " " << test << "' to " << POSTRIDER_CONFORMANCE_SKIPS;

@@ -367,13 +367,13 @@ TEST_P(StoreConformance, A_purge_beside_retries_and_settles_takes_nothing_that_i
   clock_.advance(week + seconds(1));
   relay.lease();
   const auto now = clock_.wall();
+  const auto operations = harness_->open_operations();
   std::atomic<bool> done = false;
   std::thread purging([&] {
     const auto purger = harness_->open_purger();
     while (!done)
       EXPECT_EQ(value_of(purger->purge(request_at(now), std::nullopt, soon())).rows, 0);
   });
-  const auto operations = harness_->open_operations();
   DeadFilter one;
   one.limit = 1;
   for (int i = 0; i < 20; ++i) {

@@ -86,7 +86,7 @@ class Histories(ProgramTest):
     def test_the_manual_lists_every_rule_and_its_example_holds(self):
         manual = "".join((SOURCE / "docs" / page).read_text()
                          for page in ["operate/doctor.md", "reference/findings.md", "internals/checker.md"])
-        rules = re.findall(r'"(G\d+)",\s+"(\w+)"', (SOURCE / "src/testkit/checker/rules.hpp").read_text())
+        rules = re.findall(r'"(G\d+)",\s+"(\w+)"', (SOURCE / "src/checker/rules.hpp").read_text())
         self.assertCountEqual(re.findall(r"^\| (G\d+) \| `(\w+)`", manual, re.MULTILINE), rules)
         self.assertIn((SOURCE / "tests/golden/verify_event_passed_over.txt").read_text(), manual)
         example = re.search(r"```json\n(.*?)```", manual, re.DOTALL)[1]

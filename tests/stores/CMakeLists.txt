@@ -13,11 +13,15 @@ if(TARGET postrider_store_mariadb)
     DEPENDS store_mariadb test_mariadb)
 endif()
 
-if(TARGET postrider_store_memory)
-  postrider_test(memory_store_test
-    SOURCES memory_store_test.cpp
-    DEPENDS store_memory store_conformance)
+if(TARGET postrider_store_sqlite)
+  postrider_test_library(test_sqlite_database
+    SOURCES sqlite_database.hpp sqlite_database.cpp
+    DEPENDS store_sqlite postrider_dep_sqlite3)
 endif()
+
+postrider_test(memory_store_test
+  SOURCES memory_store_test.cpp
+  DEPENDS store_memory store_conformance)
 
 if(TARGET postrider_store_sqlite AND TARGET postrider_store_conformance)
   postrider_test(sqlite_store_test
@@ -33,7 +37,7 @@ if(TARGET postrider_store_sqlite AND TARGET postrider_store_conformance)
     DEPENDS store_sqlite store_conformance postrider_dep_sqlite3)
 endif()
 
-if(TARGET postrider_store_memory AND TARGET postrider_job_store_conformance)
+if(TARGET postrider_job_store_conformance)
   postrider_test(memory_job_store_test
     SOURCES memory_job_store_test.cpp
     DEPENDS store_memory job_store_conformance)
@@ -135,12 +139,6 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
 endif()
 
 # What people may do with jobs, on each store.
-if(TARGET postrider_store_memory)
-  postrider_test(memory_job_operations_test
-    SOURCES memory_job_operations_test.cpp
-    DEPENDS store_memory job_operations_conformance)
-endif()
-
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_job_operations_test
     PART stores FOR */prefixed
@@ -161,12 +159,6 @@ if(TARGET postrider_store_postgres)
 endif()
 
 # Schedules, on each store.
-if(TARGET postrider_store_memory)
-  postrider_test(memory_schedule_store_test
-    SOURCES memory_schedule_store_test.cpp
-    DEPENDS store_memory schedule_store_conformance)
-endif()
-
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_schedule_store_test
     PART stores FOR */prefixed

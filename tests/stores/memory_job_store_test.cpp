@@ -1,9 +1,9 @@
 // The memory store of jobs against the suite that defines one.
 
 #include <postrider/testing/job_store_conformance.hpp>
-#include <postrider/testing/memory_store.hpp>
 
-#include "store/memory/memory_database.hpp"
+#include "stores/memory/memory_database.hpp"
+#include "stores/memory/memory_store.hpp"
 
 namespace postrider::testing {
 namespace {

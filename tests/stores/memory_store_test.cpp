@@ -1,5 +1,6 @@
-#include <postrider/testing/memory_store.hpp>
 #include <postrider/testing/store_conformance.hpp>
+
+#include "stores/memory/memory_store.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -11,11 +12,12 @@ class MemoryStoreHarness final : public StoreHarness {
 
   std::unique_ptr<Store> open_store() override { return make_memory_store(database_); }
   std::unique_ptr<Purger> open_purger() override { return make_memory_purger(database_); }
-  std::unique_ptr<TargetStore> open_targets() override {
-    return make_memory_target_store(database_);
-  }
+  /// Only the SQL stores have `Operations`, so this ends the running test as skipped.
   std::unique_ptr<Operations> open_operations() override {
-    return make_memory_operations(database_);
+    const char* const why = "the store in memory has no Operations";
+    [why] { GTEST_SKIP() << why; }();
+    throw ::testing::AssertionException(
+        {::testing::TestPartResult::kSkip, __FILE__, __LINE__, why});
   }
   std::unique_ptr<Migrator> open_migrator() override { return nullptr; }
 

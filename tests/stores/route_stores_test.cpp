@@ -1,5 +1,6 @@
 // Owed events, route leases and the registry of routes, in memory and on each database.
 #include <memory>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -8,11 +9,11 @@
 
 #include "conformance/route_conformance.hpp"
 #include "runtime/routes/registry_tables.hpp"
+#include "simulator/memory_registry.hpp"
 #include "stores/mariadb_database.hpp"
 #include "stores/postgres_database.hpp"
 #include "stores/reused_database.hpp"
 #include "stores/sqlite_database.hpp"
-#include "testkit/simulation/memory_registry.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -32,7 +33,10 @@ class MemoryRoutes final : public RouteHarness {
   engine::RouteRegistryStore& registry() override { return registry_; }
   std::string stored_routes() override { return registry_.stored_routes(); }
   std::vector<std::string> jobs() override {
-    return jobs_in(*make_memory_job_operations(database_));
+    std::vector<std::string> jobs;
+    for (const auto& [id, job] : std::views::reverse(tables_.jobs()))
+      jobs.push_back(job.policy.job + " in " + job.policy.queue);
+    return jobs;
   }
   [[nodiscard]] Timestamp now() const override { return run_.clock.wall(); }
 

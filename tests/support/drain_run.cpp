@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checker/checker.hpp"
 #include "support/patience.hpp"
-#include "testkit/checker/checker.hpp"
 
 namespace postrider::testing {
 namespace {

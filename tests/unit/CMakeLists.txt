@@ -51,7 +51,7 @@ if(TARGET postrider_values)
     DEPENDS values)
 endif()
 
-if(TARGET postrider_store_memory AND TARGET postrider_publisher_memory)
+if(TARGET postrider_publisher_memory)
   postrider_test(test_kit_unit_test
     SOURCES flaky_publisher_test.cpp memory_store_test.cpp
     DEPENDS store_memory publisher_memory)

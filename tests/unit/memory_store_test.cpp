@@ -4,12 +4,12 @@
 #include <gtest/gtest.h>
 
 #include <postrider/testing/manual_clock.hpp>
-#include <postrider/testing/memory_store.hpp>
+
+#include "stores/memory/memory_store.hpp"
 
 namespace postrider::testing {
 namespace {
 
-using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
 Deadline soon() {
@@ -90,25 +90,6 @@ TEST(MemoryStore, A_malformed_event_can_be_planted) {
   ASSERT_THAT(batch.events, SizeIs(1));
   EXPECT_EQ(batch.events[0].event->seq, seq);
   EXPECT_EQ(batch.events[0].malformed, "its headers cannot be read");
-}
-
-TEST(MemoryStore, Changes_by_people_are_audited_with_their_time) {
-  const ManualClock clock;
-  const auto database = make_memory_database(1);
-  const auto operations = make_memory_operations(database);
-  EXPECT_THAT(audit_of(*database), IsEmpty());
-  const Operator ann{"ann", "maintenance"};
-
-  ASSERT_TRUE(operations->route_pause("out", ann, clock.wall(), soon()).value());
-  ASSERT_FALSE(operations->route_pause("out", ann, clock.wall(), soon()).value());
-
-  const auto audit = audit_of(*database);
-  ASSERT_THAT(audit, SizeIs(1));
-  EXPECT_EQ(audit[0].at, clock.wall());
-  EXPECT_EQ(audit[0].action, "route_pause");
-  EXPECT_EQ(audit[0].subject, "out");
-  EXPECT_EQ(audit[0].who.name, "ann");
-  EXPECT_EQ(audit[0].who.reason, "maintenance");
 }
 
 TEST(MemoryStoreDeathTest, A_settle_that_names_a_partition_without_its_lease_is_a_defect) {

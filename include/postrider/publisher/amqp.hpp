@@ -25,12 +25,6 @@ enum class Unroutable : std::uint8_t {
 [[nodiscard]] constexpr std::string_view to_string(Unroutable unroutable) noexcept {
   return unroutable == Unroutable::retry ? "retry" : "fail";
 }
-[[nodiscard]] constexpr std::optional<Unroutable> parse_unroutable(std::string_view text) noexcept {
-  for (const auto unroutable : {Unroutable::retry, Unroutable::fail}) {
-    if (to_string(unroutable) == text) return unroutable;
-  }
-  return std::nullopt;
-}
 
 struct AmqpOptions {
   std::string url;       ///< amqp://user:password@host:port[,host:port]/vhost, amqps:// for TLS

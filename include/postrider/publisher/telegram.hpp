@@ -32,12 +32,6 @@ enum class PauseScope : std::uint8_t {
 [[nodiscard]] constexpr std::string_view to_string(PauseScope scope) noexcept {
   return scope == PauseScope::bot ? "bot" : "chat";
 }
-[[nodiscard]] constexpr std::optional<PauseScope> parse_pause_scope(
-    std::string_view text) noexcept {
-  if (text == "bot") return PauseScope::bot;
-  if (text == "chat") return PauseScope::chat;
-  return std::nullopt;
-}
 
 /// How fast messages are sent. An interval of zero is no limit. The defaults keep within the
 /// guidance of Telegram's FAQ: 30 a second in all, 1 a second per chat, 20 a minute per group.

@@ -1,7 +1,6 @@
 #include "features/verify/commands.hpp"
 
 #include "cli/command.hpp"
-#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -42,45 +41,10 @@ void add_verify_command(Command app) {
   verify.add_database();
 }
 
-void add_simulate(Command app) {
-  auto& chosen = app.flags<SimulateOptions>();
-  auto simulate = app.command(
-      "simulate", "Test the relay, workers, inbox and sagas under simulated faults",
-      "  postrider simulate --seeds 20000\n"
-      "  postrider simulate --seed 42             print the timeline of one seed\n"
-      "  postrider simulate --mutant no_fence     inject a bug and see that it is detected\n\n"
-      "This command needs no database or configuration. It exits with 70 if a guarantee is "
-      "violated.");
-  simulate.runs(run_simulate);
-  const Bounds range{1, 1'000'000'000'000'000};
-  auto seed =
-      simulate.number("--seed", chosen.seed, range, "Run one random seed and print its timeline");
-  for (auto option : {simulate.number("--seeds", chosen.seeds, range,
-                                      "Number of random seeds to run [default: 2000]"),
-                      simulate.number("--first-seed", chosen.first_seed, range,
-                                      "First seed to run [default: 1]")})
-    option.excludes(seed);
-  const auto mutants = simulation::mutant_names();
-  const auto worlds = simulation::world_names();
-  auto world = simulate.option("--world", "NAME", chosen.world, "Run the seeds only in this world")
-                   .one_of({worlds.begin(), worlds.end()});
-  simulate
-      .option("--mutant", "NAME", chosen.mutant,
-              "Inject a known bug, to show that the simulation detects it")
-      .one_of({mutants.begin(), mutants.end()})
-      .excludes(world);
-  simulate.add_format(chosen.json);
-}
-
-void declare_verify_commands(Command program) {
-  add_verify_command(program);
-  add_simulate(program);
-}
-
 }  // namespace
 
 Feature verify_feature() {
-  return {.name = "verify", .declare_commands = declare_verify_commands};
+  return {.name = "verify", .declare_commands = add_verify_command};
 }
 
 }  // namespace postrider::cli

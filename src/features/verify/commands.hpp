@@ -2,7 +2,6 @@
 /// \file
 /// The flags and the functions of this feature's commands, which commands.cpp declares.
 
-#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -23,16 +22,6 @@ struct VerifyOptions {
   bool json = false;
 };
 
-struct SimulateOptions {
-  std::uint64_t seeds = 2000;
-  std::uint64_t first_seed = 1;
-  std::optional<std::uint64_t> seed;  ///< this one only, with its time line
-  std::string world;
-  std::string mutant;
-  bool json = false;
-};
-
-ExitCode run_simulate(const Call<SimulateOptions>& options, Console& console);
 /// With --requeue or --accept-loss.
 ExitCode run_loss_repair(const Call<VerifyOptions>& options, Console& console);
 ExitCode run_verify(const Call<VerifyOptions>& options, Console& console);

@@ -12,8 +12,8 @@
 
 #include <postrider/table_reader.hpp>
 
-#include "testkit/checker/records.hpp"
-#include "testkit/checker/rules.hpp"
+#include "checker/records.hpp"
+#include "checker/rules.hpp"
 
 namespace postrider::verify {
 

@@ -8,13 +8,13 @@
 
 #include <fmt/format.h>
 
+#include "checker/checker.hpp"
+#include "checker/json_lines.hpp"
 #include "cli/session.hpp"
 #include "features/verify/commands.hpp"
 #include "features/verify/table_scan.hpp"
 #include "features/verify/verify_report.hpp"
 #include "runtime/integrity/losses.hpp"
-#include "testkit/checker/checker.hpp"
-#include "testkit/checker/json_lines.hpp"
 
 namespace postrider::cli {
 namespace {

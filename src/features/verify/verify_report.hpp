@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "checker/records.hpp"
+#include "checker/rules.hpp"
 #include "cli/console.hpp"
 #include "runtime/integrity/losses.hpp"
-#include "testkit/checker/records.hpp"
-#include "testkit/checker/rules.hpp"
 
 namespace postrider::cli {
 

@@ -9,16 +9,16 @@
 
 #include <postrider/relay.hpp>
 #include <postrider/testing/manual_clock.hpp>
-#include <postrider/testing/memory_store.hpp>
 
 #include "connectors/http/http_sender.hpp"
+#include "stores/memory/memory_store.hpp"
+#include "stores/memory/operator_actions.hpp"
 #include "support/patience.hpp"
 #include "support/servers/http_endpoint.hpp"
 
 namespace postrider::testing {
 namespace {
 
-using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::SizeIs;
@@ -66,11 +66,7 @@ class HttpRelay : public ::testing::Test {
     routes.push_back(binding("hook", endpoint));
     return relay(std::move(routes));
   }
-  std::vector<DeadLetter> dead_letters() {
-    return make_memory_operations(database_)
-        ->dead_letters({}, Deadline::after(http_patience))
-        .value();
-  }
+  std::vector<Delivery> dead_letters() { return dead_letters_in(*database_); }
   static std::vector<std::string> bodies(const std::vector<SeenRequest>& requests) {
     std::vector<std::string> all;
     for (const auto& request : requests)
@@ -103,10 +99,8 @@ TEST_F(HttpRelay, WT_06_and_F106_a_route_whose_endpoint_is_gone_holds_everything
   EXPECT_THAT(bodies(endpoint.requests()), ElementsAre("a")) << "also after a restart";
   EXPECT_THAT(dead_letters(), IsEmpty()) << "nothing has failed";
 
-  const auto operations = make_memory_operations(database_);
-  const auto deadline = Deadline::after(http_patience);
-  EXPECT_THAT(operations->status(std::nullopt, deadline)->paused_routes, Contains("hook"));
-  ASSERT_TRUE(operations->route_resume("hook", {"test", "it is back"}, std::nullopt, deadline));
+  EXPECT_TRUE(is_route_paused(*database_, "hook"));
+  resume_route(*database_, "hook");
   EXPECT_TRUE(comes_true([&] {
     (void)second->run_once();
     return endpoint.requests().size() >= 5;
@@ -215,8 +209,7 @@ TEST_F(HttpRelay, Resuming_a_route_ends_the_pause_of_a_running_relay) {
   const auto running = relay(endpoint);
   ASSERT_TRUE(running->run_once());
 
-  ASSERT_TRUE(make_memory_operations(database_)->route_resume("hook", {"test", ""}, std::nullopt,
-                                                              Deadline::after(http_patience)));
+  resume_route(*database_, "hook");
   ASSERT_TRUE(running->run_once());
 
   EXPECT_THAT(bodies(endpoint.requests()), ElementsAre("a", "a"));
@@ -235,15 +228,12 @@ TEST_F(HttpRelay, F121_an_event_that_is_never_taken_becomes_a_dead_letter_and_ot
     return dead_letters().size() >= 2;
   }));
 
-  auto dead = dead_letters();
-  std::sort(dead.begin(), dead.end(), [](const auto& one, const auto& other) {
-    return one.aggregate_key < other.aggregate_key;
-  });
+  const auto dead = dead_letters();
   ASSERT_THAT(dead, SizeIs(2));
-  EXPECT_EQ(dead[0].delivery.failure_code, "http_422");
-  EXPECT_FALSE(dead[0].delivery.ambiguous);
-  EXPECT_EQ(dead[1].delivery.failure_code, "http_500");
-  EXPECT_TRUE(dead[1].delivery.ambiguous) << "who fails in the middle may have done the work";
+  EXPECT_EQ(dead[0].failure_code, "http_422");
+  EXPECT_FALSE(dead[0].ambiguous);
+  EXPECT_EQ(dead[1].failure_code, "http_500");
+  EXPECT_TRUE(dead[1].ambiguous) << "who fails in the middle may have done the work";
   const auto seen = bodies(endpoint.requests());
   EXPECT_EQ(std::count(seen.begin(), seen.end(), "bad"), 1);
   EXPECT_EQ(std::count(seen.begin(), seen.end(), "broken"), 3) << "one attempt and two retries";
@@ -279,7 +269,7 @@ TEST_F(HttpRelay, A_route_that_forbids_duplicates_does_not_repeat_after_a_gatewa
   EXPECT_TRUE(relay(std::move(routes))->run_once());
 
   ASSERT_THAT(dead_letters(), SizeIs(1));
-  EXPECT_TRUE(dead_letters()[0].delivery.ambiguous);
+  EXPECT_TRUE(dead_letters()[0].ambiguous);
   EXPECT_THAT(endpoint.requests(), SizeIs(1));
 }
 

@@ -8,7 +8,7 @@ endif()
 postrider_test_library(test_telegram
   SOURCES bot_api.hpp bot_api.cpp telegram_harness.hpp telegram_harness.cpp
           ../../conformance/packing_publisher.hpp
-  DEPENDS publisher_telegram store_memory test_servers postrider_dep_json)
+  DEPENDS publisher_telegram test_servers test_sqlite_database postrider_dep_json)
 
 postrider_test(telegram_publisher_test
   SOURCES telegram_parts_test.cpp telegram_publisher_test.cpp
@@ -16,4 +16,4 @@ postrider_test(telegram_publisher_test
 
 postrider_test(telegram_faults_test
   SOURCES telegram_relay_test.cpp
-  DEPENDS test_telegram engine)
+  DEPENDS test_telegram engine store_memory)

@@ -4,11 +4,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include <postrider/testing/memory_store.hpp>
-
 #include "base/base64.hpp"
 #include "conformance/packing_publisher.hpp"
 #include "connectors/telegram/bot_api.hpp"
+#include "stores/sqlite_database.hpp"
 #include "support/servers/chaos_proxy.hpp"
 
 namespace postrider::testing {
@@ -36,7 +35,7 @@ class TelegramHarness final : public PublisherHarness {
  public:
   std::unique_ptr<Publisher> open_publisher() override {
     auto made = make_telegram_publisher(unpaced_options(proxy_.port()),
-                                        make_memory_target_store(database_));
+                                        make_sqlite_target_store(database_.options()));
     return std::make_unique<PackingPublisher>(std::move(made).value(), packed);
   }
   std::vector<Received> received() override {
@@ -56,7 +55,7 @@ class TelegramHarness final : public PublisherHarness {
     return true;
   }
 
-  std::shared_ptr<MemoryDatabase> database_ = make_memory_database();
+  SqliteDatabase database_;
   BotApi api_;
   ChaosProxy proxy_{api_.endpoint().port()};
 };

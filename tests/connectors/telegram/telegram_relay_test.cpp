@@ -4,11 +4,13 @@
 
 #include <postrider/relay.hpp>
 #include <postrider/testing/manual_clock.hpp>
-#include <postrider/testing/memory_store.hpp>
 
 #include "conformance/common_builders.hpp"
 #include "connectors/telegram/bot_api.hpp"
 #include "connectors/telegram/telegram_harness.hpp"
+#include "stores/memory/memory_store.hpp"
+#include "stores/memory/operator_actions.hpp"
+#include "stores/sqlite_database.hpp"
 #include "support/patience.hpp"
 #include "support/servers/chaos_proxy.hpp"
 
@@ -45,10 +47,10 @@ class TelegramRelay : public ::testing::Test, private Observer {
   }
 
   std::unique_ptr<Relay> make_relay() { return make_relay(database_); }
-  std::unique_ptr<Relay> make_relay(const std::shared_ptr<MemoryDatabase>& outbox) {
+  std::unique_ptr<Relay> make_relay(const std::shared_ptr<MemoryDatabase>& database) {
     std::vector<RouteBinding> routes;
     routes.push_back({route_, make_telegram_publisher(options_, targets(), clock_).value()});
-    return std::make_unique<Relay>(make_memory_store(outbox), std::move(routes), RelayOptions(),
+    return std::make_unique<Relay>(make_memory_store(database), std::move(routes), RelayOptions(),
                                    clock_, *random_, static_cast<Observer&>(*this));
   }
   std::shared_ptr<MemoryDatabase> make_outbox() {
@@ -67,13 +69,15 @@ class TelegramRelay : public ::testing::Test, private Observer {
   }
   void restart() { relay_.reset(); }
 
-  std::unique_ptr<TargetStore> targets() { return make_memory_target_store(database_); }
-  std::unique_ptr<Operations> operations() { return make_memory_operations(database_); }
+  std::unique_ptr<TargetStore> targets() {
+    return make_sqlite_target_store(target_database_.options());
+  }
+  MemoryDatabase& outbox() { return *database_; }
   /// Of each dead letter its code, and a question mark when it may have arrived.
   std::vector<std::string> dead() {
     std::vector<std::string> codes;
-    for (const auto& letter : value_of(operations()->dead_letters({}, soon())))
-      codes.push_back(letter.delivery.failure_code + (letter.delivery.ambiguous ? "?" : ""));
+    for (const auto& letter : dead_letters_in(*database_))
+      codes.push_back(letter.failure_code + (letter.ambiguous ? "?" : ""));
     return codes;
   }
   /// For messages whose requests were given up: the double may read them later.
@@ -94,6 +98,7 @@ class TelegramRelay : public ::testing::Test, private Observer {
   std::unique_ptr<Random> random_ = seeded_random(1);
   std::unique_ptr<Random> database_random_ = seeded_random(2);
   std::shared_ptr<MemoryDatabase> database_ = make_memory_database(4, clock_, *database_random_);
+  SqliteDatabase target_database_;
   std::unique_ptr<Relay> relay_;
 };
 
@@ -140,7 +145,7 @@ TEST_F(TelegramRelay, TT_05_and_TT_08_under_hold_a_read_timeout_waits_for_a_pers
   EXPECT_THAT(await_texts("1", 1), ElementsAre("a"));
   EXPECT_THAT(dead(), ElementsAre("timeout?"));
 
-  value_of(operations()->dead_retry({}, {"ann", ""}, clock_.wall(), soon()));
+  retry_dead_letter(outbox(), dead_letters_in(outbox()).at(0).id);
   run();
   EXPECT_THAT(await_texts("1", 2), ElementsAre("a", "a"));
 }
@@ -151,7 +156,8 @@ TEST_F(TelegramRelay, Under_assume_sent_a_doubt_is_completed_and_leaves_a_row) {
   add("1", {"a", "b"});
   run_through_all_retries();
   EXPECT_THAT(api_.texts("1"), ElementsAre("b"));
-  EXPECT_EQ(operations()->status(clock_.wall(), soon())->routes.at(0).completed, 1);
+  EXPECT_THAT(deliveries_in(outbox()),
+              Contains(Field(&Delivery::status, DeliveryStatus::completed)).Times(1));
 }
 
 TEST_F(TelegramRelay, TT_06_connections_cut_after_the_body_are_unknown_even_all_at_once) {

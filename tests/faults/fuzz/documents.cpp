@@ -13,6 +13,8 @@
 #include "base/http_url.hpp"
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
+#include "checker/checker.hpp"
+#include "checker/json_lines.hpp"
 #include "cli/given.hpp"
 #include "config/declared_sagas.hpp"
 #include "config/duration.hpp"
@@ -32,8 +34,6 @@
 #include "store/mariadb/connection/mariadb_url.hpp"
 #include "store/mariadb/outbox/mariadb_read_mark.hpp"
 #include "store/postgres/outbox/postgres_read_mark.hpp"
-#include "testkit/checker/checker.hpp"
-#include "testkit/checker/json_lines.hpp"
 #include "values/event_template.hpp"
 #include "values/saga_json.hpp"
 

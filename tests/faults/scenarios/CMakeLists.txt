@@ -26,13 +26,8 @@ postrider_suite(scenario_player
     scenario_test.cpp
     stores.cpp
     world.hpp
-  DEPENDS engine store_memory publisher_memory test_servers)
+  DEPENDS engine publisher_memory test_servers test_sqlite_database)
 
-if(TARGET postrider_store_sqlite)
-  target_sources(postrider_scenario_player PRIVATE ../../stores/sqlite_database.cpp)
-  target_link_libraries(postrider_scenario_player PUBLIC postrider::store_sqlite postrider_dep_sqlite3)
-  target_compile_definitions(postrider_scenario_player PRIVATE WITH_sqlite)
-endif()
 set(store_fixtures "")
 foreach(store IN ITEMS postgres mariadb)
   if(TARGET postrider_store_${store})

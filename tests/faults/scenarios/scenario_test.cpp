@@ -15,12 +15,6 @@
 namespace postrider::scenarios {
 namespace {
 
-#ifdef WITH_sqlite
-constexpr bool has_sqlite = true;
-#else
-constexpr bool has_sqlite = false;
-#endif
-
 const std::vector<Scenario>& scenarios() {
   static const std::vector<Scenario> all = [] {
     std::vector<Scenario> found;
@@ -38,7 +32,7 @@ const std::vector<Scenario>& scenarios() {
 bool is_played(const StoreKind& store) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread has started yet
   return std::getenv("POSTRIDER_TEST_FULL") != nullptr || destination_kind().name == "memory" ||
-         store.name == (has_sqlite ? "sqlite" : "memory");
+         store.name == "sqlite";
 }
 
 const std::vector<World>& worlds() {

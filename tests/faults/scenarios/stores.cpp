@@ -2,15 +2,10 @@
 
 #include <utility>
 
-#include <postrider/testing/memory_store.hpp>
-
 #include "faults/scenarios/world.hpp"
-#include "store/memory/memory_database.hpp"
 #include "stores/reused_database.hpp"
-
-#ifdef WITH_sqlite
 #include "stores/sqlite_database.hpp"
-#endif
+
 #ifdef WITH_postgres
 #include "stores/postgres_database.hpp"
 #endif
@@ -34,17 +29,6 @@ class Harness : public testing::StoreHarness {
  private:
   Address address_;
 };
-
-std::unique_ptr<testing::StoreHarness> memory_store(std::int32_t partitions) {
-  using Memory = Harness<std::shared_ptr<testing::MemoryDatabase>, testing::make_memory_store,
-                         testing::make_memory_operations, testing::make_memory_purger>;
-  auto database = testing::make_memory_database(partitions);
-  {
-    const MutexLock lock(database->mutex);
-    database->tables.routes().in_use = true;  // The SQL stores always keep owed events.
-  }
-  return std::make_unique<Memory>(std::move(database));
-}
 
 /// Holds its database until the scenario is over.
 template <class Database, auto... factories>
@@ -71,11 +55,7 @@ std::unique_ptr<testing::StoreHarness> mariadb_store() {
 }  // namespace
 
 std::vector<StoreKind> store_kinds() {
-  std::vector<StoreKind> kinds{{"memory", [] { return memory_store(1); }},
-                               {"memory_with_64_partitions", [] { return memory_store(64); }}};
-#ifdef WITH_sqlite
-  kinds.push_back({"sqlite", testing::make_sqlite_harness});
-#endif
+  std::vector<StoreKind> kinds{{"sqlite", testing::make_sqlite_harness}};
 #ifdef WITH_postgres
   kinds.push_back({"postgres", postgres_store, [] { return !testing::lacks_postgres(); }});
 #endif

@@ -1,9 +1,5 @@
-# Long sweeps go through the program: it is optimised throughout, and it is what users run.
+# The tests of tests/simulator. Long sweeps go through its program, which is optimised throughout.
 postrider_test_folder()
-
-if(NOT TARGET postrider)
-  return()
-endif()
 
 postrider_test(simulator_test
   SOURCES choices_test.cpp sweep_test.cpp
@@ -13,13 +9,13 @@ postrider_test(simulation_test
   PART simulation FOR FromSeed/*
   SOURCES simulation_test.cpp
   DEPENDS simulation test_program postrider_dep_json)
-add_dependencies(simulation_test postrider)
+add_dependencies(simulation_test postrider-simulate)
 
 postrider_test(mutants_test
   PART simulation
   SOURCES mutants_test.cpp
   DEPENDS simulation test_program)
-add_dependencies(mutants_test postrider)
+add_dependencies(mutants_test postrider-simulate)
 
 if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb AND TARGET postrider_store_sqlite)
   postrider_test(sql_honesty_test

@@ -1,11 +1,11 @@
-#include "testkit/simulation/choices.hpp"
+#include "simulator/choices.hpp"
 
 #include <algorithm>
 #include <array>
 
 #include <gtest/gtest.h>
 
-#include "testkit/simulation/scheduler.hpp"
+#include "simulator/scheduler.hpp"
 
 namespace postrider::simulation {
 namespace {

@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 
 #include "golden/golden.hpp"
+#include "simulator/simulator.hpp"
 #include "support/program.hpp"
-#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -34,7 +34,8 @@ TEST(Mutants, Every_one_is_caught_as_the_table_in_the_docs_says) {
 
 TEST(Mutants, A_failure_is_printed_as_a_time_line_with_the_command_that_replays_it) {
   Workshop shop;
-  const auto found = shop.run({"simulate", "--mutant", "followers_not_held"});
+  const auto found = shop.run_program(
+      {POSTRIDER_TEST_BIN_DIR "/postrider-simulate", "--mutant", "followers_not_held"});
   EXPECT_EQ(found.code, 70);
   expect_golden("simulate_failure.txt", found.out);
 

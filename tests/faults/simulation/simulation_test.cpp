@@ -1,4 +1,4 @@
-// The guarantees under random schedules, by `postrider simulate`.
+// The guarantees under random schedules, by `postrider-simulate`.
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -9,21 +9,23 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
+#include "simulator/simulator.hpp"
 #include "support/program.hpp"
-#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::testing {
 namespace {
 
 using ::testing::HasSubstr;
 
+constexpr const char* simulate = POSTRIDER_TEST_BIN_DIR "/postrider-simulate";
 constexpr int seeds = 20'000;
 constexpr int seeds_per_test = 2000;
 constexpr int seeds_per_run = 250;  // A process has only a minute, also on a busy machine.
 
 nlohmann::json sweep(int first, int count) {
-  const auto result = Workshop().run({"simulate", "--first-seed", std::to_string(first), "--seeds",
-                                      std::to_string(count), "--format", "json"});
+  const auto result =
+      Workshop().run_program({simulate, "--first-seed", std::to_string(first), "--seeds",
+                              std::to_string(count), "--format", "json"});
   EXPECT_EQ(result.code, 0) << result.err << result.out;
   return nlohmann::json::parse(result.out);
 }
@@ -47,9 +49,9 @@ INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_
 using Deployments = ::testing::TestWithParam<int>;
 
 TEST_P(Deployments, Each_destination_gets_what_it_asks_for_and_nothing_else) {
-  const auto result =
-      Workshop().run({"simulate", "--world=deployments", "--first-seed", std::to_string(GetParam()),
-                      "--seeds", std::to_string(seeds_per_run), "--format=json"});
+  const auto result = Workshop().run_program({simulate, "--world=deployments", "--first-seed",
+                                              std::to_string(GetParam()), "--seeds",
+                                              std::to_string(seeds_per_run), "--format=json"});
   ASSERT_EQ(result.code, 0) << result.err << result.out;
   const auto counts = nlohmann::json::parse(result.out).at("counts");
   const auto count = [&](const char* what) { return counts.value(what, 0); };
@@ -77,7 +79,7 @@ TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_s
 }
 
 TEST(Simulate, One_sound_seed_is_printed_whole) {
-  const auto result = Workshop().run({"simulate", "--seed", "42"});
+  const auto result = Workshop().run_program({simulate, "--seed", "42"});
   EXPECT_EQ(result.code, 0);
   for (const std::string world : {"relay", "routes", "filters", "worker", "inbox", "saga", "sql",
                                   "bystander", "turns", "stores", "subscribers", "deployments"})
@@ -94,7 +96,7 @@ simulation::Explanation replay(const nlohmann::json& report, std::string_view mu
 
 TEST(Simulate, The_report_of_a_failure_holds_a_tape_that_plays_it_again) {
   const auto report = nlohmann::json::parse(
-      Workshop().run({"simulate", "--mutant", "bare_cursor", "--format", "json"}).out);
+      Workshop().run_program({simulate, "--mutant", "bare_cursor", "--format", "json"}).out);
   EXPECT_EQ(replay(report, "bare_cursor").violation.value().message,
             report.at("violation").at("message").get<std::string>());
   EXPECT_FALSE(replay(report).violation);
@@ -114,12 +116,12 @@ TEST(Simulate, The_seeds_and_tapes_of_mended_defects_break_no_guarantee) {
 
 TEST(Simulate, Wrong_options_are_refused) {
   Workshop shop;
-  EXPECT_EQ(shop.run({"simulate", "--seeds", "0"}).code, 64);
-  EXPECT_EQ(shop.run({"simulate", "--seed", "-1"}).code, 64);
-  EXPECT_EQ(shop.run({"simulate", "--seed", "1", "--seeds", "2"}).code, 64);
-  EXPECT_EQ(shop.run({"simulate", "--world", "sql", "--mutant", "no_fence"}).code, 64);
-  EXPECT_THAT(shop.run({"simulate", "--world", "deploy"}).err, HasSubstr("deployments"));
-  EXPECT_THAT(shop.run({"simulate", "--mutant", "nofence"}).err, HasSubstr("no_fence"));
+  EXPECT_EQ(shop.run_program({simulate, "--seeds", "0"}).code, 64);
+  EXPECT_EQ(shop.run_program({simulate, "--seed", "-1"}).code, 64);
+  EXPECT_EQ(shop.run_program({simulate, "--seed", "1", "--seeds", "2"}).code, 64);
+  EXPECT_EQ(shop.run_program({simulate, "--world", "sql", "--mutant", "no_fence"}).code, 64);
+  EXPECT_THAT(shop.run_program({simulate, "--world", "deploy"}).err, HasSubstr("deployments"));
+  EXPECT_THAT(shop.run_program({simulate, "--mutant", "nofence"}).err, HasSubstr("no_fence"));
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-#include "testkit/simulation/sql_table.hpp"
+#include "simulator/sql_table.hpp"
 
 namespace postrider::testing {
 namespace {

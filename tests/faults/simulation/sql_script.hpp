@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <string>
 
-#include "testkit/simulation/sql_database.hpp"
+#include "simulator/sql_database.hpp"
 
 namespace postrider::testing {
 

@@ -974,7 +974,6 @@ TEST_F(CliTest, help_shows_every_command_with_examples) {
       {"help_attempt.txt", {"attempt", "--help"}},
       {"help_attempt_progress.txt", {"attempt", "progress", "--help"}},
       {"help_purge.txt", {"purge", "--help"}},
-      {"help_simulate.txt", {"simulate", "--help"}},
   };
   for (const auto& [name, words] : rows) {
     const auto result = shop_.run(words);

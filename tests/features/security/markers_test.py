@@ -31,7 +31,7 @@ PASSWORD = "c4n4ry-password"
 
 # These neither open a store nor read the configuration.
 WITHOUT_DATA = ["completion bash", "completion fish", "completion zsh", "flow export", "flow graph", "flow merge",
-                "init", "simulate", "token", "version"]
+                "init", "token", "version"]
 # The manual allows these places, but the store of this test has nothing that they would show.
 WITHOUT_SUCH_DATA = {"POST inbox/{id}/errors", "inbox errors", "inbox show", "job list --by-cause", "route test --send",
                      "saga show"}

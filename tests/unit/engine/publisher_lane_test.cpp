@@ -13,7 +13,8 @@
 
 #include <postrider/relay.hpp>
 #include <postrider/testing/manual_clock.hpp>
-#include <postrider/testing/memory_store.hpp>
+
+#include "stores/memory/memory_store.hpp"
 
 namespace postrider::engine {
 namespace {

@@ -13,9 +13,10 @@
 
 #include <gtest/gtest.h>
 
-#include <postrider/operations.hpp>
 #include <postrider/testing/memory_publisher.hpp>
-#include <postrider/testing/memory_store.hpp>
+
+#include "stores/memory/memory_store.hpp"
+#include "stores/memory/operator_actions.hpp"
 
 namespace postrider {
 namespace {
@@ -374,9 +375,7 @@ TEST_F(RelayTest, A_purge_that_hangs_delays_neither_sending_nor_settling) {
   EXPECT_TRUE(eventually([&] { return state.asked == 1; }));
 
   add(20);
-  const auto operations = testing::make_memory_operations(database_);
-  EXPECT_TRUE(eventually(
-      [&] { return operations->status({}, Deadline::after(patience))->events.unrouted == 0; }));
+  EXPECT_TRUE(eventually([&] { return testing::count_unrouted_events(*database_) == 0; }));
 
   EXPECT_EQ(state.answered, 0);
   state.stuck = false;
@@ -438,12 +437,7 @@ TEST_F(RelayTest, F34_while_no_result_can_be_stored_little_is_sent_again_and_one
   EXPECT_TRUE(eventually([&] { return refused >= 7; }));  // The pauses between them grow.
   EXPECT_LE(journal_->accepted().size(), 200U);
   full = false;
-  const auto settled = [&] {
-    const auto status =
-        testing::make_memory_operations(database_)->status({}, Deadline::after(patience));
-    return status && status->events.unrouted == 0;
-  };
-  EXPECT_TRUE(eventually(settled));
+  EXPECT_TRUE(eventually([&] { return testing::count_unrouted_events(*database_) == 0; }));
   running->request_stop();
   thread.join();
   EXPECT_EQ(observer_.count(NoticeKind::store_failed), 1U);

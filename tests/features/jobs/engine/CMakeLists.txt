@@ -17,7 +17,7 @@ if(TARGET postrider_publisher_amqp)
 endif()
 postrider_test(schedules_test
   SOURCES schedules_test.cpp
-  DEPENDS engine publisher_memory store_memory)
+  DEPENDS engine publisher_memory test_sqlite_database)
 
 postrider_test(worker_test
   SOURCES job_table.hpp worker_guide_test.cpp worker_test.cpp
@@ -26,5 +26,5 @@ postrider_test(worker_test
 if(TARGET postrider_store_sqlite)
   postrider_test(jobs_end_to_end_test
     SOURCES jobs_end_to_end_test.cpp
-    DEPENDS engine runner_process runner_thread store_memory store_sqlite)
+    DEPENDS engine runner_process runner_thread store_sqlite)
 endif()

@@ -27,7 +27,6 @@
 #include <postrider/runner/thread.hpp>
 #include <postrider/store/sqlite.hpp>
 #include <postrider/testing/manual_clock.hpp>
-#include <postrider/testing/memory_store.hpp>
 #include <postrider/worker.hpp>
 
 namespace postrider {
@@ -63,28 +62,8 @@ class NoticeLog final : public Observer {
   std::vector<Notice> notices_;
 };
 
-/// A migrated database, opened through the seams.
-class ShopDatabase {
- public:
-  virtual ~ShopDatabase() = default;
-  virtual std::unique_ptr<Store> store() = 0;
-  virtual std::unique_ptr<JobStore> jobs() = 0;
-  virtual std::unique_ptr<Operations> operations() = 0;
-};
-
-class MemoryShop final : public ShopDatabase {
- public:
-  std::unique_ptr<Store> store() override { return testing::make_memory_store(database_); }
-  std::unique_ptr<JobStore> jobs() override { return testing::make_memory_job_store(database_); }
-  std::unique_ptr<Operations> operations() override {
-    return testing::make_memory_operations(database_);
-  }
-
- private:
-  std::shared_ptr<testing::MemoryDatabase> database_ = testing::make_memory_database();
-};
-
-class SqliteShop final : public ShopDatabase {
+/// A migrated database.
+class SqliteShop {
  public:
   SqliteShop() {
     std::string name = (std::filesystem::temp_directory_path() / "postrider-jobs-XXXXXX").string();
@@ -94,10 +73,10 @@ class SqliteShop final : public ShopDatabase {
     creating.create = true;
     EXPECT_TRUE(make_sqlite_migrator(creating)->up(std::nullopt, Deadline::after(10s)));
   }
-  ~SqliteShop() override { std::filesystem::remove_all(folder_); }
-  std::unique_ptr<Store> store() override { return make_sqlite_store(options()); }
-  std::unique_ptr<JobStore> jobs() override { return make_sqlite_job_store(options()); }
-  std::unique_ptr<Operations> operations() override { return make_sqlite_operations(options()); }
+  ~SqliteShop() { std::filesystem::remove_all(folder_); }
+  std::unique_ptr<Store> store() { return make_sqlite_store(options()); }
+  std::unique_ptr<JobStore> jobs() { return make_sqlite_job_store(options()); }
+  std::unique_ptr<Operations> operations() { return make_sqlite_operations(options()); }
 
  private:
   [[nodiscard]] SqliteOptions options() const {
@@ -108,14 +87,9 @@ class SqliteShop final : public ShopDatabase {
   std::filesystem::path folder_;
 };
 
-struct ShopCase {
-  std::string name;
-  std::function<std::unique_ptr<ShopDatabase>()> make;
-};
-
-class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
+class JobsEndToEnd : public ::testing::Test {
  protected:
-  JobsEndToEnd() : shop_(GetParam().make()) {
+  JobsEndToEnd() {
     options_.queues = {{"work", 1}};
     options_.concurrency = 4;
     options_.heartbeat = 100ms;
@@ -140,12 +114,12 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
     NewEvent event;
     event.type = "order.placed";
     event.payload = R"({"orderId":7})";
-    ASSERT_TRUE(shop_->store()->add({&event, 1}, Deadline::after(10s)));
+    ASSERT_TRUE(shop_.store()->add({&event, 1}, Deadline::after(10s)));
     std::vector<RouteBinding> bindings;
     for (const auto& route : routes_)
       bindings.push_back({route, nullptr});
     const auto random = seeded_random(1);
-    Relay relay(shop_->store(), std::move(bindings), {}, clock, *random, notices_);
+    Relay relay(shop_.store(), std::move(bindings), {}, clock, *random, notices_);
     const auto pass = relay.run_once();
     ASSERT_TRUE(pass) << describe(pass.error());
     EXPECT_TRUE(relay.close());
@@ -153,7 +127,7 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
 
   void start(const JobRunnerFactory& runner, const Clock& clock = system_clock()) {
     options_.housekeeping = false;  // Only the notices of the worker itself are expected.
-    worker_ = std::make_unique<Worker>([this] { return shop_->jobs(); }, runner, options_, clock,
+    worker_ = std::make_unique<Worker>([this] { return shop_.jobs(); }, runner, options_, clock,
                                        *random_, notices_);
     thread_ = std::thread([this] {
       const auto report = worker_->run();
@@ -176,7 +150,7 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
   Delivery delivery(const std::string& route) {
     DeliveryFilter filter;
     filter.route = route;
-    const auto page = shop_->operations()->deliveries(filter, std::nullopt, Deadline::after(10s));
+    const auto page = shop_.operations()->deliveries(filter, std::nullopt, Deadline::after(10s));
     EXPECT_TRUE(page) << describe(page.error());
     EXPECT_EQ(page->deliveries.size(), 1U) << route;
     return page->deliveries.empty() ? Delivery{} : page->deliveries.front().delivery;
@@ -190,7 +164,7 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
     return true;
   }
 
-  std::unique_ptr<ShopDatabase> shop_;
+  SqliteShop shop_;
   std::vector<Route> routes_;
   WorkerOptions options_;
   Handlers handlers_;
@@ -200,7 +174,7 @@ class JobsEndToEnd : public ::testing::TestWithParam<ShopCase> {
   std::thread thread_;
 };
 
-TEST_P(JobsEndToEnd, R_209_three_jobs_of_one_event_end_each_by_itself_one_by_a_kill) {
+TEST_F(JobsEndToEnd, R_209_three_jobs_of_one_event_end_each_by_itself_one_by_a_kill) {
   if (!can_fork_children) GTEST_SKIP() << "ThreadSanitizer has a thread of its own";
   add_route("ship");
   add_route("bill");
@@ -223,7 +197,7 @@ TEST_P(JobsEndToEnd, R_209_three_jobs_of_one_event_end_each_by_itself_one_by_a_k
   EXPECT_EQ(notices_.of(NoticeKind::worker_died).size(), 1U);
 }
 
-TEST_P(JobsEndToEnd, G26_a_handler_gets_the_same_id_after_each_retry_by_an_operator) {
+TEST_F(JobsEndToEnd, G26_a_handler_gets_the_same_id_after_each_retry_by_an_operator) {
   add_route("bill");
   handlers_.bind("bill", [](DeliveryId id, Attempt& attempt) {
     const auto state = attempt.progress(50);
@@ -238,11 +212,11 @@ TEST_P(JobsEndToEnd, G26_a_handler_gets_the_same_id_after_each_retry_by_an_opera
     EXPECT_EQ(delivery("bill").failure_code, "declined");
     EXPECT_EQ(delivery("bill").failure_detail, id.value().to_string());
     ASSERT_TRUE(
-        shop_->operations()->dead_retry({}, {"ann", ""}, std::nullopt, Deadline::after(10s)));
+        shop_.operations()->dead_retry({}, {"ann", ""}, std::nullopt, Deadline::after(10s)));
   }
 }
 
-TEST_P(JobsEndToEnd, JT_05_a_job_that_kills_its_worker_runs_three_times_under_a_cap_of_two) {
+TEST_F(JobsEndToEnd, JT_05_a_job_that_kills_its_worker_runs_three_times_under_a_cap_of_two) {
   if (!can_fork_children) GTEST_SKIP() << "ThreadSanitizer has a thread of its own";
   add_route("mail", std::vector<milliseconds>(10, 1ms), OnWorkerDeath::retry);
   handlers_.bind("mail", [] { std::abort(); });
@@ -254,7 +228,7 @@ TEST_P(JobsEndToEnd, JT_05_a_job_that_kills_its_worker_runs_three_times_under_a_
   EXPECT_EQ(notices_.of(NoticeKind::worker_died).size(), 3U);
 }
 
-TEST_P(JobsEndToEnd, JT_04_without_retries_a_job_that_kills_its_worker_runs_once) {
+TEST_F(JobsEndToEnd, JT_04_without_retries_a_job_that_kills_its_worker_runs_once) {
   if (!can_fork_children) GTEST_SKIP() << "ThreadSanitizer has a thread of its own";
   add_route("mail", {}, OnWorkerDeath::retry);
   handlers_.bind("mail", [] { _exit(0); });
@@ -266,7 +240,7 @@ TEST_P(JobsEndToEnd, JT_04_without_retries_a_job_that_kills_its_worker_runs_once
   EXPECT_EQ(notices_.of(NoticeKind::worker_died).size(), 1U);
 }
 
-TEST_P(JobsEndToEnd, JT_16_a_job_survives_three_deploys_that_interrupt_it) {
+TEST_F(JobsEndToEnd, JT_16_a_job_survives_three_deploys_that_interrupt_it) {
   add_route("print", {1ms});
   options_.grace = 0ms;
   std::atomic<int> starts = 0;
@@ -291,7 +265,7 @@ TEST_P(JobsEndToEnd, JT_16_a_job_survives_three_deploys_that_interrupt_it) {
   EXPECT_TRUE(reaches("print", Status::completed));
 }
 
-TEST_P(JobsEndToEnd, R_195_the_last_attempt_is_told_by_the_delays_of_the_row) {
+TEST_F(JobsEndToEnd, R_195_the_last_attempt_is_told_by_the_delays_of_the_row) {
   testing::ManualClock clock;
   add_route("print", {60s, 120s});
   std::mutex mutex;
@@ -321,7 +295,7 @@ TEST_P(JobsEndToEnd, R_195_the_last_attempt_is_told_by_the_delays_of_the_row) {
   EXPECT_EQ(delivery("print").failure_code, "jammed");
 }
 
-TEST_P(JobsEndToEnd, A_job_that_is_written_while_the_worker_waits_is_run) {
+TEST_F(JobsEndToEnd, A_job_that_is_written_while_the_worker_waits_is_run) {
   add_route("ship");
   handlers_.bind("ship", [] {});
   options_.poll = std::chrono::minutes(1);
@@ -330,12 +304,6 @@ TEST_P(JobsEndToEnd, A_job_that_is_written_while_the_worker_waits_is_run) {
   place_order();
   EXPECT_TRUE(reaches("ship", Status::completed)) << "nobody looks for a minute";
 }
-
-INSTANTIATE_TEST_SUITE_P(
-    Stores, JobsEndToEnd,
-    ::testing::Values(ShopCase{"memory", [] { return std::make_unique<MemoryShop>(); }},
-                      ShopCase{"sqlite", [] { return std::make_unique<SqliteShop>(); }}),
-    [](const auto& each) { return each.param.name; });
 
 // ---- a worker that is killed
 

@@ -7,11 +7,11 @@
 
 #include <gtest/gtest.h>
 
-#include <postrider/operations.hpp>
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/relay.hpp>
-#include <postrider/testing/memory_store.hpp>
 
+#include "stores/memory/memory_store.hpp"
+#include "stores/memory/operator_actions.hpp"
 #include "support/servers/chaos_proxy.hpp"
 #include "support/servers/need_rabbitmq.hpp"
 #include "support/servers/rabbitmq_server.hpp"
@@ -78,12 +78,8 @@ class KeeperBroker : public ::testing::Test {
     ASSERT_TRUE(report) << describe(report.error());
   }
   std::vector<Delivery> jobs(Status status) {
-    const auto page =
-        make_memory_operations(database_)->deliveries({}, std::nullopt, Deadline::after(patience));
-    EXPECT_TRUE(page) << describe(page.error());
-    std::vector<Delivery> found;
-    for (const auto& listed : page->deliveries)
-      if (listed.delivery.status == status) found.push_back(listed.delivery);
+    auto found = deliveries_in(*database_);
+    std::erase_if(found, [&](const Delivery& delivery) { return delivery.status != status; });
     return found;
   }
 

@@ -18,11 +18,11 @@
 
 #include <gtest/gtest.h>
 
-#include <postrider/operations.hpp>
 #include <postrider/testing/memory_publisher.hpp>
-#include <postrider/testing/memory_store.hpp>
 
 #include "features/jobs/engine/job_table.hpp"
+#include "stores/memory/memory_store.hpp"
+#include "stores/memory/operator_actions.hpp"
 
 namespace postrider {
 namespace {
@@ -203,14 +203,8 @@ class KeeperTest : public ::testing::Test {
   }
   Hand hand() { return Hand(testing::make_memory_job_store(database_)); }
   std::vector<Delivery> jobs() {
-    DeliveryFilter filter;
-    filter.route = "print";
-    const auto page = testing::make_memory_operations(database_)->deliveries(
-        filter, std::nullopt, Deadline::after(patience));
-    EXPECT_TRUE(page) << describe(page.error());
-    std::vector<Delivery> found;
-    for (const auto& listed : page->deliveries)
-      found.push_back(listed.delivery);
+    auto found = testing::deliveries_in(*database_);
+    std::erase_if(found, [](const Delivery& delivery) { return delivery.route != "print"; });
     return found;
   }
   Delivery only_job() {

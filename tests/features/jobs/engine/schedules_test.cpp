@@ -2,10 +2,10 @@
 // fails there ends nothing.
 #include <postrider/relay.hpp>
 
-#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -18,7 +18,8 @@
 #include <postrider/operations.hpp>
 #include <postrider/testing/manual_clock.hpp>
 #include <postrider/testing/memory_publisher.hpp>
-#include <postrider/testing/memory_store.hpp>
+
+#include "stores/sqlite_database.hpp"
 
 namespace postrider {
 namespace {
@@ -41,72 +42,23 @@ bool comes_about(Condition condition) {
   return true;
 }
 
-/// Locks nothing: a relay tells one thing at a time.
 class ToldList final : public Observer {
  public:
-  void notice(const Notice& notice) override { notices.push_back(notice); }
+  void notice(const Notice& notice) override {
+    const std::scoped_lock lock(mutex_);
+    notices_.push_back(notice);
+  }
   [[nodiscard]] std::vector<Notice> of(NoticeKind kind) const {
+    const std::scoped_lock lock(mutex_);
     std::vector<Notice> found;
-    for (const auto& notice : notices)
+    for (const auto& notice : notices_)
       if (notice.kind == kind) found.push_back(notice);
     return found;
   }
-  std::vector<Notice> notices;  // read only after the relay's threads have ended
-};
-
-/// What a test does to a store of schedules.
-struct Switches {
-  std::atomic<bool> down = false;  ///< nothing can be read
-  std::atomic<int> looks = 0;
-  std::string broken;  ///< the event of this schedule cannot be written
-};
-
-class SwitchedStore final : public ScheduleStore {
- public:
-  SwitchedStore(std::unique_ptr<ScheduleStore> inner, Switches& switches)
-      : inner_(std::move(inner)), switches_(switches) {}
-
-  Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
-  Result<void> register_all(const RegisterRequest& request, Deadline deadline) override {
-    if (switches_.down) return away();
-    return inner_->register_all(request, deadline);
-  }
-  Result<ScheduleStates> states(std::optional<Timestamp> now, Deadline deadline) override {
-    ++switches_.looks;
-    if (switches_.down) return away();
-    return inner_->states(now, deadline);
-  }
-  Result<FireAnswer> fire(const FireRequest& request, Deadline deadline) override {
-    if (request.name == switches_.broken) {
-      return Error{ErrorCode::invalid_argument, Disposition::reject,
-                   "a trigger of the application refuses it. Mend the trigger.", "test", ""};
-    }
-    return inner_->fire(request, deadline);
-  }
-  Result<EventId> run(const Schedule& schedule, const Operator& who, std::optional<Timestamp> now,
-                      Deadline deadline) override {
-    return inner_->run(schedule, who, now, deadline);
-  }
-  Result<bool> pause(const std::string& name, const Operator& who, std::optional<Timestamp> now,
-                     Deadline deadline) override {
-    return inner_->pause(name, who, now, deadline);
-  }
-  Result<bool> resume(const std::string& name, const Operator& who, std::optional<Timestamp> now,
-                      Deadline deadline) override {
-    return inner_->resume(name, who, now, deadline);
-  }
-  Result<bool> forget(const std::string& name, const Operator& who, std::optional<Timestamp> now,
-                      Deadline deadline) override {
-    return inner_->forget(name, who, now, deadline);
-  }
 
  private:
-  static Error away() {
-    return {ErrorCode::unavailable, Disposition::retry, "it is away. Wait.", "test", ""};
-  }
-
-  std::unique_ptr<ScheduleStore> inner_;
-  Switches& switches_;
+  mutable std::mutex mutex_;
+  std::vector<Notice> notices_;
 };
 
 class SchedulesTest : public ::testing::Test {
@@ -129,12 +81,10 @@ class SchedulesTest : public ::testing::Test {
     routes[0].route.destination = "test:";
     routes[0].publisher = testing::make_memory_publisher(journal_);
     RelaySchedules all;
-    all.store =
-        std::make_unique<SwitchedStore>(testing::make_memory_schedule_store(database_), switches_);
+    all.store = by_hand();
     all.schedules = std::move(schedules);
-    return std::make_unique<Relay>(testing::make_memory_store(database_), std::move(routes),
-                                   options_, clock_, *random_, told_, nullptr, nullptr,
-                                   std::move(all));
+    return std::make_unique<Relay>(database_.store(), std::move(routes), options_, clock_, *random_,
+                                   told_, nullptr, nullptr, std::move(all));
   }
   void begin(std::vector<Schedule> schedules) { relay_ = make(std::move(schedules)); }
   void pass() {
@@ -167,8 +117,16 @@ class SchedulesTest : public ::testing::Test {
     return types;
   }
   std::unique_ptr<ScheduleStore> by_hand() {
-    return testing::make_memory_schedule_store(database_);
+    return make_sqlite_schedule_store(database_.options());
   }
+  void execute(const std::string& sql) {
+    testing::RawConnection connection(database_.path());
+    sqlite3_busy_timeout(connection.handle(), static_cast<int>(patience.count()));
+    connection.must(sql);
+  }
+  /// Makes every call of the store of schedules fail, while the relay's own store works.
+  void hide_schedules() { execute("ALTER TABLE outbox_schedules RENAME TO hidden"); }
+  void restore_schedules() { execute("ALTER TABLE hidden RENAME TO outbox_schedules"); }
   ScheduleState state(const std::string& name) {
     const auto found = by_hand()->states(clock_.wall(), Deadline::after(patience));
     for (const auto& state : found->schedules) {
@@ -179,12 +137,9 @@ class SchedulesTest : public ::testing::Test {
 
   testing::ManualClock clock_;
   std::unique_ptr<Random> random_ = seeded_random(3);
-  std::unique_ptr<Random> database_random_ = seeded_random(4);
-  std::shared_ptr<testing::MemoryDatabase> database_ =
-      testing::make_memory_database(1, clock_, *database_random_);
+  testing::SqliteDatabase database_;
   std::shared_ptr<Journal> journal_ = std::make_shared<Journal>();
   ToldList told_;
-  Switches switches_;
   RelayOptions options_;
   std::unique_ptr<Relay> relay_;
   std::optional<Result<LoopReport>> loop_;
@@ -224,7 +179,7 @@ TEST_F(SchedulesTest, A_drain_sends_what_is_due) {
 TEST_F(SchedulesTest, A_loop_runs_each_slot_when_it_comes) {
   begin({hourly("a")});
   start();
-  ASSERT_TRUE(comes_about([&] { return switches_.looks > 0; }));
+  ASSERT_TRUE(comes_about([&] { return state("a").name == "a"; }));
   for (std::size_t hour = 1; hour <= 3; ++hour) {
     clock_.advance(1h);
     EXPECT_TRUE(comes_about_in_time([&] { return sent().size() == hour; })) << hour;
@@ -270,7 +225,9 @@ TEST_F(SchedulesTest, Two_relays_run_a_slot_once) {
 }
 
 TEST_F(SchedulesTest, A_broken_schedule_stops_neither_the_others_nor_the_relay) {
-  switches_.broken = "a";
+  execute(
+      "CREATE TRIGGER refuse BEFORE INSERT ON outbox_events WHEN NEW.type = 'tick.a' "
+      "BEGIN SELECT RAISE(ABORT, 'refused'); END");
   begin({hourly("a"), hourly("b")});
   pass();
   for (int hour = 0; hour < 3; ++hour) {
@@ -282,19 +239,19 @@ TEST_F(SchedulesTest, A_broken_schedule_stops_neither_the_others_nor_the_relay) 
   ASSERT_THAT(failed, SizeIs(1)) << "the first in a row";
   EXPECT_EQ(failed[0].schedule, "a");
   EXPECT_EQ(failed[0].code, "invalid_argument");
-  switches_.broken.clear();
+  execute("DROP TRIGGER refuse");
   clock_.advance(2min);  // beyond its back-off
   pass();
   EXPECT_EQ(sent().back(), "tick.a") << "mended, it is caught up";
 }
 
 TEST_F(SchedulesTest, A_database_that_is_away_is_told_once_and_waited_for) {
-  switches_.down = true;
+  hide_schedules();
   begin({hourly("a")});
   pass();
   pass();
   EXPECT_THAT(told_.of(NoticeKind::store_failed), SizeIs(1));
-  switches_.down = false;
+  restore_schedules();
   pass();
   EXPECT_THAT(told_.of(NoticeKind::store_recovered), SizeIs(1));
   clock_.advance(1h);
@@ -306,11 +263,10 @@ TEST_F(SchedulesTest, A_loop_survives_a_database_that_is_away) {
   begin({hourly("a")});
   start();
   ASSERT_TRUE(comes_about([&] { return state("a").name == "a"; }));
-  switches_.down = true;
-  const int looks = switches_.looks;
-  ASSERT_TRUE(comes_about([&] { return switches_.looks > looks + 1; }));
+  hide_schedules();
+  ASSERT_TRUE(comes_about([&] { return !told_.of(NoticeKind::store_failed).empty(); }));
   clock_.advance(1h);
-  switches_.down = false;
+  restore_schedules();
   EXPECT_TRUE(comes_about_in_time([&] { return sent().size() == 1; }));
   stop();
 }
@@ -374,10 +330,10 @@ TEST_F(SchedulesTest, A_stop_before_the_start_and_in_the_middle_of_waiting_ends_
     options_.sleep = std::chrono::hours(1);  // it would wait for long
     begin({hourly("a")});
     if (i % 2 == 0) relay_->request_stop();
-    const int looks = switches_.looks;
+    ASSERT_TRUE(by_hand()->forget("a", {"ann", ""}, clock_.wall(), Deadline::after(patience)));
     start();
     if (i % 2 == 1) {
-      ASSERT_TRUE(comes_about([&] { return switches_.looks > looks; }));
+      ASSERT_TRUE(comes_about([&] { return state("a").name == "a"; }));
     }
     stop();
   }

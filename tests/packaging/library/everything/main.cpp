@@ -1,8 +1,12 @@
 // Calls one function of each component, so that its archives and what these need must be linked. A
 // macro WITH_<component> says that the installation has it.
 
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <memory>
+#include <string>
 
 #include <postrider/clock.hpp>
 #include <postrider/event.hpp>
@@ -23,11 +27,13 @@
 #include <postrider/store/postgres.hpp>
 #include <postrider/store/sqlite.hpp>
 #include <postrider/testing/memory_publisher.hpp>
-#include <postrider/testing/memory_store.hpp>
 #include <postrider/worker.hpp>
 
 #if !defined(WITH_outbox) || !defined(WITH_relay) || !defined(WITH_file) || !defined(WITH_memory)
 #error "a component that every installation has is missing"
+#endif
+#ifndef WITH_sqlite
+#error "the relay and the worker of this test run on SQLite"
 #endif
 
 namespace {
@@ -37,7 +43,7 @@ class SilentObserver final : public postrider::Observer {
   void notice(const postrider::Notice& /*notice*/) override {}
 };
 
-int passes_of_an_empty_store() {
+int passes_of_an_empty_store(const postrider::SqliteOptions& database) {
   namespace kit = postrider::testing;
   postrider::Route route;
   route.name = "out";
@@ -45,15 +51,13 @@ int passes_of_an_empty_store() {
   routes.push_back({route, kit::make_memory_publisher(std::make_shared<kit::Journal>())});
   const auto random = postrider::system_random();
   SilentObserver observer;
-  postrider::Relay relay(kit::make_memory_store(kit::make_memory_database()), std::move(routes), {},
+  postrider::Relay relay(postrider::make_sqlite_store(database), std::move(routes), {},
                          postrider::system_clock(), *random, observer);
   return relay.run_once().ok() ? 1 : 0;
 }
 
 #ifdef WITH_runners
-int stops_of_a_worker() {
-  namespace kit = postrider::testing;
-  const auto database = kit::make_memory_database();
+int stops_of_a_worker(const postrider::SqliteOptions& database) {
   postrider::WorkerOptions options;
   options.queues = {{"shipping", 1}};
   const auto random = postrider::system_random();
@@ -65,8 +69,8 @@ int stops_of_a_worker() {
     return in_threads ? postrider::make_thread_runner(handlers, 1, desk)
                       : postrider::make_process_runner(handlers, 1, desk);
   };
-  postrider::Worker worker([&] { return kit::make_memory_job_store(database); }, runner, options,
-                           postrider::system_clock(), *random, observer);
+  postrider::Worker worker([&] { return postrider::make_sqlite_job_store(database); }, runner,
+                           options, postrider::system_clock(), *random, observer);
   worker.request_stop();
   return worker.run().ok() ? 1 : 0;
 }
@@ -75,11 +79,13 @@ int stops_of_a_worker() {
 }  // namespace
 
 int main() {
-  int made = passes_of_an_empty_store();
+  auto folder = (std::filesystem::temp_directory_path() / "everything-XXXXXX").string();
+  if (::mkdtemp(folder.data()) == nullptr) return 1;
+  const postrider::SqliteOptions database{folder + "/app.db", {}, true};
+  const auto deadline = postrider::Deadline::after(std::chrono::seconds(30));
+  int made = postrider::make_sqlite_migrator(database)->up({}, deadline).ok() ? 1 : 0;
+  made += passes_of_an_empty_store(database);
   made += postrider::make_file_publisher({}) != nullptr ? 1 : 0;
-#ifdef WITH_sqlite
-  made += postrider::make_sqlite_store({}) != nullptr ? 1 : 0;
-#endif
 #ifdef WITH_postgres
   made += postrider::make_postgres_store({}) != nullptr ? 1 : 0;
 #endif
@@ -112,7 +118,7 @@ int main() {
   made += postrider::make_aws_publisher({}) != nullptr ? 1 : 0;
 #endif
 #ifdef WITH_runners
-  made += stops_of_a_worker();
+  made += stops_of_a_worker(database);
   postrider::ExecOptions command;
   command.command = {"true"};
   made += postrider::make_exec_runner(command) != nullptr ? 1 : 0;
@@ -120,6 +126,7 @@ int main() {
   endpoint.url = "http://127.0.0.1:1/";
   made += postrider::make_http_runner(endpoint) != nullptr ? 1 : 0;
 #endif
+  std::filesystem::remove_all(folder);
   std::cout << made << " parts\n";
   return made >= 2 ? 0 : 1;
 }

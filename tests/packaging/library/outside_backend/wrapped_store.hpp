@@ -1,14 +1,18 @@
 #pragma once
 /// \file
-/// A store for the conformance suite: the one in memory behind a class of somebody else.
+/// A store for the conformance suite: SQLite's behind a class of somebody else.
 
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
-#include <postrider/testing/memory_store.hpp>
+#include <postrider/store/sqlite.hpp>
 #include <postrider/testing/store_conformance.hpp>
 
 namespace wrapped {
@@ -61,25 +65,34 @@ class WrappedStore : public postrider::Store {
 
 class WrappedHarness : public postrider::testing::StoreHarness {
  public:
+  WrappedHarness() {
+    EXPECT_NE(::mkdtemp(folder_.data()), nullptr);
+    options_.path = folder_ + "/app.db";
+    options_.create = true;
+    const auto deadline = Deadline::after(std::chrono::seconds(30));
+    EXPECT_TRUE(postrider::make_sqlite_migrator(options_)->up(std::nullopt, deadline).ok());
+  }
+  ~WrappedHarness() override { std::filesystem::remove_all(folder_); }
+
   std::unique_ptr<postrider::Store> open_store() override {
     return std::make_unique<WrappedStore>(inner_store());
   }
   std::unique_ptr<postrider::Operations> open_operations() override {
-    return postrider::testing::make_memory_operations(database_);
+    return postrider::make_sqlite_operations(options_);
   }
   std::unique_ptr<postrider::Purger> open_purger() override {
-    return postrider::testing::make_memory_purger(database_);
+    return postrider::make_sqlite_purger(options_);
   }
   std::unique_ptr<postrider::Migrator> open_migrator() override { return nullptr; }
 
  protected:
   [[nodiscard]] std::unique_ptr<postrider::Store> inner_store() const {
-    return postrider::testing::make_memory_store(database_);
+    return postrider::make_sqlite_store(options_);
   }
 
  private:
-  std::shared_ptr<postrider::testing::MemoryDatabase> database_ =
-      postrider::testing::make_memory_database(8);
+  std::string folder_ = (std::filesystem::temp_directory_path() / "wrapped-XXXXXX").string();
+  postrider::SqliteOptions options_;
 };
 
 }  // namespace wrapped
