@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "tables/tables.hpp"
-#include "testkit/checker/records.hpp"
-#include "testkit/checker/rules.hpp"
+#include "checker/records.hpp"
+#include "checker/rules.hpp"
 
 namespace postrider::verify {
 
