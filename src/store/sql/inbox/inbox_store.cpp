@@ -67,12 +67,6 @@ Result<InboxResult> write_receipt(Session& session, const InboxMessage& message)
   return InboxResult::duplicate;
 }
 
-Result<InboxResult> SqlInboxStore::claim(const InboxMessage& identity) {
-  if (auto checked = check(identity); !checked) return checked.error();
-  if (auto open = check_transaction(); !open) return open.error();
-  return write_receipt(session(), identity);
-}
-
 Result<InboxLine> SqlInboxStore::line(const InboxMessage& identity, const InboxPlace& place,
                                       bool halt) {
   if (auto open = check_transaction(); !open) return open.error();

@@ -21,7 +21,6 @@ Result<InboxResult> write_receipt(Session& session, const InboxMessage& message)
 /// The calls that are statements. Each checks the transaction, as a handler might have ended it.
 class SqlInboxStore : public InboxStore {
  public:
-  Result<InboxResult> claim(const InboxMessage& identity) final;
   Result<bool> has_equal_receipt(const InboxMessage& identity) final;
   Result<InboxScanResult> scan(const InboxScan& request) final;
   Result<InboxLine> line(const InboxMessage& identity, const InboxPlace& place, bool halt) final;
@@ -71,6 +70,11 @@ class BoundInboxStore final : public SqlInboxStore {
   Result<void> commit() override { return transaction_.value().commit(); }
   void roll_back() noexcept override { transaction_.reset(); }
 
+  Result<InboxResult> claim(const InboxMessage& identity) override {
+    if (auto checked = check(identity); !checked) return checked.error();
+    if (auto open = check_transaction(); !open) return open.error();
+    return write_receipt(statements_, identity);
+  }
   Result<void> handle(const ReceivedEvent& event) override {
     return handler_(handle_.get(), event);
   }
