@@ -150,6 +150,10 @@ part-php:
 	scripts/install-deps php
 	$(call run_part,php)
 
+part-upgrades:
+	scripts/install-deps last-release
+	$(call run_part,upgrades)
+
 part-clusters:
 	scripts/install-deps clusters
 	$(call run_part,clusters)

@@ -11,7 +11,7 @@ set(postrider_linked_libraries
     "fmt        fmt            fmt::fmt,fmt::fmt-header-only fmt       libfmt-dev"
     "openssl    OpenSSL        OpenSSL::SSL           openssl          libssl-dev"
     "threads    Threads        Threads::Threads       -pthread         libc6-dev"
-    "date       date           date::date-tz          -ldate-tz        libhowardhinnant-date-dev"
+    "absl       absl           absl::time             absl_time        libabsl-dev"
     "spdlog     spdlog         spdlog::spdlog         spdlog           libspdlog-dev"
     "toml       tomlplusplus   tomlplusplus::tomlplusplus tomlplusplus libtomlplusplus-dev"
     "prometheus prometheus-cpp prometheus-cpp::core   prometheus-cpp-core prometheus-cpp-dev"
@@ -31,6 +31,7 @@ set(postrider_linked_libraries
     "curl       CURL           CURL::libcurl          libcurl          libcurl4-openssl-dev"
     # Only our own build needs the following.
     "json       nlohmann_json  nlohmann_json::nlohmann_json nlohmann_json nlohmann-json3-dev"
+    "utfcpp     utf8cpp        utf8cpp::utf8cpp,utf8cpp,utf8::cpp -    libutfcpp-dev"
     "boost      Boost>=1.74    Boost::headers         -                libboost-dev"
     "cli11      CLI11          CLI11::CLI11           CLI11            libcli11-dev"
     "pqxx       libpqxx        libpqxx::pqxx          libpqxx          libpqxx-dev")
@@ -111,6 +112,15 @@ function(postrider_locate_library out name)
       set(postrider_target postrider_boost_headers)
       add_library(${postrider_target} INTERFACE IMPORTED)
       target_include_directories(${postrider_target} INTERFACE "${Boost_INCLUDE_DIR}")
+    endif()
+  endif()
+  # So do those of conda-forge's utfcpp. Other libraries have a utf8.h too.
+  if(NOT postrider_target AND postrider_row_module STREQUAL "utf8cpp")
+    find_path(POSTRIDER_UTFCPP_INCLUDE_DIR utf8/unchecked.h PATH_SUFFIXES utf8cpp)
+    if(POSTRIDER_UTFCPP_INCLUDE_DIR)
+      set(postrider_target postrider_utfcpp_headers)
+      add_library(${postrider_target} INTERFACE IMPORTED)
+      target_include_directories(${postrider_target} INTERFACE "${POSTRIDER_UTFCPP_INCLUDE_DIR}")
     endif()
   endif()
   set(${postrider_out} "${postrider_target}" PARENT_SCOPE)

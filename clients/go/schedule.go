@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
+	"strings"
 	"time"
 )
 
@@ -124,6 +126,9 @@ func checkScheduleName(name string) error {
 func checkTimeZone(name string) error {
 	_, err := time.LoadLocation(name)
 	if err != nil && checkNames("", name) == nil {
+		if source, _ := os.ReadFile("/usr/share/zoneinfo/tzdata.zi"); isFormerTimeZone(string(source), name) {
+			return nil
+		}
 		if _, lacksDatabase := time.LoadLocation("Europe/Berlin"); lacksDatabase != nil {
 			return nil
 		}
@@ -132,4 +137,15 @@ func checkTimeZone(name string) error {
 		return invalid(fmt.Sprintf("the TimeZone %q is no name of the tz database, such as Europe/Berlin", clip(name, 64)))
 	}
 	return nil
+}
+
+// isFormerTimeZone looks for a line such as "L Asia/Kolkata Asia/Calcutta" in the text of tzdata.zi.
+// Browsers report such names, and Debian 13 has no files for them.
+func isFormerTimeZone(source, name string) bool {
+	for line := range strings.Lines(source) {
+		if strings.HasPrefix(line, "L ") && strings.HasSuffix(line, " "+name+"\n") {
+			return true
+		}
+	}
+	return false
 }

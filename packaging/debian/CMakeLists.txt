@@ -76,6 +76,6 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpostrider-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++23 headers and static libraries.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # Client libraries are left to the application: find_package names those that its components need.
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libfmt-dev, libssl-dev, libhowardhinnant-date-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libfmt-dev, libssl-dev, libabsl-dev")
 
 include(CPack)

@@ -17,7 +17,7 @@ dependencies:
   # Libraries
   - cli11=2.3
   - fmt=9
-  - howardhinnant_date=3
+  - libabseil
   - libboost-headers=1.83
   - libhiredis=1
   - libidn2
@@ -27,6 +27,7 @@ dependencies:
   - prometheus-cpp=1
   - spdlog=1.11
   - tomlplusplus>=3.3,<4
+  - utfcpp=4
   # Libraries that come with their programs
   - curl=8
   - openssl=3

@@ -8,7 +8,6 @@
 #include <mutex>
 #include <utility>
 #include "application/app_stores.hpp"
-#include "schedule/time_zone.hpp"
 
 namespace postrider::app_parts {
 namespace {
@@ -18,7 +17,6 @@ namespace {
 // constructed, and takes care of those in other libraries.
 [[gnu::constructor(101)]] void outlive_global_apps() {
   OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
-  static_cast<void>(schedule::TimeZone::find("Etc/UTC"));
 }
 
 struct AppsOfProcess {

@@ -37,7 +37,7 @@ postrider_library(base
     utf8.hpp utf8.cpp
     uuid_text.hpp
     worker_version.hpp
-  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)
+  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl postrider_dep_utfcpp)
 
 option(POSTRIDER_PORTABLE_SYSTEM "Use the library's portable system calls on Linux too" OFF)
 set_source_files_properties(system.cpp PROPERTIES

@@ -1,46 +1,42 @@
 #include "base/base64.hpp"
 
-#include <cstdint>
+#include <openssl/evp.h>
+
+#include <cstddef>
+#include <limits>
+
+#include "base/assert.hpp"
 
 namespace postrider {
 namespace {
 
-constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/// OpenSSL counts in `int`.
+constexpr std::size_t max_base64_bytes = std::numeric_limits<int>::max();
 
 }  // namespace
 
 std::string encode_base64(std::string_view bytes) {
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const auto group = bytes.substr(at, 3);
-    std::uint32_t bits = 0;
-    for (std::size_t i = 0; i < 3; ++i) {
-      bits = bits << 8U | (i < group.size() ? static_cast<std::uint8_t>(group[i]) : 0U);
-    }
-    for (std::size_t i = 0; i < 4; ++i) {
-      text.push_back(i <= group.size() ? alphabet[bits >> (18 - 6 * i) & 63U] : '=');
-    }
-  }
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  POSTRIDER_ASSERT(text.size() <= max_base64_bytes);
+  // It also writes the NUL behind the text.
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                  reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
   return text;
 }
 
 std::optional<std::string> decode_base64(std::string_view text) {
-  const auto digits = text.substr(0, text.find('='));
-  std::string bytes;
-  std::uint32_t bits = 0;
-  int count = 0;
-  for (const char c : digits) {
-    const auto value = alphabet.find(c);
-    if (value == std::string_view::npos) return std::nullopt;
-    bits = bits << 6U | static_cast<std::uint32_t>(value);
-    count += 6;
-    if (count < 8) continue;
-    count -= 8;
-    bytes.push_back(static_cast<char>(bits >> count & 0xffU));
+  if (text.empty()) return std::string();
+  if (text.size() % 4 != 0 || text.size() > max_base64_bytes) return std::nullopt;
+  std::string bytes(text.size() / 4 * 3, '\0');
+  if (EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                      reinterpret_cast<const unsigned char*>(text.data()),
+                      static_cast<int>(text.size())) < 0) {
+    return std::nullopt;
   }
-  // Padding of another length, or bits that are not zero, would be a second spelling.
+  if (text.ends_with('=')) bytes.pop_back();
+  if (text.ends_with("==")) bytes.pop_back();
+  // OpenSSL also takes white space, misplaced padding, and spare bits that are not zero.
   if (encode_base64(bytes) != text) return std::nullopt;
   return bytes;
 }

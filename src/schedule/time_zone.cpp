@@ -1,77 +1,105 @@
 #include "schedule/time_zone.hpp"
 
-#include <exception>
+#include <algorithm>
+#include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <map>
 #include <optional>
+#include <string_view>
+#include <system_error>
 
-#include <date/tz.h>
+// Debian 12's Abseil includes <ciso646>, which warns that it has left the standard.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
+#include <absl/time/time.h>
+#pragma GCC diagnostic pop
 #include <fmt/format.h>
 
 #include "base/mutex.hpp"
-#include "schedule/closing_rule.hpp"
 
 namespace postrider::schedule {
 namespace {
 
-/// Without a tz database there is still this one.
-constexpr std::string_view utc = "UTC";
-
-const date::time_zone* located(const std::string& name) {
-  try {
-    const auto* zone = date::locate_zone(name);
-    // Its file is read when it is first asked, and that must not fail later.
-    static_cast<void>(zone->get_info(SystemSeconds()));
-    return zone;
-  } catch (const std::exception&) {  // not there, unreadable, or no database at all
-    return nullptr;
-  }
+/// A name starts with a capital, unlike `localtime` and the other files beside the zones.
+bool has_form_of_zone(std::string_view name) {
+  const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+  const auto is_allowed = [&](char c) {
+    return is_capital(c) || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
+           std::string_view("/_+-").contains(c);
+  };
+  return !name.empty() && is_capital(name.front()) && !name.contains("//") &&
+         std::ranges::all_of(name, is_allowed);
 }
 
-/// The date library reads only the transitions of a zone's file. Requires: it knows the name.
-Result<const ClosingRule*> closing_rule_of(const std::string& name) {
-  static auto& mutex = *new Mutex();
-  static auto& rules = *new std::map<std::string, std::optional<ClosingRule>>();
-  const MutexLock lock(mutex);
-  auto known = rules.find(name);
-  if (known == rules.end()) {
-    std::ifstream file("/usr/share/zoneinfo/" + name, std::ios::binary);
-    const auto rule = ClosingRule::of_file(std::string(std::istreambuf_iterator<char>(file), {}));
-    if (!rule) return rule.error();
-    known = rules.emplace(name, *rule).first;
+/// Debian 13 and Ubuntu 24.04 have no files for former names, although browsers still report them.
+/// Their tzdata.zi has a line such as `L Asia/Kolkata Asia/Calcutta` for each.
+std::optional<std::string> file_of_zone(const std::string& name, const std::string& folder) {
+  if (!has_form_of_zone(name)) return std::nullopt;
+  std::error_code ignored;
+  if (auto own = folder + '/' + name; std::filesystem::is_regular_file(own, ignored)) return own;
+  std::ifstream source(folder + "/tzdata.zi");
+  const auto ending = ' ' + name;
+  for (std::string line; std::getline(source, line);) {
+    if (line.starts_with("L ") && line.ends_with(ending))
+      return folder + '/' + line.substr(2, line.size() - ending.size() - 2);
   }
-  const auto& rule = known->second;
-  return rule ? &*rule : static_cast<const ClosingRule*>(nullptr);
+  return std::nullopt;
+}
+
+Error unusable_zone(const std::string& name, std::string_view reason) {
+  return {ErrorCode::invalid_argument, Disposition::reject,
+          fmt::format("the time zone '{}' {}", name, reason), "schedule", ""};
+}
+
+std::chrono::seconds since_epoch(absl::CivilSecond reading) {
+  return std::chrono::seconds(reading - absl::CivilSecond(1970));
 }
 
 }  // namespace
 
-Result<TimeZone> TimeZone::find(const std::string& name) {
-  if (name == utc) return TimeZone(nullptr, nullptr);
-  const auto* zone = located(name);
-  if (zone != nullptr) {
-    const auto rule = closing_rule_of(name);
-    if (rule) return TimeZone(zone, *rule);
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 fmt::format("the time zone '{}' cannot be used: {}. Reinstall the package tzdata.",
-                             name, rule.error().message),
-                 "schedule", ""};
+struct TimeZone::Rules {
+  absl::TimeZone zone;
+};
+
+Result<TimeZone> TimeZone::find(const std::string& name, const std::string& folder) {
+  if (name == "UTC") return TimeZone(nullptr);
+  static auto& mutex = *new Mutex();
+  static auto& loaded = *new std::map<std::string, Rules>();
+  const MutexLock lock(mutex);
+  const auto key = folder + '/' + name;
+  if (const auto known = loaded.find(key); known != loaded.end()) return TimeZone(&known->second);
+
+  // Abseil remembers every name that it is given, and would open any path.
+  const auto file = file_of_zone(name, folder);
+  if (!file) {
+    return unusable_zone(name,
+                         "is unknown on this machine. Give a name such as Europe/Berlin or UTC, "
+                         "and check that the package tzdata is installed.");
   }
-  return Error{ErrorCode::invalid_argument, Disposition::reject,
-               fmt::format("the time zone '{}' is unknown on this machine. Give a name such as "
-                           "Europe/Berlin or UTC, and check that the package tzdata is installed.",
-                           name),
-               "schedule", ""};
+  Rules rules;
+  if (!absl::LoadTimeZone(*file, &rules.zone))
+    return unusable_zone(name, "cannot be read from its file. Reinstall the package tzdata.");
+  return TimeZone(&loaded.emplace(key, rules).first->second);
 }
 
 ZoneSpan TimeZone::span_of(SystemSeconds at) const {
-  if (zone_ == nullptr) return {SystemSeconds::min(), SystemSeconds::max()};
-  const auto* zone = static_cast<const date::time_zone*>(zone_);
-  const auto info = zone->get_info(at);
-  const auto before = zone->get_info(info.begin - std::chrono::seconds(1));
-  const ZoneSpan listed{info.begin, info.end, info.offset, before.offset};
-  return rule_ != nullptr ? rule_->correct(listed, at) : listed;
+  ZoneSpan span{SystemSeconds::min(), SystemSeconds::max()};
+  if (rules_ == nullptr) return span;
+  // Callers add the offset to the beginning, which must not overflow.
+  span.begin = std::chrono::sys_days(std::chrono::year::min() / 1 / 1);
+  const auto& zone = rules_->zone;
+  const auto seconds = at.time_since_epoch().count();
+  const auto time = absl::FromUnixSeconds(seconds);
+  span.offset = span.previous_offset = std::chrono::seconds(zone.At(time).offset);
+  // A transition is given as the local readings before and after the clocks are moved.
+  absl::TimeZone::CivilTransition change;
+  if (zone.NextTransition(time, &change))
+    span.end = SystemSeconds(since_epoch(change.from) - span.offset);
+  if (zone.PrevTransition(absl::FromUnixSeconds(seconds + 1), &change)) {
+    span.begin = SystemSeconds(since_epoch(change.to) - span.offset);
+    span.previous_offset += std::chrono::seconds(change.from - change.to);
+  }
+  return span;
 }
 
 }  // namespace postrider::schedule

@@ -21,24 +21,25 @@ struct ZoneSpan {
   std::chrono::seconds previous_offset{0};  ///< that of the span before
 };
 
-class ClosingRule;
-
 class TimeZone {
  public:
-  /// The zone of this name: "UTC", which is always there, or "Europe/Berlin".
+  /// The zone of this name: "UTC", which is always there, "Europe/Berlin", or a former name such as
+  /// "Asia/Calcutta".
   ///
-  /// Blocking: reads the machine's tz database when it meets a zone for the first time.
+  /// Blocking: reads the tz database in `folder` when it meets a zone for the first time.
   /// Errors: `invalid_argument`.
-  [[nodiscard]] static Result<TimeZone> find(const std::string& name);
+  [[nodiscard]] static Result<TimeZone> find(const std::string& name,
+                                             const std::string& folder = "/usr/share/zoneinfo");
 
   /// The span that holds `at`.
   [[nodiscard]] ZoneSpan span_of(SystemSeconds at) const;
 
  private:
-  TimeZone(const void* zone, const ClosingRule* rule) : zone_(zone), rule_(rule) {}
+  struct Rules;
 
-  const void* zone_;         ///< a date::time_zone; null for UTC
-  const ClosingRule* rule_;  ///< null if the zone has none
+  explicit TimeZone(const Rules* rules) : rules_(rules) {}
+
+  const Rules* rules_;  ///< null for UTC
 };
 
 }  // namespace postrider::schedule

@@ -219,6 +219,14 @@ class BadInput(WithDatabase):
         self.assertEqual(self.db.execute("SELECT cron, time_zone FROM outbox_job_schedules").fetchall(),
                          [("0 0 * * 0-7", "Asia/Tokyo")])
 
+    def test_a_former_name_of_a_time_zone_needs_no_file(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        pathlib.Path(folder, "tzdata.zi").write_text("L Asia/Kolkata Asia/Former\n")
+        self.addCleanup(zoneinfo.reset_tzpath, zoneinfo.TZPATH)
+        zoneinfo.reset_tzpath([folder, *zoneinfo.TZPATH])
+        postrider.set_schedule(self.db, "s", "a", cron="@daily", timezone="Asia/Former")
+        self.assertRaises(ValueError, postrider.set_schedule, self.db, "s", "a", cron="@daily", timezone="Former")
+
     def test_waiting_in_the_transaction_that_hides_the_job_is_refused(self):
         job_id = postrider.enqueue(self.db, "a")
         self.assertRaisesRegex(postrider.Error, "Commit first", postrider.wait_for_job, self.db, job_id)

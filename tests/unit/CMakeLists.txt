@@ -65,8 +65,8 @@ endif()
 
 if(TARGET postrider_schedule)
   postrider_test(schedules_unit_test
-    SOURCES closing_rule_test.cpp cron_test.cpp schedule_test.cpp slots_test.cpp
-    DEPENDS schedule)
+    SOURCES cron_test.cpp schedule_test.cpp slots_test.cpp time_zone_test.cpp
+    DEPENDS schedule test_servers)
 endif()
 
 if(TARGET postrider_service)

@@ -129,7 +129,8 @@ TEST(Base64, is_read_back_and_has_one_spelling) {
     EXPECT_EQ(decode_base64(encode_base64(bytes)), bytes);
   }
   for (const auto* const text :
-       {"a", "ab", "ab=", "ab==c", "ab===", "YR==", "YQ=", "Y Q=", "YQ==\n"}) {
+       {"a", "ab", "ab=", "ab==c", "ab===", "YR==", "YQ=", "Y Q=", "YQ==\n",
+        "    YQ==", "YQ==\n\n\n\n", "====", "=QQQ", "YQ==YQ==", "YQ--", "-_-_", "    "}) {
     EXPECT_EQ(decode_base64(text), std::nullopt) << text;
   }
 }

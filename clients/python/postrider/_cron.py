@@ -1,7 +1,9 @@
 """Checks a cron expression and a time zone, so that a mistake is refused before it is stored."""
 
+import contextlib
 import re
 import zoneinfo
+from pathlib import Path
 from typing import NamedTuple
 
 NICKNAMES = ("@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually")
@@ -56,11 +58,21 @@ def check_cron(expression: object) -> None:
             raise ValueError("No date matches the cron expression. Give a day that the month has.")
 
 
+def _is_former_time_zone(name: str) -> bool:
+    """Debian 13 has no files for names such as Asia/Calcutta, which browsers report, but it lists them."""
+    for folder in zoneinfo.TZPATH:
+        with contextlib.suppress(OSError), Path(folder, "tzdata.zi").open(encoding="utf-8") as source:
+            return any(line.startswith("L ") and line.split()[2:] == [name] for line in source)
+    return False
+
+
 def check_time_zone(name: str) -> None:
     """A host without a tz database can check only the form of the name."""
     try:
         if name != "UTC":
             zoneinfo.ZoneInfo(name)
     except (zoneinfo.ZoneInfoNotFoundError, ValueError, OSError):
+        if _is_former_time_zone(name):
+            return
         if zoneinfo.available_timezones() or not re.fullmatch(r"[A-Za-z0-9_+/-]{1,64}", name):
             raise ValueError(f'The time zone {name!r} is unknown. Give a name such as "Europe/Berlin".') from None

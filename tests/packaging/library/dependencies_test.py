@@ -52,6 +52,11 @@ class Dependencies(unittest.TestCase):
         self.configure("app_postgres", *without("PostgreSQL", "tomlplusplus", "prometheus-cpp", "nlohmann_json"))
         self.assertIn("postgresql", self.compile_command("store_postgres"))
 
+    def test_the_headers_of_utfcpp_need_no_package(self) -> None:
+        shutil.copytree("/usr/include/utf8cpp", self.folder / "include")
+        self.configure("sqlite", *without("utf8cpp"), f"-DCMAKE_PREFIX_PATH={self.folder}")
+        self.assertIn(f"{self.folder}/include", self.compile_command("base"))
+
     def test_a_library_that_the_parent_builds_comes_first(self) -> None:
         own = """add_library(own STATIC main.cpp)
             target_compile_definitions(own PUBLIC OWN_SQLITE)
@@ -59,6 +64,15 @@ class Dependencies(unittest.TestCase):
         self.configure("sqlite", before=own)
         self.assertIn("-DOWN_SQLITE", self.compile_command("store_sqlite"))
         self.assertNotIn("libsqlite3.so", (self.folder / "build/build.ninja").read_text())
+
+    def test_the_parent_may_build_abseil_before_or_after_postrider(self) -> None:
+        own = """add_library(own STATIC main.cpp)
+            target_compile_definitions(own PUBLIC OWN_ABSEIL)
+            add_library(absl::time ALIAS own)"""
+        self.configure("relay", before=own)
+        self.assertIn("-DOWN_ABSEIL", self.compile_command("schedule"))
+        self.assertNotIn("libabsl_time.so", (self.folder / "build/build.ninja").read_text())
+        self.configure("relay", after=own)
 
     def test_the_parent_may_give_aliases_to_imported_libraries(self) -> None:
         aliases = """find_package(PkgConfig REQUIRED)
@@ -79,8 +93,8 @@ class Dependencies(unittest.TestCase):
         self.assertFalse((self.folder / "build/compile_commands.json").exists())
 
     def test_a_writer_needs_neither_boost_nor_time_zones(self) -> None:
-        output = self.configure("postgres", *without("Boost", "date"))
-        self.assertRegex(output, r"APP: OFF \(not found: Boost.*libhowardhinnant-date-dev")
+        output = self.configure("postgres", NO_PKG_CONFIG, *without("Boost", "absl"))
+        self.assertRegex(output, r"APP: OFF \(not found: Boost.*libabsl-dev")
 
     def test_one_message_names_all_that_is_missing(self) -> None:
         missing = without("fmt", "nlohmann_json", "tomlplusplus", "prometheus-cpp")
