@@ -330,7 +330,7 @@ inline constexpr std::string_view replaced = "replaced";
 /// The job was cancelled because it had not started by its expiry time.
 inline constexpr std::string_view expired = "expired";
 /// The job has completed, but its result was dropped. `result_not_stored` means that the database
-/// lacks the table of results, or the worker lacks the privilege to write it.
+/// refuses writes to the table of results.
 inline constexpr std::string_view result_too_large = "result_too_large";
 inline constexpr std::string_view result_not_json = "result_not_json";
 inline constexpr std::string_view result_not_stored = "result_not_stored";

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// A worker reports its condition as the build metadata of its version, as in "0.2.0+stuck.3". That
-/// works with every schema, and older programs show it, too.
+/// A worker reports its condition as the build metadata of its version, as in "0.2.0+stuck.3". The
+/// table of workers has no column for it.
 
 #include <charconv>
 #include <cstddef>

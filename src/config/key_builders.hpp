@@ -69,11 +69,6 @@ inline Key required(Key key) {
   return key;
 }
 
-inline Key aliased(std::string alias, Key key) {
-  key.alias = std::move(alias);
-  return key;
-}
-
 inline Key expanding(Key key) {
   key.expands = true;
   return key;

@@ -49,19 +49,17 @@ std::vector<Key> relay_keys() {
       key(relay("lease_renewal",
                 "How often leases are renewed. It must be at most a third of lease_time."),
           K::duration, 50 * ms, 200 * second, MEMBER(settings->relay.lease_renewal)),
-      aliased("settle_timeout",
-              key(relay("settle_patience",
-                        "How long to wait for a slow route before the other routes' results are "
-                        "committed."),
-                  K::duration, 1, 10 * minute, MEMBER(settings->relay.settle_patience))),
-      aliased("probe_min",
-              key(relay("probe_least",
-                        "The initial backoff before an unavailable destination is tried again."),
-                  K::duration, 1, hour, MEMBER(settings->relay.probe_least))),
-      aliased("probe_max", key(relay("probe_most",
-                                     "The maximum backoff for an unavailable destination. The "
-                                     "backoff doubles up to this value."),
-                               K::duration, 1, hour, MEMBER(settings->relay.probe_most))),
+      key(relay("settle_timeout",
+                "How long to wait for a slow route before the other routes' results are "
+                "committed."),
+          K::duration, 1, 10 * minute, MEMBER(settings->relay.settle_patience)),
+      key(relay("probe_min",
+                "The initial backoff before an unavailable destination is tried again."),
+          K::duration, 1, hour, MEMBER(settings->relay.probe_least)),
+      key(relay("probe_max",
+                "The maximum backoff for an unavailable destination. The backoff doubles up to "
+                "this value."),
+          K::duration, 1, hour, MEMBER(settings->relay.probe_most)),
       key(relay("drain_timeout", "How long a shutdown waits for messages that are in flight."),
           K::duration, 0, hour, MEMBER(settings->relay.drain_timeout)),
       key(relay("store_timeout", "The timeout of one database call."), K::duration, 100 * ms,
@@ -272,11 +270,10 @@ std::vector<Key> schedule_keys() {
               "Which runs are caught up after no relay was running: none, the latest one, or all."),
           std::vector{Missed::skip, Missed::one, Missed::all}, parse_missed,
           MEMBER(schedule->schedule.missed)),
-      aliased("max_missed", key(schedules("most_missed",
-                                          "With missed = \"all\", the maximum number of runs that "
-                                          "are caught up. The latest ones are chosen."),
-                                K::integer, 1, Schedule::greatest_most_missed,
-                                MEMBER(schedule->schedule.most_missed))),
+      key(schedules("max_missed",
+                    "With missed = \"all\", the maximum number of runs that are caught up. The "
+                    "latest ones are chosen."),
+          K::integer, 1, Schedule::greatest_most_missed, MEMBER(schedule->schedule.most_missed)),
   };
 }
 
@@ -478,8 +475,7 @@ const std::vector<Key>& all_keys() {
 
 const Key* find_key(std::string_view section, std::string_view name) {
   for (const auto& key : all_keys()) {
-    const bool named = key.name == name || (!key.alias.empty() && key.alias == name);
-    if (key.section == section && named) return &key;
+    if (key.section == section && key.name == name) return &key;
   }
   return nullptr;
 }
@@ -508,11 +504,6 @@ std::string default_text(const Key& key, const Route& route) {
   if (key.name == "on_failed") return shown(std::string(to_string(defaults.on_failed)));
   if (key.name == "on_unknown") return shown(std::string(to_string(defaults.on_unknown)));
   return key.default_value;
-}
-
-Key under_alias(Key key) {
-  std::swap(key.name, key.alias);
-  return key;
 }
 
 }  // namespace postrider::config

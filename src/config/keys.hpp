@@ -25,7 +25,6 @@ struct Key : KeySpec {
 };
 
 [[nodiscard]] const std::vector<Key>& all_keys();
-/// Finds a key by its name or its alias.
 [[nodiscard]] const Key* find_key(std::string_view section, std::string_view name);
 [[nodiscard]] bool is_section(std::string_view section);
 
@@ -33,9 +32,6 @@ struct Key : KeySpec {
 [[nodiscard]] bool applies(const Key& key, const Route& route) noexcept;
 /// What `key` is on `route` when it is left out, as it would be written.
 [[nodiscard]] std::string default_text(const Key& key, const Route& route);
-
-/// Returns a copy of `key` that is named after its alias, which it must have.
-[[nodiscard]] Key under_alias(Key key);
 
 /// "relay.batch"; "store" at the top of the file.
 [[nodiscard]] std::string full_name(const Key& key);

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <map>
 #include <set>
-#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -68,19 +67,6 @@ class Loader {
 
   void warn(std::optional<Finding> finding) {
     if (finding) loaded_.findings.push_back(std::move(*finding));
-  }
-
-  /// The library's checks name a renamed key by its old name. This returns the message with the new
-  /// name, unless the user wrote the old one.
-  [[nodiscard]] std::string with_given_names(std::string message) const {
-    for (const auto& key : all_keys()) {
-      if (key.alias.empty() || given_by_old_name_.contains(&key)) continue;
-      for (auto from = message.find(key.name); from != std::string::npos;
-           from = message.find(key.name, from + key.alias.size())) {
-        message.replace(from, key.name.size(), key.alias);
-      }
-    }
-    return message;
   }
 
   std::string at(int line) const {
@@ -149,17 +135,14 @@ class Loader {
     const auto* key = find_key(entry.section, entry.name);
     if (key == nullptr) {
       problem(at(entry.line), unknown_key(entry));
-    } else if (!key->alias.empty() && find_value(loaded_, *key, entry.element) != nullptr) {
-      problem(at(entry.line), fmt::format("{} and {} are two names of the same key. Remove one.",
-                                          key->alias, key->name));
     } else {
-      set(*key, entry.value, entry.element, at(entry.line), entry.name != key->name);
+      set(*key, entry.value, entry.element, at(entry.line));
     }
     if (entry.element < 0) return;
     const auto element = static_cast<std::size_t>(entry.element);
     const bool faulty = loaded_.problems.size() > before;
     if (entry.section == "schedules") {
-      schedules_[element].key_lines.emplace(key != nullptr ? key->name : entry.name, entry.line);
+      schedules_[element].key_lines.emplace(entry.name, entry.line);
       schedules_[element].faulty |= faulty;
       return;
     }
@@ -169,26 +152,19 @@ class Loader {
 
   void read_environment() {
     for (const auto& key : all_keys())
-      read_variables(key, environment_name, -1);
+      read_variable(key, environment_name, -1);
   }
 
-  /// Reads the variable of a key, and then that of its alias. Returns the name of one that is set.
-  std::optional<std::string> read_variables(const Key& key, std::string (*name_of)(const Key&),
-                                            int element) {
-    std::optional<std::string> found;
-    for (const bool by_alias : {false, true}) {
-      if (by_alias && key.alias.empty()) break;
-      const auto name = by_alias ? name_of(under_alias(key)) : name_of(key);
-      if (name.empty()) break;
-      const auto text = request_->environment(name);
-      // An old name is accepted, but never suggested.
-      if (text || by_alias || key.alias.empty()) known_variables_.push_back(name);
-      if (text) {
-        set(key, value_from_text(key, *text), element, name, by_alias);
-        found = name;
-      }
-    }
-    return found;
+  /// Returns the name of the key's variable if that is set.
+  std::optional<std::string> read_variable(const Key& key, std::string (*name_of)(const Key&),
+                                           int element) {
+    auto name = name_of(key);
+    if (name.empty()) return std::nullopt;
+    known_variables_.push_back(name);
+    const auto text = request_->environment(name);
+    if (!text) return std::nullopt;
+    set(key, value_from_text(key, *text), element, name);
+    return name;
   }
 
   /// Several consumers may share a file, and only one of them may have the former name's receipts.
@@ -333,7 +309,7 @@ class Loader {
     set(to, value_from_text(to, url), 0, origin);
     route_names_[0] = {{"name", origin}, {"to", origin}};
     for (const auto& key : all_keys()) {
-      const auto variable = read_variables(key, route_environment_name, 0);
+      const auto variable = read_variable(key, route_environment_name, 0);
       if (variable && key.section == "routes") route_names_[0][key.name] = *variable;
     }
     route_has_problem_[0] = loaded_.problems.size() > before;
@@ -358,8 +334,7 @@ class Loader {
     return queues.starts_with(defaults + ",") ? queues.substr(defaults.size() + 1) : queues;
   }
 
-  void set(const Key& key, Value value, int element, const std::string& origin,
-           bool by_alias = false) {
+  void set(const Key& key, Value value, int element, const std::string& origin) {
     if (request_->among_many && store_name_ && key.section == "stores" &&
         !keep_only_store(value, *store_name_))
       return key.set(target_of(key, element), std::vector<std::string>());
@@ -369,8 +344,7 @@ class Loader {
     if (store_name_ && key.section != "stores" &&
         put_store_name(value, is_for_all_stores() ? "x" : *store_name_))
       varying_.emplace(&key, element);
-    if (!by_alias && !key.alias.empty()) given_by_old_name_.insert(&key);
-    auto checked = by_alias ? check_value(under_alias(key), value) : check_value(key, value);
+    auto checked = check_value(key, value);
     if (!checked) return problem(origin, checked.error().message);
     const auto shown = is_for_all_stores() ? as_written(key, written, *checked) : *checked;
     remember({&key, element, value_text(key, shown), origin});
@@ -569,10 +543,7 @@ class Loader {
   }
 
   void check_settings() {
-    const auto before = loaded_.problems.size();
     check_relay(*request_, loaded_);
-    for (auto& found : std::span(loaded_.problems).subspan(before))
-      found.message = with_given_names(std::move(found.message));
     check_horizon(*request_, loaded_);
     check_worker(*request_, loaded_);
     std::map<std::size_t, std::string> well_formed;
@@ -632,7 +603,7 @@ class Loader {
 
   void check_schedules() {
     for (auto& fault : find_faults(loaded_.settings.schedules, schedules_))
-      problem(at(fault.line), with_given_names(std::move(fault.message)));
+      problem(at(fault.line), std::move(fault.message));
   }
 
   LoadRequest* request_;
@@ -643,7 +614,6 @@ class Loader {
   std::vector<std::string> route_origins_;
   std::vector<bool> route_has_problem_;
   std::vector<std::map<std::string, std::string>> route_names_;  // each route's keys, with origins
-  std::set<const Key*> given_by_old_name_;
   std::vector<std::string> known_variables_{"POSTRIDER_CONFIG", "POSTRIDER_OPERATOR",
                                             "POSTRIDER_SAGA_UNDOS", default_queues_variable};
   std::vector<ScheduleText> schedules_;

@@ -26,8 +26,8 @@ std::vector<std::string> faults_of(ScheduleSettings& settings, const ScheduleTex
           Aggregate{settings.aggregate.substr(0, slash), settings.aggregate.substr(slash + 1)};
     }
   }
-  if (text.key_lines.contains("most_missed") && schedule.missed != Missed::all) {
-    faults.emplace_back("most_missed: it needs missed = \"all\". Add that, or remove most_missed.");
+  if (text.key_lines.contains("max_missed") && schedule.missed != Missed::all) {
+    faults.emplace_back("max_missed: it needs missed = \"all\". Add that, or remove max_missed.");
   }
   const auto invalid = validate(schedule);
   faults.insert(faults.end(), invalid.begin(), invalid.end());

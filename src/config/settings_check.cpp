@@ -79,8 +79,12 @@ std::string origin_of(const LoadRequest& request, const Loaded& loaded, const ch
 void check_relay(const LoadRequest& request, Loaded& loaded) {
   if (!loaded.problems.empty()) return;
   const auto& settings = loaded.settings;
-  for (const auto& fault : validate(settings.relay))
+  for (auto fault : validate(settings.relay)) {
+    // The library names its member, whose key has another name.
+    constexpr std::string_view member = "probe_most";
+    if (fault.starts_with(member)) fault.replace(0, member.size(), "probe_max");
     loaded.problems.push_back({request.path.value_or("relay"), "relay: " + fault});
+  }
   if (settings.read.mark == Mark::delete_row && !settings.archive_file.empty()) {
     loaded.problems.push_back({origin_of(request, loaded, "relay", "mark"),
                                "relay.mark = \"delete\" would delete events before they reach "

@@ -13,19 +13,14 @@ namespace {
 std::string key_advice(const Entry& entry) {
   std::vector<std::string> names;
   for (const auto& key : all_keys()) {
-    if (key.section == entry.section) names.insert(names.end(), {key.name, key.alias});
+    if (key.section == entry.section) names.push_back(key.name);
     const auto dot = key.section.rfind('.');
     if (entry.section.empty() && dot == std::string::npos) names.push_back(key.section);
   }
   std::erase(names, "");
-  if (const auto near = nearest(entry.name, names)) {
-    const auto* key = find_key(entry.section, *near);
-    const bool renamed = key != nullptr && !key->alias.empty();
-    return fmt::format("Did you mean {}?", renamed ? key->alias : *near);
-  }
+  if (const auto near = nearest(entry.name, names)) return fmt::format("Did you mean {}?", *near);
   for (const auto& key : all_keys()) {
-    const bool named = key.name == entry.name || (!key.alias.empty() && key.alias == entry.name);
-    if (named && !key.section.empty()) {
+    if (key.name == entry.name && !key.section.empty()) {
       const bool many = key.section == "routes" || key.section == "schedules";
       return fmt::format("Move it below {}.",
                          many ? "[[" + key.section + "]]" : "[" + key.section + "]");

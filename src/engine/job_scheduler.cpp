@@ -142,16 +142,12 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
     const auto any = Tables(reader_, scheduler_timeout)
                          .values<std::int64_t>("job_schedules_any_upcoming",
                                                {{":within_ms", std::int64_t{interval_.count()}}});
-    if (!any && !is_table_unavailable(any.error())) return any.error();
-    is_idle_ = any && any->empty();
+    if (!any) return any.error();
+    is_idle_ = any->empty();
     if (is_idle_) return interval_;
   }
   auto upcoming = transact(*database, Deadline::after(scheduler_timeout),
                            [&](Tables& tables) { return read_upcoming(tables); });
-  // A role that was granted before the upgrade cannot read the table. If there are schedules,
-  // `check` reports them as late.
-  if (!upcoming && declared_.empty() && is_table_unavailable(upcoming.error()))
-    return problem_retry_interval;
   if (!upcoming) return upcoming.error();
   is_idle_ = upcoming->is_idle;
   auto wait = upcoming->wait;

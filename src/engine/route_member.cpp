@@ -149,7 +149,7 @@ Result<bool> RouteMember::look(Deadline deadline) {
 
 Result<void> RouteMember::announce_if_missing(const RouteRegistry& registry, Deadline deadline) {
   stamp_rows(registry.now);
-  has_rows_ = options_.stores_routes && registry.knows_processes;
+  has_rows_ = options_.stores_routes;
   const auto is_current = [&](const RouteHolder& each) {
     return each.process == process_ && core::is_running(registry, each) &&
            (!renew_at_ || each.expires_at > registry.now);

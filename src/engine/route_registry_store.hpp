@@ -45,7 +45,7 @@ class RouteRegistryStore {
   /// removed that way. `work` may be called again after a conflict.
   virtual Result<void> change(const Work& work, Deadline deadline) = 0;
 
-  // The rest takes no lock. Requires: the registry `knows_processes`.
+  // The rest takes no lock.
   /// Writes the rows of one process, in place of those that it has.
   virtual Result<void> announce(const std::vector<RouteHolder>& holders, Deadline deadline) = 0;
   /// Lets the process's rows expire after `term`. Returns false if they have expired or gone.

@@ -15,16 +15,14 @@ Result<void> share_stored_routes(const std::function<Result<std::string>()>& rea
   std::vector<Lease> leases;
   std::ranges::transform(grant.leases, std::back_inserter(leases), &GrantedLease::lease);
   if (leases.empty() || leases == known) return {};
-  const auto text = read();
-  if (!text && (grant.routes || text.error().code != ErrorCode::permission_denied))
-    return text.error();
-  if (text && !text->empty()) {
-    const auto stored = POSTRIDER_TRY(decode_stored_routes(*text));
+  const auto text = POSTRIDER_TRY(read());
+  if (!text.empty()) {
+    const auto stored = POSTRIDER_TRY(decode_stored_routes(text));
     grant.shared_routes = definitions_in_force(stored);
     for (const auto& [owner, group] : stored)
       std::ranges::copy(group.owed_jobs, std::back_inserter(grant.owed_job_routes));
   }
-  if (text) known = std::move(leases);
+  known = std::move(leases);
   return {};
 }
 

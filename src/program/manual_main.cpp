@@ -70,9 +70,7 @@ std::string meaning_of(const config::Key& key) {
   if (key.required) text += " Required.";
   add("Values", config::range_text(key));
   add("Default", key.default_value);
-  const auto preferred = key.alias.empty() ? key : config::under_alias(key);
-  add("Environment", config::environment_name(preferred));
-  add("Also accepted as", preferred.alias);
+  add("Environment", config::environment_name(key));
   return text;
 }
 
@@ -80,7 +78,7 @@ std::map<std::string, Terms> keys_by_section() {
   std::map<std::string, Terms> sections;
   for (const auto& key : config::all_keys())
     sections[key.section.empty() ? "Top level" : key.section].push_back(
-        {key.alias.empty() ? key.name : key.alias, meaning_of(key)});
+        {key.name, meaning_of(key)});
   return sections;
 }
 

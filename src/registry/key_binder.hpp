@@ -64,9 +64,6 @@ class KeyBinder {
     }
   }
 
-  /// Gives the preceding key a second name.
-  void alias(std::string_view name) { specs_.back().alias = name; }
-
   /// Declares `ca_file`.
   void ca_file(std::string& field);
   /// Declares `certificate_file` and `key_file`.

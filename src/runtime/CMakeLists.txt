@@ -22,4 +22,5 @@ postrider_embed_sql(tables
     routes/registry.sql
     routes/route_places.sql
     routes/routes.sql
+    session/privileges.sql
     stores/open_work.sql)

@@ -41,9 +41,7 @@ auto locked_columns(LockedSchedule& row) {
 Result<std::vector<JobScheduleState>> select_job_schedules(Tables& tables,
                                                            std::string_view statement,
                                                            SqlParameters parameters) {
-  auto rows = tables.select(statement, std::move(parameters), state_columns);
-  if (!rows && is_table_unavailable(rows.error())) return std::vector<JobScheduleState>();
-  return rows;
+  return tables.select(statement, std::move(parameters), state_columns);
 }
 
 }  // namespace

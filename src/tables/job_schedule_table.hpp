@@ -29,8 +29,7 @@ struct JobScheduleState {
   }
 };
 
-/// Returns a page of the rows whose name contains `part`, by name. There are none if the database
-/// lacks the table or the role cannot read it.
+/// Returns a page of the rows whose name contains `part`, by name.
 [[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables,
                                                                        const std::string& part,
                                                                        std::int64_t skipped,

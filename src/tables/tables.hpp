@@ -172,8 +172,8 @@ template <class T>
 /// Returns a statement with its `{schema}` and `{prefix}` still in it.
 [[nodiscard]] std::string_view statement_text(SqlDialect dialect, std::string_view name);
 
-/// Whether a query failed because the database has not been migrated, or because the role has not
-/// been granted a newer table. Commands then work without that table.
+/// Whether a query failed because the database has not been migrated, or because the role may not
+/// use the table. It is for code that `migrate` runs too, or that several roles share.
 [[nodiscard]] bool is_table_unavailable(const Error& error);
 
 }  // namespace postrider

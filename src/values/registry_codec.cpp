@@ -235,9 +235,7 @@ StoredRoutes stored_routes_of(const RouteRegistry& registry) {
                             definition.versions.end());
       if (!definition.destination.empty()) group.destinations[name] = definition.destination;
       if (record.owes_jobs && definition.route.job) group.owed_jobs.insert(name);
-      // Version 0.6.0 lists every route that has a state, and would store the list again.
-      if (record.never_lapses || (registry.knows_processes && has_route_state(record)))
-        group.never_lapse.insert(name);
+      if (record.never_lapses) group.never_lapse.insert(name);
     }
   }
   for (auto& [owner, group] : stored) {

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// Converts between the registry and the two cells of `outbox_stored_routes`, which daemons of the
-/// last release read and write too. The cell `routes` lists the definitions by owner. The cell
+/// Converts between the registry and the two cells of `outbox_stored_routes`, which the last
+/// release reads after a rollback. The cell `routes` lists the definitions by owner. The cell
 /// `states` has the rest of each record, and the transfers.
 
 #include <string>

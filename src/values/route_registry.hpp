@@ -109,8 +109,6 @@ struct RouteRegistry {
   std::vector<RouteHolder> holders;
 
   // The rules only read the rest.
-  /// Without the grants of migration 035, a process knows only itself and stores no state.
-  bool knows_processes = true;
   Timestamp now;
   std::int64_t last_seq = 0;
   /// The first event that is neither routed nor held. It is read only for a retirement.

@@ -100,9 +100,6 @@ std::string stored_text(const nlohmann::json& document) {
 nlohmann::json route_entry(const Route& route) {
   nlohmann::json entry{{"sends", !route.job || !route.destination.empty()}};
   visit_stored_fields([&](const char* key, const auto& value) { entry[key] = value; }, route);
-  // Version 0.6.0 reads no routes at all if a job route has another `on_failed` than skip.
-  if (route.job && route.on_failed == OnFailed::halt)
-    entry.update({{"on_failed", OnFailed::skip}, {"halts_key", true}});
   return entry;
 }
 
@@ -111,6 +108,7 @@ Route route_of_entry(const nlohmann::json& entry, const std::string& owner) {
   if (entry.contains("job")) route.job.emplace();
   if (entry.at("sends").get<bool>()) route.destination = owner;
   visit_stored_fields([&](const char* key, auto& value) { entry.at(key).get_to(value); }, route);
+  // Version 0.7.0 has stored `halt` in this way.
   if (entry.value("halts_key", false)) route.on_failed = OnFailed::halt;
   return route;
 }
@@ -165,8 +163,7 @@ std::string encode_stored_routes(const StoredRoutes& stored, bool only_routes) {
     if (group.routes.empty()) continue;
     if (!only_routes) {
       auto& fields = document[owner];
-      // A bare `Relay` of 0.5.0 cannot read a group without `asks_until_ms`.
-      fields = {{"program", group.program}, {"asks_until_ms", 0}};
+      fields["program"] = group.program;
       visit_optional_fields(group,
                             [&](const char* key, const auto& value) { fields[key] = value; });
     }

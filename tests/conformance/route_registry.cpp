@@ -98,7 +98,6 @@ TEST_P(RouteConformance, The_registry_lists_readers_route_leases_and_backlogs) {
 
   const auto registry = deployments.read();
 
-  EXPECT_TRUE(registry.knows_processes);
   EXPECT_EQ(registry.last_seq, seqs.at(2).value());
   EXPECT_THAT(registry.readers, ElementsAre("reader"));
   EXPECT_THAT(registry.route_leases, ElementsAre(Pair("free", ""), Pair("out", "sender")));

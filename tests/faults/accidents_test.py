@@ -50,7 +50,7 @@ class Accidents:
         self.configure(f"""
             store = "{url}"
             admin.listen = "127.0.0.1:0"
-            relay = {{ sleep = "50ms", probe_most = "200ms", mark = "{self.MARK}" }}
+            relay = {{ sleep = "50ms", probe_max = "200ms", mark = "{self.MARK}" }}
             [[routes]]
             name = "orders"
             to = "{self.receiver.url}/hook"

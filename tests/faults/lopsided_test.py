@@ -62,7 +62,7 @@ class OnAnyStore:
             batch = 200
             batch_bytes = {BATCH_BYTES}
             sleep = "20ms"
-            settle_patience = "200ms"
+            settle_timeout = "200ms"
             lease_time = "2m"
             store_timeout = "1m"
             [[routes]]

@@ -24,7 +24,7 @@ def configuration(store, mark, route):
         sleep = "20ms"
         lease_time = "3s"
         lease_renewal = "300ms"
-        probe_most = "500ms"
+        probe_max = "500ms"
         [[routes]]
         name = "orders"
         timeout = "3s"

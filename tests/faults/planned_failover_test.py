@@ -46,7 +46,7 @@ class PlannedFailover(ProgramTest):
 
     def expect_no_loss(self, route, fail_over, payloads):
         """The route has default settings. Events are written before, during and after `fail_over`."""
-        self.configure(f'store = "{self.database.url()}"\nadmin.listen = "off"\nrelay.probe_most = "1s"\n'
+        self.configure(f'store = "{self.database.url()}"\nadmin.listen = "off"\nrelay.probe_max = "1s"\n'
                        f'[[routes]]\nname = "orders"\n{route}\n')
         (self.folder / "relay.toml").symlink_to("postrider.toml")
         self.cli("migrate")

@@ -79,7 +79,7 @@ class FreshDebian(Browser):
         config.write_text(config.read_text().replace('name = "all"\n', 'name = "all"' + ROUTE_KEYS)
                           + f'[admin]\nlisten = "127.0.0.1:0"\ntokens = {json.dumps(self.entries)}\n')
         self.inside(f"""
-            printf 'POSTRIDER_%s\n' RELAY_PROBE_MOST=200ms METRICS_SAMPLE_INTERVAL=200ms > /etc/postrider/environment
+            printf 'POSTRIDER_%s\n' RELAY_PROBE_MAX=200ms METRICS_SAMPLE_INTERVAL=200ms > /etc/postrider/environment
             {AS_SERVICE} postrider migrate
             systemctl enable --now postrider-relay""")
 

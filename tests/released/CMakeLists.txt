@@ -24,7 +24,6 @@ if(TARGET postrider_application)
     target_link_libraries(${target} PRIVATE postrider::app)
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
   endforeach()
-  postrider_python_test(apps_test.Examples PART upgrades)
 endif()
 
 postrider_python_tests(interface_test Interface)

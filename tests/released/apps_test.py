@@ -1,12 +1,10 @@
 """The stores, identities, stored routes and C++ apps of releases go on with today's program and library."""
 
 import json
-import subprocess
 
 import databases_test
 import empty_databases
 import release
-from harness import SOURCE, Deployment, need
 
 
 class RecordedApps:
@@ -85,12 +83,3 @@ class Mariadb(RecordedApps, empty_databases.Mariadb):
 
 class Mysql(Mariadb):
     STORE = "mysql"
-
-
-class Examples(Deployment):
-    def test_the_apps_of_0_7_0_compile_with_the_current_headers(self):
-        archive = subprocess.check_output(["git", "archive", "b3de753b", "examples/cpp"], cwd=SOURCE)
-        subprocess.run(["tar", "-x"], input=archive, cwd=self.folder, check=True)
-        for source in "orders/main.cpp", "delivery/main.cpp", "demo/demo.cpp":
-            self.run_program(need("g++"), "-std=c++20", "-fsyntax-only", f"-I{SOURCE}/include", "-Iexamples/cpp",
-                             f"examples/cpp/{source}")

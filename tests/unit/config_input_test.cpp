@@ -169,7 +169,7 @@ TEST_F(ConfigTest, a_file_that_is_no_configuration_is_refused_briefly) {
   EXPECT_THAT(load_sagas("/dev/zero").error().message, HasSubstr("larger than"));
 }
 
-TEST_F(ConfigTest, an_alias_sets_the_same_value_as_the_original_name) {
+TEST_F(ConfigTest, keys_set_the_members_that_have_other_names) {
   variables_["POSTRIDER_RELAY_PROBE_MAX"] = "9s";
   const auto loaded = load_text(
       "[relay]\nprobe_min = '2s'\nsettle_timeout = '3s'\n" + route_to("https://h/") +
@@ -180,26 +180,18 @@ TEST_F(ConfigTest, an_alias_sets_the_same_value_as_the_original_name) {
   EXPECT_EQ(loaded.settings.relay.probe_most, milliseconds(9000));
   EXPECT_EQ(loaded.settings.relay.settle_patience, milliseconds(3000));
   EXPECT_EQ(
-      destination_value<std::int64_t>(loaded.settings.routes.at(0), "routes.http.most_retry_after"),
+      destination_value<std::int64_t>(loaded.settings.routes.at(0), "routes.http.max_retry_after"),
       4000);
   EXPECT_EQ(loaded.settings.schedules.at(0).schedule.most_missed, 5);
 }
 
-TEST_F(ConfigTest, messages_use_the_name_that_was_given) {
+TEST_F(ConfigTest, messages_name_the_key_and_not_its_member) {
   EXPECT_THAT(problems("[relay]\nprobe_max = 'x'"), ElementsAre(HasSubstr("relay.probe_max is")));
   EXPECT_THAT(problems("[relay]\nprobe_max = '1ms'"), ElementsAre(HasSubstr("probe_max is")));
-  EXPECT_THAT(problems("[relay]\nprobe_max = 1\nprobe_most = 1"),
-              ElementsAre(HasSubstr("two names of the same key")));
+  EXPECT_THAT(problems("[relay]\nprobe_min = '1m'"), ElementsAre(HasSubstr("probe_max is")));
+  EXPECT_THAT(problems("[relay]\nprobe_most = 1"), ElementsAre(HasSubstr("probe_most is unknown")));
   EXPECT_THAT(problems("[[schedules]]\nname = 's'\ncron = '@daily'\ntype = 't'\nmax_missed = 5"),
               ElementsAre(StartsWith("5: schedule s: max_missed: it needs")));
-}
-
-TEST_F(ConfigTest, messages_use_the_new_name_of_a_key_that_was_not_given) {
-  EXPECT_THAT(problems("[relay]\nprobe_min = '1m'"), ElementsAre(HasSubstr("probe_max is")));
-  EXPECT_THAT(problems("[relay]\nprobe_least = '1m'"), ElementsAre(HasSubstr("probe_max is")));
-  EXPECT_THAT(problems("[relay]\nprobe_most = '1ms'"), ElementsAre(HasSubstr("probe_most is")));
-  EXPECT_THAT(problems("[relay]\nprobe_mosst = '1s'"),
-              ElementsAre(HasSubstr("Did you mean probe_max?")));
 }
 
 TEST(StoreUrl, is_translated_from_the_spelling_of_frameworks) {

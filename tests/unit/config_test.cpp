@@ -317,7 +317,7 @@ TEST_F(ConfigTest, a_schedule_with_a_name_a_time_and_a_type_needs_nothing_more) 
 TEST_F(ConfigTest, a_schedule_takes_every_key_of_schedules) {
   const auto loaded =
       load_text(schedule_with("time_zone = \"Europe/Berlin\"\naggregate = \"report/a/b\"\n"
-                              "payload = '{\"kind\":1}'\nmissed = \"all\"\nmost_missed = 5\n") +
+                              "payload = '{\"kind\":1}'\nmissed = \"all\"\nmax_missed = 5\n") +
                 "[[schedules]]\nname = \"hourly\"\ncron = \"@hourly\"\ntype = \"tick\"\n"
                 "missed = \"skip\"\n[[routes]]\nname = \"a\"\nto = \"stdout:\"\n");
   ASSERT_THAT(loaded.problems, IsEmpty());
@@ -347,8 +347,8 @@ TEST_F(ConfigTest, what_is_wrong_with_a_schedule_is_told_with_its_line_and_what_
   EXPECT_THAT(problems(schedule_with("missed = \"twice\"\n")),
               ElementsAre(HasSubstr("5: schedules.missed is \"twice\", which cannot be used. Give "
                                     "one of skip, one, all.")));
-  EXPECT_THAT(problems(schedule_with("most_missed = 5\n")),
-              ElementsAre(HasSubstr("5: schedule nightly: most_missed: it needs missed")));
+  EXPECT_THAT(problems(schedule_with("max_missed = 5\n")),
+              ElementsAre(HasSubstr("5: schedule nightly: max_missed: it needs missed")));
   EXPECT_THAT(problems(schedule_with("timezone = \"UTC\"\n")),
               ElementsAre(HasSubstr("5: schedules.timezone is unknown. Did you mean time_zone?")));
   EXPECT_THAT(problems(schedule_with("") + schedule_with("")),
@@ -468,11 +468,10 @@ TEST_F(ConfigTest, every_key_has_siblings_that_are_unknown_and_suggests_the_righ
   for (const auto& key : all_keys()) {
     const auto [text, line] = file_with(key, key.name + "x = 1");
     const auto found = problems(text);
-    const auto& current = key.alias.empty() ? key.name : key.alias;
     ASSERT_FALSE(found.empty());
     EXPECT_THAT(found, ::testing::Contains(AllOf(
                            ::testing::StartsWith(std::to_string(line) + ": "),
-                           HasSubstr(full_name(key) + "x is unknown. Did you mean " + current))))
+                           HasSubstr(full_name(key) + "x is unknown. Did you mean " + key.name))))
         << full_name(key);
   }
 }

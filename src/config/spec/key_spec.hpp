@@ -40,7 +40,6 @@ using KeyValues = std::map<std::string, Checked>;
 struct KeySpec {
   std::string section;  ///< "" for the top of the file, or a table such as "relay" or "routes.http"
   std::string name;
-  std::string alias;  ///< a more conventional name that is accepted too; empty when there is none
   KeyType type = KeyType::text;
   std::int64_t least = 0;  ///< integer: value; duration, retention: ms; text: bytes; list: elements
   std::int64_t most = 0;

@@ -34,9 +34,8 @@ void bind_http_keys(KeyBinder& keys, HttpOptions& http) {
                "The maximum number of requests per second. 0 means no limit.");
   keys.duration("connect_timeout", http.connect_timeout, 100ms, HttpOptions::most_connect_timeout,
                 "The timeout for the DNS lookup, the connection and the TLS handshake together.");
-  keys.duration("most_retry_after", http.most_retry_after, 1s, HttpOptions::longest_pause,
+  keys.duration("max_retry_after", http.most_retry_after, 1s, HttpOptions::longest_pause,
                 "The longest delay that an endpoint can request with Retry-After.");
-  keys.alias("max_retry_after");
   keys.duration("gone_after", http.gone_after, 0ms, HttpOptions::longest_pause,
                 "How long an endpoint must answer only 410 before it counts as gone.");
   keys.format(http.format);

@@ -48,12 +48,8 @@ milliseconds shared_period(std::size_t index, const Registration& own,
 
 void plan_retention(const Registration& own, const HousekeepingState& state,
                     HousekeepingPlan& plan) {
-  if (!state.registrations) {
-    plan.obstacle = RetentionObstacle::no_registrations;
-    return;
-  }
   const auto period = [&](std::size_t index) {
-    return shared_period(index, own, *state.registrations, state.now, plan.obstacle);
+    return shared_period(index, own, state.registrations, state.now, plan.obstacle);
   };
   plan.purges = true;
   plan.retention = {period(0), period(1), period(2), period(3)};
@@ -65,7 +61,7 @@ HousekeepingPlan plan_housekeeping(const Registration& own, const HousekeepingSt
   HousekeepingPlan plan;
   plan.dead_after = own.dead_after;
   bool relay_is_live = false;
-  for (const auto& other : state.registrations.value_or(std::vector<Registration>())) {
+  for (const auto& other : state.registrations) {
     relay_is_live |= is_live_relay(other, state.now);
     // A worker that may still be alive is judged by the timeout that it has itself.
     if (other.live_until + other.dead_after > state.now)
@@ -79,9 +75,7 @@ HousekeepingPlan plan_housekeeping(const Registration& own, const HousekeepingSt
   const bool relay_keeps_house = state.relay_has_lease && relay_is_live;
   plan.recovers_jobs = !relay_keeps_house;
   plan.keeps_all_schedules = state.relay_has_lease && !relay_is_live;
-  // Without the registrations, a relay with a lease is trusted to purge, because nobody else can.
-  if (state.registrations ? !relay_keeps_house : !state.relay_has_lease)
-    plan_retention(own, state, plan);
+  if (!relay_keeps_house) plan_retention(own, state, plan);
   return plan;
 }
 

@@ -37,14 +37,12 @@ struct Registration {
 struct HousekeepingState {
   Timestamp now;
   bool relay_has_lease = false;
-  /// It is empty if the table is missing or not granted.
-  std::optional<std::vector<Registration>> registrations = {};
+  std::vector<Registration> registrations = {};
 };
 
 /// Why rows that the process's own settings would purge are left alone.
 enum class RetentionObstacle : std::uint8_t {
   none,
-  no_registrations,   ///< Nothing is purged.
   archive_elsewhere,  ///< Events are left to the process that archives them.
 };
 

@@ -23,8 +23,6 @@ std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry,
                                              const RouteHolder& own) {
   using enum RouteRefusal::Kind;
   const auto& name = own.route.name;
-  if (!registry.knows_processes && find_in_force(registry, own.route.renamed_from) != nullptr)
-    return RouteRefusal{needs_migration, own.route.renamed_from};
   const auto place = place_of(registry, own);
   const auto* const record = find_in_force(registry, place);
   if (record == nullptr) return std::nullopt;
@@ -155,17 +153,12 @@ std::optional<Timestamp> taking_turns_since(const RouteRegistry& registry,
 }  // namespace
 
 std::optional<RouteRefusal> refusal_of(const RouteRegistry& registry,
-                                       const std::vector<RouteHolder>& own,
-                                       const RoutePolicy& policy) {
+                                       const std::vector<RouteHolder>& own) {
   auto stored = registry.routes.size();
   for (const auto& each : own) {
     if (auto refusal = refusal_of_route(registry, each)) return refusal;
     if (!registry.routes.contains(place_of(registry, each)) && ++stored > max_stored_routes)
       return RouteRefusal{RouteRefusal::Kind::too_many, each.route.name};
-  }
-  for (const auto& name : policy.retired) {
-    if (!registry.knows_processes && find_in_force(registry, name) != nullptr)
-      return RouteRefusal{RouteRefusal::Kind::needs_migration, name};
   }
   return std::nullopt;
 }
@@ -188,7 +181,6 @@ RouteChanges plan_deployment(RouteRegistry registry, std::vector<RouteHolder> ow
   }
   registry.readers.clear();
   registry.route_leases.clear();
-  registry.knows_processes = true;
   policy.counts_absences = false;
 
   RouteChanges changes;

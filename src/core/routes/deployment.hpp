@@ -19,10 +19,9 @@ inline constexpr std::size_t max_stored_routes = 5000;
 /// Why a process must not store its routes.
 struct RouteRefusal {
   enum class Kind : std::uint8_t {
-    other_filter,     ///< `other_owner` has stored this name with another filter.
-    still_owed,       ///< The route is owed messages, and is to become a job route.
-    needs_migration,  ///< A rename or a retirement needs `outbox_route_holders`.
-    too_many,         ///< With this route, more than `max_stored_routes` would be stored.
+    other_filter,  ///< `other_owner` has stored this name with another filter.
+    still_owed,    ///< The route is owed messages, and is to become a job route.
+    too_many,      ///< With this route, more than `max_stored_routes` would be stored.
   };
 
   Kind kind = Kind::other_filter;
@@ -31,8 +30,7 @@ struct RouteRefusal {
 };
 
 [[nodiscard]] std::optional<RouteRefusal> refusal_of(const RouteRegistry& registry,
-                                                     const std::vector<RouteHolder>& own,
-                                                     const RoutePolicy& policy);
+                                                     const std::vector<RouteHolder>& own);
 
 /// Returns what will have changed once `own` has replaced its predecessors. Those are the owner's
 /// processes that have one of its routes, or all of the owner's if none has. Each of the owner's

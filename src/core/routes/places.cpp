@@ -224,10 +224,8 @@ RouteHolders holders_of(const RouteRegistry& registry, const std::string& name) 
   return std::move(holders_by_route(registry)[name]);
 }
 
-bool may_replace(const RouteRegistry& registry, const RouteHolder& holder,
-                 const RouteRecord& record) {
-  return !holder.is_from_flag || !registry.knows_processes ||
-         record.presence == Presence::unknown || record.is_from_flag;
+bool may_replace(const RouteHolder& holder, const RouteRecord& record) {
+  return !holder.is_from_flag || record.presence == Presence::unknown || record.is_from_flag;
 }
 
 bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
@@ -236,8 +234,7 @@ bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
   if (record == nullptr) return place_of(registry, holder) == name;
   if (has_target_of(holder, *record))
     return !is_subscriber(holder.route) || are_placed_alike(holder.route, record->route());
-  if (holder.route.job || record->route().job || !may_replace(registry, holder, *record))
-    return false;
+  if (holder.route.job || record->route().job || !may_replace(holder, *record)) return false;
   const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
   // The backlog may have been chosen by an earlier filter.
   return has_always_had_filter(*record, holder.route) &&

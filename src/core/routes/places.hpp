@@ -76,8 +76,7 @@ inline constexpr const char* variant_mark = ".~";
 [[nodiscard]] RouteHolders holders_of(const RouteRegistry& registry, const std::string& name);
 
 /// `--to` never replaces a route that a file has declared.
-[[nodiscard]] bool may_replace(const RouteRegistry& registry, const RouteHolder& holder,
-                               const RouteRecord& record);
+[[nodiscard]] bool may_replace(const RouteHolder& holder, const RouteRecord& record);
 /// Tells whether the holder's definition may send the route's events. Another destination may do
 /// so only while all definitions, past and present, ask for the same events.
 [[nodiscard]] bool may_serve(const RouteRegistry& registry, const RouteHolder& holder);

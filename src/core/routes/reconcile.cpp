@@ -49,18 +49,12 @@ class Reconciler {
     add_routes();
     for_each_route(&Reconciler::follow_holders);
     for_each_route(&Reconciler::follow_presence);
-    if (registry_.knows_processes) {
-      for (const auto& [name, target] : left_targets_)
-        offer_to_former_target(name, target);
-      offer_untaken_events();  // Offers come first, because the next two steps drop events.
-      for_each_route(&Reconciler::take_former_places);
-      for_each_route(&Reconciler::retire_if_asked);
-      end_former_filters();
-    } else {
-      // No other process would know of them.
-      std::erase_if(registry_.transfers,
-                    [](const Transfer& each) { return !each.is<transfer::Backfill>(); });
-    }
+    for (const auto& [name, target] : left_targets_)
+      offer_to_former_target(name, target);
+    offer_untaken_events();  // Offers come first, because the next two steps drop events.
+    for_each_route(&Reconciler::take_former_places);
+    for_each_route(&Reconciler::retire_if_asked);
+    end_former_filters();
     in_transfer_ = routes_in_transfer(registry_);
     for_each_route(&Reconciler::instruct_readers);
     return std::move(changes_);
@@ -85,7 +79,7 @@ class Reconciler {
     }
   }
 
-  // Version 0.5.0 has stored its routes without states, and so does a process without grants.
+  // Version 0.5.0 has stored its routes without states.
   void follow_stored_routes() {
     auto holders = holders_by_route(registry_);
     for (const auto& name : route_names(registry_)) {
@@ -233,7 +227,7 @@ class Reconciler {
   void follow_presence(RouteRecord& record, const RouteHolders& all_holders) {
     auto holders = all_holders;
     std::erase_if(holders, [&](const RouteHolder* each) {
-      return !has_target_of(*each, record) && !may_replace(registry_, *each, record);
+      return !has_target_of(*each, record) && !may_replace(*each, record);
     });
     if (!holders.empty()) {
       record.never_lapses = holders.front()->never_lapses;
@@ -244,12 +238,11 @@ class Reconciler {
                                                   !(record.is_absent() && record.route().job));
     if (has_process || record.unheld_since == Timestamp())
       record.unheld_since = has_process ? Timestamp() : registry_.now;
-    const bool is_attended = has_process || !registry_.knows_processes;
     const auto without_process = [&] {
       return may_be_restarting(record) ? Presence::restarting : Presence::absent;
     };
-    set_presence(record, is_attended ? Presence::present : without_process());
-    if (!holders.empty() || (has_process && registry_.knows_processes)) record.absence.reset();
+    set_presence(record, has_process ? Presence::present : without_process());
+    if (has_process) record.absence.reset();
     if (record.is_absent() && policy_.counts_absences &&
         (record.owner == policy_.owner || record.route().job))
       count_absence(record);
@@ -465,16 +458,15 @@ class Reconciler {
     const auto& name = record.name();
     const auto announced = announced_types(record);
     announce_types(record, {});
-    if (registry_.knows_processes && !holders.empty()) {
+    if (!holders.empty()) {
       Succession(registry_, name, holders, changes_).set_side_routes();
     } else {
       record.side_routes.clear();
     }
     announce_types(record, announced);
-    if (!registry_.knows_processes && holders.empty()) return;
     // A single pass makes the jobs that are owed, and so need not interrupt the readers twice.
-    const bool has_only_passes = registry_.knows_processes && !holders.empty() &&
-                                 std::ranges::none_of(holders, &RouteHolder::loops);
+    const bool has_only_passes =
+        !holders.empty() && std::ranges::none_of(holders, &RouteHolder::loops);
     record.owes_jobs = record.is_absent() || has_only_passes || registry_.owed.contains(name) ||
                        in_transfer_.contains(name);
   }

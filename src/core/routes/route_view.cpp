@@ -26,7 +26,7 @@ milliseconds validity_of(const RouteRegistry& registry, const std::vector<RouteH
   for (const auto& each : own)
     ending.insert(each.route.renamed_from);
   const auto has_versions = [](const auto& each) { return !each.second.versions.empty(); };
-  auto valid = registry.knows_processes ? policy.interval() : policy.term;
+  auto valid = policy.interval();
   for (const auto& [name, record] : registry.routes) {
     if (record.presence == Presence::of_handlers) continue;
     if (ending.contains(name) || !record.side_routes.empty() ||
@@ -113,7 +113,7 @@ bool are_stored_equally(const RouteRegistry& one, const RouteRegistry& other) {
   return std::ranges::equal(one.routes, other.routes, have_same_absence) &&
          encode_stored_routes(stored_routes_of(one)) ==
              encode_stored_routes(stored_routes_of(other)) &&
-         (!one.knows_processes || encode_route_states(one) == encode_route_states(other));
+         encode_route_states(one) == encode_route_states(other);
 }
 
 }  // namespace postrider::core

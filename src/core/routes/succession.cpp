@@ -241,8 +241,7 @@ const RouteHolder* Succession::successor() const {
   for (const auto* const each : holders_) {
     if (each->route.name == name() && keeps_target(each)) {
       incumbents.push_back(each);
-    } else if (may_replace(registry_, *each, *record_) &&
-               !is_in_transfer(registry_, each->route.name)) {
+    } else if (may_replace(*each, *record_) && !is_in_transfer(registry_, each->route.name)) {
       others.push_back(each);
     }
   }

@@ -58,10 +58,10 @@ class EventRule {
   void operator()(const transfer::MoveJobs& /*kind*/) { send(); }
   void operator()(const transfer::Retire& kind) { keep_if_untaken(kind.unrouted); }
 
-  // The worker of a subscriber sees to its types. Without states, nothing would be collected again.
+  // The worker of a subscriber sees to its types.
   void operator()(const transfer::MakeJobs& kind) {
     move_.leaves = true;
-    if (kind.retired_route || !waiting_.event || !registry_.knows_processes) return;
+    if (kind.retired_route || !waiting_.event) return;
     const auto& record = registry_.routes.at(transfer_.from);
     if (!is_subscriber(record.route()) && !is_asked_for_by(transfer_.from))
       move_.to = {side_place(transfer_.from, target_of(record))};
@@ -188,8 +188,7 @@ std::optional<Transfer> next_transfer(const RouteRegistry& registry,
   for (const auto& [place, last_seq] : registry.owed) {
     const auto* const record = find_in_force(registry, place);
     if (record == nullptr || !record->route().job || is_blocked(place)) continue;
-    if (registry.knows_processes ? !record->is_absent() : !holders_of(registry, place).empty())
-      return Transfer{transfer::MakeJobs{}, place};
+    if (!record->is_absent()) return Transfer{transfer::MakeJobs{}, place};
   }
   return std::nullopt;
 }

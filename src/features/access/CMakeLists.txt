@@ -5,6 +5,5 @@ postrider_feature(access
     audit.cpp
     commands.hpp commands.cpp
     grants.hpp grants.cpp
-    roles.hpp roles.cpp
     token.cpp
   SQL sql/api_roles.sql sql/grants.sql)

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "features/access/roles.hpp"
+#include "runtime/session/roles.hpp"
 
 namespace postrider::maintenance {
 namespace {
@@ -15,8 +15,8 @@ SqlParameters own_relations() {
   // No role needs a privilege on these.
   std::set<std::string> names{"inbox_messages_id_seq", "outbox_aggregate_claims",
                               "postrider_audit_id_seq"};
-  for (const auto role : role_names) {
-    for (const auto& right : rights_needed(role, SqlDialect::postgres))
+  for (const auto role : runtime::role_names) {
+    for (const auto& right : runtime::rights_needed(role, SqlDialect::postgres))
       names.insert(right.table);
   }
   return {{":names", fmt::to_string(fmt::join(names, ","))}};

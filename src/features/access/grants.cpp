@@ -8,11 +8,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "features/access/roles.hpp"
+#include "runtime/session/roles.hpp"
 #include "store/common/sql_names.hpp"
 
 namespace postrider::maintenance {
 namespace {
+
+using runtime::Right;
+using runtime::Rights;
 
 Error grants_refused(ErrorCode code, std::string message) {
   return {code, Disposition::stop, std::move(message), "grants", ""};
@@ -48,7 +51,7 @@ class GrantPlanner {
     const auto mysql = database_.values<std::int64_t>("grants_without_triggers");
     if (!mysql) return mysql.error();
     mysql_ = !mysql->empty();
-    for (const auto name : role_names) {
+    for (const auto name : runtime::role_names) {
       auto planned = plan_role(role_prefix + std::string(name), needed_by(name));
       if (!planned) return planned.error();
     }
@@ -63,8 +66,8 @@ class GrantPlanner {
     const auto found = database_.select<std::string, std::string>("grants_tables");
     if (!found) return found.error();
     std::set<std::string> ours;
-    for (const auto name : role_names) {
-      for (const auto& right : rights_needed(name, database_.dialect()))
+    for (const auto name : runtime::role_names) {
+      for (const auto& right : runtime::rights_needed(name, database_.dialect()))
         ours.insert(table_prefix_ + right.table);
     }
     for (const auto& [table, schema] : *found) {
@@ -81,8 +84,8 @@ class GrantPlanner {
 
   [[nodiscard]] Rights needed_by(std::string_view name) const {
     Rights needed;
-    auto rights = rights_needed(name, database_.dialect());
-    if (mysql_) rights.merge(rights_needed_on_mysql(name));
+    auto rights = runtime::rights_needed(name, database_.dialect());
+    if (mysql_) rights.merge(runtime::rights_needed_on_mysql(name));
     for (auto right : rights) {
       right.table.insert(0, table_prefix_);
       if (tables_.contains(right.table)) needed.insert(std::move(right));

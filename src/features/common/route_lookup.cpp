@@ -29,9 +29,9 @@ Result<std::vector<FoundRoute>> routes_to_search(const runtime::Session& session
 
 Result<bool> has_left_work(const runtime::Session& session, const std::string& route) {
   auto tables = tables_of(session);
-  const auto found = tables.first<std::int64_t>("route_has_work", {{":route", route}});
-  if (!found && !is_table_unavailable(found.error())) return found.error();
-  return found && found->has_value();
+  const auto found =
+      POSTRIDER_TRY(tables.first<std::int64_t>("route_has_work", {{":route", route}}));
+  return found.has_value();
 }
 
 }  // namespace

@@ -91,17 +91,10 @@ std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
   return values;
 }
 
-// The table has the new name of a renamed key. JSON keeps the old one, which programs may read.
-std::string current_name(const ShownValue& value) {
-  const auto& key = *value.declaration;
-  if (key.alias.empty()) return value.key;
-  return value.key.substr(0, value.key.size() - key.name.size()) + key.alias;
-}
-
 std::string values_text(const std::vector<ShownValue>& values, const Console& console) {
   Table table({{"key"}, {"value"}, {"origin"}});
   for (const auto& value : values)
-    table.add({{current_name(value)}, {value.value.empty() ? "-" : value.value}, {value.origin}});
+    table.add({{value.key}, {value.value.empty() ? "-" : value.value}, {value.origin}});
   return table.text(console);
 }
 

@@ -43,10 +43,8 @@ ExitCode fail_on_job(std::string_view command, const Error& error, Console& cons
 /// Returns the failures that have a stored text, oldest first.
 Result<std::vector<ShownError>> errors_of(const JobDetail& job, const Session& session) {
   std::vector<ShownError> errors;
+  if (job.failures.empty()) return errors;
   auto tables = tables_of(session);
-  const auto is_readable =
-      POSTRIDER_TRY(job.failures.empty() ? Result<bool>(false) : has_job_errors(tables));
-  if (!is_readable) return errors;
   const auto rows = POSTRIDER_TRY(tables.select<std::string, std::string, std::string, std::string>(
       "job_errors", {{":seq", job.delivery.event_seq.value()}, {":route", job.delivery.route}}));
   for (const auto& failure : job.failures) {

@@ -25,12 +25,12 @@ void add_preview(Fields& fields, const char* name, const std::string& text) {
       .shown_as(clean_text(utf8_prefix(text, preview_cell_bytes), preview_cell_bytes));
 }
 
-Result<void> add_previews(Fields& fields, const JobDetail& job, bool has_errors, Tables& tables) {
+Result<void> add_previews(Fields& fields, const JobDetail& job, Tables& tables) {
   const auto payload = POSTRIDER_TRY(
       tables.first<std::string>("event_start", {{":seq", job.delivery.event_seq.value()}}));
   add_preview(fields, "payload_preview", payload.value_or(""));
   std::optional<std::string> stored;
-  if (has_errors && job.delivery.attempts > 0) {
+  if (job.delivery.attempts > 0) {
     stored = POSTRIDER_TRY(tables.first<std::string>(
         "job_latest_error_message", {{":id", job.delivery.id.value().to_string()}}));
   }
@@ -128,12 +128,10 @@ Result<JobListing> list_jobs(const Call<JobSearchOptions>& call, const Session& 
   JobListing listing;
   listing.matches = POSTRIDER_TRY(find_jobs(call, JobAction::list, limit, tables, console));
   listing.has_previews = options.preview || options.payload_contains || options.error_contains;
-  bool has_errors = false;
-  if (listing.has_previews) has_errors = POSTRIDER_TRY(has_job_errors(tables));
   const auto details = POSTRIDER_TRY(details_of(listing.matches.jobs, session));
   for (const auto& job : details) {
     auto& fields = listing.rows.emplace_back(job_fields(job));
-    if (listing.has_previews) POSTRIDER_TRY(add_previews(fields, job, has_errors, tables));
+    if (listing.has_previews) POSTRIDER_TRY(add_previews(fields, job, tables));
   }
   return listing;
 }

@@ -345,17 +345,7 @@ Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction actio
   const auto& options = call.flags;
   const auto deadline = POSTRIDER_TRY(scan_deadline(call));
   auto conditions = POSTRIDER_TRY(job_conditions(options, action, tables));
-  if (!options.error_contains.value_or("").empty()) {
-    const auto has_errors = POSTRIDER_TRY(has_job_errors(tables));
-    if (!has_errors) {
-      return Error{ErrorCode::schema_mismatch, Disposition::stop,
-                   "errors cannot be searched in this database. Run `postrider migrate`, with "
-                   "--grants if you use roles.",
-                   "cli", ""};
-    }
-  }
-  bool reads_messages = needs_causes(options) && may_read_messages(call);
-  if (reads_messages) reads_messages = POSTRIDER_TRY(has_job_errors(tables));
+  const bool reads_messages = needs_causes(options) && may_read_messages(call);
   JobScan scan(options, action, limit, std::move(conditions), reads_messages, tables);
   auto matches = options.all_ids().empty() ? scan.of_table(deadline, console) : scan.of_ids();
   console.end_progress();
@@ -376,13 +366,6 @@ std::string described_filter(const JobSearchOptions& options) {
                         is_secret ? "(hidden)" : clean_text(**value, 255));
   }
   return text.empty() && options.all_ids().empty() ? "all" : text;
-}
-
-Result<bool> has_job_errors(Tables& tables) {
-  const auto tried =
-      tables.values<std::string>("job_latest_error_message", {{":id", Uuid().to_string()}});
-  if (!tried && !is_table_unavailable(tried.error())) return tried.error();
-  return tried.ok();
 }
 
 }  // namespace postrider::cli

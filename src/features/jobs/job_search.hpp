@@ -70,7 +70,4 @@ void add_search_json(const JobMatches& matches, nlohmann::ordered_json& json);
   return call.api_caller.empty() || call.flags.preview || call.flags.cause;
 }
 
-/// Returns whether errors can be read: the database is migrated, and the role has the privilege.
-[[nodiscard]] Result<bool> has_job_errors(Tables& tables);
-
 }  // namespace postrider::cli

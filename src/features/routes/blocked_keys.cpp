@@ -67,26 +67,6 @@ std::vector<Blockage> blockages_of(std::vector<BlockedKeyRow> rows, Timestamp no
   return blockages;
 }
 
-Result<BlockedWork> select_blocked_work(Tables& tables, bool needs_due) {
-  const auto now = POSTRIDER_TRY(tables.now());
-  SqlParameters parameters{{":now", now}, {":rows", max_failed_jobs_examined}};
-  auto rows = POSTRIDER_TRY(tables.select("keys_blocked", parameters, blocked_key_columns));
-  BlockedWork work;
-  if (rows.empty() && !needs_due) return work;
-  work.is_partial = !rows.empty() && rows.front().examined >= max_failed_jobs_examined;
-  work.blockages = blockages_of(std::move(rows), now);
-  parameters.push_back({":keys", 2 * max_failed_jobs_examined});
-  const auto due = POSTRIDER_TRY(
-      tables.select<std::string, std::string, std::string, std::int64_t, std::optional<Timestamp>>(
-          "keys_due_jobs", parameters));
-  for (const auto& [route, queue, job, blocked, first_ready_at] : due) {
-    work.due.push_back(
-        {route, queue, job, blocked,
-         first_ready_at ? std::optional(waited_since(*first_ready_at, now)) : std::nullopt});
-  }
-  return work;
-}
-
 bool is_of_subscriber(const Blockage& blockage) {
   return blockage.route == subscriber_route_name(blockage.job);
 }
@@ -182,8 +162,22 @@ nlohmann::ordered_json blockage_json(const Blockage& blockage, bool is_partial) 
 }  // namespace
 
 Result<BlockedWork> read_blocked_work(Tables& tables, bool needs_due) {
-  auto work = select_blocked_work(tables, needs_due);
-  if (!work && is_table_unavailable(work.error())) return BlockedWork();
+  const auto now = POSTRIDER_TRY(tables.now());
+  SqlParameters parameters{{":now", now}, {":rows", max_failed_jobs_examined}};
+  auto rows = POSTRIDER_TRY(tables.select("keys_blocked", parameters, blocked_key_columns));
+  BlockedWork work;
+  if (rows.empty() && !needs_due) return work;
+  work.is_partial = !rows.empty() && rows.front().examined >= max_failed_jobs_examined;
+  work.blockages = blockages_of(std::move(rows), now);
+  parameters.push_back({":keys", 2 * max_failed_jobs_examined});
+  const auto due = POSTRIDER_TRY(
+      tables.select<std::string, std::string, std::string, std::int64_t, std::optional<Timestamp>>(
+          "keys_due_jobs", parameters));
+  for (const auto& [route, queue, job, blocked, first_ready_at] : due) {
+    work.due.push_back(
+        {route, queue, job, blocked,
+         first_ready_at ? std::optional(waited_since(*first_ready_at, now)) : std::nullopt});
+  }
   return work;
 }
 

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "base/worker_version.hpp"
 #include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
@@ -17,7 +16,6 @@
 #include "features/routes/commands.hpp"
 #include "features/routes/subscribers.hpp"
 #include "runtime/routes/destinations.hpp"
-#include "store/common/step_record.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::cli {
@@ -176,22 +174,6 @@ Result<Route> route_to_pause(const Session& session, const std::string& name) {
                "cli", ""};
 }
 
-void warn_of_workers_without_pause(const Session& session, const std::string& queue,
-                                   Console& console) {
-  const auto workers =
-      session.backend().job_operations()->workers(false, std::nullopt, session.deadline());
-  for (const auto& worker : workers ? *workers : std::vector<ListedWorker>()) {
-    const auto version = WorkerVersion::parse(worker.info.version).version;
-    if (!contains(worker.info.queues, queue) ||
-        store::version_number(version) >= store::version_number("0.7.0"))
-      continue;
-    console.print(harmless(fmt::format("The worker {} has version {}, which ignores this pause. "
-                                       "Upgrade it, or run `postrider queue pause {}`.",
-                                       worker.info.name, version, queue)) +
-                  "\n");
-  }
-}
-
 ExitCode pause_route(const RouteOptions& flags, const Session& session, Console& console) {
   const auto route = route_to_pause(session, flags.name);
   if (!route) return console.fail("route", route.error());
@@ -212,7 +194,6 @@ ExitCode pause_route(const RouteOptions& flags, const Session& session, Console&
                                        "within seconds, and those wait until it is resumed.\n",
                                        name)
                          : fmt::format("Subscriber \"{}\" is already paused.\n", name));
-  warn_of_workers_without_pause(session, route->job->queue, console);
   return ExitCode::ok;
 }
 

@@ -27,7 +27,7 @@ bool lacks_process(const RouteRegistry& registry, const std::string& place) {
   if (lease != registry.route_leases.end() && lease->second.empty() &&
       core::holders_of(registry, place).empty())
     return true;
-  if (!registry.knows_processes || !core::is_absent(registry, place)) return false;
+  if (!core::is_absent(registry, place)) return false;
   return !registry.readers.empty() || !registry.routes.contains(place) ||
          registry.routes.at(place).absence;
 }
@@ -157,16 +157,6 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   auto& tables = source.tables;
   const auto& settings = source.settings;
   auto registry = runtime::read_registry(tables);
-  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("places_granted"));
-  if (granted == 0) {
-    return Backlogs{
-        {.feature = "route",
-         .name = "backlog",
-         .blocked = true,
-         .last_failure =
-             "This role may not read outbox_owed, so the counts of due deliveries are too low.",
-         .advice = "Run `postrider migrate --grants`."}};
-  }
   // These share a round trip.
   const auto owed = tables.select<std::string, std::int64_t, Timestamp>("places_owed");
   const auto paused = tables.values<std::string>("routes_paused");

@@ -14,6 +14,7 @@
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
+#include "tables/table_check.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -99,16 +100,15 @@ std::vector<Route> planned_routes(const RouteRegistry& registry,
 
 Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags) {
   using enum core::RouteChange::Kind;
+  auto tables = tables_of(session);
+  POSTRIDER_TRY(check_tables(tables));
   const auto status =
       POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
-  POSTRIDER_TRY(session.backend().store()->stored_routes(session.deadline()));  // It needs a grant.
-  auto tables = tables_of(session);
   const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
   const auto owner = flags.app.empty() ? program_relays : "relay of " + flags.app;
   const auto own = runtime::own_routes(session, owner, true);
   const auto policy = runtime::route_policy(session.settings(), owner);
-  if (const auto refusal = core::refusal_of(registry, own, policy))
-    return runtime::refusal_error(*refusal);
+  if (const auto refusal = core::refusal_of(registry, own)) return runtime::refusal_error(*refusal);
 
   const auto changes = core::plan_deployment(registry, own, policy);
   const auto unread = POSTRIDER_TRY(

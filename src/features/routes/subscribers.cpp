@@ -38,7 +38,7 @@ std::string without_start_id(const std::string& process) {
 Result<void> add_subscriber_workers(Tables& tables, std::vector<SubscriberState>& subscribers) {
   const auto registry = runtime::read_registry(tables);
   if (!registry && !is_table_unavailable(registry.error())) return registry.error();
-  if (!registry || !registry->knows_processes) return {};
+  if (!registry) return {};
   for (auto& subscriber : subscribers) {
     std::set<std::string> processes;
     for (const auto* const holder : core::holders_of(*registry, subscriber.route))

@@ -15,8 +15,7 @@ namespace {
 Result<void> add_failing_sagas(BacklogSource& source, Backlogs& backlogs) {
   const auto rows = source.tables.select<std::string, std::int64_t>(
       "sagas_failing", {{":overdue", Timestamp(source.now - saga_timer_grace)}});
-  // A monitoring role that was granted by hand may not read the history.
-  if (!rows) return is_table_unavailable(rows.error()) ? Result<void>() : rows.error();
+  if (!rows) return rows.error();
   for (const auto& [saga, waiting] : *rows) {
     backlogs.push_back(
         {.feature = "failing_sagas",

@@ -78,10 +78,6 @@ std::string_view code_remedy(const core::CodeSaga& saga, std::string_view stuck_
   if (stuck_reason == "refused_after_pivot" && !saga.steps.empty() &&
       saga.steps.back().kind == "children" && saga.steps.back().status == "failed")
     return remedy_for_children(saga.steps.back());
-  if (stuck_reason == "definition_changed" &&
-      saga.stuck_step == core::rerun_marker_row.substr(core::step_row_prefix.size()))
-    return "Children of this saga were run again, which a client before 0.7.0 cannot follow. "
-           "Upgrade the client, and the saga continues automatically.";
   if (stuck_reason == "keeps_crashing")
     return "The worker crashes or hangs whenever it runs this saga; see its log and its memory "
            "limit. Deploy a fix, and the saga continues automatically. If its job has become a "

@@ -9,7 +9,6 @@ postrider_feature(status
     dashboard.cpp
     doctor.cpp
     gathered_reads.hpp gathered_reads.cpp
-    halting_findings.hpp halting_findings.cpp
     limit_advice.hpp limit_advice.cpp
     overview.hpp overview.cpp
     queue_history.cpp
@@ -20,4 +19,4 @@ postrider_feature(status
     store_health.hpp store_health.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/advice.sql sql/halting.sql sql/lock_waits.sql sql/read_only.sql sql/queue_history.sql)
+  SQL sql/advice.sql sql/lock_waits.sql sql/read_only.sql sql/queue_history.sql)

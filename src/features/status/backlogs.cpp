@@ -86,7 +86,7 @@ BacklogReport read_all_backlogs(const config::Settings& settings, const registry
   const auto note = [&report](std::string_view feature, const Error& error) {
     if (error.code == ErrorCode::permission_denied) {
       report.denied.emplace_back(feature);
-    } else if (error.code != ErrorCode::schema_mismatch) {
+    } else {
       report.backlogs.push_back(unreadable_backlog(feature, error));
     }
   };

@@ -15,7 +15,6 @@
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
-#include "features/status/halting_findings.hpp"
 #include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
@@ -152,20 +151,6 @@ Result<std::string> add_other_tables(const SiblingStores& siblings, const Sessio
       "Add them to [stores] until it is done, and make each writer choose its store.\n"
       "If that work is meant to wait, add --allow-other-tables.\n",
       fmt::join(found, ", "));
-}
-
-/// Adds rows and returns advice if later jobs could pass a dead letter that should hold them up.
-Result<std::string> add_halting(const Session& session, std::vector<Threshold>& findings) {
-  const auto problems = POSTRIDER_TRY(halting_findings(session));
-  std::map<std::string, std::int64_t> counts;
-  std::string advice;
-  for (const auto& problem : problems) {
-    ++counts[problem.code];
-    advice += fmt::format("{}\n{} {}\n", harmless(problem.what), problem.why, problem.fix);
-  }
-  for (const auto& [code, count] : counts)
-    findings.push_back(count_finding(code, count, 0));
-  return advice;
 }
 
 /// Adds rows and returns advice if a table has been emptied or replaced.
@@ -307,8 +292,6 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
                                 ? std::string()
                                 : add_other_tables(siblings, session, findings);
   if (!other_advice) return console.fail("check", other_advice.error());
-  const auto halting_advice = add_halting(session, findings);
-  if (!halting_advice) return console.fail("check", halting_advice.error());
   const auto loss_advice = add_losses(session, findings);
   if (!loss_advice) return console.fail("check", loss_advice.error());
   bool exceeded = false;
@@ -317,7 +300,7 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
   console.print(options.flags.json
                     ? json_of(findings, exceeded, *blocked)
                     : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
-                          *halting_advice + *loss_advice +
+                          *loss_advice +
                           advice_of(findings, {session, ready}, is_ready_work_late, console) +
                           health_report_text(*health, console) +
                           backlog_problems_text(backlogs, ages.due, console) +

@@ -17,7 +17,6 @@
 #include "features/schema/order_trigger.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
-#include "features/status/halting_findings.hpp"
 #include "features/status/limit_advice.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
@@ -108,8 +107,6 @@ void examine_jobs(const Session& session, std::vector<Finding>& findings) {
   } else {
     findings.push_back(not_examined("jobs", status ? workers.error() : status.error()));
   }
-  const auto halting = halting_findings(session);
-  append(findings, halting ? *halting : std::vector{not_examined("halting", halting.error())});
 }
 
 void examine_housekeeping(const Session& session, std::vector<Finding>& findings) {

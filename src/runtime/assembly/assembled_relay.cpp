@@ -41,11 +41,8 @@ RelaySchedules relay_schedules(const Session& session) {
 
 inspect::RouteRecorderOptions recorder_options(const RelayContext& context,
                                                const Destinations& destinations) {
-  const auto log_unavailable = [&log = context.log](const Error& error) {
-    log.write(Severity::warning, "route_health_not_stored", {{"detail", error.message}});
-  };
   return {context.session.settings().relay.name, destinations.recorded,
-          context.session.backend().saga_store, log_unavailable};
+          context.session.backend().saga_store};
 }
 
 std::shared_ptr<ExcerptRecorder> keep_excerpts(const RelayContext& context,

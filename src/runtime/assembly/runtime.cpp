@@ -21,6 +21,7 @@
 #include "runtime/receiver/receiver_watch.hpp"
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/routes/removed_routes.hpp"
+#include "runtime/session/privilege_check.hpp"
 #include "runtime/subscribers/handler_warnings.hpp"
 #include "runtime/subscribers/pauses.hpp"
 #include "runtime/subscribers/registering.hpp"
@@ -56,6 +57,13 @@ std::future<void> await_call(std::function<void(const RouteRegistry&)>& on_look)
     if (auto promise = std::exchange(*called, std::nullopt)) promise->set_value();
   };
   return called->value().get_future();
+}
+
+/// The engine reports any other fault, and waits for a database that is down.
+Result<void> refuse_missing_privileges(const Session& session, std::string_view role) {
+  auto checked = check_privileges(session, role, session.deadline());
+  if (checked || checked.error().code == ErrorCode::permission_denied) return checked;
+  return {};
 }
 
 }  // namespace
@@ -113,6 +121,7 @@ void Runtime::add_relay(RelayStore store, Destinations destinations, observe::Sa
 Result<std::size_t> Runtime::add_worker(const JobRunnerFactory& runner, WorkerOptions options,
                                         const TaskSourceFactory& source,
                                         std::shared_ptr<engine::SharedRunner::Share> share) {
+  POSTRIDER_TRY(refuse_missing_privileges(session_, "worker"));
   options.batch_bytes = session_.settings().relay.batch_bytes;
   Result<std::size_t> slots = options.concurrency;
   JobRunnerFactory noting_slots = [&](AttemptDesk& desk) {
@@ -190,6 +199,7 @@ void Runtime::add_service(std::shared_ptr<service::Service> service) {
 }
 
 Result<void> Runtime::start() {
+  if (receiver_) POSTRIDER_TRY(refuse_missing_privileges(session_, "inbox"));
   if (keeps_house_ || reads_for_subscribers_) add_housekeeping();
   const bool may_lack_role = !relay_ && (worker_ || receiver_);
   runner_.emplace(system_clock(),

@@ -38,8 +38,7 @@ class ExcerptPurger final : public Purger {
     if (!slice || request.kept != Kept::events || request.dry_run) return slice;
     has_purged_ = has_purged_ || slice->rows > 0;
     if (slice->more || !has_purged_) return slice;
-    const auto deleted = delete_orphaned_excerpts(*connect_(), deadline);
-    if (!deleted && deleted.error().code != ErrorCode::permission_denied) return deleted.error();
+    POSTRIDER_TRY(delete_orphaned_excerpts(*connect_(), deadline));
     has_purged_ = false;
     return slice;
   }
@@ -74,13 +73,10 @@ Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpt
 
 Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const EventId& id,
                                            Deadline deadline) {
-  auto found = transact(database, deadline, [&](Tables& tables) {
+  return transact(database, deadline, [&](Tables& tables) {
     return tables.select("excerpts_of_event",
                          {{":seq", seq.value()}, {":id", id.value().to_string()}}, excerpt_columns);
   });
-  if (!found && found.error().code == ErrorCode::schema_mismatch)
-    found.error().message = "this database has no table for excerpts yet. Run `postrider migrate`.";
-  return found;
 }
 
 Result<void> delete_orphaned_excerpts(Database& database, Deadline deadline) {

@@ -24,7 +24,6 @@ class PatientJobStore final : public observe::ForwardingJobStore {
     if (longest_ != nullptr) return longest_->load();
     auto tables = tables_of(session_);
     const auto stored = read_registrations(tables);
-    if (!stored && is_table_unavailable(stored.error())) return milliseconds(0);
     if (!stored) return stored.error();
     const auto now = POSTRIDER_TRY(tables.now());
     return longest_dead_after(*stored, now);
@@ -38,7 +37,7 @@ class PatientJobStore final : public observe::ForwardingJobStore {
 
 milliseconds longest_dead_after(const std::vector<StoredRegistration>& stored, Timestamp now) {
   core::HousekeepingState state{now};
-  auto& with_jobs = state.registrations.emplace();
+  auto& with_jobs = state.registrations;
   for (const auto& each : stored) {
     if (each.settings.kind != core::ProcessKind::receiver) with_jobs.push_back(each.settings);
   }

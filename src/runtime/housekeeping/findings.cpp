@@ -19,7 +19,7 @@ class HousekeepingExamination {
   HousekeepingExamination(const runtime::Session& session, core::HousekeepingState state,
                           std::vector<StoredRegistration> stored)
       : session_(session), state_(std::move(state)), stored_(std::move(stored)) {
-    auto& registrations = state_.registrations.emplace();
+    auto& registrations = state_.registrations;
     for (const auto& each : stored_) {
       registrations.push_back(each.settings);
       any_process_runs_ |= each.settings.live_until > state_.now;
@@ -128,9 +128,6 @@ ObstacleText describe(core::RetentionObstacle obstacle) {
   switch (obstacle) {
     case core::RetentionObstacle::none:
       break;
-    case core::RetentionObstacle::no_registrations:
-      return {"nothing is purged, because the retention periods of other processes are unknown.",
-              "Run `postrider migrate`, with --grants if you use the database roles."};
     case core::RetentionObstacle::archive_elsewhere:
       return {"events are not purged, because the process that archives them is not doing so.",
               "Start that process, or set retention.archive_file for this one."};

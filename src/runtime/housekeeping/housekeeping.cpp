@@ -53,13 +53,9 @@ class Planner final : public service::Service {
     const auto now = context.now();
     if (!settles_at_) settles_at_ = now + settling_time;
     const auto database = host_.session.backend().saga_store();
-    auto round = plan_round(*database, now, true);
-    if (!round && is_table_unavailable(round.error())) {
-      warn_of_missing_grant(round.error());
-      round = plan_round(*database, now, false);
-    }
+    auto round = plan_round(*database, now);
     if (health_ != nullptr) health_->call_finished(round.ok());
-    is_registered_ = round && round->is_registered;
+    is_registered_ = round.ok();
     if (!round) return after_failure(round.error(), context);
     published_ = round->published;
     const bool is_settled = now >= *settles_at_;
@@ -96,28 +92,22 @@ class Planner final : public service::Service {
   struct Round {
     core::HousekeepingPlan plan;
     bool relay_has_lease = false;
-    bool is_registered = false;
     Published published;
   };
 
-  Result<Round> plan_round(Database& database, Instant now, bool with_table) {
+  Result<Round> plan_round(Database& database, Instant now) {
     const auto work = [&](Tables& tables) -> Result<Round> {
       auto state = POSTRIDER_TRY(read_leases(tables));
-      if (correct_ != nullptr && with_table) POSTRIDER_TRY(correct_(tables, state));
+      if (correct_ != nullptr) POSTRIDER_TRY(correct_(tables, state));
       const auto until = state.now + std::max(3 * interval_, minimum_registration_time);
       Round round;
       round.relay_has_lease = state.relay_has_lease;
-      round.is_registered = with_table;
-      std::vector<StoredRegistration> stored;
-      if (round.is_registered) {
-        stored = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
-        if (dead_after_ != nullptr) *dead_after_ = longest_dead_after(stored, state.now);
-        std::ranges::transform(stored, std::back_inserter(state.registrations.emplace()),
-                               &StoredRegistration::settings);
-      }
+      const auto stored = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
+      if (dead_after_ != nullptr) *dead_after_ = longest_dead_after(stored, state.now);
+      std::ranges::transform(stored, std::back_inserter(state.registrations),
+                             &StoredRegistration::settings);
       if (duty_services_.empty()) return round;
       round.plan = core::plan_housekeeping(own_, state);
-      if (!round.is_registered) return round;
       POSTRIDER_TRY(publish(tables, round, state.now, until, now));
       // A process that has just started may have found its predecessor dead, and waits for nobody.
       round.plan.stands_by =
@@ -198,14 +188,6 @@ class Planner final : public service::Service {
       each->wake();
   }
 
-  void warn_of_missing_grant(const Error& error) {
-    if (error.code != ErrorCode::permission_denied || std::exchange(warned_of_grant_, true)) return;
-    host_.log.write(Severity::warning, "housekeeping_not_registered",
-                    {{"detail",
-                      "this role lacks the privileges on outbox_housekeeping, so other processes "
-                      "do not learn its settings. Run `postrider migrate --grants`."}});
-  }
-
   void explain(const Round& round) {
     if (duty_services_.empty()) return;
     const auto obstacle = round.plan.obstacle;
@@ -238,7 +220,6 @@ class Planner final : public service::Service {
   Published published_;
   core::RetentionObstacle obstacle_ = core::RetentionObstacle::none;
   bool is_registered_ = false;
-  bool warned_of_grant_ = false;
   bool warned_of_relay_ = false;
 };
 
@@ -265,15 +246,13 @@ Result<void> register_single_pass(const runtime::Session& session) {
   if (stated.periods == core::Registration().periods && !stated.archives) return {};
   // The name keeps it from replacing the registration of a relay that loops.
   const core::Registration own{stated.kind, "single pass", {}, stated.periods, stated.archives};
-  const auto registered = transact(*session.backend().saga_store(), session.deadline(),
-                                   [&](Tables& tables) -> Result<void> {
-                                     const auto now = POSTRIDER_TRY(tables.now());
-                                     // One that has already expired would be deleted at once.
-                                     const auto until = now + milliseconds(1);
-                                     POSTRIDER_TRY(renew_registration(tables, own, now, until));
-                                     return {};
-                                   });
-  return registered || is_table_unavailable(registered.error()) ? Result<void>() : registered;
+  return transact(*session.backend().saga_store(), session.deadline(),
+                  [&](Tables& tables) -> Result<void> {
+                    const auto now = POSTRIDER_TRY(tables.now());
+                    // One that has already expired would be deleted at once.
+                    POSTRIDER_TRY(renew_registration(tables, own, now, now + milliseconds(1)));
+                    return {};
+                  });
 }
 
 bool lacks_role(const std::string& service, const Error& error) {

@@ -4,7 +4,6 @@
 -- name: integrity_access
 -- In the order of `Evidence`. The catalog, and the partitions.
 SELECT {now},
-  CASE WHEN {has_step 'create_witnesses'} THEN 1 ELSE 0 END,
   CASE WHEN {may_read outbox_witnesses} THEN 1 ELSE 0 END,
   CASE WHEN {may_read outbox_events} AND {may_read outbox_deliveries} THEN 1 ELSE 0 END,
   CASE WHEN {may_read outbox_owed} AND {may_read outbox_stored_routes}

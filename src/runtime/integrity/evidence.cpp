@@ -54,17 +54,18 @@ Result<void> Evidence::confirm(Losses& losses) {
 Result<Evidence> read_evidence(const runtime::Session& session, milliseconds timeout) {
   Evidence evidence{Tables(session.backend().table_reader(), timeout)};
   const auto rows = POSTRIDER_TRY(unless_unavailable(
-      evidence.tables.select<Timestamp, bool, bool, bool, bool, bool, bool>("integrity_access")));
+      evidence.tables.select<Timestamp, bool, bool, bool, bool, bool>("integrity_access")));
   if (rows.empty()) return evidence;
-  std::tie(evidence.now, evidence.has_witness_table, evidence.may_read_witnesses,
-           evidence.may_read_events, evidence.may_read_routes, evidence.may_read_sagas,
-           evidence.has_had_relay) = rows.front();
-  if (evidence.keeps_witnesses()) {
+  std::tie(evidence.now, evidence.may_read_witnesses, evidence.may_read_events,
+           evidence.may_read_routes, evidence.may_read_sagas, evidence.has_had_relay) =
+      rows.front();
+  if (evidence.may_read_witnesses) {
     auto listed = evidence.tables.select("witnesses_list", {}, witness_columns);
     evidence.may_read_witnesses = listed.ok();
     evidence.witnesses = POSTRIDER_TRY(unless_unavailable(std::move(listed)));
   }
-  if (!evidence.is_usable())
+  // A role that cannot see what has been accepted must not report it.
+  if (!evidence.may_read_witnesses)
     evidence.may_read_events = evidence.may_read_routes = evidence.may_read_sagas = false;
   return evidence;
 }

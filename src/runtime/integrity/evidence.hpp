@@ -30,7 +30,6 @@ inline constexpr std::string_view how_to_accept = "`postrider verify --accept-lo
 struct Evidence {
   Tables tables;
   Timestamp now = {};
-  bool has_witness_table = false;
   bool may_read_witnesses = false;
   bool may_read_events = false;  ///< and deliveries
   bool may_read_routes = false;  ///< and owed events
@@ -38,9 +37,6 @@ struct Evidence {
   bool has_had_relay = false;
   std::vector<Witness> witnesses = {};
 
-  /// A role that cannot see what has been accepted must not report it.
-  [[nodiscard]] bool is_usable() const { return !has_witness_table || may_read_witnesses; }
-  [[nodiscard]] bool keeps_witnesses() const { return has_witness_table && may_read_witnesses; }
   [[nodiscard]] const Witness* find(std::string_view subject, std::string_view name) const;
   /// `time` is when the item was routed or last written.
   [[nodiscard]] bool is_accepted(std::string_view code, std::string_view name, std::int64_t seq,

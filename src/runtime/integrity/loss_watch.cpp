@@ -78,7 +78,7 @@ class LossWatch final : public service::Service {
   Result<void> renew(milliseconds timeout, bool has_losses) {
     if (!keeps_witnesses_) {
       const auto evidence = POSTRIDER_TRY(read_evidence(session_, timeout));
-      keeps_witnesses_ = evidence.keeps_witnesses();
+      keeps_witnesses_ = evidence.may_read_witnesses;
       if (!keeps_witnesses_) return {};
     }
     Tables tables(session_.backend().table_reader(), timeout);

@@ -223,11 +223,6 @@ Result<Losses> find_certain_losses(const runtime::Session& session) {
 
 Result<Losses> accept_losses(const runtime::Session& session, const Operator& who) {
   auto evidence = POSTRIDER_TRY(read_evidence_for_change(session));
-  if (!evidence.has_witness_table) {
-    return Error{ErrorCode::schema_mismatch, Disposition::stop,
-                 "accepting a loss needs the table outbox_witnesses. Run `postrider migrate`.",
-                 "verify", ""};
-  }
   auto losses = POSTRIDER_TRY(compare_tables(evidence, Depth::all));
   auto events = POSTRIDER_TRY(find_lost_events(evidence, Depth::sample));
   std::ranges::move(events, std::back_inserter(losses));

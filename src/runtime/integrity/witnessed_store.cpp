@@ -97,7 +97,7 @@ class WitnessedStore final : public Store {
   Result<void> note() {
     auto evidence = POSTRIDER_TRY(judge());
     std::vector<Witness> chosen;
-    if (evidence.keeps_witnesses()) {
+    if (evidence.may_read_witnesses) {
       chosen = POSTRIDER_TRY(choose_witnesses(session_, evidence.tables, subject::deliveries));
       POSTRIDER_TRY(choose_backlogs(evidence, chosen));
     }

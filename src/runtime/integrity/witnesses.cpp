@@ -171,7 +171,7 @@ Result<void> store_witnesses(const runtime::Session& session, const Evidence& ev
     witness.noted_at = evidence.now;
     if (stored == nullptr || !stored->is_lost) fresh.push_back(std::move(witness));
   }
-  if (fresh.empty() || !evidence.keeps_witnesses()) return {};
+  if (fresh.empty() || !evidence.may_read_witnesses) return {};
   return transact(*session.backend().saga_store(), Deadline::after(evidence.tables.timeout()),
                   [&](Tables& tables) -> Result<void> {
                     for (const auto& witness : fresh)

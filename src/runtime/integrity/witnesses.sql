@@ -36,12 +36,6 @@ WHERE subject = 'owed'
   AND name = :name
   AND is_lost = 0;
 
--- name: witnesses_exist
--- Reads the record of migrations, and the catalog.
-SELECT 1
-WHERE {has_step 'create_witnesses'}
-  AND {may_read outbox_witnesses};
-
 -- name: witnesses_clear
 -- For a copy whose open work is discarded. Reads the table.
 DELETE FROM {schema}{prefix}outbox_witnesses

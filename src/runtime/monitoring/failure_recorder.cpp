@@ -24,17 +24,12 @@ class FailureRecorder final : public service::Service {
         failures_(session.failures()),
         connect_(session.backend().saga_store) {}
 
-  /// Its own failures are not reported: the daemon logs those of the database, and the table is
-  /// optional.
+  /// Its own failures are not reported, because the daemon logs those of the database.
   Result<service::Next> step(const service::Context& context) override {
     const auto now = context.now();
     auto failures = failures_.current();
     if (failures != written_ || (!failures.empty() && now >= refresh_at_)) {
-      const auto done = write(failures, now);
-      if (!done) {
-        return service::Next::at(
-            now + (is_table_unavailable(done.error()) ? failure_lifetime : failure_write_timeout));
-      }
+      if (!write(failures, now)) return service::Next::at(now + failure_write_timeout);
       written_ = std::move(failures);
       refresh_at_ = now + failure_refresh_interval;
     }

@@ -91,8 +91,8 @@ Result<std::optional<std::string>> find_earlier_consumer(Tables& tables,
 Result<std::vector<ReceiverReport>> read_receiver_reports(Tables& tables) {
   std::vector<ReceiverReport> reports;
   const auto rows = tables.select("receiver_reports", {}, report_columns);
-  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
-  if (!rows || rows->empty()) return reports;
+  if (!rows) return rows.error();
+  if (rows->empty()) return reports;
   const auto now = POSTRIDER_TRY(tables.now());
   for (const auto& row : *rows) {
     if (auto report = report_of(row, now); !has_expired(report))

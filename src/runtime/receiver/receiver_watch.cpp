@@ -37,9 +37,6 @@ class ReceiverReporter final : public service::Service {
       return write_receiver_report(tables, report);
     });
     has_row_ = has_row_ || written.ok();
-    // The receiver works without this table, which a later migration or grant may add.
-    if (!written && is_table_unavailable(written.error()))
-      return service::Next::at(context.now() + std::chrono::minutes(1));
     if (!written) return written.error();
     return service::Next::at(context.now() + receiver_report_interval);
   }

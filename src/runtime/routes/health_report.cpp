@@ -45,8 +45,8 @@ std::string describe_probe(const RouteHealth& health) {
 Result<HealthReport> read_route_rows(Tables& tables) {
   auto rows = tables.select("health_list", {}, health_columns);
   HealthReport report;
-  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
-  if (!rows || rows->empty()) return report;
+  if (!rows) return rows.error();
+  if (rows->empty()) return report;
   const auto now = POSTRIDER_TRY(tables.now());
   const auto running = POSTRIDER_TRY(is_relay_running(tables, now));
   for (auto& health : *rows) {
@@ -82,7 +82,6 @@ Result<HealthReport> read_health(Tables& tables) {
   const auto now = POSTRIDER_TRY(tables.now());
   const auto rows = tables.select("sagas_stuck", {{":overdue", Timestamp(now - saga_timer_grace)}},
                                   stuck_columns);
-  if (!rows && is_table_unavailable(rows.error())) return report;
   if (!rows) return rows.error();
   for (auto& stuck : report.sagas.emplace(*rows)) {
     if (stuck.reason.empty()) stuck.reason = "timer_overdue";

@@ -57,39 +57,19 @@ Error refusal_error(const core::RouteRefusal& refusal) {
         "events up, run `postrider route forget {0} --discard`.",
         refusal.route));
   }
-  if (refusal.kind == core::RouteRefusal::Kind::too_many) {
-    return config_error(fmt::format(
-        "the route \"{}\" cannot be added, because a database can have {} routes and subscribers. "
-        "Combine routes by patterns and templates, or retire those that `postrider route list` "
-        "shows without a process.",
-        refusal.route, core::max_stored_routes));
-  }
   return config_error(fmt::format(
-      "the route \"{}\" cannot be renamed or retired without the table outbox_route_holders. Run "
-      "`postrider migrate`, and `postrider migrate --grants` if you use roles.",
-      refusal.route));
+      "the route \"{}\" cannot be added, because a database can have {} routes and subscribers. "
+      "Combine routes by patterns and templates, or retire those that `postrider route list` "
+      "shows without a process.",
+      refusal.route, core::max_stored_routes));
 }
 
 Result<void> check_routes_may_start(const Session& session) {
   if (has_route_from_flag(session)) return {};  // It gets another name if its own is taken.
   const auto registry = registry_store_of(session, program_relays)->read(session.deadline());
   if (!registry) return {};
-  const auto refusal = core::refusal_of(*registry, own_routes(session, program_relays, true),
-                                        route_policy(session.settings(), program_relays));
+  const auto refusal = core::refusal_of(*registry, own_routes(session, program_relays, true));
   return refusal ? refusal_error(*refusal) : Result<void>();
-}
-
-Result<void> check_may_subscribe(const Session& session) {
-  auto tables = tables_of(session);
-  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("registry_granted"));
-  if (granted == 1) return {};
-  return Error{
-      granted ? ErrorCode::permission_denied : ErrorCode::schema_mismatch, Disposition::stop,
-      granted ? "this user may not store subscribers. Run `postrider migrate --grants`, "
-                "and give it the role relay as well."
-              : "subscribers need the table outbox_route_holders. Run `postrider migrate`, "
-                "or the migrations of your client.",
-      "routes", ""};
 }
 
 std::string replica_name() {

@@ -42,8 +42,6 @@ struct ConflictText {
                                                 const std::vector<RouteHolder>& own);
 [[nodiscard]] std::string history_text(const EventCounts& history, const std::string& route);
 
-/// Fails without migration 035 or its grants.
-[[nodiscard]] Result<void> check_may_subscribe(const Session& session);
 /// Names a relay. Replicas share their configuration, and in containers even their process id.
 [[nodiscard]] std::string replica_name();
 

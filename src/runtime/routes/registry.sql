@@ -1,20 +1,10 @@
 -- The registry of routes. See docs/internals/deployments.md.
 
--- name: registry_granted
--- No row before the migration, and 0 without its grants. The catalog.
-SELECT CASE WHEN {may_read outbox_route_holders} AND {may_read outbox_stored_routes}
-  THEN 1 ELSE 0 END
-WHERE {has_step 'create_route_holders'};
-
 -- name: registry_head
 -- Primary keys.
 SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events),
   (SELECT routes FROM {schema}{prefix}outbox_stored_routes WHERE id = 1),
   (SELECT states FROM {schema}{prefix}outbox_stored_routes WHERE id = 1);
-
--- name: registry_head_before_holders
--- Primary key.
-SELECT {now}, (SELECT max(seq) FROM {schema}{prefix}outbox_events), '', '';
 
 -- name: registry_set_states
 -- Primary key.

@@ -16,19 +16,13 @@
 namespace postrider::runtime {
 namespace {
 
-Result<bool> may_know_processes(Tables& tables) {
-  const auto granted = POSTRIDER_TRY(tables.first<std::int64_t>("registry_granted"));
-  return granted == 1;
-}
-
 Result<void> read_registry_head(Tables& tables, RouteRegistry& registry) {
-  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, std::int64_t, std::string, std::string>(
-      registry.knows_processes ? "registry_head" : "registry_head_before_holders"));
+  const auto rows = POSTRIDER_TRY(
+      tables.select<Timestamp, std::int64_t, std::string, std::string>("registry_head"));
   const auto& [now, last_seq, routes, states] = rows.at(0);
   registry.now = now;
   registry.last_seq = last_seq;
-  const auto stored = POSTRIDER_TRY(registry.knows_processes ? decode_stored_routes(routes)
-                                                             : read_stored_routes(tables));
+  const auto stored = POSTRIDER_TRY(decode_stored_routes(routes));
   return decode_registry(stored, states, registry);
 }
 
@@ -45,7 +39,6 @@ Result<void> read_registry_leases(Tables& tables, RouteRegistry& registry) {
 }
 
 Result<void> read_holders(Tables& tables, RouteRegistry& registry) {
-  if (!registry.knows_processes) return {};
   const auto rows = POSTRIDER_TRY(
       tables.select<std::string, std::string, std::string, Timestamp, Timestamp, bool>(
           "holders_list"));
@@ -77,9 +70,8 @@ Result<void> read_owed_places(Tables& tables, RouteRegistry& registry) {
 constexpr std::array registry_parts{read_registry_head, read_registry_leases, read_holders,
                                     read_absences, read_owed_places};
 
-Result<RouteRegistry> read_registry_parts(Tables& tables, bool knows_processes) {
+Result<RouteRegistry> read_registry_parts(Tables& tables) {
   RouteRegistry registry;
-  registry.knows_processes = knows_processes;
   for (const auto read : registry_parts)
     POSTRIDER_TRY(read(tables, registry));
   return registry;
@@ -108,7 +100,6 @@ Result<void> write_registry_rows(Tables& tables, const RouteRegistry& before,
                             {":now", record.absence->counted_at}};
     POSTRIDER_TRY(tables.execute_queued("absences_set", row));
   }
-  if (!after.knows_processes) return {};
   return tables.execute_queued("registry_set_states", {{":states", encode_route_states(after)}});
 }
 
@@ -193,8 +184,7 @@ Result<void> change_in_pages(Tables& tables, const Operator& who,
   RouteRegistry before;
   RouteRegistry after;
   POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
-    const bool knows_processes = POSTRIDER_TRY(may_know_processes(tables));
-    after = before = POSTRIDER_TRY(read_registry_parts(tables, knows_processes));
+    after = before = POSTRIDER_TRY(read_registry_parts(tables));
     SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
     POSTRIDER_TRY(work(after, transaction));
     stored = stored_routes_of(after);
@@ -208,16 +198,10 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
   SqlRegistryStore(const Session& session, std::string owner)
       : session_(session), owner_(std::move(owner)) {}
 
-  // The migration can be applied, or rolled back, while the process runs.
   Result<RouteRegistry> read(Deadline deadline) override {
     const auto urgent = ahead_of_background_work();
     Tables tables(session_.backend().table_reader(), deadline.remaining());
-    if (knows_processes_) {
-      auto registry = read_registry_parts(tables, true);
-      if (registry || !is_table_unavailable(registry.error())) return registry;
-    }
-    knows_processes_ = POSTRIDER_TRY(may_know_processes(tables));
-    return read_registry_parts(tables, knows_processes_);
+    return read_registry_parts(tables);
   }
 
   // A page that is too large for a slow database would fail for ever, with all partitions locked.
@@ -267,7 +251,7 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
           "holders_renew", {{":process", process}, {":term_ms", std::int64_t{term.count()}}}));
       return {};
     });
-    if (!renewed && !is_table_unavailable(renewed.error())) return renewed.error();
+    if (!renewed) return renewed.error();
     return rows > 0;
   }
 
@@ -290,7 +274,6 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
 
   const Session& session_;
   const std::string owner_;
-  bool knows_processes_ = false;
   static constexpr std::size_t min_page_events = 16;
   std::size_t page_events_ = max_page_events;
 };
@@ -300,7 +283,6 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
 // Each part is tried even if another has failed, so that `gather_reads` sends them together.
 Result<RouteRegistry> read_registry(Tables& tables) {
   RouteRegistry registry;
-  registry.knows_processes = POSTRIDER_TRY(may_know_processes(tables));
   Result<void> all;
   for (const auto read : registry_parts) {
     if (auto part = read(tables, registry); all) all = std::move(part);

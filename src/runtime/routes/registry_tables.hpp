@@ -11,7 +11,6 @@
 
 namespace postrider::runtime {
 
-/// A role that may not read the stored routes finds none.
 [[nodiscard]] Result<RouteRegistry> read_registry(Tables& tables);
 
 /// Locks the partitions, and stores what `work` makes of the registry. `who` is for the audit log.

@@ -187,8 +187,6 @@ Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& route
 }
 
 Result<std::vector<std::string>> unserved_routes(Tables& tables) {
-  if (POSTRIDER_TRY(tables.first<std::int64_t>("places_granted")) != 1)
-    return std::vector<std::string>();
   return tables.values<std::string>("places_unserved");
 }
 

@@ -1,9 +1,5 @@
 -- The places that routes keep: what they are owed, who serves them, and how their work moves.
 
--- name: places_granted
--- 0 without the grant. The catalog.
-SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END;
-
 -- name: places_owed
 -- Reads a row for up to 60 owed events.
 {owed_totals};

@@ -14,7 +14,6 @@ constexpr milliseconds write_timeout{2000};
 // A route that flaps causes at most two writes a second.
 constexpr milliseconds write_interval{500};
 constexpr milliseconds retry_interval{2000};
-constexpr milliseconds unavailable_interval{60'000};
 // A new relay gets this long to find a destination down itself, which keeps the outage's start.
 constexpr milliseconds cleanup_delay{2000};
 constexpr std::string_view behind_code = "behind";
@@ -184,14 +183,7 @@ void RouteRecorder::write_changes(bool is_last) {
   const auto written = commit(batch);
   has_failed_ = !written;
   if (!written || !*written) put_back(batch.changes);
-  auto pause = write_interval;
-  if (has_failed_) {
-    const bool unavailable = is_table_unavailable(written.error());
-    if (unavailable && !std::exchange(has_reported_, true))
-      options_.on_unavailable(written.error());
-    pause = unavailable ? unavailable_interval : retry_interval;
-  }
-  earliest_write_ = clock_.steady() + pause;
+  earliest_write_ = clock_.steady() + (has_failed_ ? retry_interval : write_interval);
 }
 
 void RouteRecorder::put_back(const Changes& changes) {

@@ -24,8 +24,6 @@ struct RouteRecorderOptions {
   std::string relay;  ///< its name
   RecordedRoutes routes;
   std::function<std::unique_ptr<Database>()> connect;
-  /// Called once, from the recorder's thread, if the tables are missing or not granted.
-  std::function<void(const Error&)> on_unavailable;
 };
 
 /// Passes every notice on to `next`. It borrows that and the clock. `finish` writes what is left,
@@ -89,7 +87,6 @@ class RouteRecorder final : public Observer, public service::Service {
   const Clock& clock_;
   Instant earliest_write_;
   bool has_failed_ = false;
-  bool has_reported_ = false;
   Mutex mutex_;
   std::map<std::string, Outage> outages_ POSTRIDER_GUARDED_BY(mutex_);
   Changes changes_ POSTRIDER_GUARDED_BY(mutex_);

@@ -91,9 +91,8 @@ WHERE started_at <= :at
   AND {{no_takeover}};
 
 -- name: stored_routes_granted
--- No row without the table, and 0 without its grant. Reads the record of migrations.
-SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END
-WHERE {has_step 'create_stored_routes'};
+-- 0 for roles such as `worker`, which have no privilege on the table. The catalog.
+SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END;
 
 -- name: stored_routes_get
 -- Primary key.

@@ -14,6 +14,7 @@
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_log.hpp"
 #include "runtime/routes/trial_pass.hpp"
+#include "runtime/session/privilege_check.hpp"
 #include "values/registry_codec.hpp"
 #include "values/server_full.hpp"
 #include "values/subscriber.hpp"
@@ -101,8 +102,7 @@ class RegisteredStore final : public SharingStore {
  private:
   /// A process that may not store its routes must fail before it holds leases.
   Result<engine::RouteMemberOptions> admit(Deadline deadline) {
-    if (sharing_.owner == subscribers_owner) POSTRIDER_TRY(check_may_subscribe(session_));
-    POSTRIDER_TRY(store_->stored_routes(deadline));  // Its error names a missing grant.
+    POSTRIDER_TRY(check_privileges(session_, "relay", deadline));
     const auto registry = POSTRIDER_TRY(registry_->read(deadline));
     for (auto& each : own_)
       each.route = core::with_stored_predecessor(registry, std::move(each.route));
@@ -122,9 +122,8 @@ class RegisteredStore final : public SharingStore {
       options.policy.lapse_after = {};
     }
     if (!options.stores_routes) return options;
-    const auto refusal = core::refusal_of(registry, own_, options.policy);
-    if (refusal && !(sharing_.is_reloaded && registry.knows_processes))
-      return refusal_error(*refusal);
+    const auto refusal = core::refusal_of(registry, own_);
+    if (refusal && !sharing_.is_reloaded) return refusal_error(*refusal);
     // A plan assumes that the process replaces its like, but workers may differ in their handlers.
     if (sharing_.owner != subscribers_owner) log_.plan(registry, options.policy);
     Tables tables(session_.backend().table_reader(), deadline.remaining() / 2);

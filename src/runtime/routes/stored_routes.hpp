@@ -9,7 +9,7 @@
 
 namespace postrider::runtime {
 
-/// Returns none if the table is missing or not granted.
+/// Returns none before the first migration, and for a role that may not read them.
 [[nodiscard]] Result<StoredRoutes> read_stored_routes(Tables& tables);
 
 /// Stores what `change` makes of the routes. If a route differs, all leases get new fencing tokens,

@@ -23,8 +23,7 @@ bool is_name_taken(RouteRegistry registry, const Session& session, bool loops) {
     return std::ranges::any_of(
         registry.routes, [&](const auto& each) { return each.second.former_names.contains(name); });
   }
-  return !core::has_target_of(own, *current) &&
-         !(loops && core::may_replace(registry, own, *current));
+  return !core::has_target_of(own, *current) && !(loops && core::may_replace(own, *current));
 }
 
 }  // namespace

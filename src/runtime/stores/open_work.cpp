@@ -87,8 +87,7 @@ Result<void> discard_open_work(Tables& tables) {
         "open_work_discard_messages", "open_work_discard_replays", "open_work_discard_owed"}) {
     POSTRIDER_TRY(tables.execute(statement));
   }
-  const auto has_witnesses = POSTRIDER_TRY(tables.first<std::int64_t>("witnesses_exist"));
-  if (has_witnesses) POSTRIDER_TRY(tables.execute("witnesses_clear"));
+  POSTRIDER_TRY(tables.execute("witnesses_clear"));
   const auto adopted = POSTRIDER_TRY(inherited_rows(tables.session()));
   for (const auto& rows : adopted)
     POSTRIDER_TRY(adoption::run_built(tables.session(), "adopted_discard", rows.discard));

@@ -1,6 +1,5 @@
 #include "runtime/subscribers/pauses.hpp"
 
-#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -10,17 +9,12 @@ namespace postrider::runtime {
 
 std::function<std::optional<std::vector<std::string>>()> pause_reader(const Session& session,
                                                                       milliseconds timeout) {
-  // A worker that has only met a subscriber's job may lack the role of a relay.
-  static constexpr std::chrono::minutes rest_without_grant{10};
-  return [&session, timeout, reader = std::shared_ptr<TableReader>(),
-          rests_until = Instant::min()]() mutable -> std::optional<std::vector<std::string>> {
-    const auto now = system_clock().steady();
-    if (now < rests_until) return std::nullopt;
+  using Routes = std::optional<std::vector<std::string>>;
+  return [&session, timeout, reader = std::shared_ptr<TableReader>()]() mutable -> Routes {
     if (!reader) reader = session.backend().table_reader();
     const UrgentScope urgent;
     auto routes = Tables(reader, timeout).values<std::string>("routes_paused");
     if (routes) return *std::move(routes);
-    if (is_table_unavailable(routes.error())) rests_until = now + rest_without_grant;
     return std::nullopt;
   };
 }

@@ -13,6 +13,7 @@
 #include "engine/route_member.hpp"
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
+#include "tables/table_check.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::runtime {
@@ -20,7 +21,6 @@ namespace {
 
 Result<RouteRegistry> visit_registry(const Session& session, const Declarations& declared,
                                      core::RegisteredUntil until) {
-  POSTRIDER_TRY(check_may_subscribe(session));
   const auto own = session_of_subscribers(session, declared);
   RouteRegistry seen;
   std::optional<core::RouteRefusal> refusal;
@@ -28,14 +28,20 @@ Result<RouteRegistry> visit_registry(const Session& session, const Declarations&
   options.policy.counts_absences = false;
   options.on_look = [&](const RouteRegistry& registry, const auto&) { seen = registry; };
   options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
-    refusal = core::refusal_of(registry, own_routes(own, subscribers_owner, false), policy);
+    refusal = core::refusal_of(registry, own_routes(own, subscribers_owner, false));
     if (refusal && refusal->kind == core::RouteRefusal::Kind::too_many) return core::RouteChanges();
     refusal.reset();
     return core::register_subscribers(registry, declared.subscribers, policy, until);
   };
   const auto store = registry_store_of(own, subscribers_owner);
   engine::RouteMember visitor(*store, system_clock(), std::move(options));
-  POSTRIDER_TRY(visitor.visit(own.deadline()));
+  auto visited = visitor.visit(own.deadline());
+  if (!visited && visited.error().code == ErrorCode::permission_denied) {
+    visited.error().message =
+        "this user may not store subscribers. Run `postrider migrate --grants`, and give it the "
+        "role relay as well.";
+  }
+  if (!visited) return visited.error();
   if (refusal) return refusal_error(*refusal);
   return seen;
 }
@@ -77,6 +83,8 @@ Session session_of_subscribers(const Session& session, const Declarations& decla
 
 Result<RouteRegistry> register_subscribers(const Session& session, const Declarations& declared,
                                            core::RegisteredUntil until) {
+  auto tables = tables_of(session);
+  POSTRIDER_TRY(check_tables(tables));
   if (declared.subscribers.empty()) return RouteRegistry();
   return visit_registry(session, {declared.subscribers, {}, {}, {}}, until);
 }

@@ -18,7 +18,7 @@ namespace postrider::runtime {
 [[nodiscard]] Session session_of_subscribers(const Session& session, const Declarations& declared);
 
 /// Stores the subscribers and types that are missing, and returns the registry. Without any
-/// subscriber it does nothing.
+/// subscriber it only checks the schema.
 ///
 /// Errors: `schema_mismatch` and `permission_denied` say what to run.
 [[nodiscard]] Result<RouteRegistry> register_subscribers(const Session& session,

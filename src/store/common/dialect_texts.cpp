@@ -76,14 +76,8 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{from_place}", from_place, from_place,
      "(d.available_at > :from_time OR (d.available_at = :from_time AND d.id >= :from_id))"},
 
-    // Whether the migration of this name has run. Unlike a statement on a missing table, this
-    // leaves no error in the server's log. See step_record.hpp for what can follow the name.
-    everywhere(
-        "{has_step}",
-        "EXISTS (SELECT 1 FROM {schema}{prefix}postrider_schema WHERE {first_word name} = @)"),
-    {"{first_word}", "substr(@, 1, instr(@ || ' ', ' ') - 1)", "split_part(@, ' ', 1)",
-     "substring_index(@, ' ', 1)"},
-    // The same for a table's grant. MariaDB lists only the tables on which a user has a privilege.
+    // Whether the role may read a table. Unlike a refused statement, this leaves no error in the
+    // server's log. MariaDB lists only the tables on which a user has a privilege.
     {"{may_read}", "1", "has_table_privilege(to_regclass('{schema}{prefix}@'), 'SELECT')",
      "EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = database() "
      "AND table_name = '{prefix}@')"},

@@ -44,7 +44,7 @@ class PolyglotShop(ProgramTest):
             "BROKER": f"redis://127.0.0.1:{port}", "PATH": f"{os.path.dirname(PROGRAM)}:{os.environ['PATH']}",
             "PYTHONPATH": str(SOURCE / "clients/python"), "PYTHONDONTWRITEBYTECODE": "1",
             "POSTRIDER_RELAY_SLEEP": "20ms", "POSTRIDER_RELAY_LEASE_TIME": "2s", "POSTRIDER_RELAY_STORE_TIMEOUT": "1s",
-            "POSTRIDER_RELAY_PROBE_MOST": "200ms", "POSTRIDER_WORKER_DEAD_AFTER": "3s", "POSTRIDER_ADMIN_LISTEN": "off",
+            "POSTRIDER_RELAY_PROBE_MAX": "200ms", "POSTRIDER_WORKER_DEAD_AFTER": "3s", "POSTRIDER_ADMIN_LISTEN": "off",
             "POSTRIDER_RELAY_LEASE_RENEWAL": "300ms",
             "POSTRIDER_RECEIVE_TAKEOVER_AFTER": "500ms", "POSTRIDER_RECEIVE_RETRY_DELAYS": ",".join(["50ms"] * 50)}
         self.commands = dict(line.split(": ", 1) for line in (self.folder / "Procfile").read_text().splitlines())

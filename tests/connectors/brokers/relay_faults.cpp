@@ -38,9 +38,9 @@ batch_bytes = 1048576
 sleep = "20ms"
 lease_time = "1m"
 store_timeout = "1m"
-settle_patience = "50ms"
-probe_least = "20ms"
-probe_most = "200ms"
+settle_timeout = "50ms"
+probe_min = "20ms"
+probe_max = "200ms"
 [[routes]]
 name = "broker"
 timeout = "{}"

@@ -106,7 +106,7 @@ class Postfix(ProgramTest):
         self.configure(f"""
             store = "sqlite:shop.db"
             admin.listen = "off"
-            relay.probe_most = "500ms"
+            relay.probe_max = "500ms"
             [[routes]]
             name = "mail"
             to = "smtp://127.0.0.1:{self.port}"

@@ -297,7 +297,7 @@ TEST_F(CliConfig, show_tells_where_each_value_comes_from) {
   EXPECT_EQ(shown("routes.orders.amqp.exchange").second, "not shown");
   EXPECT_THAT(shop_.run({"config", "show"}).out, HasSubstr("relay.batch"));
   EXPECT_THAT(shop_.run({"config", "show"}).out, HasSubstr("relay.probe_max "));
-  EXPECT_THAT(shop_.run({"config", "show", "--format", "json"}).out, HasSubstr("relay.probe_most"));
+  EXPECT_THAT(shop_.run({"config", "show", "--format", "json"}).out, HasSubstr("relay.probe_max"));
 }
 
 TEST_F(CliConfig, show_masks_secrets_and_asks_no_database) {

@@ -1,4 +1,4 @@
-"""An operator learns what waits behind a dead letter, what has passed it, and which process could pass it."""
+"""An operator learns what waits behind a dead letter, and what has passed it."""
 
 import json
 import subprocess
@@ -125,34 +125,6 @@ class Order:
         self.work(waiting=1)
         self.assertEqual([job["serial_key"] for job in self.jobs("completed")], list("aabcd"))
         self.assertEqual([job["serial_key"] for job in self.jobs("discarded")], list("bcde"))
-
-    def test_check_names_the_older_daemons_and_the_missing_step_that_defeat_a_halt(self):
-        self.configure(LEDGER.format("skip"))
-        self.write("a", "wrong")
-        self.cli("relay")
-        self.work()
-        relay = self.start("relay", "--loop")
-        eventually(lambda: self.sql("SELECT 1 FROM outbox_housekeeping WHERE process = 'relay'"))
-        self.sql("""INSERT INTO outbox_workers (id, name, host, pid, version, queues, state, started_at, last_seen_at)
-                    SELECT '0199c3a0-52b1-7c11-8e0a-3f6f1d2b9a44', name, host, pid, '0.6.0', queues, 'running',
-                      started_at, last_seen_at FROM outbox_workers""")
-        self.sql("UPDATE outbox_housekeeping SET version = 600 WHERE process = 'relay'")
-        self.assertEqual(self.exceeded(), set())
-
-        self.configure(LEDGER.format("halt"))
-        self.assertEqual(self.exceeded(), {"older_worker", "older_relay"})
-        self.assertRegex(self.cli("check", code=1), r"has version 0\.6\.0 and serves the queue default.*\n.*Upgrade it")
-        self.assertEqual(relay.stop(), 0)
-        self.sql("DELETE FROM outbox_housekeeping WHERE process = 'relay'")
-        self.sql("""UPDATE outbox_workers SET queues = '["other"]' WHERE state = 'running'""")
-        self.assertEqual(self.exceeded(), set())
-
-        # The job is enough when its route no longer halts.
-        self.configure(LEDGER.format("skip"))
-        self.sql("UPDATE outbox_deliveries SET on_failed = 'halt'")
-        self.sql("DELETE FROM postrider_schema WHERE name LIKE ?", "index_halted_jobs%")
-        self.assertEqual(self.exceeded(), {"halt_needs_migration"})
-        self.assertIn("Run `postrider migrate`.", self.cli("check", code=1))
 
 
 class OnSqlite(Order, Deployment):

@@ -99,14 +99,7 @@ class Incident(Base):
         unwanted = self.enqueue()
         self.work()
         self.assertEqual(self.sql("SELECT message FROM outbox_job_errors"), [])
-        del self.environment["POSTRIDER_WORKER_KEEP_ERRORS"]
-        self.sql("ALTER TABLE outbox_job_errors RENAME TO away")
-        early = self.enqueue()
-        self.work()
-        self.assertEqual(self.ids("--status", "failed", "--preview"), [early, unwanted])
-        self.assertEqual(self.errors(early), [])
-        self.assertEqual([each["jobs"] for each in self.cli_json("job", "list", "--by-cause")["causes"]], [2])
-        self.assertIn("postrider migrate", self.cli("job", "list", "--error-contains", "tax", code=78))
+        self.assertEqual(self.errors(unwanted), [])
 
     def test_stack_traces_and_texts_without_spaces_keep_their_causes_apart(self) -> None:
         outputs = {

@@ -37,16 +37,6 @@ class Results:
                    and not self.sql("SELECT 1 FROM outbox_events"), interval=0.5)
         self.assertEqual(self.sql("SELECT result FROM outbox_job_results"), [])
 
-    def test_a_job_completes_without_its_result_while_its_table_is_unavailable(self):
-        self.sql("ALTER TABLE outbox_job_results RENAME TO away")
-        worker = self.start(*WORKER)
-        before = self.enqueue()
-        self.assertEqual(self.await_completion(before)["failure_code"], "result_not_stored")
-        self.assertIn("postrider migrate", self.cli("job", "result", before, code=78))
-        self.sql("ALTER TABLE away RENAME TO outbox_job_results")
-        self.assertEqual(self.cli("job", "result", self.enqueue(), "--wait", "1m"), SECRET + "\n")
-        self.assertEqual(worker.stop(), 0)
-
     def test_a_batch_is_enqueued_whole_or_not_at_all(self):
         lines = self.folder / "lines"
         lines.write_text('{"n":1}\n\n{"n":\n')
@@ -106,10 +96,6 @@ class Roles:
         self.act_as(self.login("monitor"))
         eventually(lambda: self.sql("SELECT 1 FROM outbox_job_results"))
         self.cli("job", "result", job, code=77)
-
-        self.sql(f"REVOKE INSERT ON outbox_job_results FROM {self.name}_worker")
-        self.act_as(self.OWNER)
-        self.assertEqual(self.await_completion(self.enqueue())["failure_code"], "result_not_stored")
 
 
 class Echo(Receiver.Handler):

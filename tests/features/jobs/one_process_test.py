@@ -194,14 +194,6 @@ class OnSqlite(EveryDatabase):
             self.assertEqual(daemon.stop(), 0)
             self.assertEqual(failures(), [])
 
-    def test_jobs_are_recovered_without_the_table_of_registrations_and_nothing_is_purged(self):
-        self.sql.run("ALTER TABLE outbox_housekeeping RENAME TO away")
-        self.add_old_rows()
-        self.crash_during_a_job()
-        self.worker().await_record("retention_withheld")
-        self.await_jobs("completed")
-        self.assertEqual(self.sql.count("outbox_keys"), 1)
-
     def test_a_relay_without_routes_recovers_jobs_and_leaves_events_until_it_gets_a_route(self):
         self.cli("emit", "--type", "report.wanted", "--payload", "{}")
         relay = self.relay()

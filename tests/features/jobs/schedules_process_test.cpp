@@ -24,7 +24,7 @@ class Schedules : public JobProcesses {
   void prepare_yearly() {
     prepare("", route("report") +
                     "[[schedules]]\nname = \"yearly\"\ncron = \"@yearly\"\n"
-                    "type = \"report.wanted\"\nmissed = \"all\"\nmost_missed = 100\n");
+                    "type = \"report.wanted\"\nmissed = \"all\"\nmax_missed = 100\n");
   }
   [[nodiscard]] bool is_postgres() const { return GetParam().name == "postgres"; }
 
@@ -95,7 +95,7 @@ struct ChangeOfClocks {
 
   [[nodiscard]] std::string schedule(const std::string& kind, const std::string& hour) const {
     const std::chrono::year_month_day date(day);
-    return "[[schedules]]\nmissed = 'all'\nmost_missed = 100\nname = '" + kind + name +
+    return "[[schedules]]\nmissed = 'all'\nmax_missed = 100\nname = '" + kind + name +
            "'\ntype = '" + kind + name + "'\ntime_zone = '" + zone + "'\ncron = '30 " + hour + " " +
            std::to_string(unsigned(date.day())) + " " + std::to_string(unsigned(date.month())) +
            " *'\n";

@@ -49,8 +49,8 @@ class FormerOwner:
             sleep = "50ms"
             lease_time = "3s"
             lease_renewal = "300ms"
-            probe_least = "{probe}"
-            probe_most = "{probe}"
+            probe_min = "{probe}"
+            probe_max = "{probe}"
             [admin]
             listen = "127.0.0.1:0"
             [[routes]]

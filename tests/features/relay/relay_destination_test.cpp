@@ -13,8 +13,8 @@ namespace {
 using ::testing::HasSubstr;
 
 const std::string quick_relay =
-    "[relay]\nbatch = 100\nbatch_bytes = 1048576\nsleep = \"10ms\"\nsettle_patience = \"100ms\"\n"
-    "probe_least = \"20ms\"\nprobe_most = \"100ms\"\n";
+    "[relay]\nbatch = 100\nbatch_bytes = 1048576\nsleep = \"10ms\"\nsettle_timeout = \"100ms\"\n"
+    "probe_min = \"20ms\"\nprobe_max = \"100ms\"\n";
 
 TEST(RelayDestination,
      F78_a_queue_that_is_deleted_under_load_makes_dead_letters_that_can_be_retried) {

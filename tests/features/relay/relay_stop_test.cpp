@@ -82,7 +82,7 @@ LineSettings wide_batches(const std::string& more = "") {
   LineSettings settings;
   settings.relay =
       "[relay]\nlease_time = \"300ms\"\nlease_renewal = \"100ms\"\nsleep = \"10ms\"\n"
-      "probe_least = \"20ms\"\nprobe_most = \"50ms\"\n" +
+      "probe_min = \"20ms\"\nprobe_max = \"50ms\"\n" +
       more;
   return settings;
 }

@@ -48,7 +48,7 @@ class SendingLoop(Loop):
             sleep = "50ms"
             lease_time = "1s"
             lease_renewal = "200ms"
-            probe_most = "300ms"
+            probe_max = "300ms"
             [[routes]]
             name = "search"
             to = "http://127.0.0.1:{self.endpoint.server_port}"

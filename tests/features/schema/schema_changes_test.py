@@ -19,7 +19,8 @@ class EveryDatabase:
         newest = self.sql.count("postrider_schema WHERE number <> 0")
         for schema in newest - 1, 39, 27:
             self.recreate_at(schema)
-            for command in ("relay", "worker --queue=a --exec true", "status", "check", "job list", "purge --events"):
+            for command in ("relay", "worker --queue=a --exec true", "status", "check", "job list", "purge --events",
+                            "route plan", "receive --listen=127.0.0.1:0 --consumer=a --exec true"):
                 self.assertIn(f"schema {schema} and this build needs {newest}. Run `postrider migrate`",
                               self.cli(*command.split(), code=78))
         self.write(1)

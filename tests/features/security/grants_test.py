@@ -110,16 +110,23 @@ class Grants:
         [(stored,)] = self.sql("SELECT routes FROM outbox_stored_routes")
         self.assertEqual(list(json.loads(stored)), ["postrider relay"])
 
-    def test_a_relay_works_without_the_grants_for_the_holders_of_routes_but_renames_none(self):
-        self.sql(f"REVOKE ALL ON outbox_route_holders FROM {self.name}_relay")
-        self.act_as(self.login("relay"))
+    def test_a_daemon_names_a_missing_privilege_at_its_start(self):
+        handler = "--exec", "true"
         self.emit()
-        self.cli("relay")
-        self.assertEqual(len(self.receiver.accepted), 1)
+        for role, privilege, table, words in [
+                ("relay", "UPDATE", "outbox_route_holders", ["relay"]),
+                ("relay", "INSERT", "outbox_route_health", ["relay", "--loop"]),
+                ("worker", "INSERT", "outbox_job_results", ["worker", "--queue=default", *handler]),
+                ("inbox", "SELECT", "inbox_receivers", ["receive", "--listen=127.0.0.1:0", "--consumer=a", *handler])]:
+            self.sql(f"REVOKE {privilege} ON {table} FROM {self.name}_{role}")
+            self.act_as(self.login(role) if "--loop" not in words else f"{self.name}_as_relay")
+            self.assertRegex(self.cli(*words, code=77), rf"role {role}: .*{privilege} on {table}.*migrate --grants")
+        self.assertEqual(self.receiver.accepted, [])
 
-        file = self.folder / "postrider.toml"
-        file.write_text(file.read_text().replace('name = "orders"', 'name = "sales"\nrenamed_from = "orders"'))
-        self.assertIn("migrate --grants", self.cli("relay", code=78))
+        self.act_as(self.OWNER)
+        self.cli("migrate", "--grants")
+        self.act_as(f"{self.name}_as_inbox")
+        self.assertEqual(self.start(*words).stop(), 0)
 
     def test_after_the_upgrade_a_role_that_cannot_see_all_routes_says_so(self):
         self.cli("relay")
@@ -131,8 +138,8 @@ class Grants:
         self.assertIn("migrate --grants", self.cli("relay", code=77))
         self.assertEqual(self.receiver.accepted, [])
         self.act_as(monitor)
-        self.assertEqual(self.cli_json("status")["events"]["unrouted"], 1)
-        self.assertIn("may not read outbox_owed", self.cli("check", code=1))
+        for command in "status", "check":
+            self.assertIn("migrate --grants", self.cli(command, code=77))
 
     def test_a_worker_recovers_jobs_with_its_own_role_and_says_what_it_may_not_do(self):
         self.configure(SCHEDULE + '[worker]\nheartbeat = "200ms"\ndead_after = "3s"')

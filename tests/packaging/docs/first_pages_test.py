@@ -59,7 +59,7 @@ class Following:
             "PYTHONPATH": str(self.folder / "client"),
             "PGHOST": str(self.folder),  # A page that forgets its URL must not reach the machine's own server.
             "POSTRIDER_ADMIN_LISTEN": "127.0.0.1:0",
-            "POSTRIDER_RELAY_PROBE_MOST": "200ms",
+            "POSTRIDER_RELAY_PROBE_MAX": "200ms",
         }, sql_shell)
 
     def payloads(self):

@@ -32,7 +32,7 @@ class ShopWithRabbitmq : public ::testing::Test {
     workshop_.write("postrider.toml", "store = \"sqlite:" + folder_.file("shop.db") +
                                           "\"\n[[routes]]\nname = \"delivery\"\nto = \"" + url() +
                                           "\"\n[routes.amqp]\nexchange = \"" + name +
-                                          "\"\n[relay]\nprobe_most = \"1s\"\n");
+                                          "\"\n[relay]\nprobe_max = \"1s\"\n");
   }
 
   void TearDown() override {

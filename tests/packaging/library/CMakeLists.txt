@@ -110,6 +110,15 @@ if(TARGET example_orders)
   endforeach()
 endif()
 
+# The examples of the last release, as it has them. Those that need only SQLite also run.
+if(TARGET example_orders AND TARGET example_order_service)
+  package_project(the_examples_of_the_last_release released_examples PART last-release
+    -DRELEASE=b3de753b "-DPYTHON=${POSTRIDER_PYTHON}" -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
+    TEST_COMMAND "${CMAKE_COMMAND}" -E env "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support/python:${PROJECT_SOURCE_DIR}/tests/features/app"
+    "${CMAKE_CTEST_COMMAND}" --output-on-failure --no-tests=error)
+endif()
+
 # An optional library that is only half installed switches its feature off.
 package_test(a_half_installed_library_switches_its_feature_off PART library
   "${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${CMAKE_CURRENT_SOURCE_DIR}/half_installed"

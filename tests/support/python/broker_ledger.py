@@ -29,7 +29,7 @@ class BrokerLedger(ProgramTest):
         self.configure(f"""
             store = "{self.database.url()}"
             admin.listen = "off"
-            relay = {{ sleep = "50ms", probe_most = "500ms" }}
+            relay = {{ sleep = "50ms", probe_max = "500ms" }}
             [[routes]]
             name = "ship"
             events = ["order.paid"]

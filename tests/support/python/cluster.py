@@ -27,8 +27,8 @@ def configuration(store, broker, lacks=None):
         sleep = "50ms"
         lease_time = "1500ms"
         lease_renewal = "200ms"
-        settle_patience = "200ms"
-        probe_most = "300ms"
+        settle_timeout = "200ms"
+        probe_max = "300ms"
         [worker]
         queues = ["parcels"]
         heartbeat = "200ms"

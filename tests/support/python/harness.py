@@ -201,7 +201,7 @@ class Deployment(unittest.TestCase):
             store = "sqlite:app.db"
             [relay]
             sleep = "50ms"
-            probe_most = "200ms"
+            probe_max = "200ms"
             lease_time = "2m"
             store_timeout = "1m"
             [metrics]

@@ -88,13 +88,6 @@ TEST(HousekeepingPlan, EventsAreLeftToTheProcessThatArchivesThem) {
   EXPECT_EQ(plan_beside(own, {relay}).retention.events, Retention().events);
 }
 
-TEST(HousekeepingPlan, WithoutTheTableJobsAreRecoveredAndNothingIsPurged) {
-  const auto plan = plan_housekeeping(registered(ProcessKind::worker, 1h), {plan_time});
-  EXPECT_TRUE(plan.recovers_jobs);
-  EXPECT_FALSE(plan.purges);
-  EXPECT_EQ(plan.obstacle, RetentionObstacle::no_registrations);
-}
-
 TEST(HousekeepingPlan, TheLongestTimeoutOfAProcessThatMayBeAliveApplies) {
   auto slow = registered(ProcessKind::worker, {}, 4min);
   slow.dead_after = 5min;

@@ -173,23 +173,11 @@ TEST_F(RouteRules, A_rollback_and_a_second_deployment_are_no_conflict_but_anothe
 TEST_F(RouteRules, Another_owners_filter_and_jobs_from_owed_messages_are_refused) {
   run_only({holder("all", "x")});
   auto other = holder("all", "x", {"b"});
-  EXPECT_FALSE(refusal_of(registry, {other, job_holder("all")}, policy));
+  EXPECT_FALSE(refusal_of(registry, {other, job_holder("all")}));
   other.owner = "shop";
-  EXPECT_EQ(refusal_of(registry, {other}, policy).value().kind, RouteRefusal::Kind::other_filter);
+  EXPECT_EQ(refusal_of(registry, {other}).value().kind, RouteRefusal::Kind::other_filter);
   registry.owed["all"] = 1;
-  EXPECT_EQ(refusal_of(registry, {job_holder("all")}, policy).value().kind,
-            RouteRefusal::Kind::still_owed);
-}
-
-TEST_F(RouteRules, Without_the_table_of_holders_no_route_is_absent_renamed_or_retired) {
-  registry.knows_processes = false;
-  run_only({job_holder("fees")});
-  EXPECT_EQ(run_only({}), RouteChanges());
-  EXPECT_FALSE(owes_jobs("fees"));
-  EXPECT_EQ(refusal_of(registry, {holder("new", "x", {"a"}, "fees")}, policy).value().kind,
-            RouteRefusal::Kind::needs_migration);
-  policy.retired = {"fees"};
-  EXPECT_EQ(refusal_of(registry, {}, policy).value().kind, RouteRefusal::Kind::needs_migration);
+  EXPECT_EQ(refusal_of(registry, {job_holder("all")}).value().kind, RouteRefusal::Kind::still_owed);
 }
 
 TEST_F(RouteRules, A_reader_without_holders_keeps_the_name_of_its_route) {
@@ -583,9 +571,8 @@ TEST_F(RouteRules, Two_webhooks_that_take_turns_are_a_conflict) {
 TEST_F(RouteRules, Only_a_route_that_would_exceed_the_limit_is_refused) {
   for (std::size_t number = 0; number < max_stored_routes; ++number)
     store_route(registry, program_relays, holder(std::to_string(number), "x").route, "x");
-  EXPECT_FALSE(refusal_of(registry, {holder("0", "x"), holder("new", "x", {"a"}, "1")}, policy));
-  EXPECT_EQ(refusal_of(registry, {holder("new", "x")}, policy).value().kind,
-            RouteRefusal::Kind::too_many);
+  EXPECT_FALSE(refusal_of(registry, {holder("0", "x"), holder("new", "x", {"a"}, "1")}));
+  EXPECT_EQ(refusal_of(registry, {holder("new", "x")}).value().kind, RouteRefusal::Kind::too_many);
 }
 
 }  // namespace

@@ -194,7 +194,7 @@ TEST_F(ServicesStress, EveryServiceSurvivesWakeUpsReloadsAndStopsAtAnyMoment) {
         observe::ExporterOptions{"stress", "[", "]", 1000, 5ms}, log);
     const auto excerpts = std::make_shared<runtime::ExcerptRecorder>(session, log);
     const auto routes = std::make_shared<inspect::RouteRecorder>(
-        inspect::RouteRecorderOptions{"stress", {}, backend.saga_store, {}}, telemetry, clock);
+        inspect::RouteRecorderOptions{"stress", {}, backend.saga_store}, telemetry, clock);
     auto all = housekeeping::services(session, core::ProcessKind::worker, log, telemetry);
     all.insert(
         all.end(),

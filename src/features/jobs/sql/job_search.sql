@@ -58,8 +58,8 @@ WHERE d.status = 'failed'
   AND {job_conditions};
 
 -- name: job_search_errors
--- Those of a slice's rows whose failures mention a text. It is a statement of its own because older
--- schemas lack the table. Index on (event_seq, route, generation), and the primary key of the errors.
+-- Those of a slice's rows whose failures mention a text. Index on (event_seq, route, generation), and
+-- the primary key of the errors.
 SELECT CAST(d.id AS CHAR(36))
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE {job_error_conditions};

@@ -46,7 +46,7 @@ class MariadbPurger final : public TrimmingPurger {
   void trim_after(const PurgeRequest& request, const PurgeSlice& slice,
                   Deadline deadline) override {
     if (slice.rows == 0) return;
-    // A role from before the upgrade lacks the privilege, which `doctor --grants` reports.
+    // The events are purged already, and the next slice tries again.
     static_cast<void>(connection_->write(deadline, [&] {
       return purge_aggregates(slice, static_cast<std::int64_t>(request.rows));
     }));

@@ -133,8 +133,7 @@ class MariadbStore final : public Store {
     return session_state().second ? std::optional(session_lock_) : std::nullopt;
   }
 
-  /// While events flow, all rows are renewed, because an older relay judges each row by itself. A
-  /// caller that supplies the time gets leases that end exactly when it has asked. A takeover on
+  /// A caller that supplies the time gets leases that end exactly when it has asked. A takeover on
   /// another node conflicts only with the rows that a renewal has changed.
   [[nodiscard]] Renewal renewal_for(const LeaseRequest& request) const {
     if (renewed_in_ != session_state() || connection_.peers().may_write()) return Renewal::all_rows;

@@ -146,9 +146,6 @@ FROM (
   LEFT JOIN pg_trigger AS t ON t.tgrelid = to_regclass('{schema}{prefix}' || n.owner)
     AND t.tgname = '{prefix}' || n.trigger
 WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
-  -- Before step 034, the foreign key does its work.
-  AND (n.trigger <> 'outbox_events_keep_used'
-    OR to_regproc('{schema}{prefix}outbox_keep_events') IS NOT NULL)
   -- In the insert mode `direct`, seq has a default in place of the trigger.
   AND NOT EXISTS (
     SELECT

@@ -250,7 +250,7 @@ SELECT a.*, l.name, l.priority, c.now, :worker IS NULL OR {{worker_lives}},
       SELECT {{pending_in_lane}} AND d.available_at <= c.now
         AND (d.available_at, d.id) >= (a.available_at, a.id)
       ORDER BY d.available_at, d.id LIMIT :limit) AS counted),
-  z.*, ({{next_due_at}}), {{has_keys}}, {has_halt_index},
+  z.*, ({{next_due_at}}), {{has_keys}},
   q.paused_at, q.rate_limit, q.rate_period_ms, q.tokens, q.refilled_at
 FROM (SELECT {fetch_time} AS now OFFSET 0) AS c
   CROSS JOIN lanes AS l
@@ -266,7 +266,7 @@ WHERE l.priority <= 100;
 
 -- name: jobs_lock_parallel_keys
 -- Precedes jobs_dispatch for the queues $1, in which it meets a serial limit above 1. Fetches would
--- want the same slots there, so they come one after the other. Version 0.3.0 takes the same lock.
+-- want the same slots there, so they come one after the other.
 -- Lock class: that of outbox_lock_aggregate and 1. No table.
 -- Only here: no other database has locks that are named and end with the transaction.
 SELECT pg_advisory_xact_lock(1349743989, hashtext('{schema}{prefix}outbox_deliveries ' || q.queue))

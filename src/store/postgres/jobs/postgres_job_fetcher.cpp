@@ -35,7 +35,7 @@ enum FetchedColumn : std::uint8_t {
   fetched_serial_key
 };
 
-std::string_view fetch_text(std::string_view name, jobs::FetchForm form) {
+std::string_view fetch_text(std::string_view name, bool for_broker) {
   namespace own = sql::store_postgres;
   static constexpr auto all =
       std::to_array<own::Statement>({{"jobs_take_simple", own::jobs_take_simple_postgres},
@@ -44,7 +44,7 @@ std::string_view fetch_text(std::string_view name, jobs::FetchForm form) {
                                      {"jobs_peek", own::jobs_peek_postgres},
                                      {"jobs_dispatch", own::jobs_dispatch_postgres}});
   static auto& texts = *new jobs::FetchTexts(all);
-  return texts.in(form).at(name, Dialect::postgres);
+  return texts.in(for_broker).at(name, Dialect::postgres);
 }
 
 /// A statement with named parameters, which the caller sends in a round trip of its own making.
@@ -52,9 +52,9 @@ class FetchStatement final : private CallSender {
  public:
   using Send = std::function<Result<Rows>(const Call&)>;
 
-  FetchStatement(std::string_view name, jobs::FetchForm form, const jobs::FetchRequest& request,
-                 Send send)
-      : send_(std::move(send)), query_(make_query(name, fetch_text(name, form))) {
+  FetchStatement(std::string_view name, const jobs::FetchRequest& request, Send send)
+      : send_(std::move(send)),
+        query_(make_query(name, fetch_text(name, request.is_for_broker()))) {
     query_->bind_if(":now", request.now);
     if (request.worker) query_->bind_id(":worker", request.worker->value());
   }
@@ -223,10 +223,6 @@ Result<TaskBatch> JobFetcher::fetch(const jobs::FetchRequest& request,
   return batch;
 }
 
-jobs::FetchForm JobFetcher::form_of(const Fetch& fetch) const {
-  return {fetch.request.is_for_broker(), has_halt_index_};
-}
-
 Result<TaskBatch> JobFetcher::fetch_due(const Fetch& fetch, bool is_idle_poll) {
   const auto& due = fetch.due;
   if (due && due->lanes.empty()) return TaskBatch();
@@ -256,7 +252,7 @@ Result<std::optional<TaskBatch>> JobFetcher::take_at_once(const Fetch& fetch, bo
   const auto& request = fetch.request;
   const bool ages = request.ageing.count() > 0;
   const char* const without_keys = ages ? "jobs_take_simple" : "jobs_take_by_priority";
-  FetchStatement statement(has_keys ? "jobs_take_ordered" : without_keys, form_of(fetch), request,
+  FetchStatement statement(has_keys ? "jobs_take_ordered" : without_keys, request,
                            [&](const Call& call) { return write_and_measure(fetch, call); });
   auto& query = statement.query();
   if (!has_keys && ages) query.bind(":ageing_ms", request.ageing.count());
@@ -290,19 +286,18 @@ Result<TaskBatch> JobFetcher::find_and_dispatch(const Fetch& fetch) {
   const auto found = POSTRIDER_TRY(peek(fetch));
   PostgresSession session(connection_);
   POSTRIDER_TRY(session.ready(fetch.deadline));
-  jobs::FetchSession reads(session, form_of(fetch));
+  jobs::FetchSession reads(session, fetch.request.is_for_broker());
   const auto plan = POSTRIDER_TRY(finder_.choose(reads, fetch.request, found));
   auto dispatched = POSTRIDER_TRY(dispatch(fetch, plan));
   return finder_.conclude(fetch.request, plan, std::move(dispatched));
 }
 
 Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
-  FetchStatement statement(
-      "jobs_peek", form_of(fetch), fetch.request, [&](const Call& call) -> Result<Rows> {
-        if (fetch.read_counter) return write_and_measure(fetch, call);
-        const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
-        return results.front();
-      });
+  FetchStatement statement("jobs_peek", fetch.request, [&](const Call& call) -> Result<Rows> {
+    if (fetch.read_counter) return write_and_measure(fetch, call);
+    const auto results = POSTRIDER_TRY(connection_.read({&call, 1}, fetch.deadline));
+    return results.front();
+  });
   auto found = jobs::begin_peek(fetch.request);
   auto& rows = statement.query();
   fetch.bind_lanes(rows.bind(":limit", jobs::as_limit(found.max_counted)));
@@ -310,7 +305,6 @@ Result<jobs::QueuePeek> JobFetcher::peek(const Fetch& fetch) {
   while (rows.next())
     jobs::add_to_peek(rows, fetch.request, found);
   POSTRIDER_TRY(rows.result());
-  has_halt_index_ = has_halt_index_ || found.has_halt_index;
   for (auto& lane : found.lanes) {
     if (lane.has_keys) {
       keyed_queues_.insert(lane.first.queue);
@@ -329,12 +323,11 @@ Result<jobs::Dispatched> JobFetcher::dispatch(const Fetch& fetch, const jobs::Fe
   jobs::Dispatched dispatched;
   if (plan.selections.empty()) return dispatched;
   std::vector<Call> calls;
-  FetchStatement statement(
-      "jobs_dispatch", form_of(fetch), fetch.request, [&](const Call& call) -> Result<Rows> {
-        calls.push_back(call);
-        const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
-        return results.back();
-      });
+  FetchStatement statement("jobs_dispatch", fetch.request, [&](const Call& call) -> Result<Rows> {
+    calls.push_back(call);
+    const auto results = POSTRIDER_TRY(connection_.write(calls, fetch.deadline));
+    return results.back();
+  });
   fetch.bind_limits(statement.query(), plan.sources);
   bind_selections(statement.query(), plan.selections);
   if (const auto queues = bind_parallel_keys(statement.query(), plan.selections); !queues.empty())

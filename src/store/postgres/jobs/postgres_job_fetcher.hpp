@@ -42,7 +42,6 @@ class JobFetcher {
  private:
   struct Fetch;
 
-  [[nodiscard]] jobs::FetchForm form_of(const Fetch& fetch) const;
   Result<TaskBatch> fetch_due(const Fetch& fetch, bool is_idle_poll);
   /// Returns nothing if a queue needs the finder.
   Result<std::optional<TaskBatch>> take_at_once(const Fetch& fetch, bool has_keys);
@@ -56,7 +55,6 @@ class JobFetcher {
   jobs::JobFinder finder_;
   int finder_fetches_left_ = 0;
   int keyed_fetches_left_ = 0;
-  bool has_halt_index_ = false;          // Each peek asks until it has.
   std::set<std::string> keyed_queues_;   // as of the last peek that looked for keys
   std::optional<Timestamp> idle_since_;  // the last fetch, if it found nothing
 };

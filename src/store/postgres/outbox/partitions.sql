@@ -94,8 +94,8 @@ ORDER BY p.partition;
 -- name: partitions_renew_idle
 -- Renews the lowest partition of the owner $1 for $2 ms, and returns the columns of partitions_lease.
 -- It needs no transaction, and waits for no row. It returns nothing if partitions_lease has more to
--- do: a partition is free, the session lock is not $3, the paused routes are not $4, a route is
--- throttled, or the trigger of step 026 does not keep older relays off the other rows. Primary keys.
+-- do: a partition is free, the session lock is not $3, the paused routes are not $4, or a route is
+-- throttled. Primary keys.
 -- Only here: the other databases need no transaction for their ordinary renewal, or have no server.
 WITH clock AS MATERIALIZED (
   SELECT clock_timestamp() AS now),
@@ -122,13 +122,7 @@ calm AS MATERIALIZED (
     AND NOT EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_throttles AS t
-      WHERE t.throttled_until > c.now)
-    AND EXISTS (
-      SELECT 1
-      FROM pg_trigger AS t
-      WHERE t.tgrelid = to_regclass('{schema}{prefix}outbox_partitions')
-        AND t.tgname = '{prefix}outbox_partitions_keep_lease'
-        AND t.tgenabled IN ('O', 'A'))),
+      WHERE t.throttled_until > c.now)),
 renewed AS (
   UPDATE {schema}{prefix}outbox_partitions AS p
   SET leased_until = (SELECT c.now FROM clock AS c) + $2::bigint * interval '1 ms'

@@ -73,7 +73,6 @@ SELECT h.available_at, h.id, h.queue, h.serial_key, h.serial_limit,
   z.available_at AS last_due_at, z.queue AS last_due_queue,
   (SELECT min(d.available_at) {{pending_in_lane}} AND d.available_at > {fetch_time}) AS next_due_at,
   EXISTS (SELECT 1 {{with_serial_key}}) OR EXISTS (SELECT 1 {{with_fairness_key}}) AS has_keys,
-  {has_halt_index} AS has_halt_index,
   q.paused_at, q.rate_limit, q.rate_period_ms, q.tokens, q.refilled_at,
   ({{lowest_priority}}) AS first_priority,
   ({{lowest_priority}} AND d.priority > :priority) AS next_priority

@@ -89,7 +89,6 @@ struct QueuePeek {
   Timestamp now;
   std::size_t max_counted = 0;
   std::vector<LaneState> lanes;  ///< none if the worker is dead
-  bool has_halt_index = false;   ///< Step 037 is known to have run.
 };
 
 /// One chosen job, or whatever may start among the due jobs from there on.

@@ -43,11 +43,6 @@ constexpr Placeholder is_halted_by_index{
         AND x.event_seq < @.event_seq
       LIMIT 1) IS NOT NULL))"};
 
-// Without step 037 this reads all dead letters, so only jobs that would halt their key ask.
-constexpr std::string_view is_halted_by_search = R"(CASE WHEN @.on_failed = 'halt' THEN EXISTS (
-    SELECT 1 FROM {schema}{prefix}outbox_deliveries AS x
-    WHERE x.serial_key = @.serial_key AND x.queue = @.queue AND {halts_its_key x}
-      AND x.event_seq < @.event_seq) ELSE 1 = 0 END)";
 constexpr std::string_view halts_its_key =
     "@.status = 'failed' AND @.current = {true} AND @.on_failed = 'halt'";
 
@@ -60,34 +55,31 @@ constexpr std::string_view has_its_place = R"(CASE WHEN @.available_at > {fetch_
 
 }  // namespace
 
-std::vector<Placeholder> fetch_words(bool for_broker, bool has_halt_index) {
-  return {
-      has_halt_index ? is_halted_by_index
-                     : either_word("{is_halted}", true, is_halted_by_search, {}),
-      either_word("{halts_its_key}", true, halts_its_key, {}),
-      either_word("{has_halt_index}", has_halt_index, "1 = 1", "{has_step 'index_halted_jobs'}"),
-      either_word("{lane_transport}", for_broker, "'broker'", "'database'"),
-      either_word("{lane_name}", for_broker, "d.route", "d.queue"),
-      either_word("{and_priority}", for_broker, "", "AND d.priority = @"),
-      either_word("{by_lane}", for_broker, "{only_by_index outbox_jobs_hand_out}",
-                  "{only_by_index outbox_jobs_take}"),
-      {"{fetch_time}", ":now", "coalesce(:now, {now})",
-       "coalesce(CAST(:now AS DATETIME(6)), {now})"},
-      either_word("{has_its_place}", true, has_its_place, {}),
-      // PostgreSQL hashes the result of a subquery, but searches an array from its start.
-      {"{in_long_list}", "{in @}", "IN (SELECT unnest(@))", "{in @}"}};
+std::vector<Placeholder> fetch_words(bool for_broker) {
+  return {is_halted_by_index,
+          either_word("{halts_its_key}", true, halts_its_key, {}),
+          either_word("{lane_transport}", for_broker, "'broker'", "'database'"),
+          either_word("{lane_name}", for_broker, "d.route", "d.queue"),
+          either_word("{and_priority}", for_broker, "", "AND d.priority = @"),
+          either_word("{by_lane}", for_broker, "{only_by_index outbox_jobs_hand_out}",
+                      "{only_by_index outbox_jobs_take}"),
+          {"{fetch_time}", ":now", "coalesce(:now, {now})",
+           "coalesce(CAST(:now AS DATETIME(6)), {now})"},
+          either_word("{has_its_place}", true, has_its_place, {}),
+          // PostgreSQL hashes the result of a subquery, but searches an array from its start.
+          {"{in_long_list}", "{in @}", "IN (SELECT unnest(@))", "{in @}"}};
 }
 
 const DialectTexts& FetchSession::statements() const {
   static auto& all = *new FetchTexts(*new std::vector(fetch_statements()));
-  return all.in(form_);
+  return all.in(for_broker_);
 }
 
 // The default place stands for the front, even if a job was given a due time before 1970.
 void FetchSession::bind_lane(Query& rows, const JobLane& lane, const JobPlace& from,
                              Timestamp now) const {
   rows.bind(":name", lane.name).bind(":now", now).bind_id(":from_id", from.id);
-  if (!form_.for_broker) rows.bind(":priority", std::int64_t{lane.priority});
+  if (!for_broker_) rows.bind(":priority", std::int64_t{lane.priority});
   if (from.available_at > Timestamp()) {
     rows.bind(":from_time", from.available_at);
   } else if (dialect() == Dialect::postgres) {

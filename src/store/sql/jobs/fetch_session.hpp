@@ -15,26 +15,18 @@
 
 namespace postrider::store::jobs {
 
-/// The texts of a fetch's statements depend on this.
-struct FetchForm {
-  bool for_broker = false;
-  bool has_halt_index = true;
-};
+[[nodiscard]] std::vector<Placeholder> fetch_words(bool for_broker);
 
-[[nodiscard]] std::vector<Placeholder> fetch_words(bool for_broker, bool has_halt_index = true);
-
-/// Some statements in each `FetchForm`. A form is made when it is first needed.
+/// Some statements for queues and for broker routes. Each form is made when it is first needed.
 /// Ownership: borrows the statements. Thread safety: any thread.
 template <class Statements>
 class FetchTexts {
  public:
   explicit FetchTexts(const Statements& statements) : statements_(statements) {}
 
-  [[nodiscard]] const DialectTexts& in(FetchForm form) {
-    auto& kept = forms_.at((form.for_broker ? 2U : 0U) + (form.has_halt_index ? 1U : 0U));
-    std::call_once(kept.made, [&] {
-      kept.texts.emplace(statements_, fetch_words(form.for_broker, form.has_halt_index));
-    });
+  [[nodiscard]] const DialectTexts& in(bool for_broker) {
+    auto& kept = forms_.at(for_broker ? 1 : 0);
+    std::call_once(kept.made, [&] { kept.texts.emplace(statements_, fetch_words(for_broker)); });
     return *kept.texts;
   }
 
@@ -45,13 +37,13 @@ class FetchTexts {
   };
 
   const Statements& statements_;
-  std::array<Kept, 4> forms_;
+  std::array<Kept, 2> forms_;
 };
 
 /// Ownership: borrows the session.
 class FetchSession final : public Session {
  public:
-  FetchSession(Session& session, FetchForm form) : session_(session), form_(form) {}
+  FetchSession(Session& session, bool for_broker) : session_(session), for_broker_(for_broker) {}
 
   /// Binds the parameters of the piece `due_from_place`.
   void bind_lane(Query& rows, const JobLane& lane, const JobPlace& from, Timestamp now) const;
@@ -71,7 +63,7 @@ class FetchSession final : public Session {
   [[nodiscard]] const DialectTexts& statements() const override;
 
   Session& session_;
-  FetchForm form_;
+  bool for_broker_;
 };
 
 [[nodiscard]] inline std::int64_t as_limit(std::size_t count) {

@@ -44,7 +44,6 @@ class JobDispatch {
   }
 
   Result<Dispatched> run(IdGenerator& ids) {
-    // The rate comes first, because version 0.3.0 wastes a token on each job that it finds locked.
     POSTRIDER_TRY(lock_limits(plan_.rated_queues));
     for (std::size_t factor = 1; !result_.is_cut_by_bytes;) {
       const auto round = next_round(factor);

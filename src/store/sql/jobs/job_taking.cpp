@@ -37,17 +37,15 @@ Result<TaskBatch> SqlJobFetcher::try_fetch(Connection& connection, FetchRequest 
                                            IdGenerator& ids, Deadline deadline) {
   POSTRIDER_TRY(connection.ready(deadline));
   const bool has_server = connection.dialect() != Dialect::sqlite;
-  FetchSession peeking(connection, {request.is_for_broker(), has_halt_index_});
+  FetchSession session(connection, request.is_for_broker());
   QueuePeek peek;
-  if (has_server) peek = POSTRIDER_TRY(peeker_.peek(peeking, request));
+  if (has_server) peek = POSTRIDER_TRY(peeker_.peek(session, request));
   FetchPlan plan;
   auto dispatched = connection.write(deadline, [&]() -> Result<Dispatched> {
     if (!has_server) {
       request.now = POSTRIDER_TRY(connection.now(request.now));
-      peek = POSTRIDER_TRY(peeker_.peek(peeking, request));
+      peek = POSTRIDER_TRY(peeker_.peek(session, request));
     }
-    has_halt_index_ = has_halt_index_ || peek.has_halt_index;
-    FetchSession session(connection, {request.is_for_broker(), has_halt_index_});
     plan = POSTRIDER_TRY(finder_.choose(session, request, peek));
     return dispatch_jobs(session, request, plan, ids);
   });

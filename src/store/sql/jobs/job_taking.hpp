@@ -21,7 +21,6 @@ class SqlJobFetcher {
 
   QueuePeeker peeker_;
   JobFinder finder_;
-  bool has_halt_index_ = false;  // Each peek asks until it has.
 };
 
 /// Requires: a writing transaction is open, and the worker lives.

@@ -22,7 +22,6 @@ enum PeekColumn : std::uint8_t {
   peek_last_due_queue,
   peek_next_due_at,
   peek_has_keys,
-  peek_has_halt_index,
   peek_limits,
   peek_first_priority = peek_limits + 5,
   peek_next_priority
@@ -53,7 +52,6 @@ QueueLimits read_queue_limits(const Query& row, int column, Timestamp now) {
 
 void add_to_peek(const Query& row, const FetchRequest& request, QueuePeek& peek) {
   peek.now = row.time(peek_now).value_or(peek.now);
-  peek.has_halt_index = row.integer(peek_has_halt_index) != 0;
   if (row.is_null(peek_queue) || row.integer(peek_may_fetch) == 0) return;
   auto& state = peek.lanes.emplace_back();
   state.lane = {row.text(peek_name), static_cast<int>(row.integer(peek_priority)),

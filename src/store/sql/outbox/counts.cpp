@@ -165,12 +165,9 @@ Result<Status> read_status(Session& session, const CountRequest& request) {
   OldRows events_bound(session, "counts_old_events",
                        session.dialect() == Dialect::postgres ? std::nullopt : request.exact_rows);
   OldRows deliveries_bound(session, "counts_old_deliveries", request.exact_rows);
-  auto owed_granted = queued_query(session, "owed_granted");
   const auto now = POSTRIDER_TRY(session.now(request.now));
   const auto old_events = POSTRIDER_TRY(events_bound.sample());
   const auto old_deliveries = POSTRIDER_TRY(deliveries_bound.sample());
-  // A missing grant must not hide the other figures. The backlog of routes reports it.
-  const bool counts_owed = POSTRIDER_TRY(first_integer(owed_granted)) == 1;
 
   auto events = session.named(old_events ? "counts_events_sample" : "events_count");
   if (old_events) events.bind_list(":seqs", old_events->seqs);
@@ -179,10 +176,9 @@ Result<Status> read_status(Session& session, const CountRequest& request) {
   auto paused = queued_query(session, "routes_list");
   auto throttles = session.named("throttles_list");
   throttles.bind(":now", now).queue(Then::more);
-  std::optional<AnyQuery> owed;
-  if (counts_owed) owed.emplace(queued_query(session, "owed_totals"));
+  auto owed = queued_query(session, "owed_totals");
   auto tally = POSTRIDER_TRY(tally_deliveries(session, old_deliveries, now));
-  if (owed) POSTRIDER_TRY(tally.add_owed(*owed, now));
+  POSTRIDER_TRY(tally.add_owed(owed, now));
 
   Status status;
   status.estimated = old_events || old_deliveries;

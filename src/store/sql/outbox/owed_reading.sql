@@ -1,9 +1,5 @@
 -- Owed events, as operators and the purger see them.
 
--- name: owed_granted
--- 0 without the grant. The catalog.
-SELECT CASE WHEN {may_read outbox_owed} THEN 1 ELSE 0 END;
-
 -- name: owed_totals
 -- Reads a row for up to 60 owed events.
 {owed_totals};

@@ -6,10 +6,6 @@ SELECT r.route
 FROM {schema}{prefix}outbox_routes AS r
 ORDER BY r.route;
 
--- name: routes_stored_granted
--- 1 if this user may read the table, and otherwise 0. The catalog.
-SELECT CASE WHEN {may_read outbox_stored_routes} THEN 1 ELSE 0 END;
-
 -- name: routes_stored
 -- Primary key.
 SELECT routes, states

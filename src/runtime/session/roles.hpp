@@ -11,7 +11,7 @@
 
 #include <postrider/saga/store.hpp>
 
-namespace postrider::maintenance {
+namespace postrider::runtime {
 
 inline constexpr std::array<std::string_view, 9> role_names{
     "writer", "relay", "worker", "inbox", "saga", "monitor", "reader", "operator", "jobs"};
@@ -31,4 +31,4 @@ using Rights = std::set<Right>;
 /// Returns what `role` needs on MySQL in addition to `rights_needed`.
 [[nodiscard]] Rights rights_needed_on_mysql(std::string_view role);
 
-}  // namespace postrider::maintenance
+}  // namespace postrider::runtime

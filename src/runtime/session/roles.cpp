@@ -1,10 +1,10 @@
-#include "features/access/roles.hpp"
+#include "runtime/session/roles.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <vector>
 
-namespace postrider::maintenance {
+namespace postrider::runtime {
 namespace {
 
 /// Per role: S, I, U and D for SELECT, INSERT, UPDATE and DELETE, in lower case on some columns
@@ -152,4 +152,4 @@ Rights rights_needed_on_mysql(std::string_view role) {
   return rights;
 }
 
-}  // namespace postrider::maintenance
+}  // namespace postrider::runtime
