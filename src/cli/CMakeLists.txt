@@ -13,6 +13,7 @@ postrider_library(cli
     console.hpp console.cpp
     every_store.hpp every_store.cpp
     exit_code.hpp exit_code.cpp
+    failure.hpp failure.cpp
     fair_turns.hpp
     feature.hpp
     feature_group.hpp
@@ -29,6 +30,6 @@ postrider_library(cli
     store_list.hpp
     table.hpp table.cpp
     version.cpp
-  DEPENDS admin config observe registry runtime
-  PRIVATE_DEPENDS base values postrider_dep_cli11 postrider_dep_fmt postrider_dep_json)
+  DEPENDS admin base config observe registry runtime
+  PRIVATE_DEPENDS values postrider_dep_cli11 postrider_dep_fmt postrider_dep_json)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")

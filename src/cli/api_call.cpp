@@ -83,9 +83,8 @@ class CommandLine {
     if (!help.repeated) return add_value(name, value);
     if (!value.is_array() || value.empty())
       return bad_request(name + " must be a non-empty array.");
-    for (const auto& element : value) {
-      if (auto added = add_value(name, element); !added) return added;
-    }
+    for (const auto& element : value)
+      POSTRIDER_TRY(add_value(name, element));
     return {};
   }
 
@@ -141,14 +140,12 @@ class CommandLine {
 
 Result<ParsedCommand> options_for(const Endpoint& endpoint, const admin::Request& request,
                                   const admin::Principal& principal) {
-  const auto parameters =
-      request.method == "GET" ? query_parameters(request.query) : body_parameters(request);
-  if (!parameters) return parameters.error();
+  const auto parameters = POSTRIDER_TRY(request.method == "GET" ? query_parameters(request.query)
+                                                                : body_parameters(request));
   CommandLine line(endpoint, principal);
-  if (auto added = line.add_path(request.path); !added) return added.error();
-  for (const auto& [name, value] : parameters->items()) {
-    if (auto added = line.add(name, value); !added) return added.error();
-  }
+  POSTRIDER_TRY(line.add_path(request.path));
+  for (const auto& [name, value] : parameters.items())
+    POSTRIDER_TRY(line.add(name, value));
   return line.parse();
 }
 
@@ -182,13 +179,12 @@ admin::Response response_for(const Endpoint& endpoint, ExitCode code, Transcript
 
 }  // namespace
 
-ExitCode record_api_call(const std::string& action, const std::string& object,
-                         const Invocation& call, Console& console) {
-  Session session(call.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto recorded = session.backend().operations()->record_in_audit(
-      action, object, {call.api_caller, ""}, std::nullopt, session.deadline());
-  return recorded ? ExitCode::ok : console.fail("audit", recorded.error());
+CliResult<void> record_api_call(const std::string& action, const std::string& object,
+                                const Invocation& call, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(call, console));
+  return about("audit",
+               session.backend().operations()->record_in_audit(
+                   action, object, {call.api_caller, ""}, std::nullopt, session.deadline()));
 }
 
 admin::Response call_command(const Endpoint& endpoint, const admin::Request& request,

@@ -18,7 +18,7 @@ namespace postrider::cli {
 
 /// Records a call of the API whose command names no operator. Call it before the command, so that
 /// nothing is done unrecorded.
-[[nodiscard]] ExitCode record_api_call(const std::string& action, const std::string& object,
-                                       const Invocation& call, Console& console);
+[[nodiscard]] CliResult<void> record_api_call(const std::string& action, const std::string& object,
+                                              const Invocation& call, Console& console);
 
 }  // namespace postrider::cli

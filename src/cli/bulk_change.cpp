@@ -22,42 +22,43 @@ Result<BulkEnd> change_in_batches(BulkChange& change, std::size_t found, const B
 
 }  // namespace
 
-std::optional<ExitCode> ask_to_go_on(std::string_view command, std::string_view question,
-                                     Console& console, std::string_view declined) {
+CliResult<bool> ask_to_go_on(std::string_view question, Console& console,
+                             std::string_view declined) {
   const auto answer = console.confirm(question);
   if (!answer) {
-    console.complain(command,
-                     "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
   }
-  if (*answer) return std::nullopt;
-  console.note(declined);
-  return ExitCode::ok;
+  if (!*answer) console.note(declined);
+  return *answer;
 }
 
-ExitCode run_bulk_change(BulkChange& change, const BulkOptions& options, Console& console) {
-  const auto found = change.find();
+CommandResult run_bulk_change(BulkChange& change, const BulkOptions& options, Console& console) {
+  const auto report = [&](BulkEnd end) -> CommandResult {
+    POSTRIDER_TRY(change.report(end));
+    return ExitCode::ok;
+  };
+  const auto found = POSTRIDER_TRY(change.find());
   console.end_progress();
-  if (!found) return console.fail(options.command, found.error());
-  if (*found == 0) return change.report(BulkEnd::no_match);
+  if (found == 0) return report(BulkEnd::no_match);
   if (!options.json && (options.dry_run || options.asks)) {
-    const auto preview = change.preview();
-    if (!preview) return console.fail(options.command, preview.error());
-    console.print(*preview);
+    const auto preview = POSTRIDER_TRY(change.preview());
+    console.print(preview);
   }
   // JSON has the warning in a field, but only after the question.
   const bool will_ask = options.asks && !options.dry_run;
   if (const auto warning = change.warning(); !warning.empty() && (!options.json || will_ask))
     console.note(warning);
-  if (options.dry_run) return change.report(BulkEnd::dry_run);
+  if (options.dry_run) return report(BulkEnd::dry_run);
   if (options.asks) {
-    if (const auto stopped = ask_to_go_on(options.command, change.question(), console))
-      return *stopped;
+    const bool agreed = POSTRIDER_TRY(ask_to_go_on(change.question(), console));
+    if (!agreed) return ExitCode::ok;
   }
-  const auto end = change_in_batches(change, *found, options, console);
+  const auto end = change_in_batches(change, found, options, console);
   console.end_progress();
-  const auto code = change.report(end ? *end : BulkEnd::error);
-  return end ? code : console.fail(options.command, end.error());
+  auto reported = report(end ? *end : BulkEnd::error);
+  if (!end) return end.error();
+  return reported;
 }
 
 }  // namespace postrider::cli

@@ -17,7 +17,6 @@ namespace postrider::cli {
 inline constexpr std::chrono::seconds api_change_timeout{10};
 
 struct BulkOptions {
-  std::string command;
   bool asks = true;
   bool dry_run = false;
   bool json = false;
@@ -40,15 +39,14 @@ class BulkChange {
   [[nodiscard]] virtual std::string question() const = 0;
   /// Changes matches in one transaction, beginning with `first`. Returns how many it has tried.
   [[nodiscard]] virtual Result<std::size_t> change_from(std::size_t first) = 0;
-  virtual ExitCode report(BulkEnd end) = 0;
+  virtual CliResult<void> report(BulkEnd end) = 0;
 };
 
-[[nodiscard]] ExitCode run_bulk_change(BulkChange& change, const BulkOptions& options,
-                                       Console& console);
+[[nodiscard]] CommandResult run_bulk_change(BulkChange& change, const BulkOptions& options,
+                                            Console& console);
 
-/// Returns the exit code unless the answer is yes.
-[[nodiscard]] std::optional<ExitCode> ask_to_go_on(
-    std::string_view command, std::string_view question, Console& console,
-    std::string_view declined = "Nothing was changed.\n");
+/// Returns whether the answer is yes. It fails if there is no terminal to ask on.
+[[nodiscard]] CliResult<bool> ask_to_go_on(std::string_view question, Console& console,
+                                           std::string_view declined = "Nothing was changed.\n");
 
 }  // namespace postrider::cli

@@ -59,7 +59,7 @@ class Flag {
 class Command {
  public:
   template <class Flags>
-  using Function = ExitCode (*)(const Call<Flags>& options, Console& console);
+  using Function = CommandResult (*)(const Call<Flags>& options, Console& console);
   /// The options that a client of the API may set, with '_' for '-'. See `Endpoint::parameters`.
   using Parameters = std::vector<std::string>;
 
@@ -135,7 +135,8 @@ class Command {
   template <class Flags>
   static Run bind(Function<Flags> function) {
     return [function](Arguments& given, Console& console) {
-      return function({given.invocation, given.flags<Flags>()}, console);
+      console.set_command(given.invocation.command);
+      return console.report(function({given.invocation, given.flags<Flags>()}, console));
     };
   }
 

@@ -11,10 +11,10 @@ struct VersionOptions {
   bool json = false;
 };
 
-ExitCode run_version(const Call<VersionOptions>& options, Console& console);
+CommandResult run_version(const Call<VersionOptions>& options, Console& console);
 
 struct CompletionOptions {};
 
-ExitCode run_completion(const Call<CompletionOptions>& options, Console& console);
+CommandResult run_completion(const Call<CompletionOptions>& options, Console& console);
 
 }  // namespace postrider::cli

@@ -151,7 +151,7 @@ Shell shell_of(std::string_view command) {
 
 }  // namespace
 
-ExitCode run_completion(const Call<CompletionOptions>& options, Console& console) {
+CommandResult run_completion(const Call<CompletionOptions>& options, Console& console) {
   const auto shell = shell_of(options.command);
   std::vector<std::string> invocations;
   std::string rules;

@@ -51,6 +51,7 @@ Console::Console(Transcript& transcript, const Console& screen,
                  std::function<void(std::string_view)> notes)
     : transcript_(&transcript),
       notes_(std::move(notes)),
+      command_(screen.command_),
       output_is_terminal_(screen.output_is_terminal_),
       colour_(screen.colour_) {}
 
@@ -78,14 +79,17 @@ void Console::complain(std::string_view what, std::string_view why) {
   complaints += fmt::format("{}{}: {}", complaints.empty() ? "" : "\n", what, why);
 }
 
-ExitCode Console::fail(std::string_view what, const Error& error) {
-  const auto native = error.native_code.empty()
-                          ? std::string()
-                          : fmt::format(" [{} {}]", error.origin, error.native_code);
-  complain(what, error.message + native);
-  if (transcript_ != nullptr)
-    transcript_->is_forbidden = error.code == ErrorCode::permission_denied && error.origin == "api";
-  return exit_code_of(error.code);
+ExitCode Console::report(const CommandResult& result) {
+  if (result) return *result;
+  const auto& failure = result.error();
+  for (const auto& [subject, message] : failure.complaints)
+    complain(subject.empty() ? command_ : subject, message);
+  if (transcript_ != nullptr) transcript_->is_forbidden = failure.is_forbidden;
+  return failure.code;
+}
+
+ExitCode Console::report(const CliResult<void>& result) {
+  return result ? ExitCode::ok : report(CommandResult(result.error()));
 }
 
 void Console::progress(std::string_view text) {

@@ -10,9 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include <postrider/result.hpp>
-
-#include "cli/exit_code.hpp"
+#include "cli/failure.hpp"
 
 namespace postrider::cli {
 
@@ -51,8 +49,12 @@ class Console {
 
   /// "postrider: WHAT: WHY"; `why` ends with what to do.
   void complain(std::string_view what, std::string_view why);
-  /// The same for a failed call; returns the exit code that fits.
-  ExitCode fail(std::string_view what, const Error& error);
+
+  /// Sets the subject of the failures that have none.
+  void set_command(std::string_view name) { command_ = name; }
+  /// Prints the failure, if there is one, and returns the exit code.
+  ExitCode report(const CommandResult& result);
+  ExitCode report(const CliResult<void>& result);
 
   /// Replaces the line of progress; does nothing unless standard error is a terminal.
   void progress(std::string_view text);
@@ -71,6 +73,7 @@ class Console {
   Transcript* transcript_ = nullptr;
   std::string* output_ = transcript_ == nullptr ? nullptr : &transcript_->output;
   std::function<void(std::string_view)> notes_;
+  std::string command_;
   bool output_is_terminal_ = false;
   bool errors_are_terminal_ = false;
   bool colour_ = false;

@@ -98,8 +98,8 @@ class StoreRound {
     // The admin API never looks up the secrets of routes.
     const auto needs = all_.options().inherited != nullptr ? Needs::store_in_daemon : how_.needs;
     Session session(all_.options());
-    const auto failed = session.open_store(all_, name, needs, own);
-    result.code = failed ? *failed : work_(session, own);
+    const auto opened = session.open_store(all_, name, needs, own);
+    result.code = opened ? own.report(work_(session, own)) : own.report(opened);
     if (how_.checks_list && result.code <= ExitCode::exceeded) {
       if (const auto read = read_held_identity(session)) result.identity = *read;
     }
@@ -177,29 +177,29 @@ std::string results_json(const StoreResults& results, ExitCode worst, const std:
 
 }  // namespace
 
-ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how, Console& console,
-                         const StoreWork& work) {
+CommandResult for_every_store(const DatabaseOptions& database, const EveryStore& how,
+                              Console& console, const StoreWork& work) {
   Session session(database);
-  if (const auto failed = session.load(how.needs, console, how.overrides)) return *failed;
+  POSTRIDER_TRY(session.load(how.needs, console, how.overrides));
   return for_every_store(session, how, console, work);
 }
 
 StoreWork if_usable(StoreWork work) {
-  return [work = std::move(work)](const Session& session, Console& console) {
-    const auto failed = session.check_usable(Needs::store, console);
-    return failed ? *failed : work(session, console);
+  return [work = std::move(work)](const Session& session, Console& console) -> CommandResult {
+    POSTRIDER_TRY(session.check_usable(Needs::store));
+    return work(session, console);
   };
 }
 
-ExitCode for_every_store(Session& session, const EveryStore& how, Console& console,
-                         const StoreWork& work) {
+CommandResult for_every_store(Session& session, const EveryStore& how, Console& console,
+                              const StoreWork& work) {
   if (!session.has_many_stores()) {
-    if (const auto failed = session.open_loaded(how.needs, console)) return *failed;
-    const auto code = work(session, console);
+    POSTRIDER_TRY(session.open_loaded(how.needs, console));
+    const auto code = POSTRIDER_TRY(work(session, console));
     if (!how.checks_list || code > ExitCode::exceeded) return code;
     const auto own = check_chosen_store(session);
-    if (!own) console.complain("store", own.error().message);
-    return own ? code : ExitCode::exceeded;
+    if (!own) return Failure(ExitCode::exceeded, own.error().message, "store");
+    return code;
   }
   const auto list = list_stores(session);
   auto worst = list.skipped.empty() ? ExitCode::ok : ExitCode::data;

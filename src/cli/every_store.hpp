@@ -21,15 +21,15 @@ struct EveryStore {
   bool keeps_session = false;  ///< The work holds a connection that cannot take turns.
 };
 
-using StoreWork = std::function<ExitCode(const Session& session, Console& console)>;
+using StoreWork = std::function<CommandResult(const Session& session, Console& console)>;
 
 /// With one store, this only opens it and calls `work`. With many, it calls `work` on several
 /// threads, reports progress, prints the results by name, and returns the highest exit code.
-[[nodiscard]] ExitCode for_every_store(const DatabaseOptions& database, const EveryStore& how,
-                                       Console& console, const StoreWork& work);
+[[nodiscard]] CommandResult for_every_store(const DatabaseOptions& database, const EveryStore& how,
+                                            Console& console, const StoreWork& work);
 /// The same for a session that is loaded, but not open.
-[[nodiscard]] ExitCode for_every_store(Session& session, const EveryStore& how, Console& console,
-                                       const StoreWork& work);
+[[nodiscard]] CommandResult for_every_store(Session& session, const EveryStore& how,
+                                            Console& console, const StoreWork& work);
 
 /// Returns `work` behind `Session::check_usable`.
 [[nodiscard]] StoreWork if_usable(StoreWork work);

@@ -14,6 +14,9 @@
 
 namespace postrider::cli {
 
+/// Returns the error for input that a command refuses. Its exit code is `ExitCode::data`.
+[[nodiscard]] Error bad_input(std::string message);
+
 /// TYPE/ID; the id may hold further slashes.
 [[nodiscard]] Result<Aggregate> aggregate_of(const std::string& given);
 /// `of` says whose: "an event", "a delivery".

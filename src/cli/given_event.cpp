@@ -18,19 +18,15 @@ namespace {
 
 constexpr milliseconds longest_delay = std::chrono::hours(24 * 3650);
 
-Error unusable_option(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
-}
-
 Result<Headers> headers_of(const std::vector<std::string>& given) {
   Headers headers;
   for (const auto& header : given) {
     const auto equals = header.find('=');
     if (equals == std::string::npos) {
-      return unusable_option("a --header has no '='. Write NAME=VALUE.");
+      return bad_input("a --header has no '='. Write NAME=VALUE.");
     }
     if (!headers.emplace(header.substr(0, equals), header.substr(equals + 1)).second) {
-      return unusable_option(
+      return bad_input(
           fmt::format("header {} is given twice. Remove one.", header.substr(0, equals)));
     }
   }
@@ -88,17 +84,15 @@ Result<DueTime> due_of(const std::optional<std::string>& at,
   if (delay) {
     const auto wait = config::parse_duration(*delay);
     if (!wait || *wait > longest_delay) {
-      return unusable_option(
-          fmt::format("--delay is not a duration of up to 3650d. Write it like {}.",
-                      config::duration_examples));
+      return bad_input(fmt::format("--delay is not a duration of up to 3650d. Write it like {}.",
+                                   config::duration_examples));
     }
     due.in = *wait;
   }
   if (at) {
     due.at = config::parse_time(*at);
     if (!due.at) {
-      return unusable_option(
-          fmt::format("--available-at is not a time. Write {}.", config::time_advice));
+      return bad_input(fmt::format("--available-at is not a time. Write {}.", config::time_advice));
     }
   }
   return due;
@@ -110,26 +104,19 @@ Result<NewEvent> event_of(const EventOptions& options) {
   event.content_type = options.content_type;
   event.aggregate_version = options.aggregate_version;
   if (!options.aggregate.empty()) {
-    auto aggregate = aggregate_of(options.aggregate);
-    if (!aggregate) return aggregate.error();
-    event.aggregate = std::move(aggregate).value();
+    event.aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
   }
   if (!options.id.empty()) {
     const auto id = Uuid::parse(options.id);
-    if (!id) return unusable_option("--id is not a UUID. Omit it to generate one.");
+    if (!id) return bad_input("--id is not a UUID. Omit it to generate one.");
     event.id = EventId(*id);
   }
-  const auto due = due_of(options.available_at, options.delay);
-  if (!due) return due.error();
-  event.available_at = due->at;
-  if (options.delay) event.available_at = system_clock().wall() + due->in;
-  auto headers = headers_of(options.headers);
-  if (!headers) return headers.error();
-  event.headers = std::move(headers).value();
-  auto payload = payload_of(options.payload);
-  if (!payload) return payload.error();
-  event.payload = std::move(payload).value();
-  if (auto checked = check(event); !checked) return checked.error();
+  const auto due = POSTRIDER_TRY(due_of(options.available_at, options.delay));
+  event.available_at = due.at;
+  if (options.delay) event.available_at = system_clock().wall() + due.in;
+  event.headers = POSTRIDER_TRY(headers_of(options.headers));
+  event.payload = POSTRIDER_TRY(payload_of(options.payload));
+  POSTRIDER_TRY(check(event));
   if (!options.payload.empty()) POSTRIDER_TRY(validate_payload("--payload", event));
   return event;
 }

@@ -40,11 +40,11 @@ std::shared_ptr<ConnectionPool> pool_of_process(const std::string& url,
 
 Session::Session(const DatabaseOptions& options) : options_(&options) {}
 
-std::optional<ExitCode> Session::load(Needs needs, Console& console,
-                                      std::vector<config::Override> overrides) {
+CliResult<void> Session::load(Needs needs, Console& console,
+                              std::vector<config::Override> overrides) {
   if (options_->inherited != nullptr) {
     use(options_->inherited->loaded(), options_->inherited->path());
-    return std::nullopt;
+    return {};
   }
   add_override(overrides, "store", options_->store);
   add_override(overrides, "schema", options_->schema);
@@ -54,14 +54,13 @@ std::optional<ExitCode> Session::load(Needs needs, Console& console,
   request.overrides = std::move(overrides);
   read(options_->config, with_needs(std::move(request), needs));
   if (needs == Needs::store) print_warnings(console);
-  return print_problems(console);
+  return check_loaded();
 }
 
-std::optional<ExitCode> Session::print_problems(Console& console) const {
-  for (const auto& problem : loaded().problems)
-    console.complain(problem.origin, problem.message);
-  if (loaded().problems.empty()) return std::nullopt;
-  return only_flags(loaded().problems) ? ExitCode::usage : ExitCode::config;
+CliResult<void> Session::check_loaded() const {
+  const auto& problems = loaded().problems;
+  if (problems.empty()) return {};
+  return failure_of(only_flags(problems) ? ExitCode::usage : ExitCode::config, problems);
 }
 
 void Session::print_warnings(Console& console) const {
@@ -73,57 +72,65 @@ void Session::print_warnings(Console& console) const {
   }
 }
 
-std::optional<ExitCode> Session::open(Needs needs, Console& console,
-                                      std::vector<config::Override> overrides) {
-  if (const auto failed = load(needs, console, std::move(overrides))) return failed;
-  if (const auto failed = open_loaded(needs, console)) return failed;
-  return check_usable(needs, console);
+CliResult<void> Session::open(Needs needs, Console& console,
+                              std::vector<config::Override> overrides) {
+  POSTRIDER_TRY(load(needs, console, std::move(overrides)));
+  POSTRIDER_TRY(open_loaded(needs, console));
+  return check_usable(needs);
 }
 
-std::optional<ExitCode> Session::check_usable(Needs needs, Console& console) const {
-  if (const auto own = check_chosen_store(*this); !own) return console.fail("store", own.error());
-  if (needs != Needs::store) return std::nullopt;
+CliResult<void> Session::check_usable(Needs needs) const {
+  POSTRIDER_TRY(about("store", check_chosen_store(*this)));
+  if (needs != Needs::store) return {};
   auto tables = tables_of(*this);
-  if (const auto usable = check_tables(tables); !usable)
-    return console.fail("store", usable.error());
-  return std::nullopt;
+  return about("store", check_tables(tables));
 }
 
-std::optional<ExitCode> Session::open_store(const Session& all, const std::string& name,
-                                            Needs needs, Console& console) {
+CliResult<void> Session::open_store(const Session& all, const std::string& name, Needs needs,
+                                    Console& console) {
   use(config::load_store(with_needs(*all.loaded().for_each_store, needs), name), all.path());
-  if (const auto failed = print_problems(console)) return failed;
+  POSTRIDER_TRY(check_loaded());
   return open_loaded(needs, console);
 }
 
-std::optional<ExitCode> Session::open_loaded(Needs needs, Console& console) {
+CliResult<void> Session::open_loaded(Needs needs, Console& console) {
   if (has_many_stores()) {
-    console.complain("usage",
-                     "the configuration has many stores, and this command works on one. Choose it "
-                     "with --store NAME or POSTRIDER_STORE_NAME.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "the configuration has many stores, and this command works on one. Choose it "
+                   "with --store NAME or POSTRIDER_STORE_NAME.",
+                   "usage");
   }
   if (settings().store.empty()) {
     if (needs != Needs::store) print_warnings(console);  // A misspelt variable may be the cause.
-    console.complain(
-        "configuration",
+    return Failure(
+        ExitCode::config,
         path()
             ? *path() +
                   " does not specify a database. Add a line `store = \"URL\"`, set DATABASE_URL, "
                   "or use --store."
             : "there is no postrider.toml in this directory, and no database is specified. Run "
-              "`postrider init`, set DATABASE_URL, or use --config or --store.");
-    return ExitCode::config;
+              "`postrider init`, set DATABASE_URL, or use --config or --store.",
+        "configuration");
   }
   // A reload or a hosted relay has another session, which shares these with the first one.
   share_failures(shared_in_process<observe::ServiceFailures>(settings().store_name, [] {
     return std::make_shared<observe::ServiceFailures>(system_clock());
   }));
-  if (const auto opened = open_backend(pool_of_process(settings().store, settings().pool)); !opened)
-    return console.fail("store", opened.error());
-  if (const auto usable = check_backend(); !usable)
-    return console.fail("configuration", usable.error());
-  return std::nullopt;
+  POSTRIDER_TRY(about("store", open_backend(pool_of_process(settings().store, settings().pool))));
+  return about("configuration", check_backend());
+}
+
+CliResult<Session> open_session(const Invocation& call, Console& console) {
+  Session session(call.database);
+  POSTRIDER_TRY(session.open(Needs::store, console));
+  return session;
+}
+
+Failure failure_of(ExitCode code, const std::vector<config::Problem>& problems) {
+  std::vector<Failure::Complaint> complaints;
+  for (const auto& problem : problems)
+    complaints.push_back({problem.origin, problem.message});
+  return {code, std::move(complaints)};
 }
 
 std::string operator_name(const std::string& given) {

@@ -6,7 +6,7 @@
 
 namespace postrider::cli {
 
-ExitCode run_version(const Call<VersionOptions>& options, Console& console) {
+CommandResult run_version(const Call<VersionOptions>& options, Console& console) {
   const auto clients = registry::client_versions();
   if (options.flags.json) {
     nlohmann::ordered_json json;

@@ -22,9 +22,8 @@ Result<void> check_exposure(const config::AdminSettings& settings) {
         "TLS requires both admin.certificate_file and admin.key_file. Set both.");
   }
   if (settings.listen == "off") return {};
-  const auto address = address_of(settings);
-  if (!address) return address.error();
-  if (address->loopback || (!settings.tokens.empty() && !settings.key_file.empty())) return {};
+  const auto address = POSTRIDER_TRY(address_of(settings));
+  if (address.loopback || (!settings.tokens.empty() && !settings.key_file.empty())) return {};
   return admin::config_error(
       fmt::format("admin.listen = {} is reachable from the network, which needs TLS and tokens. "
                   "Set admin.certificate_file, admin.key_file and admin.tokens; for metrics and "
@@ -42,61 +41,52 @@ auto fixed_at_start(const config::Settings& settings) {
 }  // namespace
 
 Result<void> check_daemon_settings(const config::Settings& settings) {
-  for (const auto& listen : {settings.metrics.listen, settings.metrics.worker_listen}) {
-    if (auto usable = check_metrics_address(listen, settings); !usable) return usable;
-  }
-  if (const auto tokens = tokens_of(settings.admin); !tokens) return tokens.error();
+  for (const auto& listen : {settings.metrics.listen, settings.metrics.worker_listen})
+    POSTRIDER_TRY(check_metrics_address(listen, settings));
+  POSTRIDER_TRY(tokens_of(settings.admin));
   return check_exposure(settings.admin);
 }
 
 // The session is not the relay's: it never looks up the secrets of routes, so no answer can
 // hold one.
-std::optional<ExitCode> Daemon::read(Session& session, Console& console) const {
-  if (const auto failed = session.load(Needs::store_in_daemon, console, overrides_)) return failed;
-  if (session.has_many_stores()) return std::nullopt;
+CliResult<void> Daemon::read(Session& session, Console& console) const {
+  POSTRIDER_TRY(session.load(Needs::store_in_daemon, console, overrides_));
+  if (session.has_many_stores()) return {};
   return session.open_loaded(Needs::store_in_daemon, console);
 }
 
-std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
+CliResult<void> Daemon::start(Kind kind, Console& console) {
   Session session(database_);
-  if (const auto failed = read(session, console)) return failed;
+  POSTRIDER_TRY(read(session, console));
   const auto& settings = session.settings();
   monitor_ = std::make_unique<Monitor>(settings.metrics, settings.store_name);
   if (session.has_many_stores()) monitor_->expect_stores(kind == Kind::serve);
-  if (const auto done = configure(session); !done)
-    return console.fail("configuration", done.error());
+  POSTRIDER_TRY(about("configuration", configure(session)));
   if (kind == Kind::hosted_relay) monitor_->leave_systemd_to_host();
   if (!session.has_many_stores()) monitor_->sample(session, kind == Kind::serve);
-  if (const auto done = listen(kind, settings.admin); !done) {
-    return console.fail("admin.listen", done.error());
-  }
-  if (const auto done = monitor_->start(settings.metrics.listen, settings); !done) {
-    return console.fail("metrics.listen", done.error());
-  }
-  return std::nullopt;
+  POSTRIDER_TRY(about("admin.listen", listen(kind, settings.admin)));
+  return about("metrics.listen", monitor_->start(settings.metrics.listen, settings));
 }
 
-std::optional<ExitCode> Daemon::reload(Console& console) {
+CliResult<void> Daemon::reload(Console& console) {
   Session session(database_);
-  if (const auto failed = read(session, console)) return failed;
-  return reload(session, console);
+  POSTRIDER_TRY(read(session, console));
+  return reload(session);
 }
 
-std::optional<ExitCode> Daemon::reload(const Session& session, Console& console) {
+CliResult<void> Daemon::reload(const Session& session) {
   if (fixed_at_start(session.settings()) != fixed_at_start(site()->settings())) {
-    console.complain("configuration",
-                     "the store, [pool], [metrics], and the address and certificate of [admin] "
-                     "cannot be changed by a reload. Restart the process.");
-    return ExitCode::config;
+    return Failure(ExitCode::config,
+                   "the store, [pool], [metrics], and the address and certificate of [admin] "
+                   "cannot be changed by a reload. Restart the process.",
+                   "configuration");
   }
-  if (const auto done = configure(session); !done)
-    return console.fail("configuration", done.error());
-  return std::nullopt;
+  return about("configuration", configure(session));
 }
 
 Result<void> Daemon::configure(const Session& session) {
-  if (auto usable = check_daemon_settings(session.settings()); !usable) return usable;
-  if (auto hardened = harden_process(session); !hardened) return hardened;
+  POSTRIDER_TRY(check_daemon_settings(session.settings()));
+  POSTRIDER_TRY(harden_process(session));
   const auto& settings = session.settings().admin;
   admin::AccessControl access(settings.hosts, tokens_of(settings).value());
   monitor_->control_access(access);
@@ -134,10 +124,10 @@ std::string Daemon::metrics_url() const {
 }
 
 bool Daemon::logged_reload(observe::Log& log,
-                           const std::function<std::optional<ExitCode>(Console&)>& attempt) {
+                           const std::function<CliResult<void>(Console&)>& attempt) {
   Transcript transcript;
   Console console(transcript);
-  const bool refused = attempt(console).has_value();
+  const bool refused = console.report(attempt(console)) != ExitCode::ok;
   monitor_->set_reload_refused(refused);
   if (refused) {
     log.write(Severity::error, "reload_refused", {{"detail", transcript.complaints}});

@@ -24,16 +24,14 @@ class Daemon {
   Daemon(const DatabaseOptions& database, std::vector<config::Override> overrides)
       : database_(database), overrides_(std::move(overrides)) {}
 
-  /// Both read the configuration. On failure they say why and return the exit code; a failed
-  /// reload changes nothing.
-  [[nodiscard]] std::optional<ExitCode> start(Kind kind, Console& console);
-  [[nodiscard]] std::optional<ExitCode> reload(Console& console);
+  /// Both read the configuration. A failed reload changes nothing.
+  [[nodiscard]] CliResult<void> start(Kind kind, Console& console);
+  [[nodiscard]] CliResult<void> reload(Console& console);
   /// The two halves of `reload`.
-  [[nodiscard]] std::optional<ExitCode> read(Session& session, Console& console) const;
-  [[nodiscard]] std::optional<ExitCode> reload(const Session& session, Console& console);
+  [[nodiscard]] CliResult<void> read(Session& session, Console& console) const;
+  [[nodiscard]] CliResult<void> reload(const Session& session);
   /// Calls `attempt`, and tells the log and the dashboard how it went. True when it succeeded.
-  bool logged_reload(observe::Log& log,
-                     const std::function<std::optional<ExitCode>(Console&)>& attempt);
+  bool logged_reload(observe::Log& log, const std::function<CliResult<void>(Console&)>& attempt);
 
   [[nodiscard]] Monitor& monitor() { return *monitor_; }
   [[nodiscard]] std::shared_ptr<AdminSite> site() const;

@@ -44,11 +44,12 @@ class MonitoredStores final : public runtime::StoreHost {
     Console console(said);
     if (monitor_.samples_stores()) {
       Session session(all.options());
-      if (session.open_store(all, run.name, Needs::store_in_daemon, console))
-        return said.complaints;
+      const auto opened = session.open_store(all, run.name, Needs::store_in_daemon, console);
+      if (console.report(opened) != ExitCode::ok) return said.complaints;
       if (const auto sampled = sample(run.name, session); !sampled) return sampled.error().message;
     }
-    work_({all, *monitor_.add_store(run.name), run.log, run.identities, run.stop}, console);
+    console.report(
+        work_({all, *monitor_.add_store(run.name), run.log, run.identities, run.stop}, console));
     return said.complaints;
   }
 
@@ -81,12 +82,13 @@ class MonitoredStores final : public runtime::StoreHost {
   Configuration latest_;
 };
 
-void maintain_pool_of_store(const StoreRun& run, Console& console) {
+CliResult<void> maintain_pool_of_store(const StoreRun& run, Console& /*console*/) {
   service::Runner runner(system_clock());
   const auto started = runner.start(runtime::pool_service(*run.monitor.session(), run.log));
-  if (!started) return console.complain("serve", started.error().message);
+  if (!started) return Failure(ExitCode::unavailable, started.error().message, "serve");
   run.monitor.set_failure({});
   runtime::wait_for_stop(run.stop);
+  return {};
 }
 
 }  // namespace

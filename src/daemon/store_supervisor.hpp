@@ -21,9 +21,9 @@ struct StoreRun {
   std::stop_token stop;
 };
 
-/// Works until `run.stop`, or complains to the console and returns. Once it works, it clears the
+/// Works until `run.stop`, or returns a failure that has a subject. Once it works, it clears the
 /// monitor's failure. Thread safety: it is called for many stores at once.
-using StoreLoop = std::function<void(const StoreRun& run, Console& console)>;
+using StoreLoop = std::function<CliResult<void>(const StoreRun& run, Console& console)>;
 
 /// Wake the result after a reload of `daemon`, which it borrows.
 /// Requires: the daemon has started, with many stores.

@@ -52,61 +52,54 @@ Result<std::string> audit_seal(const Session& session, std::int64_t below) {
   std::int64_t bound = 0;
   std::string hash(64, '0');
   while (true) {
-    const auto records = operations->audit_records(below, page, session.deadline());
-    if (!records) return records.error();
-    if (records->empty()) return fmt::format("{}:{}", bound, hash);
-    if (bound == 0) bound = records->front().id + 1;
-    for (const auto& record : *records)
+    const auto records = POSTRIDER_TRY(operations->audit_records(below, page, session.deadline()));
+    if (records.empty()) return fmt::format("{}:{}", bound, hash);
+    if (bound == 0) bound = records.front().id + 1;
+    for (const auto& record : records)
       hash = chained_hash(hash, record);
-    below = records->back().id;
+    below = records.back().id;
   }
 }
 
-ExitCode print_seal(const Session& session, Console& console) {
-  const auto seal = audit_seal(session, std::numeric_limits<std::int64_t>::max());
-  if (!seal) return console.fail("audit", seal.error());
-  console.print(*seal + "\n");
+CommandResult print_seal(const Session& session, Console& console) {
+  const auto seal = POSTRIDER_TRY(audit_seal(session, std::numeric_limits<std::int64_t>::max()));
+  console.print(seal + "\n");
   return ExitCode::ok;
 }
 
-ExitCode verify_seal(const std::string& given, const Session& session, Console& console) {
+CommandResult verify_seal(const std::string& given, const Session& session, Console& console) {
   std::int64_t bound = 0;
   const auto [end, fault] = std::from_chars(given.data(), given.data() + given.size(), bound);
   if (fault != std::errc() || *end != ':') {
-    console.complain("audit",
-                     "this is not a valid seal. Pass the output of `postrider audit --seal`.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "this is not a valid seal. Pass the output of `postrider audit --seal`.");
   }
-  const auto seal = audit_seal(session, bound);
-  if (!seal) return console.fail("audit", seal.error());
-  console.print(*seal == given ? "The sealed records are unchanged.\n"
-                               : "Sealed records were changed, added or removed.\n");
-  return *seal == given ? ExitCode::ok : ExitCode::exceeded;
+  const auto seal = POSTRIDER_TRY(audit_seal(session, bound));
+  console.print(seal == given ? "The sealed records are unchanged.\n"
+                              : "Sealed records were changed, added or removed.\n");
+  return seal == given ? ExitCode::ok : ExitCode::exceeded;
 }
 
 }  // namespace
 
-ExitCode run_audit(const Call<AuditOptions>& options, Console& console) {
+CommandResult run_audit(const Call<AuditOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   if (chosen.seal) return print_seal(session, console);
   if (chosen.verify) return verify_seal(*chosen.verify, session, console);
   auto tables = tables_of(session);
-  const auto window = time_window_of(chosen.since, chosen.until, tables);
-  if (!window) return console.fail("audit", window.error());
+  const auto window = POSTRIDER_TRY(time_window_of(chosen.since, chosen.until, tables));
   const auto operations = session.backend().operations();
-  const auto page = numbered_page<AuditRecord>(
+  const auto page = POSTRIDER_TRY(numbered_page<AuditRecord>(
       chosen.after.value_or(std::numeric_limits<std::int64_t>::max()),
-      static_cast<std::size_t>(chosen.limit), !window->is_open(),
-      [&](const AuditRecord& record) { return window->contains(record.at); },
+      static_cast<std::size_t>(chosen.limit), !window.is_open(),
+      [&](const AuditRecord& record) { return window.contains(record.at); },
       [&](std::int64_t below, std::size_t limit) {
         return operations->audit_records(below, limit, session.deadline());
-      });
-  if (!page) return console.fail("audit", page.error());
-  console.print(chosen.json ? audit_json(page->rows, page->next) : audit_text(page->rows, console));
-  if (page->next && !chosen.json)
-    console.note(fmt::format("For the next page, use --after {}.\n", *page->next));
+      }));
+  console.print(chosen.json ? audit_json(page.rows, page.next) : audit_text(page.rows, console));
+  if (page.next && !chosen.json)
+    console.note(fmt::format("For the next page, use --after {}.\n", *page.next));
   return ExitCode::ok;
 }
 

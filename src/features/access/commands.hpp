@@ -29,8 +29,8 @@ struct TokenOptions {
   bool json = false;
 };
 
-ExitCode run_token(const Call<TokenOptions>& options, Console& console);
-ExitCode run_audit(const Call<AuditOptions>& options, Console& console);
+CommandResult run_token(const Call<TokenOptions>& options, Console& console);
+CommandResult run_audit(const Call<AuditOptions>& options, Console& console);
 
 [[nodiscard]] Feature access_feature();
 

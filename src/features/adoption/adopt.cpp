@@ -41,15 +41,14 @@ bool has_debezium_route(const config::Settings& settings) {
 Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& options,
                                                       const Session& session) {
   auto tables = tables_of(session);
-  const auto window = time_window_of(options.since, "", tables);
-  if (!window) return window.error();
+  const auto window = POSTRIDER_TRY(time_window_of(options.since, "", tables));
   std::optional<bool> with_rows;
   if (options.with_rows || options.without_rows) with_rows = options.with_rows;
   return adoption::AdoptionRequest{.table = options.adopt.value_or(""),
                                    .mapping = fmt::format("{}", fmt::join(options.map, ",")),
                                    .with_rows = with_rows,
                                    .delete_rows = options.delete_rows,
-                                   .since = window->since,
+                                   .since = window.since,
                                    .renamed_from = options.renamed_from,
                                    .has_debezium_route = has_debezium_route(session.settings())};
 }
@@ -71,67 +70,60 @@ Result<void> change_adoption(const Session& session, Console& console,
                                     }});
 }
 
-/// Returns whether to go on in spite of the concerns.
-bool accepts_concerns(const AdoptOptions& options, const std::vector<std::string>& concerns,
-                      Console& console) {
+/// Fails unless the operator goes on in spite of the concerns.
+CliResult<void> accept_concerns(const AdoptOptions& options,
+                                const std::vector<std::string>& concerns, Console& console) {
   for (const auto& concern : concerns)
     console.note(fmt::format("postrider: warning: {}\n", harmless(concern)));
-  if (concerns.empty() || options.yes || options.print) return true;
-  if (!options.dry_run && console.confirm("Adopt the table anyway?").value_or(false)) return true;
-  console.complain("migrate", fmt::format("{} Follow the advice above, or add --yes to accept it.",
-                                          options.dry_run ? "this adoption would be refused."
-                                                          : "nothing was changed."));
-  return false;
+  if (concerns.empty() || options.yes || options.print) return {};
+  if (!options.dry_run && console.confirm("Adopt the table anyway?").value_or(false)) return {};
+  return Failure(
+      ExitCode::data,
+      fmt::format("{} Follow the advice above, or add --yes to accept it.",
+                  options.dry_run ? "this adoption would be refused." : "nothing was changed."));
 }
 
 }  // namespace
 
-ExitCode adopt_table(const AdoptOptions& options, const Session& session,
-                     const std::function<ExitCode()>& migrate_up, Console& console) {
+CommandResult adopt_table(const AdoptOptions& options, const Session& session,
+                          const std::function<CommandResult()>& migrate_up, Console& console) {
   const auto& names = session.settings().names;
-  const auto request = adoption_request_of(options, session);
-  if (!request) return console.fail("migrate", request.error());
+  const auto request = POSTRIDER_TRY(adoption_request_of(options, session));
   const auto reader = session.backend().table_reader();
   adoption::ReadingSession reading(*reader, adoption_deadline());
-  const auto plan = adoption::plan_adoption(reading, names, *request);
-  if (!plan) return console.fail("migrate", plan.error());
-  const auto preview = adoption::preview_adoption(reading, *request, *plan);
-  if (!preview) return console.fail("migrate", preview.error());
+  const auto plan = POSTRIDER_TRY(adoption::plan_adoption(reading, names, request));
+  const auto preview = POSTRIDER_TRY(adoption::preview_adoption(reading, request, plan));
 
-  if (!options.print) console.print(adoption_preview_text(*plan, *preview));
-  if (!accepts_concerns(options, preview->concerns, console)) return ExitCode::data;
+  if (!options.print) console.print(adoption_preview_text(plan, preview));
+  POSTRIDER_TRY(accept_concerns(options, preview.concerns, console));
   if (options.print) {
-    auto statements = plan->statements;
-    statements.insert(statements.end(), plan->bookkeeping.begin(), plan->bookkeeping.end());
+    auto statements = plan.statements;
+    statements.insert(statements.end(), plan.bookkeeping.begin(), plan.bookkeeping.end());
     console.print(adoption_script(reading.dialect(), statements));
     return ExitCode::ok;
   }
   if (options.dry_run) {
-    console.print("Nothing was changed.\n" + adoption_index_text(*preview));
+    console.print("Nothing was changed.\n" + adoption_index_text(preview));
     return ExitCode::ok;
   }
-  if (const auto code = migrate_up(); code != ExitCode::ok) return code;
-  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
-    const auto current = adoption::plan_adoption(open, names, *request);
-    if (!current) return current.error();
-    return adoption::apply_adoption(open, *current, adoption_operator(options));
-  });
-  if (!done) return console.fail("migrate", done.error());
-  console.print(adoption_result_text(*plan) + adoption_index_text(*preview));
+  POSTRIDER_TRY(migrate_up());
+  POSTRIDER_TRY(change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+    const auto current = POSTRIDER_TRY(adoption::plan_adoption(open, names, request));
+    return adoption::apply_adoption(open, current, adoption_operator(options));
+  }));
+  console.print(adoption_result_text(plan) + adoption_index_text(preview));
   return ExitCode::ok;
 }
 
-ExitCode release_table(const AdoptOptions& options, const Session& session, Console& console) {
+CommandResult release_table(const AdoptOptions& options, const Session& session, Console& console) {
   const auto table = options.release.value_or("");
   const auto& names = session.settings().names;
-  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
-    const auto plan = adoption::plan_release(open, names, table);
-    if (!plan) return plan.error();
-    if (!options.print) return adoption::apply_release(open, *plan, adoption_operator(options));
-    console.print(adoption_script(open.dialect(), plan->statements));
+  POSTRIDER_TRY(change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+    const auto plan = POSTRIDER_TRY(adoption::plan_release(open, names, table));
+    if (!options.print) return adoption::apply_release(open, plan, adoption_operator(options));
+    console.print(adoption_script(open.dialect(), plan.statements));
     return {};
-  });
-  if (!done) return console.fail("migrate", done.error());
+  }));
   if (!options.print) {
     console.print(
         fmt::format("{} was released. Its rows no longer become events.\n", harmless(table)));
@@ -139,23 +131,19 @@ ExitCode release_table(const AdoptOptions& options, const Session& session, Cons
   return ExitCode::ok;
 }
 
-std::optional<ExitCode> check_nothing_adopted(const Session& session, Console& console) {
+Result<void> check_nothing_adopted(const Session& session) {
   const auto reader = session.backend().table_reader();
   adoption::ReadingSession reading(*reader, session.deadline());
-  const auto records = adoption::list_adoptions(reading);
-  if (!records) return console.fail("migrate", records.error());
-  const auto triggers = adoption::list_forwarding_triggers(reading);
-  if (!triggers) return console.fail("migrate", triggers.error());
-  for (const auto& record : *records) {
-    const auto* trigger = adoption::trigger_on(*triggers, record.table);
+  const auto records = POSTRIDER_TRY(adoption::list_adoptions(reading));
+  const auto triggers = POSTRIDER_TRY(adoption::list_forwarding_triggers(reading));
+  for (const auto& record : records) {
+    const auto* trigger = adoption::trigger_on(triggers, record.table);
     if (trigger != nullptr && trigger->needs_no_record()) continue;
-    return console.fail(
-        "migrate", adoption::adoption_refused(
-                       fmt::format("{0} is adopted. Run `postrider migrate --release {0}` first.",
-                                   record.table),
-                       ErrorCode::conflict));
+    return adoption::adoption_refused(
+        fmt::format("{0} is adopted. Run `postrider migrate --release {0}` first.", record.table),
+        ErrorCode::conflict);
   }
-  return std::nullopt;
+  return {};
 }
 
 }  // namespace postrider::cli

@@ -28,16 +28,16 @@ struct AdoptOptions {
 };
 
 /// `migrate --adopt`. It calls `migrate_up` once the table is known to fit.
-[[nodiscard]] ExitCode adopt_table(const AdoptOptions& options, const Session& session,
-                                   const std::function<ExitCode()>& migrate_up, Console& console);
+[[nodiscard]] CommandResult adopt_table(const AdoptOptions& options, const Session& session,
+                                        const std::function<CommandResult()>& migrate_up,
+                                        Console& console);
 
 /// `migrate --release`.
-[[nodiscard]] ExitCode release_table(const AdoptOptions& options, const Session& session,
-                                     Console& console);
+[[nodiscard]] CommandResult release_table(const AdoptOptions& options, const Session& session,
+                                          Console& console);
 
 /// Refuses a rollback that would forget adopted tables, whose rows would then not be sent, or whose
 /// triggers would fail.
-[[nodiscard]] std::optional<ExitCode> check_nothing_adopted(const Session& session,
-                                                            Console& console);
+[[nodiscard]] Result<void> check_nothing_adopted(const Session& session);
 
 }  // namespace postrider::cli

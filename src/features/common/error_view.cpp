@@ -44,9 +44,10 @@ void print_errors(const std::string& id, const std::vector<ShownError>& errors, 
   console.print(json ? printed({{"id", id}, {"errors", rows}}) : text);
 }
 
-ExitCode audit_error_view(const std::string& object, const Invocation& call, Console& console) {
-  return call.api_caller.empty() ? ExitCode::ok
-                                 : record_api_call("error_view", object, call, console);
+CliResult<void> audit_error_view(const std::string& object, const Invocation& call,
+                                 Console& console) {
+  if (call.api_caller.empty()) return {};
+  return record_api_call("error_view", object, call, console);
 }
 
 }  // namespace postrider::cli

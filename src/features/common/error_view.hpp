@@ -26,7 +26,7 @@ void print_errors(const std::string& id, const std::vector<ShownError>& errors, 
 
 /// Records in the audit log that a client of the API reads the errors of `object`. It does nothing
 /// on the command line, whose user can read the tables anyway.
-[[nodiscard]] ExitCode audit_error_view(const std::string& object, const Invocation& call,
-                                        Console& console);
+[[nodiscard]] CliResult<void> audit_error_view(const std::string& object, const Invocation& call,
+                                               Console& console);
 
 }  // namespace postrider::cli

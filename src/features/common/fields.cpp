@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/base64.hpp"
+#include "base/utf8.hpp"
 
 namespace postrider::cli {
 
@@ -27,6 +29,11 @@ Fields& Fields::add_or_null(std::string_view name, const std::string& text) {
   return add(name, text).null_if(text.empty());
 }
 
+Fields& Fields::add_payload(const std::string& bytes) {
+  return first_invalid_utf8(bytes) ? add("payload_base64", encode_base64(bytes))
+                                   : add("payload", bytes);
+}
+
 Fields& Fields::add_column(std::string_view name, const std::string& text) {
   add(name, text).fields_.back().value.reset();
   return not_in_details();
@@ -45,6 +52,11 @@ Fields& Fields::shown_as(std::string text) {
 
 Fields& Fields::styled(Style style) {
   fields_.back().cell.style = style;
+  return *this;
+}
+
+Fields& Fields::right_aligned() {
+  fields_.back().is_number = true;
   return *this;
 }
 
@@ -83,6 +95,15 @@ std::string Fields::details(const Console& console) const {
       table.add({{field.label}, {field.detail.value_or(field.cell.text), field.cell.style}});
   }
   return table.text(console);
+}
+
+std::string Fields::details(Columns names, const Console& console) const {
+  Fields chosen;
+  for (const auto name : names) {
+    const auto found = std::ranges::find(fields_, name, &Field::name);
+    if (found != fields_.end()) chosen.fields_.push_back(*found);
+  }
+  return chosen.details(console);
 }
 
 std::string Fields::table(const std::vector<Fields>& rows, Columns columns,

@@ -52,6 +52,8 @@ class Fields {
   }
   /// An empty string becomes null.
   Fields& add_or_null(std::string_view name, const std::string& text);
+  /// Adds the field "payload", or "payload_base64" if the bytes are not valid UTF-8.
+  Fields& add_payload(const std::string& bytes);
   /// Adds a column that only lists can show.
   Fields& add_column(std::string_view name, const std::string& text);
 
@@ -59,12 +61,15 @@ class Fields {
   Fields& null_if(bool condition);
   Fields& shown_as(std::string text);  ///< in the details and in lists
   Fields& styled(Style style);
+  Fields& right_aligned();                   ///< in lists, as numbers are
   Fields& labelled(std::string_view label);  ///< in the details
   Fields& detailed_as(std::string text);
   Fields& not_in_details();
 
   [[nodiscard]] Json json() const;
   [[nodiscard]] std::string details(const Console& console) const;
+  /// Returns the details of those of the named fields that exist, in this order.
+  [[nodiscard]] std::string details(Columns names, const Console& console) const;
   [[nodiscard]] static std::string table(const std::vector<Fields>& rows, Columns columns,
                                          const Console& console);
 

@@ -20,9 +20,9 @@ struct ConfigOptions {
   bool json = false;
 };
 
-ExitCode run_init(const Call<InitOptions>& options, Console& console);
-ExitCode run_config_show(const Call<ConfigOptions>& options, Console& console);
-ExitCode run_config_check(const Call<ConfigOptions>& options, Console& console);
+CommandResult run_init(const Call<InitOptions>& options, Console& console);
+CommandResult run_config_show(const Call<ConfigOptions>& options, Console& console);
+CommandResult run_config_check(const Call<ConfigOptions>& options, Console& console);
 
 [[nodiscard]] Feature config_feature();
 

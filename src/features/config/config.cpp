@@ -9,6 +9,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "daemon/daemon.hpp"
+#include "features/common/fields.hpp"
 #include "features/config/commands.hpp"
 #include "features/config/config_findings.hpp"
 #include "runtime/routes/stored_routes.hpp"
@@ -16,8 +17,6 @@
 
 namespace postrider::cli {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 struct ShownValue {
   std::string key;
@@ -98,19 +97,12 @@ std::string current_name(const ShownValue& value) {
   return value.key.substr(0, value.key.size() - key.name.size()) + key.alias;
 }
 
-std::string values_text(const std::vector<ShownValue>& values, const Console& console) {
-  Table table({{"key"}, {"value"}, {"origin"}});
-  for (const auto& value : values)
-    table.add({{current_name(value)}, {value.value.empty() ? "-" : value.value}, {value.origin}});
-  return table.text(console);
-}
-
-std::string values_json(const std::vector<ShownValue>& values) {
-  auto json = Json::array();
-  for (const auto& value : values) {
-    json.push_back({{"key", value.key}, {"value", value.value}, {"origin", value.origin}});
-  }
-  return printed(json);
+Fields value_fields(const ShownValue& value) {
+  Fields fields;
+  fields.add("key", value.key).shown_as(current_name(value));
+  fields.add("value", value.value).shown_as(value.value.empty() ? "-" : value.value);
+  fields.add("origin", value.origin);
+  return fields;
 }
 
 std::vector<Finding> diagnose_store(const Session& session) {
@@ -137,7 +129,7 @@ bool has_subscribers(const Session& session) {
   return stored && stored->contains(subscribers_owner);
 }
 
-ExitCode check_configuration(bool json, const Session& session, Console& console) {
+CommandResult check_configuration(bool json, const Session& session, Console& console) {
   auto findings = diagnose_store(session);
   if (const auto usable = check_daemon_settings(session.settings()); !usable) {
     findings.push_back({"admin_unusable", FindingSeverity::error, "admin", usable.error().message,
@@ -163,17 +155,19 @@ ExitCode check_configuration(bool json, const Session& session, Console& console
 
 }  // namespace
 
-ExitCode run_config_show(const Call<ConfigOptions>& options, Console& console) {
+CommandResult run_config_show(const Call<ConfigOptions>& options, Console& console) {
   Session session(options.database);
-  if (const auto failed = session.load(Needs::store, console)) return *failed;
+  POSTRIDER_TRY(session.load(Needs::store, console));
   const auto values = shown_values(session.loaded());
-  console.print(options.flags.json ? values_json(values) : values_text(values, console));
+  console.print(options.flags.json
+                    ? printed(rows_json(values, value_fields))
+                    : rows_table(values, value_fields, {"key", "value", "origin"}, console));
   return ExitCode::ok;
 }
 
-ExitCode run_config_check(const Call<ConfigOptions>& options, Console& console) {
+CommandResult run_config_check(const Call<ConfigOptions>& options, Console& console) {
   Session session(options.database);
-  if (const auto failed = session.load(Needs::store_and_routes, console)) return *failed;
+  POSTRIDER_TRY(session.load(Needs::store_and_routes, console));
   const auto check = std::bind_front(check_configuration, options.flags.json);
   if (!session.has_many_stores()) return check(session, console);
   return for_every_store(options.database, {Needs::store_and_routes, options.flags.json}, console,

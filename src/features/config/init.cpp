@@ -127,8 +127,8 @@ void warn_of_taken_name(const std::string& path, Console& console) {
   Transcript unheard;
   Console quiet(unheard);
   Session session(database);
-  if (session.load(Needs::store_and_routes, quiet)) return;
-  if (session.open_loaded(Needs::store_and_routes, quiet)) return;
+  if (!session.load(Needs::store_and_routes, quiet)) return;
+  if (!session.open_loaded(Needs::store_and_routes, quiet)) return;
   const auto registry = runtime::registry_store_of(session, program_relays)
                             ->read(Deadline::after(std::chrono::seconds(2)));
   const auto own = runtime::own_routes(session, program_relays, true).at(0);
@@ -142,24 +142,18 @@ void warn_of_taken_name(const std::string& path, Console& console) {
 
 }  // namespace
 
-ExitCode run_init(const Call<InitOptions>& options, Console& console) {
+CommandResult run_init(const Call<InitOptions>& options, Console& console) {
   const auto& init = options.flags;
   const auto path = options.database.config.empty() ? "postrider.toml" : options.database.config;
-  if (const auto fault = fault_of(init); !fault.empty()) {
-    console.complain("init", fault);
-    return ExitCode::usage;
-  }
+  if (const auto fault = fault_of(init); !fault.empty()) return Failure(ExitCode::usage, fault);
   const auto content =
       fmt::format(file_text, fmt::arg("store", in_quotes(init.store)),
                   fmt::arg("to", in_quotes(init.to)), fmt::arg("batch", relay_lines(init.store)));
   if (!write_file(path, content, init.force)) {
-    if (errno == EEXIST) {
-      console.complain("init", path + " already exists. Use --force to overwrite it.");
-    } else {
-      console.complain("init", fmt::format("{} cannot be written: {}. Check the directory.", path,
-                                           std::generic_category().message(errno)));
-    }
-    return ExitCode::io;
+    if (errno == EEXIST)
+      return Failure(ExitCode::io, path + " already exists. Use --force to overwrite it.");
+    return Failure(ExitCode::io, fmt::format("{} cannot be written: {}. Check the directory.", path,
+                                             std::generic_category().message(errno)));
   }
   console.print(fmt::format("Wrote {}. Next: postrider migrate\n", path));
   warn_of_unused_database_url(init, console);

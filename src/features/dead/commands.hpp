@@ -34,10 +34,10 @@ struct DeadOptions {
   std::string operator_name;
 };
 
-ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console);
-ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console);
-ExitCode run_dead_retry(const Call<DeadOptions>& options, Console& console);
-ExitCode run_dead_discard(const Call<DeadOptions>& options, Console& console);
+CommandResult run_dead_list(const Call<DeadOptions>& options, Console& console);
+CommandResult run_dead_show(const Call<DeadOptions>& options, Console& console);
+CommandResult run_dead_retry(const Call<DeadOptions>& options, Console& console);
+CommandResult run_dead_discard(const Call<DeadOptions>& options, Console& console);
 
 [[nodiscard]] Feature dead_feature();
 

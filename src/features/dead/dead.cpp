@@ -31,11 +31,8 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   for (const auto& text : options.ids) {
     const auto id = Uuid::parse(text);
     if (!id) {
-      return Error{
-          ErrorCode::invalid_argument, Disposition::reject,
-          fmt::format("'{}' is not a valid delivery id. `postrider dead list` shows the ids.",
-                      harmless(text)),
-          "cli", ""};
+      return bad_input(fmt::format(
+          "'{}' is not a valid delivery id. `postrider dead list` shows the ids.", harmless(text)));
     }
     filter.ids.emplace_back(*id);
   }
@@ -48,9 +45,8 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   const auto colon = options.after.find(':');
   const auto seq = config::parse_integer(options.after.substr(0, colon));
   if (!seq || colon == std::string::npos) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 "--after needs the cursor that the previous page printed, such as 1042:orders.",
-                 "cli", ""};
+    return bad_input(
+        "--after needs the cursor that the previous page printed, such as 1042:orders.");
   }
   filter.after = DeadPlace{Seq(*seq), options.after.substr(colon + 1)};
   return filter;
@@ -84,14 +80,13 @@ Result<std::vector<DeadLetter>> letters_in_window(Operations& operations, DeadFi
   if (window.is_open()) filter.limit = std::min(filter.limit, wanted);
   std::vector<DeadLetter> found;
   while (true) {
-    const auto letters = operations.dead_letters(filter, session.deadline());
-    if (!letters) return letters.error();
-    for (const auto& letter : *letters) {
+    const auto letters = POSTRIDER_TRY(operations.dead_letters(filter, session.deadline()));
+    for (const auto& letter : letters) {
       if (window.contains(listed_time(letter.delivery))) found.push_back(letter);
       if (found.size() == wanted) return found;
     }
-    if (letters->size() < filter.limit) return found;
-    filter.after = DeadPlace{letters->back().delivery.event_seq, letters->back().delivery.route};
+    if (letters.size() < filter.limit) return found;
+    filter.after = DeadPlace{letters.back().delivery.event_seq, letters.back().delivery.route};
   }
 }
 
@@ -163,9 +158,8 @@ constexpr std::size_t shown_rows = 20;
 
 /// What tells `dead retry` from `dead discard`.
 struct DeadLetterChange {
-  std::string command;  // "dead retry"
-  std::string verb;     // "retry"
-  std::string done;     // "given a new life"
+  std::string verb;  // "retry"
+  std::string done;  // "given a new life"
   Result<std::vector<DeliveryId>> (Operations::*apply)(const DeadFilter&, const Operator&,
                                                        std::optional<Timestamp>, Deadline);
 };
@@ -215,10 +209,9 @@ class LettersChange final : public BulkChange {
         console_(console),
         operations_(session.backend().operations()) {}
 
-  ExitCode run() {
+  CommandResult run() {
     return run_bulk_change(
-        *this, {change_.command, !options_.yes && !is_confirmed_, options_.dry_run, options_.json},
-        console_);
+        *this, {!options_.yes && !is_confirmed_, options_.dry_run, options_.json}, console_);
   }
 
   /// For a run in one of many stores, whose caller warns right before its question.
@@ -228,7 +221,7 @@ class LettersChange final : public BulkChange {
   }
 
   /// Changes what an earlier dry run has found.
-  ExitCode run_confirmed(FoundLetters found) {
+  CommandResult run_confirmed(FoundLetters found) {
     found_ = std::move(found);
     is_confirmed_ = true;
     return run();
@@ -371,7 +364,7 @@ class LettersChange final : public BulkChange {
     return page.ids.size();
   }
 
-  ExitCode report(BulkEnd end) override {
+  CliResult<void> report(BulkEnd end) override {
     const auto done = fmt::format("{} {}", change_.done, counted_letters(changed_));
     if (end == BulkEnd::no_match) {
       print("No dead letters match.\n");
@@ -384,7 +377,7 @@ class LettersChange final : public BulkChange {
     } else if (changed_ > 0) {
       print(done + " before the failure. Run the same command again to continue.\n");
     }
-    return ExitCode::ok;
+    return {};
   }
 
   const DeadLetterChange& change_;
@@ -404,8 +397,8 @@ class LettersChange final : public BulkChange {
 };
 
 /// Shows the matches of all stores, and asks once.
-ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOptions& options,
-                                const DeadFilter& filter, Session& all, Console& console) {
+CommandResult confirm_for_all_stores(const DeadLetterChange& change, const DeadOptions& options,
+                                     const DeadFilter& filter, Session& all, Console& console) {
   Mutex mutex;
   std::map<std::string, FoundLetters> by_store;
   const auto found_in = [&](const Session& session) -> FoundLetters& {
@@ -414,15 +407,16 @@ ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOption
   };
   auto dry_run = options;
   dry_run.dry_run = true;
-  const auto find = [&](const Session& session, Console& own) {
+  const auto find = [&](const Session& session, Console& own) -> CommandResult {
     LettersChange letters(change, dry_run, filter, session, own);
-    const auto code = letters.without_warning().run();
-    if (code == ExitCode::ok) found_in(session) = letters.found();
+    const auto code = POSTRIDER_TRY(letters.without_warning().run());
+    found_in(session) = letters.found();
     return code;
   };
   std::string matches;
   auto held = console.printing_to(matches);
-  const auto searched = for_every_store(all, {.json = options.json}, held, if_usable(find));
+  const auto searched =
+      POSTRIDER_TRY(for_every_store(all, {.json = options.json}, held, if_usable(find)));
   std::size_t count = 0;
   for (const auto& [store, found] : by_store)
     count += found.count;
@@ -433,68 +427,65 @@ ExitCode confirm_for_all_stores(const DeadLetterChange& change, const DeadOption
       console.note(fmt::format("{}: {}", store, warning));
   }
   const auto question = fmt::format("{} {} in these stores?", change.verb, counted_letters(count));
-  if (const auto stopped = ask_to_go_on(change.command, question, console)) return *stopped;
+  const bool agreed = POSTRIDER_TRY(ask_to_go_on(question, console));
+  if (!agreed) return ExitCode::ok;
   const auto apply = [&](const Session& session, Console& own) {
     return LettersChange(change, options, filter, session, own)
         .without_warning()
         .run_confirmed(std::move(found_in(session)));
   };
-  return std::max(searched,
-                  for_every_store(all, {.json = options.json}, console, if_usable(apply)));
+  const auto applied =
+      POSTRIDER_TRY(for_every_store(all, {.json = options.json}, console, if_usable(apply)));
+  return std::max(searched, applied);
 }
 
-ExitCode run_change(const DeadLetterChange& change, const Call<DeadOptions>& options,
-                    Console& console) {
+CommandResult run_change(const DeadLetterChange& change, const Call<DeadOptions>& options,
+                         Console& console) {
   const auto& dead = options.flags;
   if (!selects(dead) && !dead.all) {
-    console.complain(change.command,
-                     "no dead letters are selected. Specify ids, a filter or --all.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "no dead letters are selected. Specify ids, a filter or --all.");
   }
-  const auto filter = filter_of(dead);
-  if (!filter) return console.fail(change.command, filter.error());
+  const auto filter = POSTRIDER_TRY(filter_of(dead));
   Session all(options.database);
-  if (const auto failed = all.load(Needs::store, console)) return *failed;
+  POSTRIDER_TRY(all.load(Needs::store, console));
   // One slip must not discard the dead letters of all stores.
   if (all.has_many_stores() && change.apply == &Operations::dead_discard)
-    return all.open_loaded(Needs::store, console).value();
+    return all.open_loaded(Needs::store, console).error();
   if (all.has_many_stores() && !dead.yes && !dead.dry_run)
-    return confirm_for_all_stores(change, dead, *filter, all, console);
+    return confirm_for_all_stores(change, dead, filter, all, console);
   const auto run = [&](const Session& session, Console& own) {
-    return LettersChange(change, dead, *filter, session, own).run();
+    return LettersChange(change, dead, filter, session, own).run();
   };
   return for_every_store(all, {.json = dead.json}, console, if_usable(run));
 }
 
-ExitCode list_letters(const Call<DeadOptions>& options, const DeadFilter& filter,
-                      const Session& session, Console& console) {
+CommandResult list_letters(const Call<DeadOptions>& options, const DeadFilter& filter,
+                           const Session& session, Console& console) {
   auto tables = tables_of(session);
-  const auto window = time_window_of(options.flags.since, options.flags.until, tables);
-  if (!window) return console.fail("dead list", window.error());
-  const auto route = route_filter_of(session, filter.route);
-  if (!route) return console.fail("dead list", route.error());
+  const auto window =
+      POSTRIDER_TRY(time_window_of(options.flags.since, options.flags.until, tables));
   auto one_more = filter;
-  one_more.route = *route;
+  one_more.route = POSTRIDER_TRY(route_filter_of(session, filter.route));
   ++one_more.limit;
-  auto letters = letters_in_window(*session.backend().operations(), one_more, *window, session);
-  if (!letters) return console.fail("dead list", letters.error());
+  auto letters =
+      POSTRIDER_TRY(letters_in_window(*session.backend().operations(), one_more, window, session));
   std::string next;
-  if (letters->size() > filter.limit) {
-    letters->pop_back();
-    const auto& last = letters->back().delivery;
+  if (letters.size() > filter.limit) {
+    letters.pop_back();
+    const auto& last = letters.back().delivery;
     next = fmt::format("{}:{}", last.event_seq.value(), last.route);
   }
-  const auto shown = shown_letters(*letters, session);
-  if (!shown) return console.fail("dead list", shown.error());
+  const auto shown = POSTRIDER_TRY(shown_letters(letters, session));
   if (options.flags.json) {
     Json page;
-    page["dead_letters"] = rows_json(*shown, letter_fields);
+    page["dead_letters"] = rows_json(shown, letter_fields);
     page["next"] = next.empty() ? Json(nullptr) : Json(next);
     console.print(printed(options.flags.page ? page : page["dead_letters"]));
-  } else if (letters->empty()) {
+  } else if (letters.empty()) {
     console.print("No dead letters.\n");
   } else {
-    console.print(table_of(*shown, console));
+    console.print(table_of(shown, console));
   }
   if (!next.empty() && !(options.flags.json && options.flags.page)) {
     const auto& settings = session.settings();
@@ -508,45 +499,38 @@ ExitCode list_letters(const Call<DeadOptions>& options, const DeadFilter& filter
 
 }  // namespace
 
-ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
-  const auto filter = filter_of(options.flags);
-  if (!filter) return console.fail("dead list", filter.error());
+CommandResult run_dead_list(const Call<DeadOptions>& options, Console& console) {
+  const auto filter = POSTRIDER_TRY(filter_of(options.flags));
   Session all(options.database);
-  if (const auto failed = all.load(Needs::store, console)) return *failed;
+  POSTRIDER_TRY(all.load(Needs::store, console));
   // A cursor belongs to one store.
-  if (all.has_many_stores() && filter->after) return all.open_loaded(Needs::store, console).value();
+  if (all.has_many_stores() && filter.after) return all.open_loaded(Needs::store, console).error();
   return for_every_store(all, {.json = options.flags.json}, console,
-                         if_usable(std::bind_front(list_letters, options, *filter)));
+                         if_usable(std::bind_front(list_letters, options, filter)));
 }
 
-ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {
-  const auto filter = filter_of(options.flags);
-  if (!filter) return console.fail("dead show", filter.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto latest = with_latest_rows(*filter, session);
-  if (!latest) return console.fail("dead show", latest.error());
-  const auto letters = session.backend().operations()->dead_letters(*latest, session.deadline());
-  if (!letters) return console.fail("dead show", letters.error());
-  if (letters->empty()) {
-    console.complain("dead show",
-                     "there is no such dead letter. `postrider dead list` shows them.");
-    return ExitCode::data;
+CommandResult run_dead_show(const Call<DeadOptions>& options, Console& console) {
+  const auto filter = POSTRIDER_TRY(filter_of(options.flags));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto latest = POSTRIDER_TRY(with_latest_rows(filter, session));
+  const auto letters =
+      POSTRIDER_TRY(session.backend().operations()->dead_letters(latest, session.deadline()));
+  if (letters.empty()) {
+    return Failure(ExitCode::data,
+                   "there is no such dead letter. `postrider dead list` shows them.");
   }
-  const auto shown = shown_letters(*letters, session);
-  if (!shown) return console.fail("dead show", shown.error());
-  const auto fields = letter_fields(shown->front());
+  const auto shown = POSTRIDER_TRY(shown_letters(letters, session));
+  const auto fields = letter_fields(shown.front());
   console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
   return ExitCode::ok;
 }
 
-ExitCode run_dead_retry(const Call<DeadOptions>& options, Console& console) {
-  return run_change({"dead retry", "retry", "Retried", &Operations::dead_retry}, options, console);
+CommandResult run_dead_retry(const Call<DeadOptions>& options, Console& console) {
+  return run_change({"retry", "Retried", &Operations::dead_retry}, options, console);
 }
 
-ExitCode run_dead_discard(const Call<DeadOptions>& options, Console& console) {
-  return run_change({"dead discard", "discard", "Discarded", &Operations::dead_discard}, options,
-                    console);
+CommandResult run_dead_discard(const Call<DeadOptions>& options, Console& console) {
+  return run_change({"discard", "Discarded", &Operations::dead_discard}, options, console);
 }
 
 }  // namespace postrider::cli

@@ -69,19 +69,19 @@ struct DeliveriesOptions {
   bool json = false;
 };
 
-ExitCode run_emit(const Call<EmitOptions>& options, Console& console);
-ExitCode run_deliveries(const Call<DeliveriesOptions>& options, Console& console);
-ExitCode run_deliveries_show(const Call<DeliveriesOptions>& options, Console& console);
-ExitCode run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console);
-ExitCode run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console);
-ExitCode run_events(const Call<EventsOptions>& options, Console& console);
-ExitCode run_events_show(const Call<EventsOptions>& options, Console& console);
-ExitCode run_events_discard(const Call<HeldEventsOptions>& options, Console& console);
-ExitCode run_events_index(const Call<EventsOptions>& options, Console& console);
+CommandResult run_emit(const Call<EmitOptions>& options, Console& console);
+CommandResult run_deliveries(const Call<DeliveriesOptions>& options, Console& console);
+CommandResult run_deliveries_show(const Call<DeliveriesOptions>& options, Console& console);
+CommandResult run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console);
+CommandResult run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console);
+CommandResult run_events(const Call<EventsOptions>& options, Console& console);
+CommandResult run_events_show(const Call<EventsOptions>& options, Console& console);
+CommandResult run_events_discard(const Call<HeldEventsOptions>& options, Console& console);
+CommandResult run_events_index(const Call<EventsOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.
-ExitCode run_emit_for_api(const Call<EmitOptions>& options, Console& console);
-ExitCode run_payload_for_api(const Call<EventsOptions>& options, Console& console);
+CommandResult run_emit_for_api(const Call<EmitOptions>& options, Console& console);
+CommandResult run_payload_for_api(const Call<EventsOptions>& options, Console& console);
 
 [[nodiscard]] Feature events_feature();
 

@@ -144,91 +144,78 @@ Result<void> change_pending(Database& database, const DeliveryId& id, PendingCha
   });
 }
 
-ExitCode run_pending_change(PendingChange change, fmt::format_string<std::string> done,
-                            const Call<DeliveriesOptions>& options, Console& console) {
+CommandResult run_pending_change(PendingChange change, fmt::format_string<std::string> done,
+                                 const Call<DeliveriesOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  const auto id = id_of(chosen.id, "a delivery");
-  if (!id) return console.fail(options.command, id.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto id = POSTRIDER_TRY(id_of(chosen.id, "a delivery"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto changed = change_pending(*session.backend().saga_store(), DeliveryId(*id), change, who,
-                                      session.deadline());
-  if (!changed) return console.fail(options.command, changed.error());
-  console.print(fmt::format(done, id->to_string()));
+  POSTRIDER_TRY(change_pending(*session.backend().saga_store(), DeliveryId(id), change, who,
+                               session.deadline()));
+  console.print(fmt::format(done, id.to_string()));
   return ExitCode::ok;
 }
 
 }  // namespace
 
-ExitCode run_deliveries(const Call<DeliveriesOptions>& options, Console& console) {
-  auto filter = filter_of(options.flags);
-  if (!filter) return console.fail("deliveries", filter.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto route = route_filter_of(session, filter->route);
-  if (!route) return console.fail("deliveries", route.error());
-  filter->route = *route;
+CommandResult run_deliveries(const Call<DeliveriesOptions>& options, Console& console) {
+  auto filter = POSTRIDER_TRY(filter_of(options.flags));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  filter.route = POSTRIDER_TRY(route_filter_of(session, filter.route));
   auto tables = tables_of(session);
-  const auto window = time_window_of(options.flags.since, options.flags.until, tables);
-  if (!window) return console.fail("deliveries", window.error());
+  const auto window =
+      POSTRIDER_TRY(time_window_of(options.flags.since, options.flags.until, tables));
   const auto operations = session.backend().operations();
-  const auto page =
-      page_in_window(*window, &DeliveryPage::deliveries, *filter, [&](const DeliveryFilter& next) {
+  const auto page = POSTRIDER_TRY(
+      page_in_window(window, &DeliveryPage::deliveries, filter, [&](const DeliveryFilter& next) {
         return operations->deliveries(next, std::nullopt, session.deadline());
-      });
-  if (!page) return console.fail("deliveries", page.error());
+      }));
   if (options.flags.json) {
-    console.print(page_json(*page));
+    console.print(page_json(page));
     return ExitCode::ok;
   }
-  if (!page->deliveries.empty()) console.print(deliveries_text(page->deliveries, console));
-  if (page->deliveries.empty() && !page->next) console.print("No deliveries match.\n");
-  if (page->next) {
+  if (!page.deliveries.empty()) console.print(deliveries_text(page.deliveries, console));
+  if (page.deliveries.empty() && !page.next) console.print("No deliveries match.\n");
+  if (page.next) {
     console.note(fmt::format("{}For the next page, use --after {}.\n",
-                             page->deliveries.size() == filter->limit || !window->is_open()
+                             page.deliveries.size() == filter.limit || !window.is_open()
                                  ? ""
                                  : fmt::format("{} deliveries were scanned. ", most_examined),
-                             page->next->value().to_string()));
+                             page.next->value().to_string()));
   }
   return ExitCode::ok;
 }
 
-ExitCode run_deliveries_show(const Call<DeliveriesOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "a delivery");
-  if (!id) return console.fail("deliveries show", id.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_deliveries_show(const Call<DeliveriesOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "a delivery"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   DeliveryFilter filter;
-  filter.id = DeliveryId(*id);
-  const auto page =
-      session.backend().operations()->deliveries(filter, std::nullopt, session.deadline());
-  if (!page) return console.fail("deliveries show", page.error());
-  if (page->deliveries.empty()) {
-    console.complain("deliveries show",
-                     "there is no such delivery. A delivery that succeeds at the first attempt is "
-                     "not stored by default. `postrider deliveries` lists the stored ones.");
-    return ExitCode::data;
+  filter.id = DeliveryId(id);
+  const auto page = POSTRIDER_TRY(
+      session.backend().operations()->deliveries(filter, std::nullopt, session.deadline()));
+  if (page.deliveries.empty()) {
+    return Failure(ExitCode::data,
+                   "there is no such delivery. A delivery that succeeds at the first attempt is "
+                   "not stored by default. `postrider deliveries` lists the stored ones.");
   }
-  const auto& delivery = page->deliveries.front();
-  const auto reasons = Inspection(session).reasons_of(delivery);
-  if (!reasons) return console.fail("deliveries show", reasons.error());
+  const auto& delivery = page.deliveries.front();
+  const auto reasons = POSTRIDER_TRY(Inspection(session).reasons_of(delivery));
   const auto fields = delivery_fields(delivery);
   auto json = fields.json();
-  json["reasons"] = reasons_json(*reasons);
+  json["reasons"] = reasons_json(reasons);
   console.print(options.flags.json ? printed(json)
-                                   : fields.details(console) + reasons_text(*reasons));
+                                   : fields.details(console) + reasons_text(reasons));
   return ExitCode::ok;
 }
 
-ExitCode run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console) {
+CommandResult run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console) {
   return run_pending_change(
       PendingChange::discard,
       "Discarded delivery {}. A relay that is sending it now may still deliver it.\n", options,
       console);
 }
 
-ExitCode run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console) {
+CommandResult run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console) {
   return run_pending_change(PendingChange::make_due, "Delivery {} is due now.\n", options, console);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/try.hpp"
 #include "cli/api_call.hpp"
+#include "cli/given.hpp"
 #include "cli/given_event.hpp"
 #include "cli/input_lines.hpp"
 #include "cli/session.hpp"
@@ -22,39 +23,31 @@ constexpr std::size_t most_line_bytes = 8U << 20U;
 /// How far the clock of an event's source may be ahead of ours.
 constexpr std::chrono::minutes max_clock_skew{1};
 
-Error wrong_event(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "emit", ""};
-}
-
 Result<IdempotencyKey> key_of(const std::string& given) {
   const auto slash = given.find('/');
   if (slash == std::string::npos) {
-    return wrong_event("--key has no slash. Write SCOPE/KEY, such as orders-api/request-17.");
+    return bad_input("--key has no slash. Write SCOPE/KEY, such as orders-api/request-17.");
   }
   IdempotencyKey key{given.substr(0, slash), given.substr(slash + 1)};
-  if (auto checked = check(key); !checked) return checked.error();
+  POSTRIDER_TRY(check(key));
   return key;
 }
 
 Result<EventId> write_one(const NewEvent& event, const std::optional<std::string>& given_key,
-                          Session& session) {
+                          const Session& session) {
   const auto store = session.backend().store();
   if (given_key) {
-    const auto key = key_of(*given_key);
-    if (!key) return key.error();
-    return store->add_once(event, *key, session.deadline());
+    const auto key = POSTRIDER_TRY(key_of(*given_key));
+    return store->add_once(event, key, session.deadline());
   }
-  const auto ids = store->add({&event, 1}, session.deadline());
-  if (!ids) return ids.error();
-  return ids->front();
+  const auto ids = POSTRIDER_TRY(store->add({&event, 1}, session.deadline()));
+  return ids.front();
 }
 
-ExitCode emit_one(const EmitOptions& options, Session& session, Console& console) {
-  const auto event = event_of(options);
-  if (!event) return console.fail("emit", event.error());
-  const auto id = write_one(*event, options.key, session);
-  if (!id) return console.fail("emit", id.error());
-  console.print(id->value().to_string() + "\n");
+CommandResult emit_one(const EmitOptions& options, const Session& session, Console& console) {
+  const auto event = POSTRIDER_TRY(event_of(options));
+  const auto id = POSTRIDER_TRY(write_one(event, options.key, session));
+  console.print(id.value().to_string() + "\n");
   return ExitCode::ok;
 }
 
@@ -63,7 +56,7 @@ ExitCode emit_one(const EmitOptions& options, Session& session, Console& console
 Result<void> mark_as_imported(NewEvent& event) {
   const auto now = system_clock().wall();
   if (event.created_at < Timestamp() || event.created_at > now + max_clock_skew) {
-    return wrong_event(
+    return bad_input(
         "created_at is before 1970 or in the future. Correct it or omit it. To delay the event, "
         "use available_at.");
   }
@@ -84,41 +77,41 @@ Result<NewEvent> event_of_line(std::string_view line) {
 /// Reads lines of standard input, writes events batch by batch, and knows which line is at fault.
 class LineEmitter {
  public:
-  LineEmitter(Session& session, Console& console)
+  LineEmitter(const Session& session, Console& console)
       : session_(session), console_(console), store_(session.backend().store()) {}
 
-  ExitCode run(std::int64_t from_line) {
+  CommandResult run(std::int64_t from_line) {
     InputLines input(std::cin, most_line_bytes);
     for (auto line = input.next(); !line || line->has_value(); line = input.next()) {
       line_ = input.number();
       if (!line) return at_fault(line.error());
       if (line_ < from_line) continue;
-      if (const auto failed = take(line->value_or(""))) return *failed;
+      POSTRIDER_TRY(take(line->value_or("")));
     }
-    if (const auto failed = flush()) return *failed;
+    POSTRIDER_TRY(flush());
     console_.end_progress();
     console_.print(counted(written_, "event") + " written.\n");
     return ExitCode::ok;
   }
 
  private:
-  std::optional<ExitCode> take(std::string_view line) {
+  CliResult<void> take(std::string_view line) {
     auto event = event_of_line(line);
     if (!event) return at_fault(event.error());
     bytes_ += event->payload.size();
     events_.push_back(std::move(event).value());
     lines_.push_back(line_);
-    if (events_.size() < most_batch && bytes_ < most_batch_bytes) return std::nullopt;
+    if (events_.size() < most_batch && bytes_ < most_batch_bytes) return {};
     return flush();
   }
 
-  std::optional<ExitCode> flush() {
-    if (events_.empty()) return std::nullopt;
+  CliResult<void> flush() {
+    if (events_.empty()) return {};
     const auto written = store_->add(events_, session_.deadline());
     if (written) {
       note_written(events_.size());
     } else if (written.error().disposition == Disposition::reject && events_.size() > 1) {
-      if (const auto failed = write_one_by_one()) return failed;
+      POSTRIDER_TRY(write_one_by_one());
     } else {
       return not_written(written.error());
     }
@@ -126,11 +119,11 @@ class LineEmitter {
     lines_.clear();
     bytes_ = 0;
     console_.progress(fmt::format("{} written", counted(written_, "event")));
-    return std::nullopt;
+    return {};
   }
 
   // One of the lines is at fault, and only by itself it says which.
-  std::optional<ExitCode> write_one_by_one() {
+  CliResult<void> write_one_by_one() {
     for (std::size_t i = 0; i < events_.size(); ++i) {
       const auto written = store_->add({&events_[i], 1}, session_.deadline());
       if (!written) {
@@ -138,10 +131,10 @@ class LineEmitter {
       }
       note_written(1);
     }
-    return std::nullopt;
+    return {};
   }
 
-  ExitCode not_written(const Error& error) {
+  Failure not_written(const Error& error) {
     const auto lines = lines_.size() == 1
                            ? fmt::format("line {}", lines_.front())
                            : fmt::format("lines {} to {}", lines_.front(), lines_.back());
@@ -154,17 +147,16 @@ class LineEmitter {
                                counted(written_, "event"), lines_.front(), lines_.back() + 1));
   }
 
-  ExitCode refused(const std::string& lines, const Error& error, const std::string& what_now) {
-    console_.end_progress();
-    console_.complain("emit", fmt::format("{}: {} {}", lines, error.message, what_now));
-    return exit_code_of(error.code);
+  static Failure refused(const std::string& lines, const Error& error,
+                         const std::string& what_now) {
+    return {exit_code_of(error.code), fmt::format("{}: {} {}", lines, error.message, what_now)};
   }
 
   void note_written(std::size_t events) { written_ += static_cast<std::int64_t>(events); }
 
   // The sound lines before it are written, so that the advice is the same in every case.
-  ExitCode at_fault(const Error& error) {
-    if (const auto failed = flush()) return *failed;
+  Failure at_fault(const Error& error) {
+    POSTRIDER_TRY(flush());
     return refused(fmt::format("line {}", line_), error, advice(line_));
   }
 
@@ -174,7 +166,7 @@ class LineEmitter {
                                        counted(written_, "event"), line);
   }
 
-  Session& session_;
+  const Session& session_;
   Console& console_;
   std::unique_ptr<Store> store_;
   std::vector<NewEvent> events_;     // of the next transaction
@@ -186,16 +178,15 @@ class LineEmitter {
 
 }  // namespace
 
-ExitCode run_emit(const Call<EmitOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_emit(const Call<EmitOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   if (options.flags.jsonl) return LineEmitter(session, console).run(options.flags.from_line);
   return emit_one(options.flags, session, console);
 }
 
-ExitCode run_emit_for_api(const Call<EmitOptions>& options, Console& console) {
-  const auto code = record_api_call("emit", options.flags.type, options, console);
-  return code == ExitCode::ok ? run_emit(options, console) : code;
+CommandResult run_emit_for_api(const Call<EmitOptions>& options, Console& console) {
+  POSTRIDER_TRY(record_api_call("emit", options.flags.type, options, console));
+  return run_emit(options, console);
 }
 
 }  // namespace postrider::cli

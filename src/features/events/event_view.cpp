@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/base64.hpp"
-#include "base/utf8.hpp"
 #include "features/common/fields.hpp"
 #include "features/events/delivery_view.hpp"
 #include "features/events/incident_view.hpp"
@@ -37,6 +35,7 @@ Fields event_fields(const inspect::FoundEvent& found) {
   fields.add("aggregate_id", aggregate.id).null_if(!event.aggregate);
   fields.add_or_null("aggregate_version",
                      event.aggregate_version ? std::to_string(*event.aggregate_version) : "");
+  if (!event.aggregate_version) fields.not_in_details();
   fields.add("state", event.state).styled(style_of(event.state));
   fields.add("content_type", event.content_type);
   fields.add("payload_bytes", event.payload_bytes);
@@ -44,18 +43,20 @@ Fields event_fields(const inspect::FoundEvent& found) {
   fields.add("available_at", event.available_at);
   fields.add("routed_at", event.routed_at);
   fields.add("delivery", delivery.text).styled(delivery.style);
-  fields.add_column("aggregate", event.aggregate ? aggregate_key(aggregate) : "");
+  fields.add_column("aggregate", event.aggregate ? aggregate_key(aggregate) : "")
+      .labelled("aggregate");
   return fields;
 }
 
-// A table's cells are harmless on a terminal, whatever they hold; what is no text stays whole as
-// base64.
-void add_payload(Table& table, const std::string& payload) {
-  if (first_invalid_utf8(payload)) {
-    table.add({{"payload_base64"}, {encode_base64(payload)}});
-  } else {
-    table.add({{"payload"}, {payload}});
-  }
+Fields shown_event_fields(const ShownEvent& shown) {
+  const auto& event = shown.event;
+  auto fields = event_fields({event.summary, shown.delivery});
+  fields.add("header_names", event.header_names).labelled("header names");
+  fields.shown_as(fmt::format("{}", fmt::join(event.header_names, ", ")));
+  fields.add_or_null("malformed", event.malformed).styled(Style::red);
+  if (event.malformed.empty()) fields.not_in_details();
+  if (event.payload) fields.add_payload(*event.payload);
+  return fields;
 }
 
 }  // namespace
@@ -90,41 +91,19 @@ std::string followed_event_line(const inspect::FoundEvent& event, bool json) {
 }
 
 std::string event_text(const ShownEvent& shown, const Console& console) {
-  const auto& event = shown.event;
-  const auto& summary = event.summary;
-  Table table({{"field"}, {"value"}});
-  table.add({{"seq"}, {std::to_string(summary.seq.value())}});
-  table.add({{"id"}, {summary.id.value().to_string()}});
-  table.add({{"type"}, {summary.type}});
-  table.add({{"aggregate"}, {summary.aggregate ? aggregate_key(*summary.aggregate) : ""}});
-  if (summary.aggregate_version) {
-    table.add({{"aggregate_version"}, {std::to_string(*summary.aggregate_version)}});
-  }
-  table.add({{"state"}, {std::string(to_string(summary.state)), style_of(summary.state)}});
-  table.add({{"delivery"}, delivery_summary_cell(shown.delivery)});
-  table.add({{"created_at"}, {observe::time_text(summary.created_at)}});
-  table.add({{"available_at"}, {text_if(summary.available_at)}});
-  table.add({{"routed_at"}, {text_if(summary.routed_at)}});
-  table.add({{"content_type"}, {summary.content_type}});
-  table.add({{"header names"}, {fmt::format("{}", fmt::join(event.header_names, ", "))}});
-  if (!event.malformed.empty()) table.add({{"malformed"}, {event.malformed, Style::red}});
-  table.add({{"payload_bytes"}, {std::to_string(summary.payload_bytes)}});
-  if (event.payload) add_payload(table, *event.payload);
-  auto text = table.text(console) + "\n" + timeline_text(shown.timeline, console);
+  const Fields::Columns names{
+      "seq",           "id",           "type",       "aggregate",     "aggregate_version",
+      "state",         "delivery",     "created_at", "available_at",  "routed_at",
+      "content_type",  "header_names", "malformed",  "payload_bytes", "payload",
+      "payload_base64"};
+  auto text = shown_event_fields(shown).details(names, console) + "\n" +
+              timeline_text(shown.timeline, console);
   if (!shown.deliveries.empty()) text += "\n" + deliveries_text(shown.deliveries, console);
   return text;
 }
 
 std::string event_json(const ShownEvent& shown) {
-  const auto& event = shown.event;
-  auto json = event_fields({event.summary, shown.delivery}).json();
-  json["header_names"] = event.header_names;
-  json["malformed"] = event.malformed.empty() ? Json(nullptr) : Json(event.malformed);
-  if (event.payload && first_invalid_utf8(*event.payload)) {
-    json["payload_base64"] = encode_base64(*event.payload);
-  } else if (event.payload) {
-    json["payload"] = *event.payload;
-  }
+  auto json = shown_event_fields(shown).json();
   json["deliveries"] = rows_json(shown.deliveries, delivery_fields);
   json["routes_recorded"] = shown.timeline.routes_recorded;
   json["timeline"] = timeline_json(shown.timeline);

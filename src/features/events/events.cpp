@@ -25,17 +25,13 @@ constexpr milliseconds follow_interval{500};
 // A search by aggregate that takes this long has no index.
 constexpr milliseconds slow_search = std::chrono::seconds(3);
 
-Error unusable_search(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
-}
-
 Result<void> add_content_conditions(const EventsOptions& options, inspect::EventQuery& query) {
   query.type = if_given(options.type);
   if (!options.aggregate.empty()) query.aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
   if (!options.header.empty()) {
     const auto equals = options.header.find('=');
     if (equals == 0 || equals == std::string::npos) {
-      return unusable_search("--header needs NAME=VALUE, such as correlation-id=7f3a91.");
+      return bad_input("--header needs NAME=VALUE, such as correlation-id=7f3a91.");
     }
     query.header.emplace(options.header.substr(0, equals), options.header.substr(equals + 1));
   }
@@ -89,42 +85,41 @@ std::string search_progress_bar(int percent) {
                      percent);
 }
 
-ExitCode list_events(const inspect::EventQuery& query, Tables& tables, bool json,
-                     Console& console) {
+CommandResult list_events(const inspect::EventQuery& query, Tables& tables, bool json,
+                          Console& console) {
   const auto slow_at = Deadline::after(slow_search);
-  const auto found = inspect::search_events(
-      tables, query, [&](int percent) { console.progress(search_progress_bar(percent)); });
+  const auto found = POSTRIDER_TRY(inspect::search_events(
+      tables, query, [&](int percent) { console.progress(search_progress_bar(percent)); }));
   console.end_progress();
-  if (!found) return console.fail("events", found.error());
   if (json) {
-    console.print(events_json(*found));
+    console.print(events_json(found));
     return ExitCode::ok;
   }
-  if (!found->events.empty()) console.print(events_text(found->events, console));
-  if (found->events.empty() && !found->next) console.print("No events match.\n");
-  if (found->timed_out) {
-    console.note(fmt::format("The search stopped at {}% of the table. ", found->percent));
+  if (!found.events.empty()) console.print(events_text(found.events, console));
+  if (found.events.empty() && !found.next) console.print("No events match.\n");
+  if (found.timed_out) {
+    console.note(fmt::format("The search stopped at {}% of the table. ", found.percent));
   }
-  if (found->next)
-    console.note(fmt::format("For the next page, use --after {}.\n", found->next->value()));
+  if (found.next)
+    console.note(fmt::format("For the next page, use --after {}.\n", found.next->value()));
   if (query.aggregate && slow_at.passed() && console.errors_are_terminal()) {
     console.note("An index makes this search faster. See `postrider events index`.\n");
   }
   return ExitCode::ok;
 }
 
-ExitCode follow_events(const inspect::EventQuery& query, Tables& tables, bool json,
-                       StopSignals& signals, Console& console) {
+CommandResult follow_events(const inspect::EventQuery& query, Tables& tables, bool json,
+                            StopSignals& signals, Console& console) {
   inspect::EventTail tail(tables, query);
   auto batch = tail.start();
-  if (!batch) return console.fail("events", batch.error());
+  if (!batch) return batch.error();
   console.note("Following new events. Press Ctrl-C to stop.\n");
   for (bool failing = false;; batch = tail.poll()) {
     if (batch) {
       for (const auto& event : *batch)
         console.print(followed_event_line(event, json));
     } else if (batch.error().disposition != Disposition::retry) {
-      return console.fail("events", batch.error());
+      return batch.error();
     } else if (!failing) {
       console.complain("events", batch.error().message + " Trying again.");
     }
@@ -175,47 +170,38 @@ Result<std::optional<ShownEvent>> read_shown_event(const EventsOptions& options,
 
 }  // namespace
 
-ExitCode run_events(const Call<EventsOptions>& options, Console& console) {
+CommandResult run_events(const Call<EventsOptions>& options, Console& console) {
   const auto signals = options.flags.follow ? std::make_unique<StopSignals>() : nullptr;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   auto tables = tables_of(session);
-  const auto query = event_query_of(options, tables);
-  if (!query) return console.fail("events", query.error());
-  if (signals) return follow_events(*query, tables, options.flags.json, *signals, console);
-  return list_events(*query, tables, options.flags.json, console);
+  const auto query = POSTRIDER_TRY(event_query_of(options, tables));
+  if (signals) return follow_events(query, tables, options.flags.json, *signals, console);
+  return list_events(query, tables, options.flags.json, console);
 }
 
-ExitCode run_events_show(const Call<EventsOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto read = read_shown_event(options.flags, session);
-  if (!read) return console.fail("events show", read.error());
-  const auto& shown = *read;
-  if (!shown) {
-    console.complain("events show", "there is no such event. `postrider events` lists them.");
-    return ExitCode::data;
-  }
+CommandResult run_events_show(const Call<EventsOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto shown = POSTRIDER_TRY(read_shown_event(options.flags, session));
+  if (!shown)
+    return Failure(ExitCode::data, "there is no such event. `postrider events` lists them.");
   console.print(options.flags.json ? event_json(*shown) : event_text(*shown, console));
   return ExitCode::ok;
 }
 
-ExitCode run_events_index(const Call<EventsOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_events_index(const Call<EventsOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto statement =
       inspect::search_index_sql(tables_of(session).dialect(), session.settings().names);
   console.print(options.flags.json ? printed({{"sql", statement}}) : statement);
   return ExitCode::ok;
 }
 
-ExitCode run_payload_for_api(const Call<EventsOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "an event");
-  if (!id) return console.fail("events show", id.error());
-  const auto code = record_api_call("payload_view", id->to_string(), options, console);
+CommandResult run_payload_for_api(const Call<EventsOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "an event"));
+  POSTRIDER_TRY(record_api_call("payload_view", id.to_string(), options, console));
   auto with_payload = options;
   with_payload.flags.payload = true;
-  return code == ExitCode::ok ? run_events_show(with_payload, console) : code;
+  return run_events_show(with_payload, console);
 }
 
 }  // namespace postrider::cli

@@ -61,7 +61,7 @@ class HeldDiscard final : public BulkChange {
                                   : static_cast<std::size_t>(page.discarded + page.of_sagas);
   }
 
-  ExitCode report(BulkEnd end) override {
+  CliResult<void> report(BulkEnd end) override {
     if (flags_.json) {
       nlohmann::ordered_json types;
       for (const auto& [type, count] : found_.by_count())
@@ -86,7 +86,7 @@ class HeldDiscard final : public BulkChange {
       console_.note(fmt::format("Kept {} of unfinished sagas. Cancel those sagas first.\n",
                                 counted(of_sagas_, "event")));
     }
-    return ExitCode::ok;
+    return {};
   }
 
  private:
@@ -133,20 +133,17 @@ class HeldDiscard final : public BulkChange {
 
 }  // namespace
 
-ExitCode run_events_discard(const Call<HeldEventsOptions>& options, Console& console) {
+CommandResult run_events_discard(const Call<HeldEventsOptions>& options, Console& console) {
   const auto& flags = options.flags;
   if (flags.types.empty()) {
-    console.complain(options.command,
-                     "no type is specified. Use --type TYPE, or --type '*' for all held events.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "no type is specified. Use --type TYPE, or --type '*' for all held events.");
   }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   HeldDiscard change(flags, session, console);
-  return run_bulk_change(change,
-                         {options.command, !flags.yes, flags.dry_run, flags.json,
-                          options.database.inherited != nullptr},
-                         console);
+  return run_bulk_change(
+      change, {!flags.yes, flags.dry_run, flags.json, options.database.inherited != nullptr},
+      console);
 }
 
 }  // namespace postrider::cli

@@ -9,10 +9,10 @@
 
 namespace postrider::cli {
 
-ExitCode run_events_excerpts(const Call<EventsOptions>& options, Console& console);
+CommandResult run_events_excerpts(const Call<EventsOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.
-ExitCode run_excerpts_for_api(const Call<EventsOptions>& options, Console& console);
+CommandResult run_excerpts_for_api(const Call<EventsOptions>& options, Console& console);
 
 [[nodiscard]] Feature excerpts_feature();
 

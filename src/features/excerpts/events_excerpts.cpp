@@ -47,30 +47,23 @@ std::string excerpts_text(const std::vector<maintenance::Excerpt>& excerpts,
 
 }  // namespace
 
-ExitCode run_events_excerpts(const Call<EventsOptions>& options, Console& console) {
-  constexpr std::string_view name = "events excerpts";
-  const auto id = id_of(options.flags.id, "an event");
-  if (!id) return console.fail(name, id.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto event = session.backend().operations()->event(EventId(*id), false, session.deadline());
-  if (!event) return console.fail(name, event.error());
-  if (!*event) {
-    console.complain(name, "there is no such event. `postrider events` lists them.");
-    return ExitCode::data;
-  }
-  const auto excerpts = maintenance::read_excerpts(
-      *session.backend().saga_store(), (*event)->summary.seq, EventId(*id), session.deadline());
-  if (!excerpts) return console.fail(name, excerpts.error());
-  console.print(options.flags.json ? excerpts_json(*excerpts) : excerpts_text(*excerpts, console));
+CommandResult run_events_excerpts(const Call<EventsOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "an event"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto event =
+      POSTRIDER_TRY(session.backend().operations()->event(EventId(id), false, session.deadline()));
+  if (!event)
+    return Failure(ExitCode::data, "there is no such event. `postrider events` lists them.");
+  const auto excerpts = POSTRIDER_TRY(maintenance::read_excerpts(
+      *session.backend().saga_store(), event->summary.seq, EventId(id), session.deadline()));
+  console.print(options.flags.json ? excerpts_json(excerpts) : excerpts_text(excerpts, console));
   return ExitCode::ok;
 }
 
-ExitCode run_excerpts_for_api(const Call<EventsOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "an event");
-  if (!id) return console.fail("events show", id.error());
-  const auto code = record_api_call("excerpt_view", id->to_string(), options, console);
-  return code == ExitCode::ok ? run_events_excerpts(options, console) : code;
+CommandResult run_excerpts_for_api(const Call<EventsOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(about("events show", id_of(options.flags.id, "an event")));
+  POSTRIDER_TRY(record_api_call("excerpt_view", id.to_string(), options, console));
+  return run_events_excerpts(options, console);
 }
 
 }  // namespace postrider::cli

@@ -22,7 +22,7 @@ struct IdentityOptions {
   std::string operator_name;
 };
 
-ExitCode run_identity(const Call<IdentityOptions>& options, Console& console);
+CommandResult run_identity(const Call<IdentityOptions>& options, Console& console);
 
 [[nodiscard]] Feature identity_feature();
 

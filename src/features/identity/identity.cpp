@@ -191,30 +191,27 @@ std::string identity_json(const IdentityReport& report, const runtime::OpenWork&
 
 }  // namespace
 
-ExitCode run_identity(const Call<IdentityOptions>& options, Console& console) {
+CommandResult run_identity(const Call<IdentityOptions>& options, Console& console) {
   Session session(options.database);
   // `open` would refuse the copies that this command repairs.
-  if (const auto failed = session.load(Needs::store, console)) return *failed;
-  if (const auto failed = session.open_loaded(Needs::store, console)) return *failed;
+  POSTRIDER_TRY(session.load(Needs::store, console));
+  POSTRIDER_TRY(session.open_loaded(Needs::store, console));
   const auto& store = session.settings().store_name;
   auto wanted = options.flags;
-  if (const auto usable = prepare_identity_tables(session, wanted.action); !usable)
-    return console.fail(options.command, usable.error());
-  const auto work =
-      wanted.action == "renew" ? decide_open_work(session, wanted, console) : runtime::OpenWork();
-  if (!work) return console.fail(options.command, work.error());
+  POSTRIDER_TRY(prepare_identity_tables(session, wanted.action));
+  const auto work = POSTRIDER_TRY(
+      wanted.action == "renew" ? decide_open_work(session, wanted, console) : runtime::OpenWork());
   const bool discards = wanted.open_work == "discard";
-  const auto report =
+  const auto report = POSTRIDER_TRY(
       wanted.action == "show"
           ? show_identity(session)
           : transact(*session.backend().saga_store(),
                      discards ? Deadline::after(open_work_timeout) : session.deadline(),
-                     [&](Tables& tables) { return apply_identity(tables, wanted, store); });
-  if (!report) return console.fail(options.command, report.error());
-  if (!wanted.json && !work->empty() && wanted.open_work != "hold")
+                     [&](Tables& tables) { return apply_identity(tables, wanted, store); }));
+  if (!wanted.json && !work.empty() && wanted.open_work != "hold")
     console.print(
-        fmt::format("{} the open work: {}.\n", discards ? "Discarded" : "Kept", work->text()));
-  console.print(wanted.json ? identity_json(*report, *work) : identity_text(*report));
+        fmt::format("{} the open work: {}.\n", discards ? "Discarded" : "Kept", work.text()));
+  console.print(wanted.json ? identity_json(report, work) : identity_text(report));
   return wanted.open_work == "hold" ? ExitCode::config : ExitCode::ok;
 }
 

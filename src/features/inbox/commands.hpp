@@ -62,13 +62,13 @@ struct InboxOptions {
   }
 };
 
-ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console);
-ExitCode run_inbox_list(const Call<InboxOptions>& options, Console& console);
-ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console);
-ExitCode run_inbox_errors(const Call<InboxOptions>& options, Console& console);
-ExitCode run_inbox_retry(const Call<InboxOptions>& options, Console& console);
-ExitCode run_inbox_discard(const Call<InboxOptions>& options, Console& console);
-ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& console);
+CommandResult run_inbox_status(const Call<InboxOptions>& options, Console& console);
+CommandResult run_inbox_list(const Call<InboxOptions>& options, Console& console);
+CommandResult run_inbox_show(const Call<InboxOptions>& options, Console& console);
+CommandResult run_inbox_errors(const Call<InboxOptions>& options, Console& console);
+CommandResult run_inbox_retry(const Call<InboxOptions>& options, Console& console);
+CommandResult run_inbox_discard(const Call<InboxOptions>& options, Console& console);
+CommandResult run_receive(const Call<ReceiveCommandOptions>& options, Console& console);
 
 [[nodiscard]] Feature inbox_feature();
 

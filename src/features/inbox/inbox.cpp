@@ -4,8 +4,6 @@
 
 #include <postrider/inbox_operations.hpp>
 
-#include "base/base64.hpp"
-#include "base/utf8.hpp"
 #include "cli/bulk_change.hpp"
 #include "cli/session.hpp"
 #include "features/common/error_view.hpp"
@@ -82,11 +80,7 @@ Fields message_fields(const StoredMessage& stored, bool with_payload) {
   fields.add("topic", harmless(stored.message.topic));
   fields.add("header_names", header_names);
   fields.add("payload_bytes", payload.size());
-  if (with_payload && first_invalid_utf8(payload)) {
-    fields.add("payload_base64", encode_base64(payload));
-  } else if (with_payload) {
-    fields.add("payload", payload);
-  }
+  if (with_payload) fields.add_payload(payload);
   return fields;
 }
 
@@ -164,7 +158,6 @@ Result<Selection> select_messages(const InboxOptions& chosen, InboxOperations& i
 
 /// What tells `inbox retry` from `inbox discard`.
 struct MessageChange {
-  std::string command;
   std::string verb;
   std::string done;
   decltype(&InboxOperations::retry) apply;
@@ -201,7 +194,7 @@ class MessagesChange final : public BulkChange {
     return std::size_t{1};
   }
 
-  ExitCode report(BulkEnd end) override {
+  CliResult<void> report(BulkEnd end) override {
     if (chosen_.json) {
       Json json{{change_.done, changed_}};
       if (!is_named())
@@ -216,7 +209,7 @@ class MessagesChange final : public BulkChange {
       console_.print(
           fmt::format("Dead letters that are {} now: {}.\n", change_.done, changed_.size()));
     }
-    return ExitCode::ok;
+    return {};
   }
 
  private:
@@ -231,107 +224,92 @@ class MessagesChange final : public BulkChange {
   std::vector<std::string> changed_;
 };
 
-ExitCode select_and_change(const MessageChange& change, const Call<InboxOptions>& options,
-                           Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult select_and_change(const MessageChange& change, const Call<InboxOptions>& options,
+                                Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& chosen = options.flags;
   MessagesChange messages(change, chosen, session, console);
-  return run_bulk_change(
-      messages, {change.command, !chosen.yes && chosen.ids.empty(), chosen.dry_run, chosen.json},
-      console);
+  return run_bulk_change(messages, {!chosen.yes && chosen.ids.empty(), chosen.dry_run, chosen.json},
+                         console);
 }
 
 }  // namespace
 
-ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_inbox_status(const Call<InboxOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   auto tables = tables_of(session);
-  const auto stored = count_stored_messages(tables);
-  if (!stored) return console.fail("inbox status", stored.error());
-  const auto reports = runtime::read_receiver_reports(tables);
-  if (!reports) return console.fail("inbox status", reports.error());
+  const auto stored = POSTRIDER_TRY(count_stored_messages(tables));
+  const auto reports = POSTRIDER_TRY(runtime::read_receiver_reports(tables));
   if (options.flags.json) {
-    console.print(printed({{"consumers", rows_json(*stored, stored_count_fields)},
-                           {"receivers", rows_json(*reports, report_fields)}}));
+    console.print(printed({{"consumers", rows_json(stored, stored_count_fields)},
+                           {"receivers", rows_json(reports, report_fields)}}));
     return ExitCode::ok;
   }
   const Fields::Columns counts{
       "consumer", "source", "queue", "pending", "behind", "failed", "oldest_received_at"};
-  console.print(stored->empty() ? no_messages
-                                : rows_table(*stored, stored_count_fields, counts, console));
-  if (reports->empty()) return ExitCode::ok;
-  console.print("\n" + rows_table(*reports, report_fields,
+  console.print(stored.empty() ? no_messages
+                               : rows_table(stored, stored_count_fields, counts, console));
+  if (reports.empty()) return ExitCode::ok;
+  console.print("\n" + rows_table(reports, report_fields,
                                   {"consumer", "queue", "process", "state", "lag", "processed",
                                    "mean_duration_ms", "detail"},
                                   console));
   return ExitCode::ok;
 }
 
-ExitCode run_inbox_list(const Call<InboxOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_inbox_list(const Call<InboxOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& chosen = options.flags;
   std::optional<InboxStatus> status;
   if (!chosen.status.empty())
     status = chosen.status == "failed" ? InboxStatus::failed : InboxStatus::pending;
   auto tables = tables_of(session);
-  const auto window = time_window_of(chosen.since, chosen.until, tables);
-  if (!window) return console.fail("inbox list", window.error());
+  const auto window = POSTRIDER_TRY(time_window_of(chosen.since, chosen.until, tables));
   const auto inbox = session.backend().inbox_operations();
-  const auto page =
-      MessageSearch(chosen, status, *window, *inbox, session).page(chosen.after, chosen.limit);
-  if (!page) return console.fail("inbox list", page.error());
+  const auto page = POSTRIDER_TRY(
+      MessageSearch(chosen, status, window, *inbox, session).page(chosen.after, chosen.limit));
   if (chosen.json) {
-    console.print(printed({{"messages", rows_json(page->rows, entry_fields)},
-                           {"next", page->next ? Json(std::to_string(*page->next)) : Json()}}));
+    console.print(printed({{"messages", rows_json(page.rows, entry_fields)},
+                           {"next", page.next ? Json(std::to_string(*page.next)) : Json()}}));
     return ExitCode::ok;
   }
-  console.print(messages_table(page->rows, console));
-  if (page->next)
+  console.print(messages_table(page.rows, console));
+  if (page.next)
     console.note(fmt::format("There may be more messages. For the next page, use --after {}.\n",
-                             *page->next));
+                             *page.next));
   return ExitCode::ok;
 }
 
-ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto stored =
-      session.backend().inbox_operations()->get(options.flags.id, session.deadline());
-  if (!stored) return console.fail("inbox show", stored.error());
-  const auto fields = message_fields(*stored, options.flags.payload);
+CommandResult run_inbox_show(const Call<InboxOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto stored = POSTRIDER_TRY(
+      session.backend().inbox_operations()->get(options.flags.id, session.deadline()));
+  const auto fields = message_fields(stored, options.flags.payload);
   console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
   // The API always asks for JSON, which a viewer may read, so that has no error text.
-  if (!options.flags.json && !stored->error.empty())
-    console.print("\n" + error_text({"The latest error:", {}, stored->error}, console));
+  if (!options.flags.json && !stored.error.empty())
+    console.print("\n" + error_text({"The latest error:", {}, stored.error}, console));
   return ExitCode::ok;
 }
 
-ExitCode run_inbox_errors(const Call<InboxOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto stored =
-      session.backend().inbox_operations()->get(options.flags.id, session.deadline());
-  if (!stored) return console.fail("inbox errors", stored.error());
+CommandResult run_inbox_errors(const Call<InboxOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto stored = POSTRIDER_TRY(
+      session.backend().inbox_operations()->get(options.flags.id, session.deadline()));
   const auto id = std::to_string(options.flags.id);
-  const auto code = audit_error_view("inbox " + id, options, console);
-  if (code != ExitCode::ok) return code;
+  POSTRIDER_TRY(audit_error_view("inbox " + id, options, console));
   std::vector<ShownError> errors;
-  if (!stored->error.empty()) errors.push_back({"The latest error:", {}, stored->error});
+  if (!stored.error.empty()) errors.push_back({"The latest error:", {}, stored.error});
   print_errors(id, errors, options.flags.json, console);
   return ExitCode::ok;
 }
 
-ExitCode run_inbox_retry(const Call<InboxOptions>& options, Console& console) {
-  return select_and_change({"inbox retry", "retry", "due", &InboxOperations::retry}, options,
-                           console);
+CommandResult run_inbox_retry(const Call<InboxOptions>& options, Console& console) {
+  return select_and_change({"retry", "due", &InboxOperations::retry}, options, console);
 }
 
-ExitCode run_inbox_discard(const Call<InboxOptions>& options, Console& console) {
-  return select_and_change({"inbox discard", "discard", "discarded", &InboxOperations::discard},
-                           options, console);
+CommandResult run_inbox_discard(const Call<InboxOptions>& options, Console& console) {
+  return select_and_change({"discard", "discarded", &InboxOperations::discard}, options, console);
 }
 
 }  // namespace postrider::cli

@@ -255,24 +255,22 @@ class ReceiveRun {
 
 }  // namespace
 
-ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& console) {
+CommandResult run_receive(const Call<ReceiveCommandOptions>& options, Console& console) {
   // Signals that are meant for a relay or a log rotation must not end running handlers.
   std::signal(SIGUSR1, SIG_IGN);
   std::signal(SIGUSR2, SIG_IGN);
   StopSignals signals(true);
   Session session(options.database);
-  if (const auto failed =
-          session.open(Needs::store_and_receiver, console, receive_overrides(options)))
-    return *failed;
+  POSTRIDER_TRY(session.open(Needs::store_and_receiver, console, receive_overrides(options)));
   for (const auto& usable :
        {check_receive_settings(session.settings().receive), check_sharing(session),
         harden_process(session), runtime::check_telemetry(session.settings())}) {
-    if (!usable) return console.fail("configuration", usable.error());
+    POSTRIDER_TRY(about("configuration", usable));
   }
   HostedRelay relay;
-  if (const auto failed = relay.open(options.database, options.flags, console)) return *failed;
-  const auto ended = ReceiveRun(options, session, signals, relay, console).run();
-  return relay.stop(ended ? ExitCode::ok : console.fail("receive", ended.error()));
+  POSTRIDER_TRY(relay.open(options.database, options.flags, console));
+  const CliResult<void> ended = ReceiveRun(options, session, signals, relay, console).run();
+  return relay.stop(console.report(ended));
 }
 
 }  // namespace postrider::cli

@@ -121,24 +121,24 @@ void add_job_filters(Command app, JobSearchOptions& chosen);
 /// Returns a checked request. An event without a type is called as its job.
 [[nodiscard]] Result<EnqueueRequest> enqueue_request_of(const JobOptions& options);
 
-ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_list(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_enqueue(const Call<JobOptions>& options, Console& console);
+CommandResult run_job_list(const Call<JobSearchOptions>& options, Console& console);
 /// Adds previews of payloads and errors, and records the call in the audit log.
-ExitCode run_job_search_for_api(const Call<JobSearchOptions>& options, Console& console);
-ExitCode run_job_errors(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_show(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_result(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_result_for_api(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_retry(const Call<JobSearchOptions>& options, Console& console);
-ExitCode run_job_rerun(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_search_for_api(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_errors(const Call<JobOptions>& options, Console& console);
+CommandResult run_job_show(const Call<JobOptions>& options, Console& console);
+CommandResult run_job_result(const Call<JobOptions>& options, Console& console);
+CommandResult run_job_result_for_api(const Call<JobOptions>& options, Console& console);
+CommandResult run_job_retry(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_rerun(const Call<JobSearchOptions>& options, Console& console);
 /// Reports on the job if only one id is given, and is `run_jobs_cancel` otherwise.
-ExitCode run_job_cancel(const Call<JobSearchOptions>& options, Console& console);
-ExitCode run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console);
-ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console);
-ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console);
-ExitCode run_queue_pause(const Call<QueueOptions>& options, Console& console);
-ExitCode run_queue_resume(const Call<QueueOptions>& options, Console& console);
-ExitCode run_queue_limit(const Call<QueueOptions>& options, Console& console);
+CommandResult run_job_cancel(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_reschedule(const Call<JobOptions>& options, Console& console);
+CommandResult run_queue_list(const Call<QueueOptions>& options, Console& console);
+CommandResult run_queue_pause(const Call<QueueOptions>& options, Console& console);
+CommandResult run_queue_resume(const Call<QueueOptions>& options, Console& console);
+CommandResult run_queue_limit(const Call<QueueOptions>& options, Console& console);
 
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_job_backlogs(BacklogSource& source);
 [[nodiscard]] Feature jobs_feature();

@@ -35,11 +35,6 @@ Result<JobDetail> read_job(const std::string& given, const Session& session) {
   return Error{ErrorCode::not_found, Disposition::reject, no_such_job, "cli", ""};
 }
 
-ExitCode fail_on_job(std::string_view command, const Error& error, Console& console) {
-  const auto code = console.fail(command, error);
-  return error.code == ErrorCode::not_found ? ExitCode::data : code;
-}
-
 /// Returns the failures that have a stored text, oldest first.
 Result<std::vector<ShownError>> errors_of(const JobDetail& job, const Session& session) {
   std::vector<ShownError> errors;
@@ -84,14 +79,13 @@ Result<JobAnswer> cancel_one_job(const Session& session, const DeliveryId& id,
 
 /// What one change of a job is called, and says when it was made.
 struct JobChange {
-  std::string command;
   std::string done;
   std::string not_possible;  // "cannot be cancelled any more"
 };
 
 template <class Options>
-ExitCode tell(const JobChange& change, const JobAnswer& answer, const Options& options,
-              Console& console) {
+CommandResult tell(const JobChange& change, const JobAnswer& answer, const Options& options,
+                   Console& console) {
   const auto status = answer.status ? to_string(*answer.status) : "unknown";
   switch (answer.kind) {
     case JobAnswer::Kind::changed:
@@ -107,92 +101,79 @@ ExitCode tell(const JobChange& change, const JobAnswer& answer, const Options& o
       return ExitCode::ok;
     }
     case JobAnswer::Kind::refused:
-      console.complain(change.command,
-                       fmt::format("the job is {} and {}. See `postrider job show {}` for details.",
-                                   status, change.not_possible, options.id));
-      return ExitCode::data;
+      return Failure(ExitCode::data,
+                     fmt::format("the job is {} and {}. See `postrider job show {}` for details.",
+                                 status, change.not_possible, options.id));
     case JobAnswer::Kind::unknown:
-      console.complain(change.command, no_such_job);
-      return ExitCode::data;
+      return Failure(ExitCode::data, no_such_job);
   }
   return ExitCode::software;
 }
 
 /// `apply` makes the change of one job.
 template <class Options, class Apply>
-ExitCode run_job_change(const JobChange& change, const Call<Options>& options, Console& console,
-                        Apply apply) {
+CommandResult run_job_change(const JobChange& change, const Call<Options>& options,
+                             Console& console, Apply apply) {
   const auto& job = options.flags;
-  const auto id = id_of(job.id, "a job");
-  if (!id) return console.fail(change.command, id.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto id = POSTRIDER_TRY(id_of(job.id, "a job"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const Operator who{operator_name(job.operator_name), job.reason};
-  const Result<JobAnswer> answer = apply(session, DeliveryId(*id), who);
-  if (!answer) return console.fail(change.command, answer.error());
-  return tell(change, *answer, job, console);
+  const auto answer = POSTRIDER_TRY(apply(session, DeliveryId(id), who));
+  return tell(change, answer, job, console);
 }
 
 }  // namespace
 
-ExitCode run_job_show(const Call<JobOptions>& options, Console& console) {
-  if (const auto id = id_of(options.flags.id, "a job"); !id)
-    return console.fail("job show", id.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto job = read_job(options.flags.id, session);
-  if (!job) return fail_on_job("job show", job.error(), console);
+CommandResult run_job_show(const Call<JobOptions>& options, Console& console) {
+  POSTRIDER_TRY(id_of(options.flags.id, "a job"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto job = POSTRIDER_TRY(not_found_as_bad_input(read_job(options.flags.id, session)));
   ListedDelivery listed;
-  listed.delivery = job->delivery;
+  listed.delivery = job.delivery;
   listed.current = true;
-  const auto reasons = Inspection(session).reasons_of(listed);
-  if (!reasons) return console.fail("job show", reasons.error());
+  const auto reasons = POSTRIDER_TRY(Inspection(session).reasons_of(listed));
   // The API always asks for JSON, which a viewer may read, so that has no error text.
   if (options.flags.json) {
-    auto json = shown_job_json(*job);
-    json["reasons"] = reasons_json(*reasons);
+    auto json = shown_job_json(job);
+    json["reasons"] = reasons_json(reasons);
     console.print(printed(json));
     return ExitCode::ok;
   }
-  const auto errors = errors_of(*job, session);
-  if (!errors) return console.fail("job show", errors.error());
-  console.print(job_text(*job, console) +
-                (errors->empty() ? "" : "\n" + error_text(errors->back(), console)) +
-                reasons_text(*reasons));
+  const auto errors = POSTRIDER_TRY(errors_of(job, session));
+  console.print(job_text(job, console) +
+                (errors.empty() ? "" : "\n" + error_text(errors.back(), console)) +
+                reasons_text(reasons));
   return ExitCode::ok;
 }
 
-ExitCode run_job_errors(const Call<JobOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto job = read_job(options.flags.id, session);
-  if (!job) return fail_on_job("job errors", job.error(), console);
-  const auto id = job->first_id.value().to_string();
-  if (const auto code = audit_error_view(id, options, console); code != ExitCode::ok) return code;
-  const auto errors = errors_of(*job, session);
-  if (!errors) return console.fail("job errors", errors.error());
-  print_errors(id, *errors, options.flags.json, console);
+CommandResult run_job_errors(const Call<JobOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto job = POSTRIDER_TRY(not_found_as_bad_input(read_job(options.flags.id, session)));
+  const auto id = job.first_id.value().to_string();
+  POSTRIDER_TRY(audit_error_view(id, options, console));
+  const auto errors = POSTRIDER_TRY(errors_of(job, session));
+  print_errors(id, errors, options.flags.json, console);
   return ExitCode::ok;
 }
 
-ExitCode run_job_cancel(const Call<JobSearchOptions>& options, Console& console) {
+CommandResult run_job_cancel(const Call<JobSearchOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const bool is_one = !chosen.id.empty() && chosen.ids.empty() && !chosen.dry_run &&
                       described_filter(chosen).empty();
   if (!is_one) return run_jobs_cancel(options, console);
-  return run_job_change({"job cancel", "was cancelled.", "can no longer be cancelled"}, options,
-                        console, cancel_one_job);
+  return run_job_change({"was cancelled.", "can no longer be cancelled"}, options, console,
+                        cancel_one_job);
 }
 
-ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console) {
-  const auto due = due_of(options.flags.event.available_at, options.flags.event.delay);
-  if (!due) return console.fail("job reschedule", due.error());
-  return run_job_change(
-      {"job reschedule", "was rescheduled.", "only a waiting job can be rescheduled"}, options,
-      console, [&](const Session& session, const DeliveryId& id, const Operator& who) {
-        return session.backend().job_operations()->reschedule(id, *due, who, std::nullopt,
-                                                              session.deadline());
-      });
+CommandResult run_job_reschedule(const Call<JobOptions>& options, Console& console) {
+  const auto due =
+      POSTRIDER_TRY(due_of(options.flags.event.available_at, options.flags.event.delay));
+  return run_job_change({"was rescheduled.", "only a waiting job can be rescheduled"}, options,
+                        console,
+                        [&](const Session& session, const DeliveryId& id, const Operator& who) {
+                          return session.backend().job_operations()->reschedule(
+                              id, due, who, std::nullopt, session.deadline());
+                        });
 }
 
 }  // namespace postrider::cli

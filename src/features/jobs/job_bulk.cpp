@@ -24,32 +24,20 @@ constexpr std::size_t shown_jobs = 20;
 
 struct BulkAction {
   JobAction action;
-  const char* command;
   const char* question;  // like `done`, a format string that takes the number of jobs
   const char* done;
   const char* applies_to;
   std::size_t batch_rows;  // of one transaction
 };
 
-constexpr BulkAction bulk_retry{JobAction::retry,
-                                "job retry",
-                                "retry {}?",
-                                "Retried {}.",
+constexpr BulkAction bulk_retry{JobAction::retry, "retry {}?", "Retried {}.",
                                 "Only a job that has failed or waits for a retry can be retried.",
                                 500};
-constexpr BulkAction bulk_cancel{JobAction::cancel,
-                                 "job cancel",
-                                 "cancel {}?",
-                                 "Cancelled {}.",
-                                 "Only a job that waits or runs can be cancelled.",
-                                 500};
+constexpr BulkAction bulk_cancel{JobAction::cancel, "cancel {}?", "Cancelled {}.",
+                                 "Only a job that waits or runs can be cancelled.", 500};
 constexpr BulkAction bulk_rerun{
-    JobAction::rerun,
-    "job rerun",
-    "run {} again?",
-    "Enqueued {} again.",
-    "Only a completed, cancelled or discarded job can run again; retry a failed one.",
-    100};
+    JobAction::rerun, "run {} again?", "Enqueued {} again.",
+    "Only a completed, cancelled or discarded job can run again; retry a failed one.", 100};
 
 std::string counted_jobs(std::size_t count) {
   return counted(static_cast<std::int64_t>(count), "job");
@@ -75,10 +63,10 @@ class JobsChange final : public BulkChange {
     named_ = std::set(ids.begin(), ids.end()).size();
   }
 
-  ExitCode run() {
+  CommandResult run() {
     return run_bulk_change(*this,
-                           {action_.command, !options_.yes && named_ == 0, options_.dry_run,
-                            options_.json, named_ == 0 && !call_.api_caller.empty()},
+                           {!options_.yes && named_ == 0, options_.dry_run, options_.json,
+                            named_ == 0 && !call_.api_caller.empty()},
                            console_);
   }
 
@@ -122,7 +110,7 @@ class JobsChange final : public BulkChange {
     return batch.size();
   }
 
-  ExitCode report(BulkEnd end) override {
+  CliResult<void> report(BulkEnd end) override {
     if (end == BulkEnd::no_match) return print("No jobs match.");
     if (end == BulkEnd::dry_run) return print("");
     if (end != BulkEnd::complete) stop(end == BulkEnd::error ? "error" : "timeout");
@@ -160,12 +148,10 @@ class JobsChange final : public BulkChange {
     return fmt::format("{}", fmt::join(sentences, " "));
   }
 
-  ExitCode print(const std::string& summary) {
+  CliResult<void> print(const std::string& summary) {
     const auto skipped = why_skipped();
-    if (named_ > 0 && matches_.jobs.empty() && call_.api_caller.empty()) {
-      console_.complain(action_.command, skipped);
-      return ExitCode::data;
-    }
+    if (named_ > 0 && matches_.jobs.empty() && call_.api_caller.empty())
+      return Failure(ExitCode::data, skipped);
     if (options_.json) {
       nlohmann::ordered_json json{{"matched", matches_.jobs.size()}, {"changed", total_.changed}};
       if (!skipped.empty()) json["detail"] = skipped;
@@ -173,7 +159,7 @@ class JobsChange final : public BulkChange {
       successors_.add_to(json);
       add_search_json(matches_, json);
       console_.print(printed(json));
-      return ExitCode::ok;
+      return {};
     }
     for (const auto& line : {summary, skipped}) {
       if (!line.empty()) console_.print(line + "\n");
@@ -184,7 +170,7 @@ class JobsChange final : public BulkChange {
       console_.print(fmt::format("More jobs may match. To continue, add --after {}.\n",
                                  harmless(matches_.next)));
     }
-    return ExitCode::ok;
+    return {};
   }
 
   const BulkAction& action_;
@@ -200,35 +186,30 @@ class JobsChange final : public BulkChange {
   std::vector<std::string> new_ids_;
 };
 
-ExitCode run_bulk(const BulkAction& action, const Call<JobSearchOptions>& options,
-                  Console& console) {
-  if (const auto fault = selection_fault(options.flags); !fault.empty()) {
-    console.complain(action.command, fault);
-    return ExitCode::usage;
-  }
+CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& options,
+                       Console& console) {
+  if (const auto fault = selection_fault(options.flags); !fault.empty())
+    return Failure(ExitCode::usage, fault);
   // A count alone tells whether a payload or an error contains a text.
   if (!options.api_caller.empty() &&
       (options.flags.payload_contains || options.flags.error_contains || options.flags.cause)) {
-    const auto code =
-        record_api_call("job_search", described_filter(options.flags), options, console);
-    if (code != ExitCode::ok) return code;
+    POSTRIDER_TRY(record_api_call("job_search", described_filter(options.flags), options, console));
   }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   return JobsChange(action, options, session, console).run();
 }
 
 }  // namespace
 
-ExitCode run_job_retry(const Call<JobSearchOptions>& options, Console& console) {
+CommandResult run_job_retry(const Call<JobSearchOptions>& options, Console& console) {
   return run_bulk(bulk_retry, options, console);
 }
 
-ExitCode run_job_rerun(const Call<JobSearchOptions>& options, Console& console) {
+CommandResult run_job_rerun(const Call<JobSearchOptions>& options, Console& console) {
   return run_bulk(bulk_rerun, options, console);
 }
 
-ExitCode run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console) {
+CommandResult run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console) {
   return run_bulk(bulk_cancel, options, console);
 }
 

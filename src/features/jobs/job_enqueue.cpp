@@ -37,10 +37,6 @@ Result<std::vector<milliseconds>> delays_of(const std::string& given, std::strin
   return delays;
 }
 
-Error unusable_job_option(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
-}
-
 Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
   if (options.retry_delays) return delays_of(*options.retry_delays, "an entry of --retry-delays");
   auto delays = default_retry_delays();
@@ -52,7 +48,7 @@ Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
   }
   const auto bounds = POSTRIDER_TRY(delays_of(*options.backoff, "--backoff"));
   if (bounds.empty() || bounds.size() > 2 || bounds.front() > bounds.back()) {
-    return unusable_job_option(
+    return bad_input(
         "--backoff takes the first delay and optionally the longest one, "
         "such as 1s or 1s,10m.");
   }
@@ -84,7 +80,7 @@ Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
   policy.fairness_key = options.fairness_key;
   POSTRIDER_TRY(read_duration(options.expires_after, "--expires-after", policy.expires_after));
   if (options.expires_after && policy.expires_after <= milliseconds::zero())
-    return unusable_job_option("--expires-after must be at least 1ms. Leave it out for no expiry.");
+    return bad_input("--expires-after must be at least 1ms. Leave it out for no expiry.");
   policy.max_deaths = options.max_deaths.value_or(policy.max_deaths);
   policy.hooks = options.hooks;
   if (const auto word = parse_on_worker_death(options.on_worker_death)) {
@@ -123,18 +119,17 @@ Result<std::vector<std::string>> payload_lines(const std::string& given) {
     if (const auto json = check_json("it", payload); !json) return at_line(json.error());
     bytes += payload.size();
     if (payloads.size() > max_batch_jobs || bytes > max_batch_mib << 20U) {
-      return at_line(unusable_job_option(
-          fmt::format("one transaction takes at most {} jobs and {} MiB. Split the file.",
-                      max_batch_jobs, max_batch_mib)));
+      return at_line(
+          bad_input(fmt::format("one transaction takes at most {} jobs and {} MiB. Split the file.",
+                                max_batch_jobs, max_batch_mib)));
     }
   }
   return payloads;
 }
 
-ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const Session& session,
-                       Console& console) {
-  const auto payloads = payload_lines(*options.payloads);
-  if (!payloads) return console.fail("job enqueue", payloads.error());
+CommandResult enqueue_batch(const JobOptions& options, EnqueueRequest request,
+                            const Session& session, Console& console) {
+  const auto payloads = POSTRIDER_TRY(payload_lines(*options.payloads));
   const auto random = system_random();
   IdGenerator generator(system_clock(), *random);
   using Ids = std::vector<std::string>;
@@ -143,11 +138,11 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
     Ids ids;
     constexpr std::size_t jobs_per_part = 1000;
     std::vector<NewEvent> part;
-    for (const auto& payload : *payloads) {
+    for (const auto& payload : payloads) {
       auto& event = part.emplace_back(request.event);
       event.payload = payload;
       ids.push_back(event.id.emplace(generator.next()).value().to_string());
-      if (part.size() < jobs_per_part && ids.size() < payloads->size()) continue;
+      if (part.size() < jobs_per_part && ids.size() < payloads.size()) continue;
       POSTRIDER_TRY(tables::write_jobs(tables, request, part, {.now = now}));
       part.clear();
     }
@@ -158,13 +153,13 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
     return ids;
   };
   const auto timeout =
-      session.settings().relay.store_timeout + batch_time_per_job * std::ssize(*payloads);
-  const auto ids = transact(*session.backend().saga_store(), Deadline::after(timeout), write_all);
-  if (!ids) return console.fail("job enqueue", ids.error());
+      session.settings().relay.store_timeout + batch_time_per_job * std::ssize(payloads);
+  const auto ids =
+      POSTRIDER_TRY(transact(*session.backend().saga_store(), Deadline::after(timeout), write_all));
   std::string lines;
-  for (const auto& id : *ids)
+  for (const auto& id : ids)
     lines += id + "\n";
-  console.print(options.json ? printed({{"ids", *ids}}) : lines);
+  console.print(options.json ? printed({{"ids", ids}}) : lines);
   return ExitCode::ok;
 }
 
@@ -188,21 +183,18 @@ Result<EnqueueRequest> enqueue_request_of(const JobOptions& options) {
   return request;
 }
 
-ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console) {
+CommandResult run_job_enqueue(const Call<JobOptions>& options, Console& console) {
   const auto& job = options.flags;
 
-  const auto request = enqueue_request_of(job);
-  if (!request) return console.fail("job enqueue", request.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  if (job.payloads) return enqueue_batch(job, *request, session, console);
+  const auto request = POSTRIDER_TRY(enqueue_request_of(job));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  if (job.payloads) return enqueue_batch(job, request, session, console);
   const Operator who{operator_name(job.operator_name), job.reason};
-  const auto answer =
-      session.backend().job_operations()->enqueue(*request, who, std::nullopt, session.deadline());
-  if (!answer) return console.fail("job enqueue", answer.error());
-  console.print(job.json ? answer_json(*answer, job.replace)
-                         : answer->delivery_id.value().to_string() + "\n");
-  if (!answer->inserted && !job.json) {
+  const auto answer = POSTRIDER_TRY(
+      session.backend().job_operations()->enqueue(request, who, std::nullopt, session.deadline()));
+  console.print(job.json ? answer_json(answer, job.replace)
+                         : answer.delivery_id.value().to_string() + "\n");
+  if (!answer.inserted && !job.json) {
     console.note(
         "A job with this unique key is already waiting or running, so nothing was written. "
         "To run after that job or instead of it, use --replace.\n");

@@ -58,23 +58,23 @@ void print_causes(const std::vector<Fields>& rows, std::size_t unlisted, const J
   note_next_page(matches.next, console);
 }
 
-ExitCode list_causes(const Call<JobSearchOptions>& call, const Session& session, Console& console) {
+CommandResult list_causes(const Call<JobSearchOptions>& call, const Session& session,
+                          Console& console) {
   auto tables = tables_of(session);
   const auto limit = call.flags.limit ? static_cast<std::size_t>(*call.flags.limit) : most_listed;
-  const auto matches = find_jobs(call, JobAction::list, limit, tables, console);
-  if (!matches) return console.fail("job list", matches.error());
-  auto rows = matches->causes.rows(may_read_messages(call));
+  const auto matches = POSTRIDER_TRY(find_jobs(call, JobAction::list, limit, tables, console));
+  auto rows = matches.causes.rows(may_read_messages(call));
   const auto all = rows.size();
   rows.resize(std::min(all, max_listed_causes));
   if (call.flags.json) {
-    nlohmann::ordered_json json{{"matched", matches->jobs.size()}};
+    nlohmann::ordered_json json{{"matched", matches.jobs.size()}};
     auto& causes = json["causes"] = nlohmann::ordered_json::array();
     for (const auto& row : rows)
       causes.push_back(row.json());
-    add_search_json(*matches, json);
+    add_search_json(matches, json);
     console.print(printed(json));
   } else {
-    print_causes(rows, all - rows.size(), *matches, console);
+    print_causes(rows, all - rows.size(), matches, console);
   }
   return ExitCode::ok;
 }
@@ -138,28 +138,25 @@ Result<JobListing> list_jobs(const Call<JobSearchOptions>& call, const Session& 
   return listing;
 }
 
-ExitCode run_job_list(const Call<JobSearchOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_job_list(const Call<JobSearchOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   if (options.flags.by_cause) return list_causes(options, session, console);
-  const auto listing = list_jobs(options, session, console);
-  if (!listing) return console.fail("job list", listing.error());
+  const auto listing = POSTRIDER_TRY(list_jobs(options, session, console));
   if (options.flags.json) {
     nlohmann::ordered_json json;
-    listing->add_to(json);
+    listing.add_to(json);
     console.print(printed(json));
   } else {
-    listing->print(console);
+    listing.print(console);
   }
   return ExitCode::ok;
 }
 
-ExitCode run_job_search_for_api(const Call<JobSearchOptions>& options, Console& console) {
-  const auto code =
-      record_api_call("job_search", described_filter(options.flags), options, console);
+CommandResult run_job_search_for_api(const Call<JobSearchOptions>& options, Console& console) {
+  POSTRIDER_TRY(record_api_call("job_search", described_filter(options.flags), options, console));
   auto with_previews = options;
   with_previews.flags.preview = true;
-  return code == ExitCode::ok ? run_job_list(with_previews, console) : code;
+  return run_job_list(with_previews, console);
 }
 
 }  // namespace postrider::cli

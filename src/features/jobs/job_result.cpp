@@ -44,12 +44,11 @@ Result<std::optional<StoredResult>> await_result(Tables& tables, const Uuid& id,
   }
 }
 
-ExitCode print_result(const StoredResult& job, Console& console) {
+CommandResult print_result(const StoredResult& job, Console& console) {
   if (job.status != "completed") {
-    console.complain("job result",
-                     fmt::format("the job is {}, so it has no result. See `postrider job show {}`.",
-                                 job.status, job.id));
-    return job.is_open() ? ExitCode::temporary : ExitCode::data;
+    return Failure(job.is_open() ? ExitCode::temporary : ExitCode::data,
+                   fmt::format("the job is {}, so it has no result. See `postrider job show {}`.",
+                               job.status, job.id));
   }
   if (!job.json && !job.code.empty()) {
     console.note(fmt::format("The job's result was dropped ({}).\n", harmless(job.code)));
@@ -60,36 +59,30 @@ ExitCode print_result(const StoredResult& job, Console& console) {
 
 }  // namespace
 
-ExitCode run_job_result(const Call<JobOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "a job");
-  if (!id) return console.fail("job result", id.error());
-  const auto wait = duration_of(options.flags.wait.value_or("0s"), "--wait");
-  if (!wait) return console.fail("job result", wait.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_job_result(const Call<JobOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "a job"));
+  const auto wait = POSTRIDER_TRY(duration_of(options.flags.wait.value_or("0s"), "--wait"));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   auto tables = tables_of(session);
-  const auto found = await_result(tables, *id, Deadline::after(*wait));
-  if (!found) return console.fail("job result", found.error());
-  if (!*found) {
-    console.complain("job result",
-                     "there is no such job. Use an id that `postrider job list` shows.");
-    return ExitCode::data;
+  const auto found = POSTRIDER_TRY(await_result(tables, id, Deadline::after(wait)));
+  if (!found) {
+    return Failure(ExitCode::data,
+                   "there is no such job. Use an id that `postrider job list` shows.");
   }
-  const auto& job = **found;
+  const auto& job = *found;
   if (!options.flags.json) return print_result(job, console);
   using Json = nlohmann::ordered_json;
-  console.print(printed({{"id", id->to_string()},
+  console.print(printed({{"id", id.to_string()},
                          {"status", job.status},
                          {"code", job.code},
                          {"result", job.json ? Json(*job.json) : Json(nullptr)}}));
   return ExitCode::ok;
 }
 
-ExitCode run_job_result_for_api(const Call<JobOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "a job");
-  if (!id) return console.fail("job result", id.error());
-  const auto code = record_api_call("result_view", id->to_string(), options, console);
-  return code == ExitCode::ok ? run_job_result(options, console) : code;
+CommandResult run_job_result_for_api(const Call<JobOptions>& options, Console& console) {
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "a job"));
+  POSTRIDER_TRY(record_api_call("result_view", id.to_string(), options, console));
+  return run_job_result(options, console);
 }
 
 }  // namespace postrider::cli

@@ -34,10 +34,6 @@ constexpr std::int64_t first_slice_rows = 256;
 constexpr std::int64_t max_slice_rows = 16'384;
 constexpr milliseconds quick_slice{100};
 
-Error bad_search(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
-}
-
 struct JobPlace {
   std::int64_t event_seq = 0;
   std::string route;
@@ -74,7 +70,7 @@ Result<std::string> schedule_header_text(const std::string& schedule) {
   std::vector<std::string> faults;
   check_job_name(faults, schedule);
   if (!faults.empty())
-    return bad_search("--schedule is not a schedule's name. `postrider schedule list` shows them.");
+    return bad_input("--schedule is not a schedule's name. `postrider schedule list` shows them.");
   return fmt::format(R"("{}":"{}")", schedule_header, schedule);
 }
 
@@ -86,7 +82,7 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
                                      Tables& tables) {
   for (const auto& [name, value] : options.filters()) {
     if (*value && first_invalid_utf8(**value))
-      return bad_search(fmt::format("--{} is not valid UTF-8.", name));
+      return bad_input(fmt::format("--{} is not valid UTF-8.", name));
   }
   const auto window =
       POSTRIDER_TRY(time_window_of(options.since.value_or(""), options.until.value_or(""), tables));
@@ -98,7 +94,7 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
   const auto type = options.type.value_or("");
   const auto status = options.status.value_or("");
   if (needs_causes(options) && !status.empty() && status != "failed")
-    return bad_search("only failed jobs have a cause. Leave out --status.");
+    return bad_input("only failed jobs have a cause. Leave out --status.");
   constexpr std::array action_names{"", "retry", "cancel", "rerun"};
   return SqlParameters{
       {":queue", options.queue.value_or("")},
@@ -210,7 +206,7 @@ class JobScan {
     }
     const auto found = POSTRIDER_TRY(place_of(*id));
     if (found.empty())
-      return bad_search("--after names a job that is unknown or purged. Start again without it.");
+      return bad_input("--after names a job that is unknown or purged. Start again without it.");
     after_ = found.front();
     (upwards_ ? low_ : high_) = after_->event_seq;
     return {};
@@ -220,7 +216,7 @@ class JobScan {
     constexpr std::int64_t max_number = std::int64_t{1} << 62;
     const auto number = config::parse_integer(text);
     if (number && *number >= 0 && *number <= max_number) return *number;
-    return bad_search("--after needs the position that the previous page printed.");
+    return bad_input("--after needs the position that the previous page printed.");
   }
 
   /// Takes the events up to `end` out of the range that is left.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -25,15 +26,12 @@ Result<std::optional<RateLimit>> rate_of(const std::string& given) {
   const auto period =
       slash == std::string::npos ? std::nullopt : config::parse_duration(given.substr(slash + 1));
   if (fault != std::errc() || rest != end || !period) {
-    return Error{
-        ErrorCode::invalid_argument, Disposition::reject,
-        fmt::format(
-            "'{}' is not a valid rate. Write 100/1m for at most 100 jobs per minute, or off.",
-            harmless(given)),
-        "cli", ""};
+    return bad_input(fmt::format(
+        "'{}' is not a valid rate. Write 100/1m for at most 100 jobs per minute, or off.",
+        harmless(given)));
   }
   rate.period = *period;
-  if (auto checked = check(rate); !checked) return checked.error();
+  POSTRIDER_TRY(check(rate));
   return std::optional(rate);
 }
 
@@ -62,25 +60,21 @@ std::string unknown_queue_warning(const std::string& name, const Session& sessio
 }
 
 struct QueueChange {
-  std::string command;
   std::string done;  // like `already`, a format string that takes the name
   std::string already;
 };
 
 /// `apply` makes the change of one queue.
 template <class Apply>
-ExitCode run_queue_change(const QueueChange& change, const Call<QueueOptions>& options,
-                          Console& console, Apply apply) {
+CommandResult run_queue_change(const QueueChange& change, const Call<QueueOptions>& options,
+                               Console& console, Apply apply) {
   const auto& queue = options.flags;
-  if (auto checked = check_queue_name(queue.name); !checked) {
-    return console.fail(change.command, checked.error());
-  }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  POSTRIDER_TRY(check_queue_name(queue.name));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const Operator who{operator_name(queue.operator_name), queue.reason};
-  const Result<bool> changed = apply(*session.backend().job_operations(), who, session.deadline());
-  if (!changed) return console.fail(change.command, changed.error());
-  const auto& sentence = *changed ? change.done : change.already;
+  const auto changed =
+      POSTRIDER_TRY(apply(*session.backend().job_operations(), who, session.deadline()));
+  const auto& sentence = changed ? change.done : change.already;
   console.print(fmt::format(fmt::runtime(sentence), queue.name) + "\n");
   console.print(unknown_queue_warning(queue.name, session));
   return ExitCode::ok;
@@ -88,59 +82,57 @@ ExitCode run_queue_change(const QueueChange& change, const Call<QueueOptions>& o
 
 }  // namespace
 
-ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  auto status = session.backend().job_operations()->status(std::nullopt, session.deadline());
-  if (!status) return console.fail("queue list", status.error());
+CommandResult run_queue_list(const Call<QueueOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  auto status =
+      POSTRIDER_TRY(session.backend().job_operations()->status(std::nullopt, session.deadline()));
   const auto& chosen = options.flags;
-  auto names = queue_names(*status);
+  auto names = queue_names(status);
   const auto next =
       chosen.paging.cut(names, chosen.paging.size(chosen.limit, chosen.json, options));
   const auto is_elsewhere = [&](const auto& row) {
     return !std::ranges::binary_search(names, row.queue);
   };
-  std::erase_if(status->jobs, is_elsewhere);
-  std::erase_if(status->queues, is_elsewhere);
+  std::erase_if(status.jobs, is_elsewhere);
+  std::erase_if(status.queues, is_elsewhere);
   if (chosen.json) {
-    console.print(page_json("queues", queues_json(*status), next, chosen.paging.page));
+    console.print(page_json("queues", queues_json(status), next, chosen.paging.page));
   } else {
-    const auto text = queues_text(*status, console);
+    const auto text = queues_text(status, console);
     console.print(text.empty() ? "No queue has jobs, is paused or has a rate limit.\n" : text);
   }
   note_next_page(next, console);
   return ExitCode::ok;
 }
 
-ExitCode run_queue_pause(const Call<QueueOptions>& options, Console& console) {
+CommandResult run_queue_pause(const Call<QueueOptions>& options, Console& console) {
   return run_queue_change(
-      {"queue pause", "Paused queue \"{}\". Running jobs continue, and no new ones start.",
+      {"Paused queue \"{}\". Running jobs continue, and no new ones start.",
        "Queue \"{}\" is already paused."},
       options, console, [&](JobOperations& operations, const Operator& who, Deadline deadline) {
         return operations.queue_pause(options.flags.name, who, std::nullopt, deadline);
       });
 }
 
-ExitCode run_queue_resume(const Call<QueueOptions>& options, Console& console) {
+CommandResult run_queue_resume(const Call<QueueOptions>& options, Console& console) {
   return run_queue_change(
-      {"queue resume", "Resumed queue \"{}\".", "Queue \"{}\" is not paused."}, options, console,
+      {"Resumed queue \"{}\".", "Queue \"{}\" is not paused."}, options, console,
       [&](JobOperations& operations, const Operator& who, Deadline deadline) {
         return operations.queue_resume(options.flags.name, who, std::nullopt, deadline);
       });
 }
 
-ExitCode run_queue_limit(const Call<QueueOptions>& options, Console& console) {
-  const auto rate = rate_of(options.flags.rate);
-  if (!rate) return console.fail("queue limit", rate.error());
+CommandResult run_queue_limit(const Call<QueueOptions>& options, Console& console) {
+  const auto rate = POSTRIDER_TRY(rate_of(options.flags.rate));
   const auto done =
-      *rate ? fmt::format("Limited queue \"{{}}\" to {} jobs per {}, across all workers.",
-                          (*rate)->limit, config::duration_text((*rate)->period))
-            : std::string("Removed the rate limit of queue \"{}\".");
+      rate ? fmt::format("Limited queue \"{{}}\" to {} jobs per {}, across all workers.",
+                         rate->limit, config::duration_text(rate->period))
+           : std::string("Removed the rate limit of queue \"{}\".");
   const std::string already =
-      *rate ? "Queue \"{}\" already has this rate limit." : "Queue \"{}\" has no rate limit.";
-  return run_queue_change({"queue limit", done, already}, options, console,
+      rate ? "Queue \"{}\" already has this rate limit." : "Queue \"{}\" has no rate limit.";
+  return run_queue_change({done, already}, options, console,
                           [&](JobOperations& operations, const Operator& who, Deadline deadline) {
-                            return operations.queue_limit(options.flags.name, *rate, who,
+                            return operations.queue_limit(options.flags.name, rate, who,
                                                           std::nullopt, deadline);
                           });
 }

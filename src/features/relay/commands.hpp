@@ -26,7 +26,7 @@ struct RelayCommandOptions {
   bool stdout_is_taken = false;
 };
 
-ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console);
+CommandResult run_relay(const Call<RelayCommandOptions>& options, Console& console);
 
 [[nodiscard]] Feature relay_feature();
 

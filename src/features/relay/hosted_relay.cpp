@@ -26,11 +26,9 @@ class RelayService final : public service::Service {
     options_.flags.stdout_is_taken = flags.stdio == std::vector<std::string>{"-"};
   }
 
-  std::optional<ExitCode> prepare() {
-    auto prepared = prepare_relay_loop(options_, console_);
-    if (const auto* failed = std::get_if<ExitCode>(&prepared)) return *failed;
-    loop_ = std::get<RelayLoop>(std::move(prepared));
-    return std::nullopt;
+  CliResult<void> prepare() {
+    loop_ = POSTRIDER_TRY(about("relay", prepare_relay_loop(options_, console_)));
+    return {};
   }
 
   Result<service::Next> step(const service::Context& context) override {
@@ -40,7 +38,7 @@ class RelayService final : public service::Service {
       const std::unique_ptr<StopSignals, void (*)(StopSignals*)> forgetting(
           &signals_, [](StopSignals* signals) { signals->forget(); });
       code_ = ExitCode::software;
-      code_ = loop(console_, signals_);
+      code_ = console_.report(about("relay", loop(console_, signals_)));
     }
     if (!context.stop.stop_requested()) ::kill(::getpid(), SIGTERM);
     return service::Next::done();
@@ -58,9 +56,9 @@ class RelayService final : public service::Service {
   ExitCode code_ = ExitCode::ok;
 };
 
-std::optional<ExitCode> HostedRelay::open(const DatabaseOptions& database,
-                                          const HandlerOptions& flags, Console& console) {
-  if (!flags.relay) return std::nullopt;
+CliResult<void> HostedRelay::open(const DatabaseOptions& database, const HandlerOptions& flags,
+                                  Console& console) {
+  if (!flags.relay) return {};
   relay_ = std::make_shared<RelayService>(database, flags, console);
   const auto failed = [&console](const std::string& name, const Error& error) {
     console.complain(name, error.message);

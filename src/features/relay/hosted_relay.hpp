@@ -22,9 +22,9 @@ class RelayService;
 /// destructor.
 class HostedRelay {
  public:
-  /// Checks the relay's configuration. On failure it says why and returns the exit code.
-  [[nodiscard]] std::optional<ExitCode> open(const DatabaseOptions& database,
-                                             const HandlerOptions& flags, Console& console);
+  /// Checks the relay's configuration.
+  [[nodiscard]] CliResult<void> open(const DatabaseOptions& database, const HandlerOptions& flags,
+                                     Console& console);
   [[nodiscard]] bool is_wanted() const { return relay_ != nullptr; }
 
   [[nodiscard]] Result<void> start();

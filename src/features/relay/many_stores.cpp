@@ -21,10 +21,10 @@ class RelayOfStores {
   RelayOfStores(Daemon& daemon, bool stdout_is_taken)
       : daemon_(daemon), stdout_is_taken_(stdout_is_taken) {}
 
-  ExitCode run(Console& console, StopSignals& signals) {
+  CommandResult run(Console& console, StopSignals& signals) {
     const auto site = daemon_.site();
     const auto& settings = site->settings();
-    if (!has_usable_store(site->session(), console)) return ExitCode::config;
+    POSTRIDER_TRY(check_any_store(site->session(), console));
     observe::Log log(
         runtime::log_options(settings, settings.log_level, console.errors_are_terminal()),
         system_clock());
@@ -36,8 +36,7 @@ class RelayOfStores {
     log_exposure(site->session(), log);
     const auto stores = store_supervisor(daemon_, std::bind_front(&RelayOfStores::serve, this));
     service::Runner runner(system_clock());
-    if (const auto started = runner.start(stores); !started)
-      return console.fail("relay", started.error());
+    POSTRIDER_TRY(runner.start(stores));
     signals.on_reload([&] {
       if (daemon_.logged_reload(log, std::bind_front(&RelayOfStores::reload, this))) stores->wake();
     });
@@ -52,44 +51,48 @@ class RelayOfStores {
   }
 
  private:
-  /// Whether the configuration of one store is usable, as far as that shows without its database.
-  bool is_usable_store(const Session& all, const std::string& name, Console& console) const {
+  /// Checks the configuration of one store, as far as that is possible without its database.
+  CliResult<void> check_store(const Session& all, const std::string& name, Console& console) const {
     Session session(all.options());
-    if (session.open_store(all, name, Needs::store_and_routes, console)) return false;
+    POSTRIDER_TRY(session.open_store(all, name, Needs::store_and_routes, console));
     auto problems = runtime::open_destinations(session, stdout_is_taken_).problems;
     for (const auto& usable :
          {runtime::check_telemetry(session.settings()), harden_process(session)})
       if (!usable) problems.push_back({"configuration", usable.error().message});
-    for (const auto& problem : problems)
-      console.complain(problem.origin, problem.message);
-    return problems.empty();
+    if (!problems.empty()) return failure_of(ExitCode::config, problems);
+    return {};
   }
 
-  static bool accepts_routes(const Session& all, const std::string& name, Console& console) {
+  static CliResult<void> check_routes(const Session& all, const std::string& name,
+                                      Console& console) {
     Session session(all.options());
-    if (session.open_store(all, name, Needs::store_and_routes, console)) return false;
+    POSTRIDER_TRY(session.open_store(all, name, Needs::store_and_routes, console));
     const auto allowed = runtime::check_routes_may_start(session);
-    if (!allowed) console.complain("store " + name, allowed.error().message);
-    return allowed.ok();
+    if (!allowed) return Failure(ExitCode::config, allowed.error().message, "store " + name);
+    return {};
   }
 
   /// A mistake that all stores share ends the process, as it does with one store.
-  bool has_usable_store(const Session& all, Console& console) const {
+  CliResult<void> check_any_store(const Session& all, Console& console) const {
     const auto listed = config::listed_stores(all.settings().stores);
     Transcript unheard;
     Console quiet(unheard);
-    const auto is_usable = [&](const auto& name) { return is_usable_store(all, name, quiet); };
-    return !all.settings().stores.query.empty() || std::ranges::any_of(listed, is_usable) ||
-           is_usable_store(all, listed.front(), console);
+    const auto is_usable = [&](const auto& name) {
+      return check_store(all, name, quiet).has_value();
+    };
+    if (!all.settings().stores.query.empty() || std::ranges::any_of(listed, is_usable)) return {};
+    auto first = check_store(all, listed.front(), console);
+    if (!first) first.error().code = ExitCode::config;
+    return first;
   }
 
   /// A configuration is refused if it would break a store that is running and stays.
-  std::optional<ExitCode> reload(Console& console) {
+  CliResult<void> reload(Console& console) {
     const auto site = daemon_.site();
     Session next(site->session().options());
-    if (const auto failed = daemon_.read(next, console)) return failed;
+    POSTRIDER_TRY(daemon_.read(next, console));
     if (next.settings().routes.empty() && !site->settings().routes.empty())
-      return complain_of_no_route(console);
+      return no_route_failure();
     const auto before = config::listed_stores(site->settings().stores);
     const auto after = config::listed_stores(next.settings().stores);
     for (const auto& store : daemon_.monitor().stores()) {
@@ -97,24 +100,24 @@ class RelayOfStores {
       const bool stays =
           std::ranges::count(after, name) > 0 ||
           (!next.settings().stores.query.empty() && std::ranges::count(before, name) == 0);
-      if (next.has_many_stores() && stays && store->failure().empty() &&
-          !(is_usable_store(next, name, console) && accepts_routes(next, name, console)))
-        return ExitCode::config;
+      if (!next.has_many_stores() || !stays || !store->failure().empty()) continue;
+      POSTRIDER_TRY(check_store(next, name, console));
+      POSTRIDER_TRY(check_routes(next, name, console));
     }
-    return daemon_.reload(next, console);
+    return daemon_.reload(next);
   }
 
-  void serve(const StoreRun& run, Console& console) {
+  CliResult<void> serve(const StoreRun& run, Console& console) {
+    console.set_command("relay");
     Session session(run.all.options());
-    if (session.open_store(run.all, run.monitor.name(), Needs::store_and_routes, console)) return;
+    POSTRIDER_TRY(
+        session.open_store(run.all, run.monitor.name(), Needs::store_and_routes, console));
     auto store = runtime::open_relay_store(session);
-    auto done = harden_process(session);
-    if (done) done = store.store->check_schema(session.deadline());
-    if (done) done = run.identities.pass(session, run.log, run.stop);
-    runtime::Destinations destinations;
-    if (done && open_destinations(session, false, stdout_is_taken_, console, destinations)) return;
-    if (done) done = deliver(run, session, std::move(store), std::move(destinations));
-    if (!done) console.fail("relay", done.error());
+    POSTRIDER_TRY(harden_process(session));
+    POSTRIDER_TRY(store.store->check_schema(session.deadline()));
+    POSTRIDER_TRY(run.identities.pass(session, run.log, run.stop));
+    auto destinations = POSTRIDER_TRY(open_destinations(session, false, stdout_is_taken_));
+    return deliver(run, session, std::move(store), std::move(destinations));
   }
 
   Result<void> deliver(const StoreRun& run, const Session& session, RelayStore store,
@@ -139,8 +142,8 @@ class RelayOfStores {
 
 }  // namespace
 
-ExitCode relay_many_stores(Daemon& daemon, bool stdout_is_taken, Console& console,
-                           StopSignals& signals) {
+CommandResult relay_many_stores(Daemon& daemon, bool stdout_is_taken, Console& console,
+                                StopSignals& signals) {
   return RelayOfStores(daemon, stdout_is_taken).run(console, signals);
 }
 

@@ -101,7 +101,7 @@ class RelayRun {
              system_clock()) {}
 
   /// One pass, or a drain.
-  ExitCode run_once(RelayStore store, Destinations destinations) {
+  CommandResult run_once(RelayStore store, Destinations destinations) {
     runtime::log_configuration_warnings(session_, log_);
     shown_ = destinations.shown;
     summary_to_errors_ = destinations.standard_output;
@@ -112,23 +112,21 @@ class RelayRun {
     service::Services services{runtime::removed_routes_service(session_, log_, count_timeout)};
     runtime::AssembledRelay assembled({session_, log_, telemetry, observer, false},
                                       std::move(store), std::move(destinations), services);
-    auto started = housekeeping::register_single_pass(session_);
-    if (started) started = telemetry.start();
-    if (started) started = runner.start(std::move(services));
-    if (!started) return console_.fail("relay", started.error());
+    POSTRIDER_TRY(housekeeping::register_single_pass(session_));
+    POSTRIDER_TRY(telemetry.start());
+    POSTRIDER_TRY(runner.start(std::move(services)));
     auto& relay = assembled.relay();
     signals_.on_stop([&relay] { relay.request_stop(); });
     const auto moved = runtime::move_adopted_rows(
         session_, std::bind_front(&StopSignals::wait_for, &signals_), log_);
     const auto code = close(assembled, options_.drain ? drain(relay) : pass(relay));
-    return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
+    if (!moved && code == ExitCode::ok) return moved.error();
+    return code;
   }
 
-  /// Returns nothing if the relay can start.
-  std::optional<ExitCode> await_database(StartCheck& start, Daemon& daemon) {
-    const auto reached = start.finish(session_, log_, daemon.monitor().health(), signals_);
-    if (!reached) return console_.fail("relay", reached.error());
-    return *reached ? std::nullopt : std::optional(ExitCode::ok);
+  /// Returns false if a signal came first.
+  Result<bool> await_database(StartCheck& start, Daemon& daemon) {
+    return start.finish(session_, log_, daemon.monitor().health(), signals_);
   }
 
   /// If the database fails here, the registry still keeps `--to` from taking over a route.
@@ -140,18 +138,18 @@ class RelayRun {
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
-  ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
+  CommandResult run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
     shown_ = destinations.shown;
     keep_freed_memory(session_.settings().relay.batch_bytes);
     auto& monitor = daemon.monitor();
     runtime::Runtime work(session_, {log_, monitor.metrics(), monitor.health()});
     work.add_relay(std::move(store), std::move(destinations), monitor.sampler());
     log_start(daemon);
-    if (const auto started = work.start(); !started) return console_.fail("relay", started.error());
+    POSTRIDER_TRY(work.start());
     end_at_signal(daemon, [&work] { work.request_stop(); });
     const auto ran = work.run();
-    return close(work, ran ? log_stop(work.report().relay, "relay_stopped", log_)
-                           : console_.fail("relay", ran.error()));
+    if (!ran) return close(work, ran.error());
+    return close(work, log_stop(work.report().relay, "relay_stopped", log_));
   }
 
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
@@ -169,45 +167,38 @@ class RelayRun {
     });
   }
 
+  /// Reports a failure of the run first, because closing may take a while.
   template <class Closable>
-  ExitCode close(Closable& relay, ExitCode code) {
+  ExitCode close(Closable& relay, CommandResult ran) {
+    const auto code = console_.report(about("relay", std::move(ran)));
     signals_.forget();
-    if (const auto closed = relay.close(); !closed && code == ExitCode::ok && !successor_) {
-      return console_.fail("relay", closed.error());
-    }
-    return code;
+    const auto closed = relay.close();
+    return code != ExitCode::ok || successor_ ? code : console_.report(about("relay", closed));
   }
 
   // Everything that can be refused is tried while the running relay is still untouched.
-  std::optional<ExitCode> reload(Daemon& daemon, Console& console) {
+  CliResult<void> reload(Daemon& daemon, Console& console) {
     Setup next{Session(database_), {}};
-    auto failed = next.session.open(Needs::store_and_routes, console, overrides_of(options_));
+    POSTRIDER_TRY(next.session.open(Needs::store_and_routes, console, overrides_of(options_)));
     // A file that has lost its routes by accident must not stop the deliveries.
     const bool needs_route = !session_.settings().routes.empty();
-    if (!failed) {
-      failed = open_destinations(next.session, needs_route, options_.stdout_is_taken, console,
-                                 next.destinations);
-    }
-    if (const auto allowed =
-            failed ? Result<void>() : runtime::check_routes_may_start(next.session);
-        !allowed)
-      failed = console.fail("routes", allowed.error());
-    if (!failed) failed = daemon.reload(console);
+    next.destinations =
+        POSTRIDER_TRY(open_destinations(next.session, needs_route, options_.stdout_is_taken));
+    POSTRIDER_TRY(about("routes", runtime::check_routes_may_start(next.session)));
+    POSTRIDER_TRY(daemon.reload(console));
     next.destinations.is_reloaded = true;
-    if (!failed) successor_ = std::move(next);
-    return failed;
+    successor_ = std::move(next);
+    return {};
   }
 
-  ExitCode pass(Relay& relay) {
-    auto report = relay.run_once();
-    if (!report) return console_.fail("relay", report.error());
-    if (!report->foreign.empty() && !signals_.wait_for(patience_with(*report))) {
-      auto again = relay.run_once();
-      if (!again) return console_.fail("relay", again.error());
-      report->add(std::move(again).value());
+  CommandResult pass(Relay& relay) {
+    auto report = POSTRIDER_TRY(relay.run_once());
+    if (!report.foreign.empty() && !signals_.wait_for(patience_with(report))) {
+      auto again = POSTRIDER_TRY(relay.run_once());
+      report.add(std::move(again));
     }
-    print_summary(*report);
-    return exit_code_of(*report);
+    print_summary(report);
+    return exit_code_of(report);
   }
 
   static ExitCode exit_code_of(const PassReport& report) {
@@ -223,17 +214,15 @@ class RelayRun {
     return std::min(longest, session_.settings().relay.lease_time);
   }
 
-  ExitCode drain(Relay& relay) {
-    const auto report = relay.drain(session_.settings().max_passes);
-    if (!report) return console_.fail("relay", report.error());
-    print_summary(report->total);
+  CommandResult drain(Relay& relay) {
+    const auto report = POSTRIDER_TRY(relay.drain(session_.settings().max_passes));
+    print_summary(report.total);
     // A limit on passes asks for a portion of the work, as a single pass does.
-    if (!report->drained && report->passes == session_.settings().max_passes) {
-      return exit_code_of(report->total);
+    if (!report.drained && report.passes == session_.settings().max_passes) {
+      return exit_code_of(report.total);
     }
-    const auto work_left = is_work_left(session_, *report, paused_);
-    if (!work_left) return console_.fail("relay", work_left.error());
-    return *work_left || !report->total.foreign.empty() ? ExitCode::temporary : ExitCode::ok;
+    const auto work_left = POSTRIDER_TRY(is_work_left(session_, report, paused_));
+    return work_left || !report.total.foreign.empty() ? ExitCode::temporary : ExitCode::ok;
   }
 
   void log_start(const Daemon& daemon) {
@@ -274,38 +263,38 @@ class RelayRun {
 };
 
 // A reload replaces the relay; listeners, metrics and history stay.
-ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, RelayStore store,
-                    Daemon& daemon, Console& console, StopSignals& signals) {
+CommandResult run_daemon(const Call<RelayCommandOptions>& options, Setup setup, RelayStore store,
+                         Daemon& daemon, Console& console, StopSignals& signals) {
   while (true) {
     RelayRun run(options, setup.session, console, signals);
-    if (const auto ended = run.await_database(setup.start, daemon)) return *ended;
+    const bool reached = POSTRIDER_TRY(run.await_database(setup.start, daemon));
+    if (!reached) return ExitCode::ok;
     run.set_trial_aside(setup);
-    const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
+    const auto code =
+        POSTRIDER_TRY(run.run_loop(std::move(store), std::move(setup.destinations), daemon));
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
     setup = std::move(*run.successor());
     store = runtime::open_relay_store(setup.session);
   }
 }
 
-std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& console, Setup& setup,
-                                   RelayStore& store) {
+CliResult<void> open_relay(const RelayCommandOptions& flags, Console& console, Setup& setup,
+                           RelayStore& store) {
   auto& session = setup.session;
-  if (const auto hardened = harden_process(session); !hardened)
-    return console.fail("configuration", hardened.error());
+  POSTRIDER_TRY(about("configuration", harden_process(session)));
   store = runtime::open_relay_store(session);
   const auto check = [tables = store.store.get()](const Session& own) {
     return tables->check_schema(own.deadline());
   };
-  if (const auto usable = flags.loop ? setup.start.begin(session, check) : check(session); !usable)
-    return console.fail("relay", usable.error());
-  if (const auto own = check_chosen_store(session); !own) return console.fail("relay", own.error());
+  POSTRIDER_TRY(flags.loop ? setup.start.begin(session, check) : check(session));
+  POSTRIDER_TRY(check_chosen_store(session));
   if (!flags.loop) {
-    const auto notice = runtime::set_trial_aside(session, false);
-    if (!notice) return console.fail("relay", notice.error());
-    if (!notice->empty()) console.note(*notice + "\n");
+    const auto notice = POSTRIDER_TRY(runtime::set_trial_aside(session, false));
+    if (!notice.empty()) console.note(notice + "\n");
   }
-  return open_destinations(session, !flags.loop, flags.stdout_is_taken, console,
-                           setup.destinations);
+  setup.destinations =
+      POSTRIDER_TRY(open_destinations(session, !flags.loop, flags.stdout_is_taken));
+  return {};
 }
 
 /// The pass itself reports the stores that fail.
@@ -317,8 +306,8 @@ void look_at_all_stores(const DatabaseOptions& database, runtime::IdentityClaims
   }));
 }
 
-ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
-                    StopSignals& signals) {
+CommandResult relay_once(const Call<RelayCommandOptions>& options, Console& console,
+                         StopSignals& signals) {
   std::stop_source stop;
   signals.on_stop([stop]() mutable { stop.request_stop(); });
   std::atomic<bool> output_is_taken = false;
@@ -332,47 +321,40 @@ ExitCode relay_once(const Call<RelayCommandOptions>& options, Console& console,
     std::call_once(surveyed, [&] { look_at_all_stores(options.database, identities); });
     return {};
   };
-  return for_every_store(options.database, how, console, [&](const Session& session, Console& own) {
+  const auto work = [&](const Session& session, Console& own) -> CommandResult {
     Setup setup{session, {}};
     RelayStore store;
-    if (const auto failed = open_relay(options.flags, own, setup, store)) return *failed;
-    if (session.settings().pool.serves_many_stores) {
-      if (const auto claimed = identities.claim(session, survey); !claimed)
-        return own.fail("relay", claimed.error());
-    }
+    POSTRIDER_TRY(open_relay(options.flags, own, setup, store));
+    if (session.settings().pool.serves_many_stores)
+      POSTRIDER_TRY(identities.claim(session, survey));
     if (setup.destinations.standard_output) output_is_taken = true;
     StopSignals forwarded(StopSignals::Forwarded{});
     const std::stop_callback forward(stop.get_token(), [&] { forwarded.forward_stop(); });
     return RelayRun(options, setup.session, own, forwarded)
         .run_once(std::move(store), std::move(setup.destinations));
-  });
+  };
+  return for_every_store(options.database, how, console, work);
 }
 
 }  // namespace
 
-ExitCode complain_of_no_route(Console& console) {
-  console.complain("configuration",
-                   "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
-                   "with name and to, or with name, job and queue.");
-  return ExitCode::config;
+Failure no_route_failure() {
+  return Failure(ExitCode::config,
+                 "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
+                 "with name and to, or with name, job and queue.",
+                 "configuration");
 }
 
-std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
-                                          bool stdout_is_taken, Console& console,
-                                          Destinations& destinations) {
+CliResult<Destinations> open_destinations(const Session& session, bool needs_route,
+                                          bool stdout_is_taken) {
   const auto& settings = session.settings();
-  if (needs_route && settings.routes.empty()) return complain_of_no_route(console);
-  if (const auto usable = runtime::check_telemetry(session.settings()); !usable)
-    return console.fail("configuration", usable.error());
-  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
-    if (const auto usable = runtime::check_excerpt_table(session); !usable)
-      return console.fail("routes.keep_excerpts", usable.error());
-  }
-  destinations = runtime::open_destinations(session, stdout_is_taken);
-  for (const auto& problem : destinations.problems)
-    console.complain(problem.origin, problem.message);
-  if (!destinations.problems.empty()) return ExitCode::config;
-  return std::nullopt;
+  if (needs_route && settings.routes.empty()) return no_route_failure();
+  POSTRIDER_TRY(about("configuration", runtime::check_telemetry(session.settings())));
+  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts))
+    POSTRIDER_TRY(about("routes.keep_excerpts", runtime::check_excerpt_table(session)));
+  auto destinations = runtime::open_destinations(session, stdout_is_taken);
+  if (!destinations.problems.empty()) return failure_of(ExitCode::config, destinations.problems);
+  return destinations;
 }
 
 ExitCode log_stop(const LoopReport& report, std::string_view kind, observe::Log& log) {
@@ -382,32 +364,30 @@ ExitCode log_stop(const LoopReport& report, std::string_view kind, observe::Log&
   return report.clean ? ExitCode::ok : ExitCode::temporary;
 }
 
-std::variant<RelayLoop, ExitCode> prepare_relay_loop(const Call<RelayCommandOptions>& options,
-                                                     Console& console) {
+CliResult<RelayLoop> prepare_relay_loop(const Call<RelayCommandOptions>& options,
+                                        Console& console) {
   const auto setup = std::make_shared<Setup>(Setup{Session(options.database), {}});
   const auto store = std::make_shared<RelayStore>();
-  auto failed = setup->session.load(Needs::store_and_routes, console, overrides_of(options.flags));
+  POSTRIDER_TRY(setup->session.load(Needs::store_and_routes, console, overrides_of(options.flags)));
   const bool many = setup->session.has_many_stores();
-  if (!failed && !many) failed = setup->session.open_loaded(Needs::store_and_routes, console);
-  if (!failed && !many) failed = open_relay(options.flags, console, *setup, *store);
+  if (!many) {
+    POSTRIDER_TRY(setup->session.open_loaded(Needs::store_and_routes, console));
+    POSTRIDER_TRY(open_relay(options.flags, console, *setup, *store));
+  }
   const auto daemon = std::make_shared<Daemon>(options.database, overrides_of(options.flags));
   const auto kind = options.flags.is_hosted ? Daemon::Kind::hosted_relay : Daemon::Kind::relay;
-  if (!failed) failed = daemon->start(kind, console);
-  if (failed) return *failed;
-  return [&options, setup, store, daemon, many](Console& output, StopSignals& signals) {
+  POSTRIDER_TRY(daemon->start(kind, console));
+  return RelayLoop([&options, setup, store, daemon, many](Console& output, StopSignals& signals) {
     if (many) return relay_many_stores(*daemon, options.flags.stdout_is_taken, output, signals);
     return run_daemon(options, std::move(*setup), std::move(*store), *daemon, output, signals);
-  };
+  });
 }
 
-ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console) {
+CommandResult run_relay(const Call<RelayCommandOptions>& options, Console& console) {
   StopSignals signals(options.flags.loop);
-  if (options.flags.loop) {
-    const auto prepared = prepare_relay_loop(options, console);
-    if (const auto* failed = std::get_if<ExitCode>(&prepared)) return *failed;
-    return std::get<RelayLoop>(prepared)(console, signals);
-  }
-  return relay_once(options, console, signals);
+  if (!options.flags.loop) return relay_once(options, console, signals);
+  const auto loop = POSTRIDER_TRY(prepare_relay_loop(options, console));
+  return loop(console, signals);
 }
 
 }  // namespace postrider::cli

@@ -36,11 +36,11 @@ struct ReplayOptions {
   std::string operator_name;
 };
 
-ExitCode run_replay(const Call<ReplayOptions>& options, Console& console);
-ExitCode run_replay_list(const Call<ReplayOptions>& options, Console& console);
-ExitCode run_replay_show(const Call<ReplayOptions>& options, Console& console);
-ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console);
-ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console);
+CommandResult run_replay(const Call<ReplayOptions>& options, Console& console);
+CommandResult run_replay_list(const Call<ReplayOptions>& options, Console& console);
+CommandResult run_replay_show(const Call<ReplayOptions>& options, Console& console);
+CommandResult run_replay_cancel(const Call<ReplayOptions>& options, Console& console);
+CommandResult run_replay_resume(const Call<ReplayOptions>& options, Console& console);
 
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_replay_backlogs(BacklogSource& source);
 [[nodiscard]] Feature replay_feature();

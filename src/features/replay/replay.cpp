@@ -19,17 +19,13 @@
 namespace postrider::cli {
 namespace {
 
-Error replay_refused(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "replay", ""};
-}
-
 Result<replay::ReplayedRoute> find_replay_route(const Session& session, Tables& tables,
                                                 const ReplayOptions& options) {
   const auto route = POSTRIDER_TRY(find_route(session, options.route)).route;
   if (const auto obstacle = runtime::replay_obstacle(route); !obstacle.empty())
-    return replay_refused(fmt::format("the route {} {}.", route.name, obstacle));
+    return bad_input(fmt::format("the route {} {}.", route.name, obstacle));
   if (route.job && options.archive) {
-    return replay_refused(
+    return bad_input(
         "archived events have been purged with their jobs, so a replay cannot know which of them "
         "were missed, and cannot make jobs for them. Leave out --archive.");
   }
@@ -47,11 +43,11 @@ Result<replay::Selection> replay_selection_of(const ReplayOptions& options, Tabl
                               options.include_discarded,
                               options.include_empty};
   if (selection.since > selection.until)
-    return replay_refused("--since is later than --until, or in the future. Check both times.");
+    return bad_input("--since is later than --until, or in the future. Check both times.");
   if (!options.aggregate.empty()) {
     const auto aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
     if (aggregate.id.empty())
-      return replay_refused("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
+      return bad_input("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
     selection.aggregate = aggregate;
   }
   return selection;
@@ -66,66 +62,65 @@ class ReplayCommand {
         console_(console),
         session_(options.database) {}
 
-  ExitCode run(ExitCode (ReplayCommand::*action)()) {
-    if (const auto failed = session_.open(Needs::store, console_)) return *failed;
+  CommandResult run(CommandResult (ReplayCommand::*action)()) {
+    POSTRIDER_TRY(session_.open(Needs::store, console_));
     tables_ = tables_of(session_);
     database_ = session_.backend().saga_store();
     return (this->*action)();
   }
 
-  ExitCode start() {
-    auto request = plan();
+  CommandResult start() {
+    const auto request = POSTRIDER_TRY(plan());
     console_.end_progress();
-    if (!request) return fail(request.error());
-    const auto selected = replay_selection_text(*request);
+    const auto selected = replay_selection_text(request);
     const auto& jobs = findings_.jobs;
     const bool may_repeat = jobs && jobs->purged_jobs > 0;
     const bool is_in_doubt = may_repeat && !options_.include_purged;
     auto found = replay_findings_text(findings_);
     if (may_repeat && !is_in_doubt) found += repeated_jobs_text(*jobs);
-    if (options_.dry_run || request->total == 0) {
+    if (options_.dry_run || request.total == 0) {
       const auto text = fmt::format(
           "{} {} to {}.\n{}{}",
           options_.dry_run ? "A replay would send" : "No replay was started: there are", selected,
           target_, found,
           is_in_doubt ? "It would not start, because " + purged_jobs_text(*jobs) + "\n" : "");
-      console_.print(options_.json ? replay_start_json(*request, findings_) : text);
+      console_.print(options_.json ? replay_start_json(request, findings_) : text);
       return ExitCode::ok;
     }
-    if (is_in_doubt) return fail(replay_refused(purged_jobs_text(*jobs)));
+    if (is_in_doubt) return bad_input(purged_jobs_text(*jobs));
     console_.note(found);
-    if (const auto declined = confirm(fmt::format("Send {} to {}?", selected, target_)))
-      return *declined;
-    return report(replay::create_replay(*database_, *request, selected, session_.deadline()));
+    if (!options_.yes) {
+      const auto question = fmt::format("Send {} to {}?", selected, target_);
+      const bool agreed =
+          POSTRIDER_TRY(ask_to_go_on(question, console_, "No replay was started.\n"));
+      if (!agreed) return ExitCode::ok;
+    }
+    return report(replay::create_replay(*database_, request, selected, session_.deadline()));
   }
 
-  ExitCode list() {
+  CommandResult list() {
     replay::ReplayFilter filter;
-    const auto route = route_name_of(session_, options_.route);
-    if (!route) return fail(route.error());
-    filter.route = *route;
+    filter.route = POSTRIDER_TRY(route_name_of(session_, options_.route));
     filter.limit = options_.paging.rows_needed(options_.limit);
-    auto rows = replay::list_replays(*tables_, filter);
-    if (!rows) return fail(rows.error());
-    const auto next = options_.paging.cut(*rows, options_.limit);
-    console_.print(options_.json ? replays_json(*rows, next) : replays_text(*rows, console_));
+    auto rows = POSTRIDER_TRY(replay::list_replays(*tables_, filter));
+    const auto next = options_.paging.cut(rows, options_.limit);
+    console_.print(options_.json ? replays_json(rows, next) : replays_text(rows, console_));
     note_next_page(next, console_);
     return ExitCode::ok;
   }
 
-  ExitCode show() { return report(replay::read_replay(*tables_, options_.id)); }
+  CommandResult show() { return report(replay::read_replay(*tables_, options_.id)); }
 
-  ExitCode cancel() {
+  CommandResult cancel() {
     return report(replay::cancel_replay(*database_, options_.id, who(), session_.deadline()));
   }
 
-  ExitCode resume() {
+  CommandResult resume() {
     return report(replay::resume_replay(*database_, options_.id, options_.skip_failed, who(),
                                         session_.deadline()));
   }
 
  private:
-  ExitCode fail(const Error& error) { return console_.fail(name_, error); }
   [[nodiscard]] Operator who() const {
     return {operator_name(options_.operator_name), options_.reason};
   }
@@ -169,14 +164,8 @@ class ReplayCommand {
     return request;
   }
 
-  /// Returns the exit code if the replay is not to be started.
-  std::optional<ExitCode> confirm(const std::string& question) {
-    if (options_.yes) return std::nullopt;
-    return ask_to_go_on(name_, question, console_, "No replay was started.\n");
-  }
-
   /// Prints the replay. With --wait, it first shows the progress until the replay has ended.
-  ExitCode report(Result<replay::Replay> row) {
+  CommandResult report(Result<replay::Replay> row) {
     constexpr milliseconds refresh_interval{250};
     if (options_.wait && row && row->state == replay::state::running)
       console_.note(replay_progress_text(*row) + "\n");
@@ -187,7 +176,7 @@ class ReplayCommand {
       row = replay::read_replay(*tables_, row->id);
     }
     console_.end_progress();
-    if (!row) return fail(row.error());
+    if (!row) return row.error();
     if (!options_.json) {
       console_.print(replay_text(*row));
     } else {
@@ -210,27 +199,25 @@ class ReplayCommand {
 
 }  // namespace
 
-ExitCode run_replay(const Call<ReplayOptions>& options, Console& console) {
-  if (options.flags.route.empty()) {
-    console.complain("replay", "no route is specified. Use --route NAME.");
-    return ExitCode::usage;
-  }
+CommandResult run_replay(const Call<ReplayOptions>& options, Console& console) {
+  if (options.flags.route.empty())
+    return Failure(ExitCode::usage, "no route is specified. Use --route NAME.");
   return ReplayCommand(options, console).run(&ReplayCommand::start);
 }
 
-ExitCode run_replay_list(const Call<ReplayOptions>& options, Console& console) {
+CommandResult run_replay_list(const Call<ReplayOptions>& options, Console& console) {
   return ReplayCommand(options, console).run(&ReplayCommand::list);
 }
 
-ExitCode run_replay_show(const Call<ReplayOptions>& options, Console& console) {
+CommandResult run_replay_show(const Call<ReplayOptions>& options, Console& console) {
   return ReplayCommand(options, console).run(&ReplayCommand::show);
 }
 
-ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console) {
+CommandResult run_replay_cancel(const Call<ReplayOptions>& options, Console& console) {
   return ReplayCommand(options, console).run(&ReplayCommand::cancel);
 }
 
-ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console) {
+CommandResult run_replay_resume(const Call<ReplayOptions>& options, Console& console) {
   return ReplayCommand(options, console).run(&ReplayCommand::resume);
 }
 

@@ -36,8 +36,8 @@ struct EraseOptions {
   std::string operator_name;
 };
 
-ExitCode run_erase(const Call<EraseOptions>& options, Console& console);
-ExitCode run_purge(const Call<PurgeOptions>& options, Console& console);
+CommandResult run_erase(const Call<EraseOptions>& options, Console& console);
+CommandResult run_purge(const Call<PurgeOptions>& options, Console& console);
 
 [[nodiscard]] Feature retention_feature();
 

@@ -22,10 +22,6 @@ using maintenance::ErasureFilter;
 
 constexpr std::size_t erased_jobs_page = 10'000;
 
-Error bad_erasure(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "erase", ""};
-}
-
 /// The type and the payload are filters for all data. The others select only jobs.
 bool selects_only_jobs(const JobSearchOptions& jobs) {
   return !jobs.all_ids().empty() || std::ranges::any_of(jobs.filters(), [](const auto& filter) {
@@ -39,12 +35,12 @@ Result<void> check_selection(const EraseOptions& options) {
   for (const auto& [name, value] : options.jobs.filters()) {
     if (!*value) continue;
     if ((*value)->empty() || first_invalid_utf8(**value))
-      return bad_erasure(fmt::format("--{} is empty or not valid UTF-8. Give it a value.", name));
+      return bad_input(fmt::format("--{} is empty or not valid UTF-8. Give it a value.", name));
     has_filter = true;
   }
-  if (options.saga && has_filter) return bad_erasure("--saga takes no other filter. Remove one.");
+  if (options.saga && has_filter) return bad_input("--saga takes no other filter. Remove one.");
   if (options.saga || has_filter) return {};
-  return bad_erasure(
+  return bad_input(
       "no events are selected. Specify --aggregate, --older-than, --payload-contains or a filter "
       "of jobs.");
 }
@@ -73,11 +69,11 @@ class EraseRun {
       who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 
-  ExitCode run(ErasureFilter filter, std::optional<milliseconds> age) {
+  CommandResult run(ErasureFilter filter, std::optional<milliseconds> age) {
     const auto done = erase(std::move(filter), age);
     console_.end_progress();
     console_.print(summary());
-    if (!done) return console_.fail("erase", done.error());
+    if (!done) return done.error();
     if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
     const auto left =
         events_.left.count() + sagas_.left.count() + messages_.left.count() + copies_.count();
@@ -92,7 +88,7 @@ class EraseRun {
   /// Work is visited before the work that it can cause, so nothing escapes in between.
   Result<void> erase(ErasureFilter filter, std::optional<milliseconds> age) {
     if (filter.aggregate && filter.aggregate->id.empty())
-      return bad_erasure("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
+      return bad_input("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
     if (age) filter.before = POSTRIDER_TRY(tables_of(session_).now()) - *age;
     if (options_.saga)
       return erase_events_of(POSTRIDER_TRY(erase_saga(session_, *options_.saga, who_)));
@@ -157,10 +153,9 @@ class EraseRun {
     if (!who_ || !options_.discard_dead || letters.empty()) return false;
     DeadFilter filter;
     filter.ids = letters;
-    const auto discarded = session_.backend().operations()->dead_discard(
-        filter, *who_, std::nullopt, session_.deadline());
-    if (!discarded) return discarded.error();
-    return !discarded->empty();
+    const auto discarded = POSTRIDER_TRY(session_.backend().operations()->dead_discard(
+        filter, *who_, std::nullopt, session_.deadline()));
+    return !discarded.empty();
   }
 
   static std::string names_of(const maintenance::NamedCount& items) {
@@ -208,15 +203,12 @@ class EraseRun {
 
 }  // namespace
 
-ExitCode run_erase(const Call<EraseOptions>& options, Console& console) {
+CommandResult run_erase(const Call<EraseOptions>& options, Console& console) {
   const auto filter = erasure_filter(options.flags);
   const auto age = erasure_age(options.flags);
-  if (!filter || !age) {
-    console.complain("erase", (filter ? age.error() : filter.error()).message);
-    return ExitCode::usage;
-  }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (!filter || !age)
+    return Failure(ExitCode::usage, (filter ? age.error() : filter.error()).message);
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   return EraseRun(options.flags, session, console).run(*filter, *age);
 }
 

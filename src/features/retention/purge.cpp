@@ -45,15 +45,14 @@ class PurgeRun {
   }
 
   /// With an age, all that is named goes by that; else each by its retention.
-  ExitCode run(std::optional<milliseconds> age) {
+  CommandResult run(std::optional<milliseconds> age) {
     const bool all = !options_.events && !options_.keys && !options_.receipts && !options_.workers;
     const auto horizon = session_.settings().redelivery_horizon;
     if (options_.receipts && age && *age < horizon) {
-      console_.complain("purge",
-                        fmt::format("receipts must be kept for retention.redelivery_horizon ({}). "
-                                    "Specify a greater age, or purge only other data.",
-                                    config::duration_text(horizon)));
-      return ExitCode::usage;
+      return Failure(ExitCode::usage,
+                     fmt::format("receipts must be kept for retention.redelivery_horizon ({}). "
+                                 "Specify a greater age, or purge only other data.",
+                                 config::duration_text(horizon)));
     }
     for (const auto kept : all_kept) {
       if (!all && !is_named(kept)) continue;
@@ -62,7 +61,7 @@ class PurgeRun {
         console_.print(fmt::format("{} are kept forever.\n", to_string(kept)));
         continue;
       }
-      if (const auto failed = sweep(kept, age.value_or(retention))) return *failed;
+      POSTRIDER_TRY(sweep(kept, age.value_or(retention)));
     }
     return ExitCode::ok;
   }
@@ -82,7 +81,7 @@ class PurgeRun {
     return false;
   }
 
-  std::optional<ExitCode> sweep(Kept kept, milliseconds age) {
+  Result<void> sweep(Kept kept, milliseconds age) {
     std::int64_t total = 0;
     PurgeRequest request;
     request.kept = kept;
@@ -108,13 +107,13 @@ class PurgeRun {
     console_.end_progress();
     console_.print(
         fmt::format("{}, older than {}.\n", told(kept, total), config::duration_text(age)));
-    return std::nullopt;
+    return {};
   }
 
-  ExitCode failed(Kept kept, std::int64_t total, const Error& error) {
+  Error failed(Kept kept, std::int64_t total, const Error& error) {
     console_.end_progress();
     if (total > 0) console_.print(told(kept, total) + " before the failure.\n");
-    return console_.fail("purge", error);
+    return error;
   }
 
   std::string told(Kept kept, std::int64_t count) const {
@@ -131,18 +130,14 @@ class PurgeRun {
 
 }  // namespace
 
-ExitCode run_purge(const Call<PurgeOptions>& options, Console& console) {
+CommandResult run_purge(const Call<PurgeOptions>& options, Console& console) {
   std::optional<milliseconds> age;
   if (options.flags.older_than) {
     const auto given = older_than_of(*options.flags.older_than);
-    if (!given) {
-      console.complain("purge", given.error().message);
-      return ExitCode::usage;
-    }
+    if (!given) return Failure(ExitCode::usage, given.error().message);
     age = *given;
   }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   return PurgeRun(options.flags, session, console).run(age);
 }
 

@@ -41,21 +41,21 @@ struct TargetOptions {
   std::string operator_name;
 };
 
-ExitCode run_target_list(const Call<TargetOptions>& options, Console& console);
-ExitCode run_target_revive(const Call<TargetOptions>& options, Console& console);
-ExitCode run_route_test(const Call<RouteOptions>& options, Console& console);
+CommandResult run_target_list(const Call<TargetOptions>& options, Console& console);
+CommandResult run_target_revive(const Call<TargetOptions>& options, Console& console);
+CommandResult run_route_test(const Call<RouteOptions>& options, Console& console);
 /// With a name, it shows that route alone.
-ExitCode run_route_list(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_plan(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_subscribe(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_skip_history(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_list(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_forget(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_plan(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_subscribe(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_skip_history(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_pause(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_resume(const Call<RouteOptions>& options, Console& console);
 
 /// For the admin API, which gives `route test --send` and the mere matching endpoints of their own.
-ExitCode run_route_send_test(const Call<RouteOptions>& options, Console& console);
-ExitCode run_route_match(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_send_test(const Call<RouteOptions>& options, Console& console);
+CommandResult run_route_match(const Call<RouteOptions>& options, Console& console);
 
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_route_backlogs(BacklogSource& source);
 [[nodiscard]] Feature routes_feature();

@@ -7,6 +7,7 @@
 
 #include "base/worker_version.hpp"
 #include "cli/every_store.hpp"
+#include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "features/common/fields.hpp"
@@ -169,11 +170,10 @@ Result<Route> route_to_pause(const Session& session, const std::string& name) {
   const auto& route = found->route;
   if (!route.job || is_subscriber(route)) return route;
   // Nothing leaves the relay on a job route: its jobs wait in their queue, and that can be paused.
-  return Error{ErrorCode::invalid_argument, Disposition::reject,
-               fmt::format("{} creates jobs, so it cannot be paused or resumed. "
-                           "Pause its queue instead: `postrider queue pause {}`.",
-                           route.name, route.job->queue),
-               "cli", ""};
+  return bad_input(
+      fmt::format("{} creates jobs, so it cannot be paused or resumed. "
+                  "Pause its queue instead: `postrider queue pause {}`.",
+                  route.name, route.job->queue));
 }
 
 void warn_of_workers_without_pause(const Session& session, const std::string& queue,
@@ -192,41 +192,37 @@ void warn_of_workers_without_pause(const Session& session, const std::string& qu
   }
 }
 
-ExitCode pause_route(const RouteOptions& flags, const Session& session, Console& console) {
-  const auto route = route_to_pause(session, flags.name);
-  if (!route) return console.fail("route", route.error());
-  const auto changed = session.backend().operations()->route_pause(
-      route->name, {operator_name(flags.operator_name), flags.reason}, std::nullopt,
-      session.deadline());
-  if (!changed) return console.fail("route pause", changed.error());
-  const auto name = harmless(shown_name(*route));
-  if (!route->job) {
+CommandResult pause_route(const RouteOptions& flags, const Session& session, Console& console) {
+  const auto route = POSTRIDER_TRY(about("route", route_to_pause(session, flags.name)));
+  const auto changed = POSTRIDER_TRY(session.backend().operations()->route_pause(
+      route.name, {operator_name(flags.operator_name), flags.reason}, std::nullopt,
+      session.deadline()));
+  const auto name = harmless(shown_name(route));
+  if (!route.job) {
     console.print(
-        *changed ? fmt::format("Paused route \"{}\". Its events wait until it is resumed.\n", name)
-                 : fmt::format("Route \"{}\" is already paused.\n", name));
+        changed ? fmt::format("Paused route \"{}\". Its events wait until it is resumed.\n", name)
+                : fmt::format("Route \"{}\" is already paused.\n", name));
     if (!find_route(session, flags.name))
       console.note("No route or subscriber has this name yet. See `postrider route list`.\n");
     return ExitCode::ok;
   }
-  console.print(*changed ? fmt::format("Paused subscriber \"{}\". Workers stop fetching its jobs "
-                                       "within seconds, and those wait until it is resumed.\n",
-                                       name)
-                         : fmt::format("Subscriber \"{}\" is already paused.\n", name));
-  warn_of_workers_without_pause(session, route->job->queue, console);
+  console.print(changed ? fmt::format("Paused subscriber \"{}\". Workers stop fetching its jobs "
+                                      "within seconds, and those wait until it is resumed.\n",
+                                      name)
+                        : fmt::format("Subscriber \"{}\" is already paused.\n", name));
+  warn_of_workers_without_pause(session, route.job->queue, console);
   return ExitCode::ok;
 }
 
 // A route that has left the configuration can still be resumed.
-ExitCode resume_route(const RouteOptions& flags, const Session& session, Console& console) {
-  const auto route = route_name_of(session, flags.name);
-  if (!route) return console.fail("route resume", route.error());
-  const auto changed = session.backend().operations()->route_resume(
-      *route, {operator_name(flags.operator_name), flags.reason}, std::nullopt, session.deadline());
-  if (!changed) return console.fail("route resume", changed.error());
-  const bool subscribes = route->starts_with(subscriber_prefix);
+CommandResult resume_route(const RouteOptions& flags, const Session& session, Console& console) {
+  const auto route = POSTRIDER_TRY(route_name_of(session, flags.name));
+  const auto changed = POSTRIDER_TRY(session.backend().operations()->route_resume(
+      route, {operator_name(flags.operator_name), flags.reason}, std::nullopt, session.deadline()));
+  const bool subscribes = route.starts_with(subscriber_prefix);
   const auto name = harmless(flags.name);
   console.print(
-      *changed
+      changed
           ? fmt::format("Resumed {} \"{}\".\n", subscribes ? "subscriber" : "route", name)
           : fmt::format("{} \"{}\" is not paused.\n", subscribes ? "Subscriber" : "Route", name));
   return ExitCode::ok;
@@ -234,22 +230,20 @@ ExitCode resume_route(const RouteOptions& flags, const Session& session, Console
 
 }  // namespace
 
-ExitCode run_route_list(const Call<RouteOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto text = describe_routes(options.flags, session, console);
-  if (!text)
-    return console.fail(options.flags.name.empty() ? "route list" : "route show", text.error());
-  console.print(*text);
+CommandResult run_route_list(const Call<RouteOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto* const subject = options.flags.name.empty() ? "route list" : "route show";
+  const auto text = POSTRIDER_TRY(about(subject, describe_routes(options.flags, session, console)));
+  console.print(text);
   return ExitCode::ok;
 }
 
-ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_pause(const Call<RouteOptions>& options, Console& console) {
   return for_every_store(options.database, {}, console,
                          if_usable(std::bind_front(pause_route, options.flags)));
 }
 
-ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_resume(const Call<RouteOptions>& options, Console& console) {
   return for_every_store(options.database, {}, console,
                          if_usable(std::bind_front(resume_route, options.flags)));
 }

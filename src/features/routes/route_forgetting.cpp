@@ -223,19 +223,15 @@ class RouteForgetting {
 
 }  // namespace
 
-ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_forget(const Call<RouteOptions>& options, Console& console) {
   auto flags = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto name = route_name_of(session, flags.name);
-  if (!name) return console.fail("route forget", name.error());
-  flags.name = *name;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  flags.name = POSTRIDER_TRY(route_name_of(session, flags.name));
   RouteForgetting forgetting(session, flags);
   if (flags.dry_run || (flags.discard && !flags.yes)) {
-    const auto preview = forgetting.preview();
-    if (!preview) return console.fail("route forget", preview.error());
-    const auto& fact = preview->fact;
-    if (flags.dry_run && preview->frees_name) {
+    const auto preview = POSTRIDER_TRY(forgetting.preview());
+    const auto& fact = preview.fact;
+    if (flags.dry_run && preview.frees_name) {
       console.print(fact + " Its former name would be free for a new route.\n");
       return ExitCode::ok;
     }
@@ -248,14 +244,13 @@ ExitCode run_route_forget(const Call<RouteOptions>& options, Console& console) {
       return ExitCode::ok;
     }
     // Scripts have run this command without --yes, so only a terminal is asked.
-    if (preview->owed > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
+    if (preview.owed > 0 && !console.confirm(fact + " Discard them?").value_or(true)) {
       console.print("Nothing was changed.\n");
       return ExitCode::ok;
     }
   }
-  const auto done = forgetting.run();
-  if (!done) return console.fail("route forget", done.error());
-  console.print(*done);
+  const auto done = POSTRIDER_TRY(forgetting.run());
+  console.print(done);
   return ExitCode::ok;
 }
 

@@ -10,6 +10,7 @@
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "core/routes/places.hpp"
+#include "features/common/fields.hpp"
 #include "features/routes/commands.hpp"
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
@@ -142,47 +143,38 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
   return plan;
 }
 
-std::string route_plan_text(const RoutePlan& plan, const Console& console) {
-  if (plan.empty()) return "The stored routes would not change.\n";
-  Table table({{"route"}, {"change"}, {"waiting", true}, {"failed", true}});
-  std::string details = "\n";
-  for (const auto& each : plan) {
-    table.add({{each.change.route},
-               {std::string(runtime::change_name(each.change.kind)),
-                each.needs_attention ? Style::red : Style::green},
-               {std::to_string(each.waiting)},
-               {std::to_string(each.failed)}});
-    details += fmt::format("{}: {}\n", harmless(each.change.route), harmless(each.detail));
-  }
-  return table.text(console) + details;
+Fields planned_fields(const PlannedChange& planned) {
+  Fields fields;
+  fields.add("route", planned.change.route);
+  fields.add("change", runtime::change_name(planned.change.kind))
+      .styled(planned.needs_attention ? Style::red : Style::green);
+  fields.add_or_null("renamed_from", planned.change.former_name);
+  fields.add("waiting", planned.waiting);
+  fields.add("unread", planned.unread);
+  fields.add("failed", planned.failed);
+  fields.add("needs_attention", planned.needs_attention);
+  fields.add("detail", planned.detail);
+  return fields;
 }
 
-std::string route_plan_json(const RoutePlan& plan, bool is_ok) {
-  nlohmann::ordered_json json{{"ok", is_ok}, {"changes", nlohmann::ordered_json::array()}};
-  for (const auto& each : plan) {
-    const auto& former = each.change.former_name;
-    json["changes"].push_back({{"route", each.change.route},
-                               {"change", runtime::change_name(each.change.kind)},
-                               {"renamed_from", former.empty() ? nlohmann::ordered_json()
-                                                               : nlohmann::ordered_json(former)},
-                               {"waiting", each.waiting},
-                               {"unread", each.unread},
-                               {"failed", each.failed},
-                               {"needs_attention", each.needs_attention},
-                               {"detail", each.detail}});
-  }
-  return printed(json);
+std::string route_plan_text(const RoutePlan& plan, const Console& console) {
+  if (plan.empty()) return "The stored routes would not change.\n";
+  auto text =
+      rows_table(plan, planned_fields, {"route", "change", "waiting", "failed"}, console) + "\n";
+  for (const auto& each : plan)
+    text += fmt::format("{}: {}\n", harmless(each.change.route), harmless(each.detail));
+  return text;
 }
 
 }  // namespace
 
-ExitCode run_route_plan(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_plan(const Call<RouteOptions>& options, Console& console) {
   const auto& flags = options.flags;
-  const auto work = [&](const Session& session, Console& own) {
-    const auto plan = plan_routes(session, flags);
-    if (!plan) return own.fail("route plan", plan.error());
-    const bool is_ok = std::ranges::none_of(*plan, &PlannedChange::needs_attention);
-    own.print(flags.json ? route_plan_json(*plan, is_ok) : route_plan_text(*plan, own));
+  const auto work = [&](const Session& session, Console& own) -> CommandResult {
+    const auto plan = POSTRIDER_TRY(plan_routes(session, flags));
+    const bool is_ok = std::ranges::none_of(plan, &PlannedChange::needs_attention);
+    own.print(flags.json ? printed({{"ok", is_ok}, {"changes", rows_json(plan, planned_fields)}})
+                         : route_plan_text(plan, own));
     return is_ok ? ExitCode::ok : ExitCode::exceeded;
   };
   const EveryStore how{.needs = Needs::store_and_routes, .json = flags.json};

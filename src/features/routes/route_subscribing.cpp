@@ -15,41 +15,38 @@
 
 namespace postrider::cli {
 
-ExitCode run_route_subscribe(const Call<RouteOptions>& options, Console& console) {
-  const auto text = payload_of("-");
-  if (!text) return console.fail("route subscribe", text.error());
-  const auto declared = runtime::parse_declarations(*text);
-  if (!declared) return console.fail("route subscribe", declared.error());
-  return for_every_store(options.database, {}, console, [&](const Session& session, Console& own) {
-    const auto registry =
-        runtime::register_subscribers(session, *declared, core::RegisteredUntil::deployed);
-    if (!registry) return own.fail("route subscribe", registry.error());
-    const auto twins = core::twin_job_routes(*registry);
-    for (const auto& each : declared->subscribers) {
+CommandResult run_route_subscribe(const Call<RouteOptions>& options, Console& console) {
+  const auto text = POSTRIDER_TRY(payload_of("-"));
+  const auto declared = POSTRIDER_TRY(runtime::parse_declarations(text));
+  const auto work = [&](const Session& session, Console& own) -> CommandResult {
+    const auto registry = POSTRIDER_TRY(
+        runtime::register_subscribers(session, declared, core::RegisteredUntil::deployed));
+    const auto twins = core::twin_job_routes(registry);
+    for (const auto& each : declared.subscribers) {
       if (twins.contains(each.name))
         own.complain(each.name, runtime::twin_text(twins.at(each.name)));
-      if (core::is_name_taken(*registry, declared->subscribers, each))
+      if (core::is_name_taken(registry, declared.subscribers, each))
         own.complain(each.name, runtime::taken_name_text());
     }
     own.print(
-        fmt::format("Registered {}.\n", counted(std::ssize(declared->subscribers), "subscriber")));
+        fmt::format("Registered {}.\n", counted(std::ssize(declared.subscribers), "subscriber")));
     return ExitCode::ok;
-  });
+  };
+  return for_every_store(options.database, {}, console, work);
 }
 
-ExitCode run_route_skip_history(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_skip_history(const Call<RouteOptions>& options, Console& console) {
   const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
-  const auto work = [&](const Session& session, Console& own) {
+  const auto work = [&](const Session& session, Console& own) -> CommandResult {
     bool was_expected = false;
-    const auto done = transact(session, [&](Tables& tables) {
+    POSTRIDER_TRY(transact(session, [&](Tables& tables) {
       const auto skip = [&](RouteRegistry& registry, auto& /*open*/) {
         was_expected = core::expects_backfill(registry);
         registry.precedes_relay = false;
         return was_expected ? tables.audit(who, "route_skip_history", "", "") : Result<void>();
       };
       return runtime::change_registry(tables, who, skip);
-    });
-    if (!done) return own.fail("route skip-history", done.error());
+    }));
     own.print(was_expected ? "The routes of the first relay will get no event that has been routed "
                              "before they start.\n"
                            : "No history is waiting for a first relay. Nothing was changed.\n");

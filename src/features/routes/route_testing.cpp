@@ -12,6 +12,7 @@
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/common/route_lookup.hpp"
 #include "features/routes/commands.hpp"
 #include "features/routes/route_probe.hpp"
@@ -41,10 +42,6 @@ struct RouteTestReport {
   }
 };
 
-Error unusable_test(std::string message) {
-  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
-}
-
 /// Names the first condition that `event` does not meet, without quoting the event.
 std::string mismatch_of(const Route& route, const Event& event) {
   if (matches(route, event)) return {};
@@ -65,11 +62,11 @@ Result<std::shared_ptr<const Event>> stored_event(const Session& session,
   const auto id = POSTRIDER_TRY(id_of(given, "an event"));
   const auto found =
       POSTRIDER_TRY(session.backend().operations()->event(EventId(id), false, session.deadline()));
-  if (!found) return unusable_test("there is no such event. `postrider events` lists them.");
+  if (!found) return bad_input("there is no such event. `postrider events` lists them.");
   const auto event = POSTRIDER_TRY(maintenance::read_stored_event(
       *session.backend().saga_store(), found->summary.seq, session.deadline()));
   if (event == nullptr) {
-    return unusable_test(
+    return bad_input(
         "the event is malformed, or is an enqueued job, which no route gets. See `events show`.");
   }
   return std::shared_ptr<const Event>(event);
@@ -103,7 +100,7 @@ class RouteTestRun {
     const bool has_event = !options_.event.type.empty() || !options_.event_id.empty();
     const auto routes = routes_to_test(has_event);
     if (routes.empty() && options_.name.empty())
-      return unusable_test("no route is configured. Add one, or use --to.");
+      return bad_input("no route is configured. Add one, or use --to.");
     if (has_event || options_.send) {
       event_ = POSTRIDER_TRY(options_.event_id.empty() ? described_event(options_)
                                                        : stored_event(session_, options_.event_id));
@@ -145,12 +142,12 @@ class RouteTestRun {
   [[nodiscard]] Result<RouteProbe> test_named_route() const {
     const auto route = POSTRIDER_TRY(find_route(session_, options_.name));
     if (route.configured == nullptr && (!route.route.job || !route.route.destination.empty())) {
-      return unusable_test(
+      return bad_input(
           "the destination of this route is not stored. Use the configuration that has it.");
     }
     if (!options_.send) return probe_of(route, event_.get());
     if (route.route.job) {
-      return unusable_test("this route creates jobs. Test it with `postrider job enqueue`.");
+      return bad_input("this route creates jobs. Test it with `postrider job enqueue`.");
     }
     // The record comes first, so nothing is sent unrecorded.
     POSTRIDER_TRY(session_.backend().operations()->record_in_audit(
@@ -165,6 +162,15 @@ class RouteTestRun {
   std::shared_ptr<const Event> event_;
 };
 
+Fields route_match_fields(const RouteMatch& match) {
+  const bool takes = match.mismatch.empty();
+  Fields fields;
+  fields.add("route", match.route);
+  fields.add("matches", takes).styled(takes ? Style::green : Style::plain);
+  fields.add("reason", match.mismatch).shown_as(takes ? "-" : match.mismatch);
+  return fields;
+}
+
 std::string route_test_json(const RouteTestReport& report) {
   auto tests = nlohmann::ordered_json::array();
   for (const auto& probe : report.probes) {
@@ -175,24 +181,17 @@ std::string route_test_json(const RouteTestReport& report) {
                      {"detail", probe.detail},
                      {"duration_ms", probe.duration.count()}});
   }
-  auto taken = nlohmann::ordered_json::array();
-  for (const auto& match : report.matches) {
-    taken.push_back(
-        {{"route", match.route}, {"matches", match.mismatch.empty()}, {"reason", match.mismatch}});
-  }
+  const auto taken = rows_json(report.matches, route_match_fields);
   return printed({{"ok", report.ok()}, {"tests", tests}, {"matches", taken}});
 }
 
 std::string route_test_text(const RouteTestReport& report, bool has_sent, const Console& console) {
   std::string text;
-  Table table({{"route"}, {"takes the event"}, {"reason"}});
-  for (const auto& match : report.matches) {
-    const bool takes = match.mismatch.empty();
-    table.add({{match.route},
-               {takes ? "yes" : "no", takes ? Style::green : Style::plain},
-               {takes ? "-" : match.mismatch}});
+  if (!report.matches.empty()) {
+    text = rows_table(report.matches, route_match_fields,
+                      {"route", "matches AS takes the event", "reason"}, console);
+    if (!report.probes.empty()) text += "\n";
   }
-  if (!table.empty()) text = table.text(console) + (report.probes.empty() ? "" : "\n");
   const auto passed = has_sent ? console.styled(Style::green, "ok") : "ok (no event was sent)";
   for (const auto& probe : report.probes) {
     const auto status = probe.status == RouteProbe::Status::ok ? passed
@@ -207,14 +206,11 @@ std::string route_test_text(const RouteTestReport& report, bool has_sent, const 
 
 }  // namespace
 
-ExitCode run_route_test(const Call<RouteOptions>& options, Console& console) {
-  constexpr std::string_view name = "route test";
+CommandResult run_route_test(const Call<RouteOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const auto timeout = duration_of(chosen.timeout, "--timeout");
-  if (!timeout || *timeout < min_test_timeout || *timeout > max_test_timeout) {
-    console.complain(name, "--timeout must be a duration from 100ms to 10m.");
-    return ExitCode::usage;
-  }
+  if (!timeout || *timeout < min_test_timeout || *timeout > max_test_timeout)
+    return Failure(ExitCode::usage, "--timeout must be a duration from 100ms to 10m.");
   // The session of the admin API has not looked up the secrets of routes. One that has is opened
   // for this call alone, and only if a destination is tested.
   const bool connects =
@@ -224,28 +220,22 @@ ExitCode run_route_test(const Call<RouteOptions>& options, Console& console) {
   std::vector<config::Override> store;
   if (daemon != nullptr && !daemon->settings().store_name.empty())
     store.push_back({"store_name", daemon->settings().store_name, "[stores]"});
-  if (const auto failed =
-          session.open(connects ? Needs::store_and_routes : Needs::store, console, store)) {
-    return *failed;
-  }
-  const auto report = RouteTestRun(chosen, session, *timeout).run();
-  if (!report) return console.fail(name, report.error());
-  console.print(chosen.json ? route_test_json(*report)
-                            : route_test_text(*report, chosen.send, console));
-  return report->ok() ? ExitCode::ok : ExitCode::exceeded;
+  POSTRIDER_TRY(session.open(connects ? Needs::store_and_routes : Needs::store, console, store));
+  const auto report = POSTRIDER_TRY(RouteTestRun(chosen, session, *timeout).run());
+  console.print(chosen.json ? route_test_json(report)
+                            : route_test_text(report, chosen.send, console));
+  return report.ok() ? ExitCode::ok : ExitCode::exceeded;
 }
 
-ExitCode run_route_send_test(const Call<RouteOptions>& options, Console& console) {
+CommandResult run_route_send_test(const Call<RouteOptions>& options, Console& console) {
   auto sending = options;
   sending.flags.send = true;
   return run_route_test(sending, console);
 }
 
-ExitCode run_route_match(const Call<RouteOptions>& options, Console& console) {
-  if (options.flags.event.type.empty() && options.flags.event_id.empty()) {
-    console.complain("route test", "no event is specified. Pass type or event.");
-    return ExitCode::usage;
-  }
+CommandResult run_route_match(const Call<RouteOptions>& options, Console& console) {
+  if (options.flags.event.type.empty() && options.flags.event_id.empty())
+    return Failure(ExitCode::usage, "no event is specified. Pass type or event.");
   return run_route_test(options, console);
 }
 

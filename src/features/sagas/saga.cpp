@@ -25,13 +25,11 @@ constexpr std::int64_t purge_batch = 200;
 template <class Work, class Returned = std::invoke_result_t<Work, const SagaTransaction&>>
 Returned committed(SagaStore& store, Deadline deadline, const Work& work) {
   Returned result = Error{};
-  const auto done =
-      store.transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
-        result = work(transaction);
-        if (!result) return result.error();
-        return {};
-      });
-  if (!done) return done.error();
+  POSTRIDER_TRY(store.transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
+    result = work(transaction);
+    if (!result) return result.error();
+    return {};
+  }));
   return result;
 }
 
@@ -94,9 +92,8 @@ class SagaCommand {
     const auto detail = operations_.show(transaction, options_.id);
     if (!detail || !saga_sql::is_code(detail->instance)) return render(view, detail);
     saga_sql::SagaTables tables(transaction, system_clock());
-    const auto code = saga_sql::CodeJournal(tables).read(detail->instance);
-    if (!code) return code.error();
-    return (SagaView{options_, view_.console, &*code}.*view)(*detail);
+    const auto code = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(detail->instance));
+    return (SagaView{options_, view_.console, &code}.*view)(*detail);
   }
 
   Result<std::string> list(const SagaTransaction& transaction) const {
@@ -125,14 +122,12 @@ class SagaCommand {
   }
 
   Result<std::string> reply(const SagaTransaction& transaction) const {
-    const auto command_id = Uuid::parse(options_.command_id);
-    if (!command_id) return command_id.error();
+    const auto command_id = POSTRIDER_TRY(Uuid::parse(options_.command_id));
     const std::string payload(without_byte_order_mark(options_.payload));
-    if (const auto decoded = json_codec().decode(payload); !decoded) return decoded.error();
+    POSTRIDER_TRY(json_codec().decode(payload));
     const auto answer = options_.answer == "ok" ? AnswerKind::ok : AnswerKind::refused;
-    const auto written = operations_.submit_reply(transaction, options_.id, *command_id,
-                                                  {answer, options_.code, payload});
-    if (!written) return written.error();
+    POSTRIDER_TRY(operations_.submit_reply(transaction, options_.id, command_id,
+                                           {answer, options_.code, payload}));
     return std::string(options_.format == "json"
                            ? "{\"accepted\": true}\n"
                            : "The reply was recorded and will be delivered to the orchestrator.\n");
@@ -142,13 +137,12 @@ class SagaCommand {
     auto current = operations_.show(transaction, options_.id);
     if (!current) return current;
     current->graph.version = options_.version;
-    const auto to = saga_sql::is_code(current->instance)
-                        ? Result<SagaGraph>(current->graph)
-                        : graph(transaction, current->instance.saga);
-    if (!to) return to.error();
+    const auto to = POSTRIDER_TRY(saga_sql::is_code(current->instance)
+                                      ? Result<SagaGraph>(current->graph)
+                                      : graph(transaction, current->instance.saga));
     return operations_.migrate(
         transaction, options_.id,
-        {*to, nullptr, operator_name(options_.operator_name), options_.reason},
+        {to, nullptr, operator_name(options_.operator_name), options_.reason},
         DryRun{options_.dry_run});
   }
 
@@ -191,25 +185,21 @@ Result<std::int64_t> purge_participants(SagaStore& store, const Session& session
 
 Result<std::string> purge(SagaStore& store, const Session& session, const SagaOptions& options) {
   constexpr std::chrono::years longest_age{50};
-  const auto age = older_than_of(options.older_than);
-  if (!age) return age.error();
-  if (*age > longest_age) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 "--older-than is not a duration of up to 50 years. Write it like 30d or 12h.",
-                 "saga", ""};
+  const auto age = POSTRIDER_TRY(older_than_of(options.older_than));
+  if (age > longest_age) {
+    return bad_input("--older-than is not a duration of up to 50 years. Write it like 30d or 12h.");
   }
   std::int64_t total = 0;
   for (;;) {
     const auto deleted =
-        committed(store, session.deadline(), [&](const SagaTransaction& transaction) {
-          return SagaOperations().purge(transaction, *age, purge_batch);
-        });
-    if (!deleted) return deleted.error();
-    if (*deleted == 0) break;
-    total += *deleted;
+        POSTRIDER_TRY(committed(store, session.deadline(), [&](const SagaTransaction& transaction) {
+          return SagaOperations().purge(transaction, age, purge_batch);
+        }));
+    if (deleted == 0) break;
+    total += deleted;
   }
   if (!options.participants) return counted(total, "saga") + " deleted.\n";
-  const auto rows = POSTRIDER_TRY(purge_participants(store, session, *age));
+  const auto rows = POSTRIDER_TRY(purge_participants(store, session, age));
   return counted(total, "saga") + " and " + counted(rows, "row") + " of participants deleted.\n";
 }
 
@@ -231,19 +221,15 @@ core::CodeIntervention intervention_of(std::string_view name, const SagaOptions&
           value};
 }
 
-ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
-  const auto report = [&](const Result<std::string>& output) {
-    if (!output) {
-      const auto code = console.fail(options.command, output.error());
-      return output.error().code == ErrorCode::not_found ? ExitCode::data : code;
-    }
-    console.print(*output);
+CommandResult run_saga(const Call<SagaOptions>& options, Console& console) {
+  const auto report = [&](Result<std::string> result) -> CommandResult {
+    const auto output = POSTRIDER_TRY(not_found_as_bad_input(std::move(result)));
+    console.print(output);
     return ExitCode::ok;
   };
   if (options.command == "saga graph" && !options.flags.file.empty())
     return report(SagaCommand(options, console).draw_file());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   if (const auto usable = session.backend().store()->check_schema(session.deadline()); !usable)
     return report(usable.error());
   const auto store = session.backend().saga_store();
@@ -254,9 +240,9 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   return report(committed(*store, session.deadline(), SagaCommand(options, console, *window)));
 }
 
-ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console) {
-  const auto code = record_api_call("saga_purge", options.flags.older_than, options, console);
-  return code == ExitCode::ok ? run_saga(options, console) : code;
+CommandResult run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console) {
+  POSTRIDER_TRY(record_api_call("saga_purge", options.flags.older_than, options, console));
+  return run_saga(options, console);
 }
 
 }  // namespace postrider::cli

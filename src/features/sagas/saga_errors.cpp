@@ -27,21 +27,16 @@ ErrorText stored_error_of(const std::string& reply) {
   return ErrorText::of(field("type"), field("message"), field("stack"));
 }
 
-ExitCode run_saga_errors(const Call<SagaOptions>& options, Console& console) {
+CommandResult run_saga_errors(const Call<SagaOptions>& options, Console& console) {
   const auto& id = options.flags.id;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto rows =
-      tables_of(session).select<std::string, Timestamp, std::string>("saga_errors", {{":id", id}});
-  if (!rows) return console.fail("saga errors", rows.error());
-  if (rows->empty()) {
-    console.complain("saga errors", "there is no such saga. `postrider saga list` shows them.");
-    return ExitCode::data;
-  }
-  const auto code = audit_error_view("saga " + id, options, console);
-  if (code != ExitCode::ok) return code;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto rows = POSTRIDER_TRY(
+      tables_of(session).select<std::string, Timestamp, std::string>("saga_errors", {{":id", id}}));
+  if (rows.empty())
+    return Failure(ExitCode::data, "there is no such saga. `postrider saga list` shows them.");
+  POSTRIDER_TRY(audit_error_view("saga " + id, options, console));
   std::vector<ShownError> errors;
-  for (const auto& [row, failed_at, reply] : *rows) {
+  for (const auto& [row, failed_at, reply] : rows) {
     auto text = stored_error_of(reply);
     if (text.empty()) continue;
     const auto step = row.substr(error_row_prefix.size());

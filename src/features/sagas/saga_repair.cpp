@@ -101,9 +101,9 @@ class SagasRepair final : public BulkChange {
     return std::size_t{1};
   }
 
-  ExitCode report(BulkEnd end) override {
+  CliResult<void> report(BulkEnd end) override {
     console_.print(summary(is_cut_ || end == BulkEnd::timeout || end == BulkEnd::error));
-    return ExitCode::ok;
+    return {};
   }
 
  private:
@@ -203,10 +203,8 @@ class SagasRepair final : public BulkChange {
     if (saga_sql::is_code(instance)) {
       const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(instance));
       if (intervention.step.empty()) intervention.step = current_step_of(saga);
-      if (auto checked = check_step(saga, found, intervention.step); !checked) return checked;
-      if (takes_step()) {
-        if (auto checked = check_no_signal_waits(open, saga); !checked) return checked;
-      }
+      POSTRIDER_TRY(check_step(saga, found, intervention.step));
+      if (takes_step()) POSTRIDER_TRY(check_no_signal_waits(open, saga));
     } else if (!options_.step.empty() && !takes_step()) {
       return left_alone("only sagas that are written as code can be selected by their step.");
     }
@@ -241,23 +239,17 @@ class SagasRepair final : public BulkChange {
 
 }  // namespace
 
-ExitCode run_saga_repair(const Call<SagaOptions>& options, Console& console) {
+CommandResult run_saga_repair(const Call<SagaOptions>& options, Console& console) {
   const auto& flags = options.flags;
-  if (const auto fault = repair_fault(options); !fault.empty()) {
-    console.complain(options.command, fault);
-    return ExitCode::usage;
-  }
-  if (const auto checked = saga_sql::check_journal_value(flags.value.value_or("null")); !checked)
-    return console.fail(options.command, checked.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (const auto fault = repair_fault(options); !fault.empty())
+    return Failure(ExitCode::usage, fault);
+  POSTRIDER_TRY(saga_sql::check_journal_value(flags.value.value_or("null")));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   SagasRepair repair(options, session, console);
   // A dry run also goes through every saga, to say which of them would refuse.
-  return run_bulk_change(repair,
-                         {.command = options.command,
-                          .asks = !flags.yes && !flags.dry_run,
-                          .stops_early = !options.api_caller.empty()},
-                         console);
+  return run_bulk_change(
+      repair, {.asks = !flags.yes && !flags.dry_run, .stops_early = !options.api_caller.empty()},
+      console);
 }
 
 }  // namespace postrider::cli

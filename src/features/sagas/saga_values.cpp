@@ -85,23 +85,17 @@ std::string values_text(const ValuesJson& values, const Console& console) {
 
 }  // namespace
 
-ExitCode run_saga_values(const Call<SagaOptions>& options, Console& console) {
+CommandResult run_saga_values(const Call<SagaOptions>& options, Console& console) {
   const auto& id = options.flags.id;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto rows = tables_of(session).select<std::string, std::string, std::string>("saga_values",
-                                                                                     {{":id", id}});
-  if (!rows) return console.fail("saga values", rows.error());
-  if (rows->empty()) {
-    console.complain("saga values", "there is no such saga. `postrider saga list` shows them.");
-    return ExitCode::data;
-  }
-  if (!options.api_caller.empty()) {
-    const auto code = record_api_call("result_view", "saga " + id, options, console);
-    if (code != ExitCode::ok) return code;
-  }
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto rows = POSTRIDER_TRY(tables_of(session).select<std::string, std::string, std::string>(
+      "saga_values", {{":id", id}}));
+  if (rows.empty())
+    return Failure(ExitCode::data, "there is no such saga. `postrider saga list` shows them.");
+  if (!options.api_caller.empty())
+    POSTRIDER_TRY(record_api_call("result_view", "saga " + id, options, console));
   JournalRows journal;
-  for (const auto& [name, code, reply] : *rows)
+  for (const auto& [name, code, reply] : rows)
     journal.add(name, code, reply);
   const ValuesJson values{
       {"id", id}, {"result", journal.text_of("local/result")}, {"steps", journal.steps()}};

@@ -35,17 +35,17 @@ struct NewScheduleOptions : JobOptions {
 /// Applies "pause", "resume" or "delete" to a job schedule, and returns whether that changed it.
 [[nodiscard]] Result<bool> change_job_schedule(const Session& session, const std::string& verb,
                                                const ScheduleOptions& chosen);
-ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
-                              Console& console);
+CommandResult run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
+                                   Console& console);
 
-ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& console);
-ExitCode run_schedule_delete(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_show(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_resume(const Call<ScheduleOptions>& options, Console& console);
-ExitCode run_schedule_forget(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_set(const Call<NewScheduleOptions>& options, Console& console);
+CommandResult run_schedule_delete(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_list(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_show(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_run(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_pause(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_resume(const Call<ScheduleOptions>& options, Console& console);
+CommandResult run_schedule_forget(const Call<ScheduleOptions>& options, Console& console);
 
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_schedule_backlogs(BacklogSource& source);
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_clock_backlogs(BacklogSource& source);

@@ -47,8 +47,8 @@ Result<bool> change_job_schedule(const Session& session, const std::string& verb
   return transact(session, change);
 }
 
-ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
-                              Console& console) {
+CommandResult run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
+                                   Console& console) {
   const auto read = [&](Tables& tables) -> Result<EnqueueRequest> {
     const auto now = POSTRIDER_TRY(tables.now());
     const auto schedule = POSTRIDER_TRY(tables::read_job_schedule(tables, chosen.name));
@@ -56,18 +56,16 @@ ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& cho
     return Error{ErrorCode::not_found, Disposition::reject, "the schedule has just been deleted.",
                  "schedule", ""};
   };
-  const auto job = transact(session, read);
-  if (!job) return console.fail("schedule run", job.error());
-  const auto answer = session.backend().job_operations()->enqueue(
-      *job, {operator_name(chosen.operator_name), chosen.reason}, std::nullopt, session.deadline());
-  if (!answer) return console.fail("schedule run", answer.error());
-  const auto id = answer->delivery_id.value().to_string();
+  const auto job = POSTRIDER_TRY(transact(session, read));
+  const auto answer = POSTRIDER_TRY(session.backend().job_operations()->enqueue(
+      job, {operator_name(chosen.operator_name), chosen.reason}, std::nullopt, session.deadline()));
+  const auto id = answer.delivery_id.value().to_string();
   if (chosen.json) {
     console.print(printed({{"schedule", chosen.name},
-                           {"event_id", answer->event_id.value().to_string()},
+                           {"event_id", answer.event_id.value().to_string()},
                            {"job_id", id},
-                           {"inserted", answer->inserted}}));
-  } else if (answer->inserted) {
+                           {"inserted", answer.inserted}}));
+  } else if (answer.inserted) {
     console.print(fmt::format("Ran schedule \"{}\", which enqueued job {}.\n", chosen.name, id));
   } else {
     console.print(
@@ -76,38 +74,32 @@ ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& cho
   return ExitCode::ok;
 }
 
-ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& console) {
+CommandResult run_schedule_set(const Call<NewScheduleOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  const auto schedule = new_schedule_of(chosen);
-  if (!schedule) return console.fail("schedule set", schedule.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto schedule = POSTRIDER_TRY(new_schedule_of(chosen));
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto store = [&](Tables& tables) -> Result<void> {
     const auto now = POSTRIDER_TRY(tables.now());
-    POSTRIDER_TRY(tables::store_job_schedules(tables, {&*schedule, 1}, std::nullopt,
+    POSTRIDER_TRY(tables::store_job_schedules(tables, {&schedule, 1}, std::nullopt,
                                               tables::Replacing::any, now));
-    return tables.audit(
-        {operator_name(chosen.operator_name), chosen.reason}, "schedule_set", schedule->name,
-        fmt::format("{} {} {}", schedule->job, schedule->cron, schedule->time_zone));
+    return tables.audit({operator_name(chosen.operator_name), chosen.reason}, "schedule_set",
+                        schedule.name,
+                        fmt::format("{} {} {}", schedule.job, schedule.cron, schedule.time_zone));
   };
-  if (const auto done = transact(session, store); !done)
-    return console.fail("schedule set", done.error());
-  console.print(fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule->name));
+  POSTRIDER_TRY(transact(session, store));
+  console.print(fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule.name));
   return ExitCode::ok;
 }
 
-ExitCode run_schedule_delete(const Call<ScheduleOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto deleted = change_job_schedule(session, "delete", options.flags);
-  if (!deleted) return console.fail("schedule delete", deleted.error());
+CommandResult run_schedule_delete(const Call<ScheduleOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto deleted = POSTRIDER_TRY(change_job_schedule(session, "delete", options.flags));
   const auto name = harmless(options.flags.name);
-  if (!*deleted) {
-    console.complain("schedule delete",
-                     fmt::format("there is no job schedule '{}'. `postrider schedule list` shows "
-                                 "them. For one of the configuration, use `schedule forget`.",
-                                 name));
-    return ExitCode::data;
+  if (!deleted) {
+    return Failure(ExitCode::data,
+                   fmt::format("there is no job schedule '{}'. `postrider schedule list` shows "
+                               "them. For one of the configuration, use `schedule forget`.",
+                               name));
   }
   console.print(fmt::format(
       "Deleted schedule \"{}\". A running worker that declares it adds it again.\n", name));

@@ -21,13 +21,12 @@ const Schedule* find_configured(const config::Settings& settings, const std::str
   return nullptr;
 }
 
-ExitCode unknown(const std::string& command, const std::string& name,
-                 const std::vector<std::string>& known, std::string_view where, Console& console) {
+Failure unknown(const std::string& name, const std::vector<std::string>& known,
+                std::string_view where) {
   const auto near = config::nearest(name, known);
-  console.complain(command, fmt::format("there is no schedule '{}' {}. {}", harmless(name), where,
-                                        near ? "Did you mean " + *near + "?"
-                                             : "`postrider schedule list` shows them."));
-  return ExitCode::data;
+  return {ExitCode::data, fmt::format("there is no schedule '{}' {}. {}", harmless(name), where,
+                                      near ? "Did you mean " + *near + "?"
+                                           : "`postrider schedule list` shows them.")};
 }
 
 /// A schedule of the configuration hides a job schedule of the same name.
@@ -39,64 +38,59 @@ Result<bool> is_job_schedule(const Session& session, const std::string& name) {
 }
 
 struct ScheduleChange {
-  std::string command;
   std::string done;  // like `already`, a format string that takes the name
   std::string already;
   std::string job_verb = {};  // for `change_job_schedule`, if it applies to job schedules too
 };
 
-ExitCode tell_schedule_change(const ScheduleChange& change, const std::string& name,
-                              const Result<bool>& changed, Console& console) {
-  if (!changed) return console.fail(change.command, changed.error());
-  const auto& sentence = *changed ? change.done : change.already;
+ExitCode tell_schedule_change(const ScheduleChange& change, const std::string& name, bool changed,
+                              Console& console) {
+  const auto& sentence = changed ? change.done : change.already;
   console.print(fmt::format(fmt::runtime(sentence), name) + "\n");
   return ExitCode::ok;
 }
 
 /// `apply` changes one schedule that the database knows.
 template <class Apply>
-ExitCode change_schedule(const ScheduleChange& change, const Session& session,
-                         const ScheduleOptions& chosen, Console& console, Apply apply) {
-  const auto is_job = change.job_verb.empty() ? false : is_job_schedule(session, chosen.name);
-  if (!is_job) return console.fail(change.command, is_job.error());
-  if (*is_job) {
-    return tell_schedule_change(change, chosen.name,
-                                change_job_schedule(session, change.job_verb, chosen), console);
+CommandResult change_schedule(const ScheduleChange& change, const Session& session,
+                              const ScheduleOptions& chosen, Console& console, Apply apply) {
+  const auto is_job =
+      POSTRIDER_TRY(change.job_verb.empty() ? false : is_job_schedule(session, chosen.name));
+  if (is_job) {
+    const bool changed = POSTRIDER_TRY(change_job_schedule(session, change.job_verb, chosen));
+    return tell_schedule_change(change, chosen.name, changed, console);
   }
   const auto store = session.backend().schedule_store();
-  const auto states = store->states(std::nullopt, session.deadline());
-  if (!states) return console.fail(change.command, states.error());
+  const auto states = POSTRIDER_TRY(store->states(std::nullopt, session.deadline()));
   std::vector<std::string> known;
-  for (const auto& state : states->schedules)
+  for (const auto& state : states.schedules)
     known.push_back(state.name);
   if (std::find(known.begin(), known.end(), chosen.name) == known.end()) {
-    return unknown(change.command, chosen.name, known, "that a relay has seen", console);
+    return unknown(chosen.name, known, "that a relay has seen");
   }
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  return tell_schedule_change(change, chosen.name, apply(*store, who, session.deadline()), console);
+  const bool changed = POSTRIDER_TRY(apply(*store, who, session.deadline()));
+  return tell_schedule_change(change, chosen.name, changed, console);
 }
 
 }  // namespace
 
-ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console) {
+CommandResult run_schedule_run(const Call<ScheduleOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto is_job = is_job_schedule(session, chosen.name);
-  if (!is_job) return console.fail("schedule run", is_job.error());
-  if (*is_job) return run_job_schedule_now(session, chosen, console);
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto is_job = POSTRIDER_TRY(is_job_schedule(session, chosen.name));
+  if (is_job) return run_job_schedule_now(session, chosen, console);
   const auto* schedule = find_configured(session.settings(), chosen.name);
   if (schedule == nullptr) {
     std::vector<std::string> known;
     for (const auto& each : session.settings().schedules)
       known.push_back(each.schedule.name);
-    return unknown("schedule run", chosen.name, known, "in the configuration", console);
+    return unknown(chosen.name, known, "in the configuration");
   }
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto id =
-      session.backend().schedule_store()->run(*schedule, who, std::nullopt, session.deadline());
-  if (!id) return console.fail("schedule run", id.error());
-  const auto text = id->value().to_string();
+  const auto id = POSTRIDER_TRY(
+      session.backend().schedule_store()->run(*schedule, who, std::nullopt, session.deadline()));
+  const auto text = id.value().to_string();
   if (chosen.json) {
     nlohmann::ordered_json json;
     json["schedule"] = chosen.name;
@@ -108,48 +102,44 @@ ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console
   return ExitCode::ok;
 }
 
-ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_schedule_pause(const Call<ScheduleOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& chosen = options.flags;
-  return change_schedule(
-      {"schedule pause", "Paused schedule \"{}\". Its runs are skipped until it is resumed.",
-       "Schedule \"{}\" is already paused.", "pause"},
-      session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
-        return store.pause(chosen.name, who, std::nullopt, deadline);
-      });
+  return change_schedule({"Paused schedule \"{}\". Its runs are skipped until it is resumed.",
+                          "Schedule \"{}\" is already paused.", "pause"},
+                         session, chosen, console,
+                         [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
+                           return store.pause(chosen.name, who, std::nullopt, deadline);
+                         });
 }
 
-ExitCode run_schedule_resume(const Call<ScheduleOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_schedule_resume(const Call<ScheduleOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& chosen = options.flags;
-  return change_schedule(
-      {"schedule resume", "Resumed schedule \"{}\". It continues with its next run.",
-       "Schedule \"{}\" is not paused.", "resume"},
-      session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
-        return store.resume(chosen.name, who, std::nullopt, deadline);
-      });
+  return change_schedule({"Resumed schedule \"{}\". It continues with its next run.",
+                          "Schedule \"{}\" is not paused.", "resume"},
+                         session, chosen, console,
+                         [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
+                           return store.resume(chosen.name, who, std::nullopt, deadline);
+                         });
 }
 
-ExitCode run_schedule_forget(const Call<ScheduleOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_schedule_forget(const Call<ScheduleOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& chosen = options.flags;
   // A relay would make it known again, without its pause.
   if (find_configured(session.settings(), chosen.name) != nullptr) {
-    console.complain("schedule forget",
-                     fmt::format("{} is still in the configuration. Remove it from the "
-                                 "configuration of every relay first, or pause it instead.",
-                                 chosen.name));
-    return ExitCode::data;
+    return Failure(ExitCode::data,
+                   fmt::format("{} is still in the configuration. Remove it from the "
+                               "configuration of every relay first, or pause it instead.",
+                               chosen.name));
   }
-  return change_schedule(
-      {"schedule forget", "Deleted the state of schedule \"{}\". Its events are kept.",
-       "The state of schedule \"{}\" is already deleted."},
-      session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
-        return store.forget(chosen.name, who, std::nullopt, deadline);
-      });
+  return change_schedule({"Deleted the state of schedule \"{}\". Its events are kept.",
+                          "The state of schedule \"{}\" is already deleted."},
+                         session, chosen, console,
+                         [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
+                           return store.forget(chosen.name, who, std::nullopt, deadline);
+                         });
 }
 
 }  // namespace postrider::cli

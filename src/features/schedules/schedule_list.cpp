@@ -86,56 +86,50 @@ Result<std::vector<ShownSchedule>> read_schedule(const std::string& name, const 
 
 }  // namespace
 
-ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& console) {
+CommandResult run_schedule_list(const Call<ScheduleOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto page = read_schedule_page(options, session);
-  if (!page) return console.fail("schedule list", page.error());
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto page = POSTRIDER_TRY(read_schedule_page(options, session));
   if (chosen.json) {
     console.print(
-        page_json("schedules", schedules_json(page->schedules), page->next, chosen.paging.page));
-  } else if (!page->schedules.empty()) {
-    console.print(schedules_text(page->schedules, console));
+        page_json("schedules", schedules_json(page.schedules), page.next, chosen.paging.page));
+  } else if (!page.schedules.empty()) {
+    console.print(schedules_text(page.schedules, console));
   } else {
     console.print(chosen.name.empty() && chosen.paging.after == 0
                       ? "No schedules are configured. Add a [[schedules]] table.\n"
                       : "No schedules match.\n");
   }
-  note_next_page(page->next, console);
+  note_next_page(page.next, console);
   return ExitCode::ok;
 }
 
-ExitCode run_schedule_show(const Call<ScheduleOptions>& options, Console& console) {
+CommandResult run_schedule_show(const Call<ScheduleOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto found = read_schedule(chosen.name, session);
-  if (!found) return console.fail("schedule show", found.error());
-  if (found->empty()) {
-    console.complain("schedule show",
-                     fmt::format("there is no schedule '{}'. `postrider schedule list` shows them.",
-                                 harmless(chosen.name)));
-    return ExitCode::data;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  const auto found = POSTRIDER_TRY(read_schedule(chosen.name, session));
+  if (found.empty()) {
+    return Failure(ExitCode::data,
+                   fmt::format("there is no schedule '{}'. `postrider schedule list` shows them.",
+                               harmless(chosen.name)));
   }
   Call<JobSearchOptions> search{static_cast<const Invocation&>(options), {}};
   search.flags.schedule = chosen.name;
   search.flags.limit = chosen.limit.value_or(default_schedule_jobs);
   search.flags.scan_timeout = chosen.scan_timeout;
-  const auto jobs = list_jobs(search, session, console);
-  if (!jobs) return console.fail("schedule show", jobs.error());
+  const auto jobs = POSTRIDER_TRY(list_jobs(search, session, console));
   if (chosen.json) {
-    auto json = schedules_json(*found).at(0);
-    jobs->add_to(json);
+    auto json = schedules_json(found).at(0);
+    jobs.add_to(json);
     console.print(printed(json));
     return ExitCode::ok;
   }
-  console.print(schedules_text(*found, console) + "\n");
-  console.print(jobs->rows.empty() ? "No job of this schedule was found.\n"
-                                   : jobs_table(jobs->rows, console));
-  if (!jobs->matches.next.empty()) {
+  console.print(schedules_text(found, console) + "\n");
+  console.print(jobs.rows.empty() ? "No job of this schedule was found.\n"
+                                  : jobs_table(jobs.rows, console));
+  if (!jobs.matches.next.empty()) {
     console.note(fmt::format("For older jobs, use `postrider job list --schedule {} --after {}`.\n",
-                             chosen.name, jobs->matches.next));
+                             chosen.name, jobs.matches.next));
   }
   return ExitCode::ok;
 }

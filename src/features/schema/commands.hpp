@@ -31,13 +31,13 @@ struct SourceCommandOptions {
   std::string operator_name;
 };
 
-ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& console);
-ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console);
-ExitCode run_source_create(const Call<SourceCommandOptions>& options, Console& console);
-ExitCode run_source_drop(const Call<SourceCommandOptions>& options, Console& console);
+CommandResult run_insert_mode(const Call<SourceCommandOptions>& options, Console& console);
+CommandResult run_migrate(const Call<MigrateOptions>& options, Console& console);
+CommandResult run_source_create(const Call<SourceCommandOptions>& options, Console& console);
+CommandResult run_source_drop(const Call<SourceCommandOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.
-ExitCode run_migrate_for_api(const Call<MigrateOptions>& options, Console& console);
+CommandResult run_migrate_for_api(const Call<MigrateOptions>& options, Console& console);
 
 [[nodiscard]] Feature schema_feature();
 

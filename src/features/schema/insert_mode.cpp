@@ -53,18 +53,16 @@ Result<std::string> apply_insert_mode(SqlSession& session, const SourceCommandOp
 
 }  // namespace
 
-ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+CommandResult run_insert_mode(const Call<SourceCommandOptions>& options, Console& console) {
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   std::string mode;
-  const auto done = giving_way(console, [&] {
+  POSTRIDER_TRY(giving_way(console, [&] {
     return session.backend().saga_store()->transact(
         session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
           mode = POSTRIDER_TRY(apply_insert_mode(transaction.session(), options.flags));
           return {};
         });
-  });
-  if (!done) return console.fail(options.command, done.error());
+  }));
   console.print(fmt::format("The insert mode is {}.\n", mode));
   return ExitCode::ok;
 }

@@ -59,8 +59,8 @@ std::filesystem::path file_path(std::string pattern, const MigrationScript& step
 }
 
 // An existing file is never changed, because migration tools verify its checksum.
-ExitCode write_files(const std::string& pattern, const std::vector<MigrationScript>& steps,
-                     Console& console) {
+CommandResult write_files(const std::string& pattern, const std::vector<MigrationScript>& steps,
+                          Console& console) {
   for (const auto& step : steps) {
     const auto path = file_path(pattern, step);
     std::error_code ignored;  // Writing the file reports what goes wrong.
@@ -74,8 +74,7 @@ ExitCode write_files(const std::string& pattern, const std::vector<MigrationScri
     file.close();
     if (!file) {
       std::filesystem::remove(path, ignored);
-      console.complain("migrate", path.string() + " cannot be written. Check its directory.");
-      return ExitCode::io;
+      return Failure(ExitCode::io, path.string() + " cannot be written. Check its directory.");
     }
     console.print(fmt::format("wrote {}\n", path.string()));
   }
@@ -83,26 +82,25 @@ ExitCode write_files(const std::string& pattern, const std::vector<MigrationScri
 }
 
 /// --print and --write.
-ExitCode export_sql(const MigrateOptions& options, const Session& session, Console& console) {
-  auto scripts = session.backend().migration_scripts(!options.without_view, session.deadline());
-  if (!scripts) return console.fail("migrate", scripts.error());
-  if (!scripts->assumption.empty()) {
+CommandResult export_sql(const MigrateOptions& options, const Session& session, Console& console) {
+  auto scripts =
+      POSTRIDER_TRY(session.backend().migration_scripts(!options.without_view, session.deadline()));
+  if (!scripts.assumption.empty()) {
     console.note(
-        fmt::format("postrider: note: {} See --schema and --without-view.\n", scripts->assumption));
+        fmt::format("postrider: note: {} See --schema and --without-view.\n", scripts.assumption));
   }
   if (options.down_to) {
-    console.print("-- Removes Postrider's tables, with all their data.\n" + scripts->removal);
+    console.print("-- Removes Postrider's tables, with all their data.\n" + scripts.removal);
     return ExitCode::ok;
   }
-  auto& steps = scripts->steps;
+  auto& steps = scripts.steps;
   const int newest = steps.back().number;
   const int first = options.from_step.value_or(1);
   const int last = options.to_step.value_or(newest);
   if (first > last || last > newest) {
-    console.complain(
-        "migrate", fmt::format("there are no migrations {} to {}. Specify a range within 1 to {}.",
+    return Failure(ExitCode::usage,
+                   fmt::format("there are no migrations {} to {}. Specify a range within 1 to {}.",
                                first, last, newest));
-    return ExitCode::usage;
   }
   std::erase_if(steps, [&](const auto& step) { return step.number < first || step.number > last; });
   if (options.write) return write_files(*options.write, steps, console);
@@ -183,10 +181,10 @@ Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& sessi
   return !numbers.empty();
 }
 
-/// Returns the exit code unless the operator agrees. Without a terminal, the refusal has the code
-/// of a conflict, as the migrator's own has.
-std::optional<ExitCode> ask_before_deleting(int target, const std::vector<std::string>& data,
-                                            Console& console) {
+/// Returns whether the operator agrees. Without a terminal, the refusal has the code of a conflict,
+/// as the migrator's own has.
+CliResult<bool> ask_before_deleting(int target, const std::vector<std::string>& data,
+                                    Console& console) {
   auto text = target == 0 ? std::string(
                                 "this removes all of Postrider's tables, with the audit "
                                 "log and all idempotency keys and receipts.")
@@ -195,30 +193,29 @@ std::optional<ExitCode> ask_before_deleting(int target, const std::vector<std::s
   console.note(fmt::format("postrider: warning: {}\n", text));
   const auto answer = console.confirm(target == 0 ? "Remove the tables?" : "Roll back?");
   if (!answer) {
-    console.complain("migrate", "nothing was changed. To confirm without a terminal, add --yes.");
-    return ExitCode::temporary;
+    return Failure(ExitCode::temporary,
+                   "nothing was changed. To confirm without a terminal, add --yes.");
   }
-  if (*answer) return std::nullopt;
-  console.note("Nothing was changed.\n");
-  return ExitCode::ok;
+  if (!*answer) console.note("Nothing was changed.\n");
+  return *answer;
 }
 
-ExitCode migrate_down(Call<MigrateOptions> options, const Session& session, Migrator& migrator,
-                      const Steps& steps, Console& console) {
+CommandResult migrate_down(Call<MigrateOptions> options, const Session& session, Migrator& migrator,
+                           const Steps& steps, Console& console) {
   auto& chosen = options.flags;
   const int target = chosen.down_to.value_or(0);
   chosen.even_with_rows = chosen.even_with_rows || chosen.yes;
   if (!chosen.even_with_rows && schema_of(steps) > target) {
-    const auto data = migrator.data_at_risk(target, Deadline::after(bookkeeping_timeout));
-    if (!data) return console.fail("migrate", data.error());
-    if (target == 0 || !data->empty()) {
-      if (const auto declined = ask_before_deleting(target, *data, console)) return *declined;
+    const auto data =
+        POSTRIDER_TRY(migrator.data_at_risk(target, Deadline::after(bookkeeping_timeout)));
+    if (target == 0 || !data.empty()) {
+      const bool agreed = POSTRIDER_TRY(ask_before_deleting(target, data, console));
+      if (!agreed) return ExitCode::ok;
       chosen.even_with_rows = true;
     }
   }
-  const auto undone = run_steps(options, session, migrator, steps, console);
-  if (!undone) return console.fail("migrate", undone.error());
-  if (!*undone) console.print("Nothing to roll back.\n");
+  const auto undone = POSTRIDER_TRY(run_steps(options, session, migrator, steps, console));
+  if (!undone) console.print("Nothing to roll back.\n");
   return ExitCode::ok;
 }
 
@@ -297,62 +294,49 @@ Result<void> report_repairs(const Call<MigrateOptions>& options, const Session& 
   return {};
 }
 
-ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
-                    const Steps& steps, Console& console) {
-  if (schema_of(steps) == 0 && !options.flags.second_set) {
-    if (const auto checked = check_no_unnamed_second_set(session); !checked)
-      return console.fail("migrate", checked.error());
-  }
+CommandResult migrate_up(const Call<MigrateOptions>& options, const Session& session,
+                         Migrator& migrator, const Steps& steps, Console& console) {
+  if (schema_of(steps) == 0 && !options.flags.second_set)
+    POSTRIDER_TRY(check_no_unnamed_second_set(session));
   warn_of_table_rebuild(session, steps, console);
   const auto faults = schema_of(steps) > 0 ? schema_faults_of(session) : integrity::Losses();
-  const auto applied = run_steps(options, session, migrator, steps, console);
-  if (!applied) return console.fail("migrate", applied.error());
+  const auto applied = POSTRIDER_TRY(run_steps(options, session, migrator, steps, console));
   if (options.flags.to_step.value_or(steps.back().number) < steps.back().number)
     return ExitCode::ok;
-  if (const auto reported = report_repairs(options, session, faults, console); !reported)
-    return console.fail("migrate", reported.error());
-  const auto closed = maintenance::close_open_tables(session);
-  if (!closed) return console.fail("migrate", closed.error());
-  for (const auto& role : *closed)
+  POSTRIDER_TRY(report_repairs(options, session, faults, console));
+  const auto closed = POSTRIDER_TRY(maintenance::close_open_tables(session));
+  for (const auto& role : closed)
     console.print(fmt::format("revoked: the privileges of {} on the tables\n", harmless(role)));
-  const auto unordered = maintenance::add_order_trigger(session);
-  if (!unordered) return console.fail("migrate", unordered.error());
-  if (const auto& warning = *unordered) {
+  const auto warning = POSTRIDER_TRY(maintenance::add_order_trigger(session));
+  if (warning) {
     console.note(
         fmt::format("postrider: warning: {} {} {}\n", warning->what, warning->why, warning->fix));
   }
-  if (*applied && session.settings().read.mark != Mark::row) {
-    if (const auto packed = pack_event_pages(session); !packed)
-      return console.fail("migrate", packed.error());
-  }
+  if (applied && session.settings().read.mark != Mark::row)
+    POSTRIDER_TRY(pack_event_pages(session));
   // A store that has just been created cannot be a copy.
-  if (schema_of(steps) == 0 && !session.settings().store_name.empty()) {
-    if (const auto held = join_many_stores(session); !held)
-      return console.fail("migrate", held.error());
-  }
+  if (schema_of(steps) == 0 && !session.settings().store_name.empty())
+    POSTRIDER_TRY(join_many_stores(session));
   console.print(
-      !*applied
-          ? "The tables are up to date.\n"
-          : "The tables are ready. Next: start your workers, or postrider relay for routes\n");
+      !applied ? "The tables are up to date.\n"
+               : "The tables are ready. Next: start your workers, or postrider relay for routes\n");
   return ExitCode::ok;
 }
 
-ExitCode grant_roles(const Session& session, bool print, Console& console) {
+CommandResult grant_roles(const Session& session, bool print, Console& console) {
   static Mutex one_store;  // Stores on one server would race to create the same roles.
   const MutexLock lock(one_store);
   const auto& settings = session.settings();
   auto database = session.backend().saga_store();
-  const auto plan = maintenance::plan_grants(*database, settings.names,
-                                             settings.security.role_prefix, session.deadline());
-  if (!plan) return console.fail("migrate", plan.error());
+  const auto plan = POSTRIDER_TRY(maintenance::plan_grants(
+      *database, settings.names, settings.security.role_prefix, session.deadline()));
   if (print) {
-    console.print(fmt::format("{};\n", fmt::join(plan->statements, ";\n")));
+    console.print(fmt::format("{};\n", fmt::join(plan.statements, ";\n")));
     return ExitCode::ok;
   }
-  const auto done = apply_grants(std::move(database), *plan, session.deadline());
-  if (!done) return console.fail("migrate", done.error());
+  POSTRIDER_TRY(apply_grants(std::move(database), plan, session.deadline()));
   console.print(fmt::format("The roles are ready. Grant them to your logins:\n  {}\n",
-                            fmt::join(plan->roles, "\n  ")));
+                            fmt::join(plan.roles, "\n  ")));
   return ExitCode::ok;
 }
 
@@ -384,55 +368,49 @@ bool put_store_into_adoption(AdoptOptions& chosen, const std::string& store) {
   return found;
 }
 
-ExitCode migrate_store(const Call<MigrateOptions>& options, const Session& session,
-                       Console& console) {
+CommandResult migrate_store(const Call<MigrateOptions>& options, const Session& session,
+                            Console& console) {
   auto chosen = options.flags;
   const bool has_own_table = put_store_into_adoption(chosen, session.settings().store_name);
   if (chosen.adopt && session.loaded().shares_database && !has_own_table) {
-    console.complain("migrate",
-                     "the stores share a database, so they would all adopt the same table. Put "
-                     "{store} into its name, as in tenant_{store}.events, or use --store NAME.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "the stores share a database, so they would all adopt the same table. Put "
+                   "{store} into its name, as in tenant_{store}.events, or use --store NAME.");
   }
   const bool exports =
       chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants);
-  if (const auto misuse = misuse_of(chosen, exports); !misuse.empty()) {
-    console.complain("migrate", misuse);
-    return ExitCode::usage;
-  }
+  if (const auto misuse = misuse_of(chosen, exports); !misuse.empty())
+    return Failure(ExitCode::usage, misuse);
   if (exports) return export_sql(chosen, session, console);
   const auto migrator = session.backend().migrator();
-  const auto steps = migrator->steps(session.deadline());
-  if (!steps) return console.fail("migrate", steps.error());
+  const auto steps = POSTRIDER_TRY(migrator->steps(session.deadline()));
 
   if (options.flags.adopt) {
     return adopt_table(
-        chosen, session, [&] { return migrate_up(options, session, *migrator, *steps, console); },
+        chosen, session, [&] { return migrate_up(options, session, *migrator, steps, console); },
         console);
   }
   if (chosen.release) return release_table(chosen, session, console);
   if (options.flags.grants) {
-    const auto code = options.flags.print
-                          ? ExitCode::ok
-                          : migrate_up(options, session, *migrator, *steps, console);
-    return code == ExitCode::ok ? grant_roles(session, options.flags.print, console) : code;
+    if (!options.flags.print)
+      POSTRIDER_TRY(migrate_up(options, session, *migrator, steps, console));
+    return grant_roles(session, options.flags.print, console);
   }
   if (options.flags.status) {
-    print_status(*steps, console);
+    print_status(steps, console);
     return ExitCode::ok;
   }
-  if (chosen.down_to == 0 && can_have_adoptions(*steps)) {
-    if (const auto refused = check_nothing_adopted(session, console)) return *refused;
-  }
-  if (options.flags.down_to) return migrate_down(options, session, *migrator, *steps, console);
-  return migrate_up(options, session, *migrator, *steps, console);
+  if (chosen.down_to == 0 && can_have_adoptions(steps))
+    POSTRIDER_TRY(check_nothing_adopted(session));
+  if (options.flags.down_to) return migrate_down(options, session, *migrator, steps, console);
+  return migrate_up(options, session, *migrator, steps, console);
 }
 
-ExitCode migrate_store_as_json(const Call<MigrateOptions>& options, const Session& session,
-                               Console& console) {
+CommandResult migrate_store_as_json(const Call<MigrateOptions>& options, const Session& session,
+                                    Console& console) {
   std::string message;
   auto collecting = console.printing_to(message);
-  const auto code = migrate_store(options, session, collecting);
+  const auto code = collecting.report(migrate_store(options, session, collecting));
   if (message.ends_with('\n')) message.pop_back();
   if (code == ExitCode::ok || !message.empty()) console.print(printed({{"message", message}}));
   return code;
@@ -440,7 +418,7 @@ ExitCode migrate_store_as_json(const Call<MigrateOptions>& options, const Sessio
 
 }  // namespace
 
-ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
+CommandResult run_migrate(const Call<MigrateOptions>& options, Console& console) {
   // A database file that we create is not for all users of the host.
   if (options.api_caller.empty()) ::umask(::umask(0) | S_IRWXO);
   const auto& chosen = options.flags;
@@ -450,17 +428,18 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
     return for_every_store(options.database, {.json = chosen.json, .keeps_session = true}, console,
                            work);
   Session session(options.database);
-  if (const auto failed = session.load(Needs::store, console)) return *failed;
-  if (const auto failed = session.open_loaded(Needs::store, console)) return *failed;
-  if (const auto own = check_chosen_store(session); !own) return console.fail("store", own.error());
+  POSTRIDER_TRY(session.load(Needs::store, console));
+  POSTRIDER_TRY(session.open_loaded(Needs::store, console));
+  POSTRIDER_TRY(about("store", check_chosen_store(session)));
   return work(session, console);
 }
 
 // Before a migration there may be no table for its record.
-ExitCode run_migrate_for_api(const Call<MigrateOptions>& options, Console& console) {
-  const auto code = run_migrate(options, console);
-  if (code != ExitCode::ok || options.flags.status || options.flags.print) return code;
-  return record_api_call("migrate", "schema", options, console);
+CommandResult run_migrate_for_api(const Call<MigrateOptions>& options, Console& console) {
+  const auto code = POSTRIDER_TRY(run_migrate(options, console));
+  if (code == ExitCode::ok && !options.flags.status && !options.flags.print)
+    POSTRIDER_TRY(record_api_call("migrate", "schema", options, console));
+  return code;
 }
 
 }  // namespace postrider::cli

@@ -18,32 +18,30 @@ struct SourceChange {
   std::string_view unchanged;
 };
 
-ExitCode change_source(const Call<SourceCommandOptions>& options, Console& console,
-                       const SourceChange& change) {
+CommandResult change_source(const Call<SourceCommandOptions>& options, Console& console,
+                            const SourceChange& change) {
   const auto& chosen = options.flags;
   Session session(options.database);
   // `open` would refuse an old schema, whose rollback may be waiting for the slot to be dropped.
-  if (const auto failed = session.load(Needs::store, console)) return *failed;
-  if (const auto failed = session.open_loaded(Needs::store, console)) return *failed;
-  if (const auto own = check_chosen_store(session); !own) return console.fail("store", own.error());
+  POSTRIDER_TRY(session.load(Needs::store, console));
+  POSTRIDER_TRY(session.open_loaded(Needs::store, console));
+  POSTRIDER_TRY(about("store", check_chosen_store(session)));
   if (!session.backend().source_setup) {
-    console.complain(options.command,
-                     "only PostgreSQL needs database objects for an event source. On SQLite, set "
-                     "source = \"notify\". On MySQL and MariaDB, source = \"wal\" needs only the "
-                     "privileges that `postrider doctor` names.");
-    return ExitCode::config;
+    return Failure(ExitCode::config,
+                   "only PostgreSQL needs database objects for an event source. On SQLite, set "
+                   "source = \"notify\". On MySQL and MariaDB, source = \"wal\" needs only the "
+                   "privileges that `postrider doctor` names.");
   }
   const auto source = parse_event_source(chosen.name).value();
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
   const auto setup = session.backend().source_setup();
   bool changed = false;
-  const auto done = giving_way(console, [&]() -> Result<void> {
+  POSTRIDER_TRY(giving_way(console, [&]() -> Result<void> {
     const auto deadline =
         source == EventSource::wal ? Deadline::after(slot_patience) : session.deadline();
     changed = POSTRIDER_TRY((*setup.*change.apply)(source, who, deadline));
     return {};
-  });
-  if (!done) return console.fail(options.command, done.error());
+  }));
   console.print(
       fmt::format("Source {} {}.\n", chosen.name, changed ? change.changed : change.unchanged));
   return ExitCode::ok;
@@ -51,11 +49,11 @@ ExitCode change_source(const Call<SourceCommandOptions>& options, Console& conso
 
 }  // namespace
 
-ExitCode run_source_create(const Call<SourceCommandOptions>& options, Console& console) {
+CommandResult run_source_create(const Call<SourceCommandOptions>& options, Console& console) {
   return change_source(options, console, {&SourceSetup::create, "was created", "already exists"});
 }
 
-ExitCode run_source_drop(const Call<SourceCommandOptions>& options, Console& console) {
+CommandResult run_source_drop(const Call<SourceCommandOptions>& options, Console& console) {
   return change_source(options, console, {&SourceSetup::drop, "was dropped", "does not exist"});
 }
 

@@ -10,6 +10,7 @@
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
+#include "features/common/fields.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/routes/blocked_keys.hpp"
 #include "features/schedules/schedule_view.hpp"
@@ -192,29 +193,23 @@ std::string advice_of(const std::vector<Threshold>& findings, const LimitAdvice&
   return text;
 }
 
+Fields threshold_fields(const Threshold& finding) {
+  Fields fields;
+  fields.add("check", finding.name);
+  fields.add("found", finding.found).right_aligned();
+  fields.add("allowed", finding.allowed).right_aligned();
+  fields.add("exceeded", finding.exceeded).shown_as(finding.exceeded ? "exceeded" : "ok");
+  return fields.styled(finding.exceeded ? Style::red : Style::green);
+}
+
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
-  Table table({{"check"}, {"found", true}, {"allowed", true}, {"result"}});
-  for (const auto& finding : findings) {
-    table.add(
-        {{finding.name},
-         {finding.found},
-         {finding.allowed},
-         {finding.exceeded ? "exceeded" : "ok", finding.exceeded ? Style::red : Style::green}});
-  }
-  return table.text(console);
+  return rows_table(findings, threshold_fields, {"check", "found", "allowed", "exceeded AS result"},
+                    console);
 }
 
 std::string json_of(const std::vector<Threshold>& findings, bool exceeded,
                     const observe::BlockedWork& blocked) {
-  Json json;
-  json["ok"] = !exceeded;
-  json["checks"] = Json::array();
-  for (const auto& finding : findings) {
-    json["checks"].push_back({{"check", finding.name},
-                              {"found", finding.found},
-                              {"allowed", finding.allowed},
-                              {"exceeded", finding.exceeded}});
-  }
+  Json json{{"ok", !exceeded}, {"checks", rows_json(findings, threshold_fields)}};
   if (!blocked.blockages.empty()) json["blocked_keys"] = blocked_json(blocked);
   return printed(json);
 }
@@ -240,43 +235,41 @@ struct MaxAges {
   milliseconds blocked;
 };
 
-ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
-                         const SiblingStores& siblings, const Session& session, Console& console) {
+CommandResult check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
+                              const SiblingStores& siblings, const Session& session,
+                              Console& console) {
   auto tables = tables_of(session);
-  if (const auto usable = check_tables_may_run(tables); !usable)
-    return console.fail("check", usable.error());
-  auto status = session.backend().operations()->bounded_status(0, session.deadline());
-  if (!status) return console.fail("check", status.error());
-  std::erase_if(status->routes, [](const auto& each) {
+  POSTRIDER_TRY(check_tables_may_run(tables));
+  auto status =
+      POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
+  std::erase_if(status.routes, [](const auto& each) {
     return Place::parse(each.route).kind == Place::Kind::suspended;
   });
 
-  auto blocked = read_blocked_work(tables);
-  if (!blocked) return console.fail("check", blocked.error());
-  if (options.flags.allow_paused) overlook_paused_subscribers(*status, *blocked);
-  const auto ready = blocked->ready_of(*status);
+  auto blocked = POSTRIDER_TRY(read_blocked_work(tables));
+  if (options.flags.allow_paused) overlook_paused_subscribers(status, blocked);
+  const auto ready = blocked.ready_of(status);
   // Scripts read due_age, so it includes blocked jobs until those get a limit of their own.
-  const auto total = total_of(options.flags.max_blocked_age ? ready : *status);
+  const auto total = total_of(options.flags.max_blocked_age ? ready : status);
   const bool is_ready_work_late = total_of(ready).oldest_due_age > ages.due;
   std::vector<Threshold> findings{
-      age_finding("unrouted_age", status->events.oldest_unrouted_age, ages.unrouted),
+      age_finding("unrouted_age", status.events.oldest_unrouted_age, ages.unrouted),
       age_finding("due_age", total.oldest_due_age, ages.due),
       count_finding("failed", total.failed, options.flags.max_failed),
       count_finding("overdue", total.overdue, options.flags.max_overdue)};
-  if (const auto& all = blocked->blockages; !all.empty()) {
+  if (const auto& all = blocked.blockages; !all.empty()) {
     const auto oldest = std::ranges::max_element(all, {}, &observe::Blockage::oldest_age);
     findings.push_back(age_finding("blocked_age", oldest->oldest_age, ages.blocked));
   }
-  add_backlog_limits(session.settings().alerts, *status, findings);
+  add_backlog_limits(session.settings().alerts, status, findings);
   if (!options.flags.allow_paused) {
     findings.push_back(
-        count_finding("paused_routes", static_cast<std::int64_t>(status->paused_routes.size()), 0));
+        count_finding("paused_routes", static_cast<std::int64_t>(status.paused_routes.size()), 0));
   }
   if (!session.settings().schedules.empty()) {
     const auto states =
-        session.backend().schedule_store()->states(std::nullopt, session.deadline());
-    if (!states) return console.fail("check", states.error());
-    const auto schedules = shown_schedules(session.settings().schedules, *states);
+        POSTRIDER_TRY(session.backend().schedule_store()->states(std::nullopt, session.deadline()));
+    const auto schedules = shown_schedules(session.settings().schedules, states);
     findings.push_back(
         count_finding("late_schedules", count_of(schedules, ScheduleStanding::late), 0));
     if (!options.flags.allow_paused) {
@@ -284,75 +277,64 @@ ExitCode check_one_store(const Call<CheckOptions>& options, const MaxAges& ages,
           count_finding("paused_schedules", count_of(schedules, ScheduleStanding::paused), 0));
     }
   }
-  const auto health = inspect::read_health(tables);
-  if (!health) return console.fail("check", health.error());
-  add_health_limits(*health, ages.down, options.flags.max_stuck_sagas, findings);
+  const auto health = POSTRIDER_TRY(inspect::read_health(tables));
+  add_health_limits(health, ages.down, options.flags.max_stuck_sagas, findings);
   const auto backlogs =
       collect_backlogs(session.settings(), session.backend(), tables, nullptr).backlogs;
   add_feature_limits(backlogs, ages.due, options.flags.max_failed, findings);
   add_missing_workers(backlogs, max_unattended_age(options.flags.max_due_age.has_value(), ages.due),
                       findings);
-  if (lacks_relay(*status)) {
+  if (lacks_relay(status)) {
     findings.push_back(
-        age_finding("no_relay", status->events.oldest_unrouted_age,
+        age_finding("no_relay", status.events.oldest_unrouted_age,
                     max_unattended_age(options.flags.max_unrouted_age.has_value(), ages.unrouted)));
   }
-  const auto lock_advice = add_lock_wait(tables, ages.lock_wait, findings);
-  if (!lock_advice) return console.fail("check", lock_advice.error());
+  const auto lock_advice = POSTRIDER_TRY(add_lock_wait(tables, ages.lock_wait, findings));
   // A single store has always passed on its replica.
   const bool must_write = !options.flags.allow_read_only && !session.settings().store_name.empty();
-  const auto write_advice = must_write ? add_read_only(tables, findings) : std::string();
-  if (!write_advice) return console.fail("check", write_advice.error());
-  const auto other_advice = options.flags.allow_other_tables
-                                ? std::string()
-                                : add_other_tables(siblings, session, findings);
-  if (!other_advice) return console.fail("check", other_advice.error());
-  const auto halting_advice = add_halting(session, findings);
-  if (!halting_advice) return console.fail("check", halting_advice.error());
-  const auto loss_advice = add_losses(session, findings);
-  if (!loss_advice) return console.fail("check", loss_advice.error());
+  const auto write_advice =
+      POSTRIDER_TRY(must_write ? add_read_only(tables, findings) : std::string());
+  const auto other_advice = POSTRIDER_TRY(options.flags.allow_other_tables
+                                              ? std::string()
+                                              : add_other_tables(siblings, session, findings));
+  const auto halting_advice = POSTRIDER_TRY(add_halting(session, findings));
+  const auto loss_advice = POSTRIDER_TRY(add_losses(session, findings));
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
   console.print(options.flags.json
-                    ? json_of(findings, exceeded, *blocked)
-                    : text_of(findings, console) + *lock_advice + *write_advice + *other_advice +
-                          *halting_advice + *loss_advice +
+                    ? json_of(findings, exceeded, blocked)
+                    : text_of(findings, console) + lock_advice + write_advice + other_advice +
+                          halting_advice + loss_advice +
                           advice_of(findings, {session, ready}, is_ready_work_late, console) +
-                          health_report_text(*health, console) +
+                          health_report_text(health, console) +
                           backlog_problems_text(backlogs, ages.due, console) +
-                          blocked_text(*blocked, {}, console));
+                          blocked_text(blocked, {}, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 
 }  // namespace
 
-ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
+CommandResult run_check(const Call<CheckOptions>& options, Console& console) {
   const auto unrouted_age = config::parse_duration(options.flags.max_unrouted_age.value_or("5m"));
   const auto due_age = config::parse_duration(options.flags.max_due_age.value_or("15m"));
   if (!unrouted_age || !due_age) {
-    console.complain(
-        "check",
+    return Failure(
+        ExitCode::usage,
         fmt::format("{} is not a valid duration. Use a value such as 500ms, 5s, 2m, 1h or 7d.",
                     unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
-    return ExitCode::usage;
   }
   const auto down_age = duration_of(options.flags.max_down_age, "--max-down-age");
   const auto lock_wait = duration_of(options.flags.max_lock_wait, "--max-lock-wait");
-  if (!down_age || !lock_wait) {
-    console.complain("check", (down_age ? lock_wait : down_age).error().message);
-    return ExitCode::usage;
-  }
+  if (!down_age || !lock_wait)
+    return Failure(ExitCode::usage, (down_age ? lock_wait : down_age).error().message);
   const auto& given = options.flags.max_blocked_age;
   const auto blocked_age = given ? duration_of(*given, "--max-blocked-age") : *due_age;
-  if (!blocked_age) {
-    console.complain("check", blocked_age.error().message);
-    return ExitCode::usage;
-  }
+  if (!blocked_age) return Failure(ExitCode::usage, blocked_age.error().message);
   const MaxAges ages{*unrouted_age, *due_age, *down_age, *lock_wait, *blocked_age};
   const EveryStore how{.json = options.flags.json, .checks_list = true};
   Session session(options.database);
-  if (const auto failed = session.load(how.needs, console)) return *failed;
+  POSTRIDER_TRY(session.load(how.needs, console));
   return for_every_store(session, how, console,
                          std::bind_front(check_one_store, options, ages, SiblingStores(session)));
 }

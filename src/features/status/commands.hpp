@@ -55,13 +55,13 @@ struct QueueHistoryOptions {
   bool json = false;
 };
 
-ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console);
-ExitCode run_queue_history(const Call<QueueHistoryOptions>& options, Console& console);
-ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console);
-ExitCode run_serve(const Call<ServeOptions>& options, Console& console);
-ExitCode run_status(const Call<StatusOptions>& options, Console& console);
-ExitCode run_top(const Call<TopOptions>& options, Console& console);
-ExitCode run_check(const Call<CheckOptions>& options, Console& console);
+CommandResult run_dashboard(const Call<ServeOptions>& options, Console& console);
+CommandResult run_queue_history(const Call<QueueHistoryOptions>& options, Console& console);
+CommandResult run_doctor(const Call<DoctorOptions>& options, Console& console);
+CommandResult run_serve(const Call<ServeOptions>& options, Console& console);
+CommandResult run_status(const Call<StatusOptions>& options, Console& console);
+CommandResult run_top(const Call<TopOptions>& options, Console& console);
+CommandResult run_check(const Call<CheckOptions>& options, Console& console);
 
 [[nodiscard]] Feature status_feature();
 

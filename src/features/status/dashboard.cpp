@@ -30,34 +30,31 @@ std::string operator_entry_for(const std::string& token) {
 
 }  // namespace
 
-ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console) {
+CommandResult run_dashboard(const Call<ServeOptions>& options, Console& console) {
   StopSignals signals;  // Without reloads, closing the terminal ends the process and its token.
   const std::string listen = options.flags.listen.empty() ? "127.0.0.1:0" : options.flags.listen;
   const auto address = admin::parse_listen_address(listen);
   if (!address || !address->loopback) {
-    console.complain("dashboard",
-                     "--listen must be a loopback address with a port, such as 127.0.0.1:8080. To "
-                     "serve other hosts, use `postrider serve` with TLS and tokens.");
-    return ExitCode::usage;
+    return Failure(ExitCode::usage,
+                   "--listen must be a loopback address with a port, such as 127.0.0.1:8080. To "
+                   "serve other hosts, use `postrider serve` with TLS and tokens.");
   }
-  const auto token = admin::generate_token();
-  if (!token) return console.fail("dashboard", token.error());
+  const auto token = POSTRIDER_TRY(admin::generate_token());
   Daemon daemon(options.database, {{"admin.listen", listen, "--listen"},
-                                   {"admin.tokens", operator_entry_for(*token), "dashboard"},
+                                   {"admin.tokens", operator_entry_for(token), "dashboard"},
                                    {"metrics.listen", "off", "dashboard"}});
-  if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
+  POSTRIDER_TRY(daemon.start(Daemon::Kind::serve, console));
   const auto site = daemon.site();
   observe::Log log(runtime::log_options(site->settings(), site->settings().log_level,
                                         console.errors_are_terminal()),
                    system_clock());
   log_exposure(site->session(), log);
   service::Runner services(system_clock(), {});
-  if (const auto started = services.start(store_watcher(daemon, log)); !started)
-    return console.fail("dashboard", started.error());
+  POSTRIDER_TRY(services.start(store_watcher(daemon, log)));
   console.print(fmt::format(
       "Open this link. It signs you in as an operator until you press Ctrl-C, so do not share it."
       "\n\n  {}/#token={}\n\n",
-      daemon.url(), *token));
+      daemon.url(), token));
   while (!signals.wait_for(std::chrono::hours(1))) {
   }
   daemon.monitor().stopping();

@@ -188,17 +188,16 @@ ExitCode print_diagnosis(const Diagnosis& diagnosis, const DoctorOptions& chosen
   return worst_found && *worst_found > allowed ? ExitCode::exceeded : ExitCode::ok;
 }
 
-ExitCode examine_grants(const Call<DoctorOptions>& options, const Session& session,
-                        Console& console) {
+CommandResult examine_grants(const Call<DoctorOptions>& options, const Session& session,
+                             Console& console) {
   const auto& prefix = session.settings().security.role_prefix;
-  const auto plan = maintenance::plan_grants(*session.backend().saga_store(),
-                                             session.settings().names, prefix, session.deadline());
-  if (!plan) return console.fail("doctor", plan.error());
-  return print_diagnosis({{Fact{"role_prefix", prefix}}, plan->findings}, options.flags, console);
+  const auto plan = POSTRIDER_TRY(maintenance::plan_grants(
+      *session.backend().saga_store(), session.settings().names, prefix, session.deadline()));
+  return print_diagnosis({{Fact{"role_prefix", prefix}}, plan.findings}, options.flags, console);
 }
 
-ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStores& siblings,
-                           const Session& session, Console& console) {
+CommandResult examine_one_store(const Call<DoctorOptions>& options, const SiblingStores& siblings,
+                                const Session& session, Console& console) {
   const auto& chosen = options.flags;
   if (chosen.grants) return examine_grants(options, session, console);
   Examination examination;
@@ -208,37 +207,36 @@ ExitCode examine_one_store(const Call<DoctorOptions>& options, const SiblingStor
   examination.schedules = !session.settings().schedules.empty();
   examination.store_timeout = session.settings().relay.store_timeout;
 
-  auto diagnosis = session.backend().doctor()->examine(
-      examination, Deadline::after(chosen.deep ? deep_patience : doctor_patience));
-  if (!diagnosis) return console.fail("doctor", diagnosis.error());
-  siblings.drop_findings(session.settings(), diagnosis->findings);
+  auto diagnosis = POSTRIDER_TRY(session.backend().doctor()->examine(
+      examination, Deadline::after(chosen.deep ? deep_patience : doctor_patience)));
+  siblings.drop_findings(session.settings(), diagnosis.findings);
   // The admin API has not looked up the secrets of routes, without which they cannot be judged.
   if (relays && options.database.inherited == nullptr)
-    append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
-  if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
-    examine_privileges(session, diagnosis->findings);
-    examine_order_trigger(session, diagnosis->findings);
-    if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
-    examine_jobs(session, diagnosis->findings);
-    examine_housekeeping(session, diagnosis->findings);
-    examine_losses(session, chosen.deep, diagnosis->findings);
-    if (relays) examine_source(session, *diagnosis);
-    if (relays) examine_adopted_tables(session, *diagnosis);
+    append(diagnosis.findings, diagnose_config(session.loaded(), session.path()));
+  if (has_tables(diagnosis) && examination.purpose != Purpose::writer) {
+    examine_privileges(session, diagnosis.findings);
+    examine_order_trigger(session, diagnosis.findings);
+    if (examination.purpose != Purpose::worker) examine_work(session, diagnosis.findings);
+    examine_jobs(session, diagnosis.findings);
+    examine_housekeeping(session, diagnosis.findings);
+    examine_losses(session, chosen.deep, diagnosis.findings);
+    if (relays) examine_source(session, diagnosis);
+    if (relays) examine_adopted_tables(session, diagnosis);
   }
-  if (relays && chosen.deep) examine_routes(session, *diagnosis);
-  return print_diagnosis(*diagnosis, chosen, console);
+  if (relays && chosen.deep) examine_routes(session, diagnosis);
+  return print_diagnosis(diagnosis, chosen, console);
 }
 
 }  // namespace
 
-ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
+CommandResult run_doctor(const Call<DoctorOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const bool needs_routes = !chosen.grants && purpose_of(chosen.as) == Purpose::relay;
   const EveryStore how{.needs = needs_routes ? Needs::store_and_routes : Needs::store,
                        .json = chosen.json,
                        .checks_list = !chosen.grants};
   Session session(options.database);
-  if (const auto failed = session.load(how.needs, console)) return *failed;
+  POSTRIDER_TRY(session.load(how.needs, console));
   return for_every_store(session, how, console,
                          std::bind_front(examine_one_store, options, SiblingStores(session)));
 }

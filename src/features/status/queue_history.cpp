@@ -56,28 +56,23 @@ Result<std::vector<HistoryInterval>> read_queue_history(Tables& tables, const st
 
 }  // namespace
 
-ExitCode run_queue_history(const Call<QueueHistoryOptions>& options, Console& console) {
+CommandResult run_queue_history(const Call<QueueHistoryOptions>& options, Console& console) {
   const auto& chosen = options.flags;
-  const auto window = duration_of(chosen.window, "--window");
-  if (!window) return console.fail("queue history", window.error());
-  if (*window < min_history_window || *window > max_history_window) {
-    console.complain("queue history", "--window must be between 1m and 30d.");
-    return ExitCode::usage;
-  }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto window = POSTRIDER_TRY(duration_of(chosen.window, "--window"));
+  if (window < min_history_window || window > max_history_window)
+    return Failure(ExitCode::usage, "--window must be between 1m and 30d.");
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   auto tables = tables_of(session);
-  const auto step = std::chrono::ceil<std::chrono::seconds>(*window / history_intervals);
-  const auto rows = read_queue_history(tables, chosen.queue, step);
-  if (!rows) return console.fail("queue history", rows.error());
+  const auto step = std::chrono::ceil<std::chrono::seconds>(window / history_intervals);
+  const auto rows = POSTRIDER_TRY(read_queue_history(tables, chosen.queue, step));
   if (chosen.json) {
     console.print(printed({{"interval_ms", milliseconds(step).count()},
-                           {"intervals", rows_json(*rows, interval_fields)}}));
-  } else if (rows->empty()) {
+                           {"intervals", rows_json(rows, interval_fields)}}));
+  } else if (rows.empty()) {
     console.print("No job has completed or failed in this time.\n");
   } else {
     console.print(rows_table(
-        *rows, interval_fields,
+        rows, interval_fields,
         {"at AS from", "completed", "failed", "failed_attempts AS failed attempts"}, console));
   }
   return ExitCode::ok;

@@ -9,19 +9,17 @@
 namespace postrider::cli {
 
 // Starts without the database, too: an outage is when the page and the metrics are needed.
-ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
+CommandResult run_serve(const Call<ServeOptions>& options, Console& console) {
   StopSignals signals(/*reloads=*/true);
   std::vector<config::Override> overrides;
   if (!options.flags.listen.empty()) {
     overrides.push_back({"admin.listen", options.flags.listen, "--listen"});
   }
   Daemon daemon(options.database, std::move(overrides));
-  if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
+  POSTRIDER_TRY(daemon.start(Daemon::Kind::serve, console));
   const auto settings = daemon.site()->settings();
-  if (settings.admin.listen == "off" && settings.metrics.listen == "off") {
-    console.complain("serve", "admin.listen and metrics.listen are both off. Use --listen.");
-    return ExitCode::config;
-  }
+  if (settings.admin.listen == "off" && settings.metrics.listen == "off")
+    return Failure(ExitCode::config, "admin.listen and metrics.listen are both off. Use --listen.");
   observe::Log log(
       runtime::log_options(settings, settings.log_level, console.errors_are_terminal()),
       system_clock());
@@ -30,8 +28,7 @@ ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
   log_exposure(daemon.site()->session(), log);
   service::Runner services(system_clock(), {});
   const auto watcher = store_watcher(daemon, log);
-  if (const auto started = services.start(watcher); !started)
-    return console.fail("serve", started.error());
+  POSTRIDER_TRY(services.start(watcher));
   signals.on_reload([&] {
     daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); });
     if (watcher) watcher->wake();

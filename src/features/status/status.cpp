@@ -30,8 +30,8 @@ std::string missing_worker_text(const observe::JobFlow& flow) {
   return text;
 }
 
-ExitCode show_store_status(const Call<StatusOptions>& options, const Session& session,
-                           Console& console) {
+CommandResult show_store_status(const Call<StatusOptions>& options, const Session& session,
+                                Console& console) {
   const bool is_exact = options.flags.exact || (options.flags.json && !options.flags.estimate);
   const auto count = [&](const auto& operations) {
     constexpr std::int64_t exact_rows = 20'000;
@@ -40,16 +40,13 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   };
   auto tables = tables_of(session);
   const auto status = count(session.backend().operations());
-  if (!status && status.error().code == ErrorCode::schema_mismatch) {
-    if (const auto usable = check_tables(tables); !usable)
-      return console.fail("status", usable.error());
-  }
-  if (!status) return console.fail("status", status.error());
-  const auto jobs = count(session.backend().job_operations());
-  if (!jobs) return console.fail("status", jobs.error());
-  const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
-  if (!states) return console.fail("status", states.error());
-  const auto schedules = shown_schedules(session.settings().schedules, *states);
+  if (!status && status.error().code == ErrorCode::schema_mismatch)
+    POSTRIDER_TRY(check_tables(tables));
+  if (!status) return status.error();
+  const auto jobs = POSTRIDER_TRY(count(session.backend().job_operations()));
+  const auto states =
+      POSTRIDER_TRY(session.backend().schedule_store()->states(std::nullopt, session.deadline()));
+  const auto schedules = shown_schedules(session.settings().schedules, states);
   const auto routes = route_names(session.settings());
   Result<inspect::HealthReport> health = inspect::HealthReport();
   Backlogs backlogs;
@@ -58,16 +55,16 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
   gather_reads(tables, [&](Tables& gathered) {
     usable = check_tables(gathered);
     health = inspect::read_health(gathered);
-    backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &*jobs).backlogs;
+    backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &jobs).backlogs;
     flow = read_job_flow(gathered, session.settings(), *status);
   });
-  if (!usable) return console.fail("status", usable.error());
-  if (!health) return console.fail("status", health.error());
-  if (!flow) return console.fail("status", flow.error());
+  if (!usable) return usable.error();
+  if (!health) return health.error();
+  if (!flow) return flow.error();
   note_waiting_jobs(*flow, backlogs);
   if (!options.flags.json) {
     const auto screen = console.fitting_tables();
-    console.print(wrapped(status_text(*status, *jobs, routes, schedules, screen,
+    console.print(wrapped(status_text(*status, jobs, routes, schedules, screen,
                                       recording_routes(session.settings())) +
                               subscribers_text(flow->subscribers, screen) +
                               missing_worker_text(*flow) + health_report_text(*health, screen) +
@@ -76,7 +73,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
                           screen));
     return ExitCode::ok;
   }
-  auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
+  auto json = nlohmann::ordered_json::parse(status_json(*status, jobs, routes, schedules));
   json["route_health"] = route_health_json(health->routes);
   for (auto& route : json["routes"]) {
     const auto name = route["route"].get<std::string>();
@@ -97,7 +94,7 @@ ExitCode show_store_status(const Call<StatusOptions>& options, const Session& se
 
 }  // namespace
 
-ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
+CommandResult run_status(const Call<StatusOptions>& options, Console& console) {
   return for_every_store(options.database, {.json = options.flags.json}, console,
                          std::bind_front(show_store_status, options));
 }

@@ -47,10 +47,9 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
 
 }  // namespace
 
-ExitCode run_top(const Call<TopOptions>& options, Console& console) {
+CommandResult run_top(const Call<TopOptions>& options, Console& console) {
   StopSignals signals;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
   const auto add_flow = [&](const std::shared_ptr<TableReader>& reader, Deadline deadline,
@@ -64,8 +63,7 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
                               session.backend().table_reader(), nullptr, add_flow},
       system_clock());
   service::Runner runner(system_clock());
-  if (const auto started = runner.start(sampler); !started)
-    return console.fail("top", started.error());
+  POSTRIDER_TRY(runner.start(sampler));
   for (std::int64_t shown = 1;; ++shown) {
     const auto snapshot = sampler->snapshot();
     console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",

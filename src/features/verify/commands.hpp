@@ -32,10 +32,10 @@ struct SimulateOptions {
   bool json = false;
 };
 
-ExitCode run_simulate(const Call<SimulateOptions>& options, Console& console);
+CommandResult run_simulate(const Call<SimulateOptions>& options, Console& console);
 /// With --requeue or --accept-loss.
-ExitCode run_loss_repair(const Call<VerifyOptions>& options, Console& console);
-ExitCode run_verify(const Call<VerifyOptions>& options, Console& console);
+CommandResult run_loss_repair(const Call<VerifyOptions>& options, Console& console);
+CommandResult run_verify(const Call<VerifyOptions>& options, Console& console);
 
 [[nodiscard]] Feature verify_feature();
 

@@ -38,21 +38,17 @@ Result<std::string> accept_loss(const VerifyOptions& chosen, const Session& sess
 
 }  // namespace
 
-ExitCode run_loss_repair(const Call<VerifyOptions>& options, Console& console) {
+CommandResult run_loss_repair(const Call<VerifyOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   std::vector<std::string> faults;
   if (chosen.requeue) check_queue_name(faults, *chosen.requeue);
-  if (!faults.empty()) {
-    console.complain("--requeue", faults.front());
-    return ExitCode::usage;
-  }
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (!faults.empty()) return Failure(ExitCode::usage, faults.front(), "--requeue");
+  const auto session = POSTRIDER_TRY(open_session(options, console));
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto done = chosen.requeue ? requeue_jobs(chosen, *chosen.requeue, session, who)
-                                   : accept_loss(chosen, session, who);
-  if (!done) return console.fail("verify", done.error());
-  console.print(*done);
+  const auto done =
+      POSTRIDER_TRY(chosen.requeue ? requeue_jobs(chosen, *chosen.requeue, session, who)
+                                   : accept_loss(chosen, session, who));
+  console.print(done);
   return ExitCode::ok;
 }
 

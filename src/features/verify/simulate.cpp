@@ -107,7 +107,7 @@ void show_sweep(const simulation::Sweep& sweep, bool as_json, Console& console) 
 
 }  // namespace
 
-ExitCode run_simulate(const Call<SimulateOptions>& options, Console& console) {
+CommandResult run_simulate(const Call<SimulateOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   if (chosen.seed) return show_seed(*chosen.seed, chosen, console);
 

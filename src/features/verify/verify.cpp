@@ -19,22 +19,21 @@
 namespace postrider::cli {
 namespace {
 
-/// Each step returns the exit code of its failure, which it has reported.
 class Verification {
  public:
   explicit Verification(Console& console) : console_(console) {}
 
-  std::optional<ExitCode> save_to(const std::string& path) {
+  CliResult<void> save_to(const std::string& path) {
     if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
-      console_.complain(path, "the file already exists. Choose another name for --save.");
-      return ExitCode::io;
+      return Failure(ExitCode::io, "the file already exists. Choose another name for --save.",
+                     path);
     }
     saved_.open(path);
     if (!saved_) return file_failed(path);
-    return std::nullopt;
+    return {};
   }
 
-  std::optional<ExitCode> check_history(const std::string& path) {
+  CliResult<void> check_history(const std::string& path) {
     std::ifstream file(path);
     std::string line(checker::most_line_bytes, '\0');
     std::int64_t number = 1;
@@ -47,33 +46,29 @@ class Verification {
     if (!file.is_open() || file.bad()) return file_failed(path);
     if (!file.eof())
       return bad_line(path, number, "the line is too long. Write one record per line.");
-    return std::nullopt;
+    return {};
   }
 
-  std::optional<ExitCode> check_tables(const DatabaseOptions& database) {
-    Session session(database);
-    if (const auto failed = session.open(Needs::store, console_)) return failed;
-    auto skipped = verify::scan_tables(*session.backend().table_reader(),
-                                       session.settings().relay.store_timeout,
-                                       [&](const checker::Record& record) { see(record); });
-    if (!skipped) return console_.fail("verify", skipped.error());
+  CliResult<void> check_tables(const Invocation& call) {
+    const auto session = POSTRIDER_TRY(open_session(call, console_));
+    auto skipped = POSTRIDER_TRY(verify::scan_tables(
+        *session.backend().table_reader(), session.settings().relay.store_timeout,
+        [&](const checker::Record& record) { see(record); }));
     const auto checked = verify::check_owed_events(*session.backend().table_reader(),
                                                    session.settings().relay.store_timeout,
                                                    std::bind_front(&VerifyReport::add, &report_));
-    if (!checked && checked.error().code != ErrorCode::permission_denied)
-      return console_.fail("verify", checked.error());
-    if (!checked) skipped->emplace_back("outbox_owed");
-    report_.skip(*skipped);
-    const auto losses = integrity::find_losses(session, integrity::Depth::all);
-    if (!losses) return console_.fail("verify", losses.error());
-    for (const auto& loss : *losses) {
+    if (!checked && checked.error().code != ErrorCode::permission_denied) return checked.error();
+    if (!checked) skipped.emplace_back("outbox_owed");
+    report_.skip(skipped);
+    const auto losses = POSTRIDER_TRY(integrity::find_losses(session, integrity::Depth::all));
+    for (const auto& loss : losses) {
       if (loss.code != "partitions_missing")
         report_.add_loss(loss);  // The checker has a rule for that.
     }
-    return std::nullopt;
+    return {};
   }
 
-  ExitCode finish(const VerifyOptions& chosen) {
+  CommandResult finish(const VerifyOptions& chosen) {
     console_.end_progress();
     console_.print(chosen.json ? report_.json() : report_.text(console_));
     if (saved_.is_open() && !saved_.flush()) return file_failed(chosen.save);
@@ -90,15 +85,13 @@ class Verification {
     if (++records_ % progress_step == 0) console_.progress(fmt::format("{} checked", records_));
   }
 
-  ExitCode file_failed(const std::string& path) {
-    console_.complain(path,
-                      std::generic_category().message(errno) + ". Check the path and its disk.");
-    return ExitCode::io;
+  static Failure file_failed(const std::string& path) {
+    return {ExitCode::io, std::generic_category().message(errno) + ". Check the path and its disk.",
+            path};
   }
 
-  ExitCode bad_line(const std::string& path, std::int64_t number, std::string_view why) {
-    console_.complain(fmt::format("{}:{}", path, number), why);
-    return ExitCode::data;
+  static Failure bad_line(const std::string& path, std::int64_t number, std::string_view why) {
+    return {ExitCode::data, why, fmt::format("{}:{}", path, number)};
   }
 
   Console& console_;
@@ -111,15 +104,14 @@ class Verification {
 
 }  // namespace
 
-ExitCode run_verify(const Call<VerifyOptions>& options, Console& console) {
+CommandResult run_verify(const Call<VerifyOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   if (chosen.requeue || chosen.accept_loss) return run_loss_repair(options, console);
   Verification verification(console);
-  std::optional<ExitCode> failed;
-  if (!chosen.save.empty()) failed = verification.save_to(chosen.save);
-  if (!failed && !chosen.history.empty()) failed = verification.check_history(chosen.history);
-  if (!failed && !chosen.offline) failed = verification.check_tables(options.database);
-  return failed ? *failed : verification.finish(chosen);
+  if (!chosen.save.empty()) POSTRIDER_TRY(verification.save_to(chosen.save));
+  if (!chosen.history.empty()) POSTRIDER_TRY(verification.check_history(chosen.history));
+  if (!chosen.offline) POSTRIDER_TRY(verification.check_tables(options));
+  return verification.finish(chosen);
 }
 
 }  // namespace postrider::cli

@@ -21,27 +21,25 @@ namespace {
 Result<Uuid> attempt_id(const std::string& given, const char* option, const char* variable) {
   const auto text = given.empty() ? environment(variable).value_or("") : given;
   if (text.empty()) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 fmt::format("{} is not set and {} is missing. Run this command from a handler "
-                             "that `postrider worker --exec` has started.",
-                             variable, option),
-                 "cli", ""};
+    return bad_input(
+        fmt::format("{} is not set and {} is missing. Run this command from a handler "
+                    "that `postrider worker --exec` has started.",
+                    variable, option));
   }
   if (const auto id = Uuid::parse(text)) return *id;
-  return Error{ErrorCode::invalid_argument, Disposition::reject,
-               fmt::format("'{}' is not a valid id. Pass {} exactly as the handler received it.",
-                           harmless(text), variable),
-               "cli", ""};
+  return bad_input(
+      fmt::format("'{}' is not a valid id. Pass {} exactly as the handler received it.",
+                  harmless(text), variable));
 }
 
 Result<AttemptUpdate> attempt_update(const AttemptOptions& options) {
-  const auto delivery = attempt_id(options.delivery, "--delivery", "POSTRIDER_DELIVERY_ID");
-  if (!delivery) return delivery.error();
-  const auto dispatch = attempt_id(options.dispatch, "--dispatch", "POSTRIDER_DISPATCH_ID");
-  if (!dispatch) return dispatch.error();
+  const auto delivery =
+      POSTRIDER_TRY(attempt_id(options.delivery, "--delivery", "POSTRIDER_DELIVERY_ID"));
+  const auto dispatch =
+      POSTRIDER_TRY(attempt_id(options.dispatch, "--dispatch", "POSTRIDER_DISPATCH_ID"));
   AttemptUpdate update;
-  update.delivery_id = DeliveryId(*delivery);
-  update.dispatch_id = DispatchId(*dispatch);
+  update.delivery_id = DeliveryId(delivery);
+  update.dispatch_id = DispatchId(dispatch);
   return update;
 }
 
@@ -74,52 +72,42 @@ std::optional<Result<AttemptState>> touch_through_worker(const AttemptUpdate& up
   return ask_worker(*address, update, environment("POSTRIDER_STORE_NAME").value_or(""));
 }
 
-ExitCode touch(std::string_view command, const AttemptUpdate& update,
-               const Call<AttemptOptions>& options, Console& console) {
+CommandResult touch(const AttemptUpdate& update, const Call<AttemptOptions>& options,
+                    Console& console) {
   auto answer = touch_through_worker(update, options.database);
   if (!answer) {
-    Session session(options.database);
-    if (const auto failed = session.open(Needs::store, console)) return *failed;
+    const auto session = POSTRIDER_TRY(open_session(options, console));
     answer.emplace(session.backend().job_store()->touch(update, session.deadline()));
   }
-  const auto& state = *answer;
-  if (!state) return console.fail(command, state.error());
-  console.print(options.flags.json ? attempt_json(*state) : attempt_text(*state));
-  return attempt_code(*state);
+  const auto state = POSTRIDER_TRY(*std::move(answer));
+  console.print(options.flags.json ? attempt_json(state) : attempt_text(state));
+  return attempt_code(state);
 }
 
 }  // namespace
 
-ExitCode run_attempt_current(const Call<AttemptOptions>& options, Console& console) {
-  const auto update = attempt_update(options.flags);
-  if (!update) return console.fail("attempt current", update.error());
-  return touch("attempt current", *update, options, console);
+CommandResult run_attempt_current(const Call<AttemptOptions>& options, Console& console) {
+  const auto update = POSTRIDER_TRY(attempt_update(options.flags));
+  return touch(update, options, console);
 }
 
-ExitCode run_attempt_extend(const Call<AttemptOptions>& options, Console& console) {
-  auto update = attempt_update(options.flags);
-  if (!update) return console.fail("attempt extend", update.error());
-  const auto duration = duration_of(options.flags.duration, "the extension");
-  if (!duration) return console.fail("attempt extend", duration.error());
-  update->extend = *duration;
-  return touch("attempt extend", *update, options, console);
+CommandResult run_attempt_extend(const Call<AttemptOptions>& options, Console& console) {
+  auto update = POSTRIDER_TRY(attempt_update(options.flags));
+  update.extend = POSTRIDER_TRY(duration_of(options.flags.duration, "the extension"));
+  return touch(update, options, console);
 }
 
-ExitCode run_attempt_progress(const Call<AttemptOptions>& options, Console& console) {
-  auto update = attempt_update(options.flags);
-  if (!update) return console.fail("attempt progress", update.error());
-  update->percent = options.flags.percent;
-  update->note = options.flags.note;
-  return touch("attempt progress", *update, options, console);
+CommandResult run_attempt_progress(const Call<AttemptOptions>& options, Console& console) {
+  auto update = POSTRIDER_TRY(attempt_update(options.flags));
+  update.percent = options.flags.percent;
+  update.note = options.flags.note;
+  return touch(update, options, console);
 }
 
-ExitCode run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console) {
-  auto update = attempt_update(options.flags);
-  if (!update) return console.fail("attempt checkpoint", update.error());
-  auto bytes = payload_of(options.flags.checkpoint);
-  if (!bytes) return console.fail("attempt checkpoint", bytes.error());
-  update->checkpoint = std::move(bytes).value();
-  return touch("attempt checkpoint", *update, options, console);
+CommandResult run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console) {
+  auto update = POSTRIDER_TRY(attempt_update(options.flags));
+  update.checkpoint = POSTRIDER_TRY(payload_of(options.flags.checkpoint));
+  return touch(update, options, console);
 }
 
 }  // namespace postrider::cli

@@ -40,12 +40,12 @@ struct AttemptOptions {
   bool json = false;
 };
 
-ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& console);
-ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console);
-ExitCode run_attempt_current(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_extend(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_progress(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console);
+CommandResult run_worker_list(const Call<WorkerCommandOptions>& options, Console& console);
+CommandResult run_worker(const Call<WorkerCommandOptions>& options, Console& console);
+CommandResult run_attempt_current(const Call<AttemptOptions>& options, Console& console);
+CommandResult run_attempt_extend(const Call<AttemptOptions>& options, Console& console);
+CommandResult run_attempt_progress(const Call<AttemptOptions>& options, Console& console);
+CommandResult run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console);
 
 [[nodiscard]] Feature worker_feature();
 

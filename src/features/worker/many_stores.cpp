@@ -57,12 +57,13 @@ void WorkerOfStores::request_stop() {
   if (!stop_.request_stop()) end_grace_.request_stop();
 }
 
-void WorkerOfStores::serve(const StoreRun& run, Console& console) {
+CliResult<void> WorkerOfStores::serve(const StoreRun& run, Console& console) {
   Session session(all_.options());
-  if (session.open_store(all_, run.monitor.name(), Needs::store_and_worker, console)) return;
-  if (const auto worked = work(run, session); !worked) console.fail("worker", worked.error());
+  POSTRIDER_TRY(session.open_store(all_, run.monitor.name(), Needs::store_and_worker, console));
+  const auto worked = work(run, session);
   // Otherwise the supervisor could take the stop for a failure.
   if (stop_.stop_requested()) runtime::wait_for_stop(run.stop);
+  return about("worker", worked);
 }
 
 Result<void> WorkerOfStores::work(const StoreRun& run, const Session& session) {

@@ -46,7 +46,7 @@ class WorkerOfStores {
   void request_stop();
 
  private:
-  void serve(const StoreRun& run, Console& console);
+  CliResult<void> serve(const StoreRun& run, Console& console);
   [[nodiscard]] Result<void> work(const StoreRun& run, const Session& session);
   /// The scheduler gets each declaration for as long as the result lives.
   [[nodiscard]] std::shared_ptr<void> follow_declarations(engine::JobScheduler& scheduler);

@@ -74,11 +74,10 @@ std::vector<std::string> option_faults(const WorkerCommandOptions& command,
 /// One run of the worker command, from the open session on.
 class WorkerRun {
  public:
-  WorkerRun(const WorkerCommandOptions& command, const Session& session, Console& console,
+  WorkerRun(const WorkerCommandOptions& command, const Session& session, const Console& console,
             StopSignals& signals, HostedRelay& relay)
       : command_(command),
         session_(session),
-        console_(console),
         signals_(signals),
         relay_(relay),
         log_(runtime::log_options(session.settings(), session.settings().log_level,
@@ -92,82 +91,76 @@ class WorkerRun {
     }
   }
 
-  ExitCode run() {
+  CommandResult run() {
     auto options = session_.settings().worker;
     const auto& from = session_.settings().worker_source;
     const bool has_source = !from.url.empty() || !from.queue.empty();
     if (const auto faults = option_faults(command_, options, has_source); !faults.empty()) {
+      std::vector<Failure::Complaint> complaints;
       for (const auto& fault : faults)
-        console_.complain("worker", fault);
-      return ExitCode::config;
+        complaints.push_back({"", fault});
+      return Failure(ExitCode::config, std::move(complaints));
     }
     if (stores_ && has_source) {
-      console_.complain("usage",
-                        "a worker that takes its jobs from a broker works on one store. Choose it "
-                        "with --store NAME or POSTRIDER_STORE_NAME.");
-      return ExitCode::usage;
+      return Failure(ExitCode::usage,
+                     "a worker that takes its jobs from a broker works on one store. Choose it "
+                     "with --store NAME or POSTRIDER_STORE_NAME.",
+                     "usage");
     }
-    auto source = runtime::open_task_source(session_.settings());
-    if (!source) return console_.fail("worker", source.error());
-    source_ = std::move(source).value();
+    source_ = POSTRIDER_TRY(runtime::open_task_source(session_.settings()));
     const auto check = [](const Session& session) {
       return session.backend().job_store()->check_schema(session.deadline());
     };
-    if (const auto usable = stores_ ? Result<void>() : start_.begin(session_, check); !usable)
-      return console_.fail("worker", usable.error());
-    auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
-    if (!choice) return console_.fail("worker", choice.error());
-    choice->slots = options.concurrency;
-    choice->stdio_options.needs_stores = stores_.has_value();
-    choice->stdio_options.stores_share_database = session_.loaded().shares_database;
-    choice->stdio_options.on_idle = [this] {
+    if (!stores_) POSTRIDER_TRY(start_.begin(session_, check));
+    auto choice = POSTRIDER_TRY(choose_handler(command_, session_, attempts_, log_, signals_));
+    choice.slots = options.concurrency;
+    choice.stdio_options.needs_stores = stores_.has_value();
+    choice.stdio_options.stores_share_database = session_.loaded().shares_database;
+    choice.stdio_options.on_idle = [this] {
       idled_in_outage_ =
           stores_ ? !serves_all_stores() : monitor_.health().not_ready() == "database unavailable";
     };
-    choice->stdio_options.declare_schedules = [this](std::string_view json) {
+    choice.stdio_options.declare_schedules = [this](std::string_view json) {
       stores_ ? stores_->declare(json) : runtime_->scheduler().declare(json);
     };
-    choice->stdio_options.declare_handlers = std::bind_front(&WorkerRun::note_handlers, this);
+    choice.stdio_options.declare_handlers = std::bind_front(&WorkerRun::note_handlers, this);
     if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
         nullptr) {
-      choice->stdio_options.slots = options.concurrency;
-    } else if (choice->stdio) {
+      choice.stdio_options.slots = options.concurrency;
+    } else if (choice.stdio) {
       options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
-    } else if (!choice->http.empty() && !has_source && !stores_) {
+    } else if (!choice.http.empty() && !has_source && !stores_) {
       options.base_concurrency = options.concurrency;
       options.concurrency = max_default_http_concurrency;
-      choice->slots = options.concurrency;
+      choice.slots = options.concurrency;
     }
-    choice->exec_excerpts = session_.settings().worker_keep_excerpts;
-    auto runner = registry::find_runner(*choice);
-    if (!runner) return console_.fail("worker", runner.error());
+    choice.exec_excerpts = session_.settings().worker_keep_excerpts;
+    auto runner = POSTRIDER_TRY(registry::find_runner(choice));
     if (runtime_) {
-      const auto added = add_store_duties(*runner, *runtime_, session_, log_, choice->stdio);
-      if (!added) return console_.fail("worker.keep_excerpts", added.error());
+      POSTRIDER_TRY(about("worker.keep_excerpts",
+                          add_store_duties(runner, *runtime_, session_, log_, choice.stdio)));
     }
-    runner_ = registry::runner_name(*choice);
-    return work(*runner, options);
+    runner_ = registry::runner_name(choice);
+    return work(runner, options);
   }
 
  private:
-  ExitCode work(const JobRunnerFactory& runner, const WorkerOptions& options) {
+  CommandResult work(const JobRunnerFactory& runner, const WorkerOptions& options) {
     AttemptDesk* desk = nullptr;
     const JobRunnerFactory noting_desk = [&](AttemptDesk& given) {
       desk = &given;
       return runner(given);
     };
-    const auto slots = stores_ ? stores_->open(noting_desk, options)
-                               : runtime_->add_worker(noting_desk, options, source_.source);
-    if (!slots) return console_.fail("worker", slots.error());
-    if (const auto added = add_handlers(); !added) return console_.fail("worker", added.error());
+    const auto slots =
+        POSTRIDER_TRY(stores_ ? stores_->open(noting_desk, options)
+                              : runtime_->add_worker(noting_desk, options, source_.source));
+    POSTRIDER_TRY(add_handlers());
     const auto& settings = session_.settings();
-    if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
-      return console_.fail("metrics.worker_listen", started.error());
-    }
-    say_started(options, *slots);
+    POSTRIDER_TRY(
+        about("metrics.worker_listen", monitor_.start(settings.metrics.worker_listen, settings)));
+    say_started(options, slots);
     log_exposure(session_, log_);
-    if (const auto started = stores_ ? relay_.start() : relay_.start_with(*runtime_); !started)
-      return console_.fail("worker", started.error());
+    POSTRIDER_TRY(stores_ ? relay_.start() : relay_.start_with(*runtime_));
     const auto stop = [this] { request_stop(); };
     signals_.on_stop(stop, stop);
     signals_.on_reload([&] {
@@ -176,18 +169,15 @@ class WorkerRun {
                  {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
     });
     if (!command_.exec.empty()) attempts_.start(*desk);
-    const auto ran = stores_ ? stores_->run() : run_only_store();
+    auto ran = stores_ ? stores_->run() : run_only_store();
     attempts_.stop();
     signals_.forget();
-    // Closing may end the parent, and its container with it, so the log comes first.
-    if (!ran) return console_.fail("worker", ran.error());
-    const auto& report = *ran;
+    const auto report = POSTRIDER_TRY(std::move(ran));
     say_stopped(report);
     if (idled_in_outage_) {
-      console_.complain("worker",
-                        "the idle timeout passed while the database was unavailable, so jobs may "
-                        "be waiting. Run the worker again.");
-      return ExitCode::unavailable;
+      return Failure(ExitCode::unavailable,
+                     "the idle timeout passed while the database was unavailable, so jobs may "
+                     "be waiting. Run the worker again.");
     }
     return report.clean() ? ExitCode::ok : ExitCode::temporary;
   }
@@ -281,7 +271,6 @@ class WorkerRun {
 
   const WorkerCommandOptions& command_;
   const Session& session_;
-  Console& console_;
   StopSignals& signals_;
   HostedRelay& relay_;
   observe::Log log_;
@@ -299,28 +288,26 @@ class WorkerRun {
 
 }  // namespace
 
-ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console) {
+CommandResult run_worker(const Call<WorkerCommandOptions>& options, Console& console) {
   // Signals that are meant for a relay or a log rotation must not end running jobs.
   std::signal(SIGUSR1, SIG_IGN);
   std::signal(SIGUSR2, SIG_IGN);
   StopSignals signals(true);
   Session session(options.database);
-  if (const auto failed =
-          session.load(Needs::store_and_worker, console, worker_overrides(options.flags))) {
-    return *failed;
-  }
+  POSTRIDER_TRY(session.load(Needs::store_and_worker, console, worker_overrides(options.flags)));
   if (!session.has_many_stores()) {
-    if (const auto failed = session.open_loaded(Needs::store_and_worker, console)) return *failed;
-    if (const auto own = check_chosen_store(session); !own)
-      return console.fail("store", own.error());
+    POSTRIDER_TRY(session.open_loaded(Needs::store_and_worker, console));
+    POSTRIDER_TRY(about("store", check_chosen_store(session)));
   }
   for (const auto& usable :
        {harden_process(session), runtime::check_telemetry(session.settings())}) {
-    if (!usable) return console.fail("configuration", usable.error());
+    POSTRIDER_TRY(about("configuration", usable));
   }
   HostedRelay relay;
-  if (const auto failed = relay.open(options.database, options.flags, console)) return *failed;
-  return relay.stop(WorkerRun(options.flags, session, console, signals, relay).run());
+  POSTRIDER_TRY(relay.open(options.database, options.flags, console));
+  WorkerRun worker(options.flags, session, console, signals, relay);
+  // Closing may end the parent, and its container with it, so the failure is reported first.
+  return relay.stop(console.report(worker.run()));
 }
 
 }  // namespace postrider::cli

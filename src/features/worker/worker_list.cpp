@@ -6,18 +6,16 @@
 
 namespace postrider::cli {
 
-ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& console) {
+CommandResult run_worker_list(const Call<WorkerCommandOptions>& options, Console& console) {
   const auto& worker = options.flags;
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  auto workers =
-      session.backend().job_operations()->workers(worker.ended, std::nullopt, session.deadline());
-  if (!workers) return console.fail("worker list", workers.error());
-  const auto next = worker.paging.cut(*workers, worker.limit);
+  const auto session = POSTRIDER_TRY(open_session(options, console));
+  auto workers = POSTRIDER_TRY(
+      session.backend().job_operations()->workers(worker.ended, std::nullopt, session.deadline()));
+  const auto next = worker.paging.cut(workers, worker.limit);
   if (worker.json) {
-    console.print(page_json("workers", workers_json(*workers), next, worker.paging.page));
+    console.print(page_json("workers", workers_json(workers), next, worker.paging.page));
   } else {
-    console.print(workers->empty() ? "No worker is running.\n" : workers_text(*workers, console));
+    console.print(workers.empty() ? "No worker is running.\n" : workers_text(workers, console));
   }
   note_next_page(next, console);
   return ExitCode::ok;

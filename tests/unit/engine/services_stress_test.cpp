@@ -74,7 +74,9 @@ class ServicesStress : public ::testing::Test {
       [[routes]]
       name = "all"
       to = "file:)" + folder.file("events.jsonl") + "\"\n");
-    ASSERT_FALSE(session.open(cli::Needs::store_and_routes, console)) << said.complaints;
+    ASSERT_EQ(console.report(session.open(cli::Needs::store_and_routes, console)),
+              cli::ExitCode::ok)
+        << said.complaints;
     ASSERT_TRUE(session.backend().migrator()->up(std::nullopt, session.deadline()));
     sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, event_type text, payload text,"
         " published_at datetime)");
@@ -114,7 +116,8 @@ class ServicesStress : public ::testing::Test {
   /// Lets a relay finish what the interrupted services have left, and checks that nothing is lost.
   void expect_all_work_done() {
     cli::HostedRelay relay;
-    ASSERT_FALSE(relay.open(database, hosting(), console)) << said.complaints;
+    ASSERT_EQ(console.report(relay.open(database, hosting(), console)), cli::ExitCode::ok)
+        << said.complaints;
     EXPECT_EQ(count("outbox_service_failures"), 0);
     ASSERT_TRUE(relay.start());
     const auto rows = count("app_outbox");
@@ -251,7 +254,8 @@ TEST_F(ServicesStress, ARelayWithAllItsServicesSurvivesReloadsAndStopsAtAnyMomen
   for (int round = 0; round < stress_rounds; ++round) {
     add_adopted_rows();
     cli::HostedRelay relay;
-    ASSERT_FALSE(relay.open(database, hosting(), console)) << said.complaints;
+    ASSERT_EQ(console.report(relay.open(database, hosting(), console)), cli::ExitCode::ok)
+        << said.complaints;
     std::jthread reloader([&](const std::stop_token& stop) {
       for (int reload = 0; reload < round % 4 && !stop.stop_requested(); ++reload) {
         relay.reload();

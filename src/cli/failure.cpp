@@ -1,0 +1,13 @@
+#include "cli/failure.hpp"
+
+#include <fmt/format.h>
+
+namespace postrider::cli {
+
+Failure::Failure(const Error& error) : Failure(exit_code_of(error.code), error.message) {
+  if (!error.native_code.empty())
+    complaints.front().message += fmt::format(" [{} {}]", error.origin, error.native_code);
+  is_forbidden = error.code == ErrorCode::permission_denied && error.origin == "api";
+}
+
+}  // namespace postrider::cli
