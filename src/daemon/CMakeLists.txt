@@ -14,5 +14,5 @@ postrider_library(daemon
     stop_signals.hpp stop_signals.cpp
     store_monitor.hpp store_monitor.cpp
     store_supervisor.hpp store_supervisor.cpp
-  DEPENDS cli service
+  DEPENDS cli registry_all service
   PRIVATE_DEPENDS base values postrider_dep_fmt postrider_dep_json Threads::Threads)

@@ -35,7 +35,7 @@ postrider_library(registry
     registry.hpp registry.cpp
     rotation.hpp rotation.cpp
     ${declarations} "${CMAKE_CURRENT_BINARY_DIR}/declarations.cpp"
-  DEPENDS config_spec store_sql
+  DEPENDS config_spec consumer_common store_sql
   PRIVATE_DEPENDS base values publisher_file postrider_dep_fmt)
 
 postrider_optional_adapters(registry ${stores} ${destinations} rds)

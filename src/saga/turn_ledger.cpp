@@ -304,7 +304,7 @@ void Ledger::record(Work work, const Body& body) {
 }
 
 store::Session& Ledger::session() const {
-  return client::unchecked_session(*tx_);
+  return tx_->session();
 }
 
 store::AnyQuery Ledger::statement(std::string_view name) const {

@@ -23,8 +23,8 @@ struct VerifyOptions {
 };
 
 /// With --requeue or --accept-loss.
-ExitCode run_loss_repair(const Call<VerifyOptions>& options, Console& console);
-ExitCode run_verify(const Call<VerifyOptions>& options, Console& console);
+CommandResult run_loss_repair(const Call<VerifyOptions>& options, Console& console);
+CommandResult run_verify(const Call<VerifyOptions>& options, Console& console);
 
 [[nodiscard]] Feature verify_feature();
 

@@ -5,7 +5,10 @@
 namespace postrider::testing {
 
 void place_order_in_library(sqlite3* tx) {
-  add(tx, {.type = "order.placed", .payload = "{}"});
+  NewEvent event;
+  event.type = "order.placed";
+  event.payload = "{}";
+  add(tx, event);
   enqueue(tx, JobType<>("ship"));
 }
 

@@ -42,6 +42,9 @@ struct OrderPaid {
 POSTRIDER_EVENT(OrderPaid, "order.paid", order, cents)
 POSTRIDER_AGGREGATE(OrderPaid, "order", order)
 
+struct OrderViewed {};
+POSTRIDER_EVENT(OrderViewed, "order.viewed")
+
 class Service : public ::testing::Test {
  public:
   Service() { app.migrate(); }
@@ -65,7 +68,7 @@ class Service : public ::testing::Test {
     });
   }
 
-  TemporaryFolder folder;
+  TemporaryFolder folder{"postrider-service-"};
   App app{{.store = "sqlite:" + folder.file("app.db"),
            .settings = {{"prefix", "shop_"}, {"log.level", "error"}}},
           "shop"};
@@ -78,10 +81,12 @@ TEST_F(Service, A_shared_library_with_hidden_symbols_writes_to_the_tables_and_tr
     seen.push_back(event.type + " " + event.headers.at("traceparent"));
   };
   app.on<JsonText>("checkout", [](sqlite3* tx) { place_order_in_library(tx); },
-                   {.events = {"cart.closed"}});
+                   {.events = {"order.paid"}});
   app.on<JsonText>("invoice", note, {.events = {"order.placed"}});
   app.job(JobType<>("ship"), note);
-  write(NewEvent{.type = "cart.closed", .payload = "{}", .headers = {{"traceparent", trace}}});
+  app.transact([&](const Transaction& tx) {
+    add(tx, OrderPaid{"1", 5}, {.headers = {{"traceparent", trace}}});
+  });
   run_jobs(app);
   EXPECT_THAT(seen, ::testing::UnorderedElementsAre("order.placed " + trace, "ship " + trace));
 }
@@ -114,7 +119,7 @@ TEST_F(Service, A_subscriber_of_a_variant_gets_each_type_in_the_order_of_the_agg
   app.on<OrderEvent>("summary",
                      [&](sqlite3* /*tx*/, const OrderEvent& event) { std::visit(summary, event); });
   // [variant]
-  write(OrderPaid{"1", 250}, OrderPlaced{1}, NewEvent{.type = "order.other"}, OrderPaid{"1", 5});
+  write(OrderPaid{"1", 250}, OrderPlaced{1}, OrderViewed{}, OrderPaid{"1", 5});
   run_jobs(app);
   EXPECT_THAT(seen, ElementsAre("paid 250", "placed 1", "paid 5"));
 }

@@ -50,7 +50,7 @@ class SqlJobStore final : public JobStore {
   }
 
   std::function<std::unique_ptr<Database>()> transactions() override {
-    return [connection = connection_] { return make_saga_store(connection); };
+    return [connection = connection_] { return std::make_unique<Database>(connection); };
   }
 
   Result<void> check_schema(Deadline deadline) override {
