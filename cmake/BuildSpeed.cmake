@@ -1,6 +1,8 @@
 # What shortens the build of the libraries, without changing their code. Most of the time of a unit
 # goes into parsing the same headers and instantiating their templates.
 
+include("${CMAKE_CURRENT_LIST_DIR}/Precompile.cmake")
+
 # A ten-line change should not cost a full build after switching branches and back.
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(POSTRIDER_CCACHE ccache)
@@ -83,7 +85,7 @@ function(postrider_precompile_for target level)
     add_library(${shared} OBJECT EXCLUDE_FROM_ALL "${source}")
     postrider_library_flags(${shared} "${level}")
     target_link_libraries(${shared} PRIVATE ${libraries})
-    target_precompile_headers(${shared} PRIVATE ${headers})
+    postrider_precompile_headers(${shared} ${headers})
     set_target_properties(${shared} PROPERTIES UNITY_BUILD OFF)
     # Without the timestamp, ccache can reuse the header in another build folder.
     target_compile_options(${shared} PRIVATE -pthread

@@ -72,7 +72,7 @@ set(sanitizers -fsanitize=address,undefined,float-cast-overflow -fno-sanitize-re
 target_compile_options(fuzzer PRIVATE -O0 -g1 -fsanitize-coverage=trace-pc ${sanitizers})
 target_compile_definitions(fuzzer PRIVATE _GLIBCXX_ASSERTIONS)
 target_include_directories(fuzzer PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_precompile_headers(fuzzer PRIVATE <chrono> <fmt/format.h> <nlohmann/json.hpp>)
+postrider_precompile_headers(fuzzer <chrono> <fmt/format.h> <nlohmann/json.hpp>)
 target_link_libraries(fuzzer PRIVATE "${POSTRIDER_LIBFUZZER}" postrider_dep_fmt postrider_dep_json
                                      postrider_dep_toml postrider_registry_all)
 # Without PIE the addresses of code, and so the coverage and the whole run, are the same each time.

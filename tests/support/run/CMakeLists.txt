@@ -6,7 +6,7 @@ postrider_test_flags(postrider_test_marks)
 target_link_libraries(postrider_test_marks PUBLIC GTest::gmock)
 # Every test program has these objects, so here is the header that all of them reuse. Of ours it
 # has only what most tests include anyway, because a change to these compiles all tests again.
-target_precompile_headers(postrider_test_marks PRIVATE
+postrider_precompile_headers(postrider_test_marks
   <gmock/gmock.h> <gtest/gtest.h>
   <chrono> <condition_variable> <filesystem> <fstream> <future> <random> <ranges> <span> <thread>
   <postrider/job_store.hpp> <postrider/store.hpp>)
