@@ -22,8 +22,9 @@ BEGIN
       SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025,
         MESSAGE_TEXT = 'this event could not be delivered: headers_have_at_most_4_mib';
     ELSEIF NEW.headers REGEXP replace(concat(
-      '"([^"~~]++|~~["~~/bfnrtu])*+"(*SKIP)(*FAIL)|"|[-.][^0-9]|[^.0-9][0-9]{309}',
-      '|[eE][+]*0*(30[89]|3[1-9][0-9]|[4-9][0-9]{2}|[1-9][0-9]{3})'), '~', char(92 USING ascii)) THEN
+      _ascii'"([^"~~]++|~~["~~/bfnrtu])*+"(*SKIP)(*FAIL)|"|[-.][^0-9]|[^.0-9][0-9]{309}',
+      _ascii'|[eE][+]*0*(30[89]|3[1-9][0-9]|[4-9][0-9]{2}|[1-9][0-9]{3})'),
+      _ascii'~', char(92 USING ascii)) THEN
       SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025, MESSAGE_TEXT =
         'this event could not be delivered: its headers have an invalid string or number';
     END IF;
