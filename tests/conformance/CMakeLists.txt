@@ -21,7 +21,7 @@ postrider_suite(store_conformance
     store_retention.cpp
     store_settle.cpp
     store_targets.cpp
-  DEPENDS base values)
+  DEPENDS base store_sql values)
 
 postrider_suite(route_conformance
   SOURCES
@@ -55,7 +55,7 @@ postrider_suite(job_lock_conformance
 
 postrider_suite(job_operations_conformance
   SOURCES job_hooks.cpp job_operations.hpp job_operations.cpp
-  DEPENDS base values)
+  DEPENDS base store_sql values)
 
 postrider_suite(schedule_store_conformance
   SOURCES
@@ -64,7 +64,7 @@ postrider_suite(schedule_store_conformance
     schedule_store_fire.cpp
     schedule_store_people.cpp
     schedule_store_register.cpp
-  DEPENDS base values)
+  DEPENDS base store_sql values)
 
 postrider_suite(publisher_conformance
   SOURCES

@@ -14,4 +14,4 @@ postrider_library(publisher_telegram
     telegram_publisher.cpp
     telegram_targets.hpp telegram_targets.cpp
   DEPENDS base values publisher_common publisher_http
-  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
+  PRIVATE_DEPENDS store_sql postrider_dep_fmt postrider_dep_json)

@@ -42,7 +42,7 @@ SagaReply take_effect(const Transaction& tx, const Order& order) {
   if (order.then == "throw") throw std::runtime_error("thrown on purpose");
   if (order.then == "swallow")
     static_cast<void>(sql.run(
-        {"end", sql.dialect() == SqlDialect::postgres ? "SELECT 1 / 0" : "ROLLBACK", {}, {}}));
+        {"end", sql.sql_dialect() == SqlDialect::postgres ? "SELECT 1 / 0" : "ROLLBACK", {}, {}}));
   return {AnswerKind::ok, "", json{{"did", order.name}}.dump()};
 }
 

@@ -48,7 +48,8 @@ void create_suggested_index(CountedDatabase& database) {
     index = adoption::RowSql(*table).missing_index().value_or("");
     return {};
   };
-  expect_ok(std::make_unique<Database>(database.open_connection())->transact(soon(), suggest));
+  expect_ok(
+      std::make_unique<store::Database>(database.open_connection())->transact(soon(), suggest));
   database.run(index);
 }
 
@@ -81,7 +82,7 @@ void write_unsent_rows_without_index(CountedDatabase& database, int n) {
 
 struct Mover {
   explicit Mover(const CountedDatabase& database)
-      : connection(std::make_unique<Database>(database.open_connection())),
+      : connection(std::make_unique<store::Database>(database.open_connection())),
         rows(adoption_in(database), *random) {}
 
   std::int64_t move() {
@@ -90,7 +91,7 @@ struct Mover {
     return batch.moved;
   }
 
-  std::unique_ptr<Database> connection;
+  std::unique_ptr<store::Database> connection;
   std::unique_ptr<Random> random = seeded_random(1);
   adoption::RowMover rows;
 };

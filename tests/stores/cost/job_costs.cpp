@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include <postrider/schedule_store.hpp>
+
 #include "conformance/common_builders.hpp"
 #include "store/sql/factories.hpp"
 #include "stores/cost/cost_suite.hpp"

@@ -33,7 +33,7 @@ Result<void> poll_job_schedules(Tables& tables) {
 }
 
 Turn start_job_scheduler(CountedDatabase& database, ManualClock& /*clock*/) {
-  const std::shared_ptr connection = std::make_unique<Database>(database.open_connection());
+  const std::shared_ptr connection = std::make_unique<store::Database>(database.open_connection());
   auto poll = [connection] {
     expect_ok(transact(*connection, Deadline::after(std::chrono::minutes(2)), poll_job_schedules));
   };
