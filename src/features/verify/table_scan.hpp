@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "tables/tables.hpp"
 #include "checker/records.hpp"
 #include "checker/rules.hpp"
+#include "tables/tables.hpp"
 
 namespace postrider::verify {
 

@@ -9,6 +9,7 @@ class OnPostgres(application.Postgres):
     def test_commands_work_where_functions_of_the_log_are_refused(self):
         self.cli("migrate", "--grants")
         operator = self.login("operator")
+        self.sql(f"GRANT {self.name}_relay TO {operator}")
         self.act_as(operator)
         for number, function in enumerate(["pg_walfile_name", "pg_current_wal_lsn", "pg_control_system"]):
             self.sql(f"REVOKE EXECUTE ON FUNCTION {function} FROM PUBLIC")

@@ -16,6 +16,7 @@ class EveryDatabase:
         self.cli("migrate", f"--to-step={schema}")
 
     def test_an_older_schema_needs_a_migration_and_still_takes_events(self):
+        self.environment["POSTRIDER_RECEIVE_WEBHOOK_SECRETS"] = self.environment["HOOK_SECRET"]
         newest = self.sql.count("postrider_schema WHERE number <> 0")
         for schema in newest - 1, 39, 27:
             self.recreate_at(schema)

@@ -111,6 +111,7 @@ class Grants:
         self.assertEqual(list(json.loads(stored)), ["postrider relay"])
 
     def test_a_daemon_names_a_missing_privilege_at_its_start(self):
+        self.environment["POSTRIDER_RECEIVE_WEBHOOK_SECRETS"] = self.environment["HOOK_SECRET"]
         handler = "--exec", "true"
         self.emit()
         for role, privilege, table, words in [
