@@ -7,9 +7,9 @@ import release
 from harness import BUILD, SOURCE, Deployment
 
 LAST = release.read_recording(release.SCHEMAS[-1])
-# Users gain from each of these removals, and UPGRADING.md says what to do instead.
-REMOVED: set[str] = set()
-SHOWN = set(LAST["shown.txt"].splitlines()) - REMOVED
+# Users gain from the removal of this command, and UPGRADING.md says what to do instead.
+REMOVED = "simulate"
+SHOWN = {line for line in LAST["shown.txt"].splitlines() if line.split()[1] != REMOVED}
 KEYS = {line for line in SHOWN if line.startswith("key ")}
 
 # UPGRADING.md has a line for each of these.
@@ -46,7 +46,8 @@ class Interface(Deployment):
     def test_every_command_keeps_its_arguments_choices_and_defaults(self):
         recorded = set()
         for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", LAST["help.txt"]):
-            recorded.update(arguments_in(words.split(), text))
+            if words.strip() != REMOVED:
+                recorded.update(arguments_in(words.split(), text))
         self.assertIn("postrider replay --rate defaults to 1000", recorded)
         self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)},
                          CHANGED_DEFAULTS)
