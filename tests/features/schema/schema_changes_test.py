@@ -1,6 +1,8 @@
 """Migrations, rollbacks and the removal of the tables. tests/released has upgrades from the real last release."""
 
 import json
+import os
+from unittest import mock
 
 import administered
 from own_servers import PATIENCE, eventually
@@ -16,7 +18,7 @@ class EveryDatabase:
         self.cli("migrate", f"--to-step={schema}")
 
     def test_an_older_schema_needs_a_migration_and_still_takes_events(self):
-        self.environment["POSTRIDER_RECEIVE_WEBHOOK_SECRETS"] = self.environment["HOOK_SECRET"]
+        self.enterContext(mock.patch.dict(os.environ, POSTRIDER_RECEIVE_WEBHOOK_SECRETS="whsec_" + "canary00" * 4))
         newest = self.sql.count("postrider_schema WHERE number <> 0")
         for schema in newest - 1, 39, 27:
             self.recreate_at(schema)
