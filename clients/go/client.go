@@ -58,11 +58,10 @@ type Client[Tx any] struct {
 	// at once. If zero, it is one less than the pool's size, 10 if that has no limit, and 1 on SQLite.
 	MaxTransactions int
 
-	driver    Driver[Tx]
-	slots     *slots
-	groups    *groupLine[Tx]
-	functions *emitFunctions
-	server    *mysqlServer // for an application's own driver
+	driver Driver[Tx]
+	slots  *slots
+	groups *groupLine[Tx]
+	server *mysqlServer // for an application's own driver
 	// marksReceipts is true if the last receipt could be updated, so that the next is inserted with its mark.
 	marksReceipts *atomic.Bool
 
@@ -76,7 +75,7 @@ type Client[Tx any] struct {
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
 	return &Client[Tx]{driver: driver, slots: &slots{held: map[slotOwner]int{}}, groups: &groupLine[Tx]{},
-		functions: &emitFunctions{}, server: &mysqlServer{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
+		server: &mysqlServer{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
 }
 
 // Driver returns the driver that NewClient was given.
@@ -173,10 +172,7 @@ func (c *Client[Tx]) asSent(ctx context.Context, tx Tx, statement string) string
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
 	c, err := c.withDriver(ctx)
 	schema, prefix := c.namesIn(ctx)
-	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: prefix, prefix: prefix, functions: c.functions, err: err}
-	if c.driver.Database != nil {
-		sql.database = func() any { return c.driver.Database(tx) }
-	}
+	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: prefix, prefix: prefix, err: err}
 	sql.sendQuery = func(ctx context.Context, text string, args ...any) ([][]string, error) {
 		return c.driver.Query(ctx, tx, c.asSent(ctx, tx, text), args...)
 	}

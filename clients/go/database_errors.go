@@ -14,19 +14,15 @@ import (
 // hiddenTables is the text of the error that a statement raises on purpose.
 const hiddenTables = "The search path has two sets of Postrider tables"
 
+// unknownOption begins the error of Postrider's functions for a job's option that their schema does not have.
+const unknownOption = "There is no option "
+
 // The drivers are no dependencies, so their errors are recognised by their text.
 var (
 	deniedPattern  = regexp.MustCompile(`\bError 114[23]\b`)
 	missingPattern = regexp.MustCompile(
 		`\b(SQLSTATE (42P01|42703|42883|3F000)|Error (1146|1054)|no such (table|column)|has no column)\b`)
 )
-
-var schemaSteps = []struct {
-	object string
-	step   int
-}{{"postrider_enqueue_jobs", 17}, {"postrider_emit_events", 17}, {"outbox_job_results", 17},
-	{"outbox_job_schedules", 17}, {"postrider_enqueue", 13}, {"saga_barrier", 7}, {"outbox_deliveries", 4}, {"inbox_receipts", 3},
-	{"postrider_emit(", 24}, {"outbox_keys", 2}, {"outbox_", 1}}
 
 // causedError is one of this package's errors that also wraps the driver's.
 type causedError struct {
@@ -42,9 +38,9 @@ func isDenied(err error) bool {
 	return err != nil && deniedPattern.MatchString(err.Error())
 }
 
-// explained returns ErrSchemaOutdated if the statement has failed for lack of a table or function,
-// and otherwise err.
-func explained(err error, statement string) error {
+// explained returns ErrSchemaOutdated if the statement has failed for lack of a table, a function or an
+// option, and otherwise err.
+func explained(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -53,16 +49,9 @@ func explained(err error, statement string) error {
 		return fmt.Errorf("postrider: this write could go where no worker looks, so set Client.Schema to the "+
 			"worker's schema, such as public: %w", err)
 	}
-	var coded interface{ SQLState() string }
-	if errors.As(err, &coded) {
-		text = "SQLSTATE " + coded.SQLState()
-	}
-	for _, needed := range schemaSteps {
-		if strings.Contains(statement, needed.object) && missingPattern.MatchString(text) {
-			return &causedError{ErrSchemaOutdated, err, fmt.Sprintf(
-				"this call needs step %d, so run `postrider migrate`, or check Schema and Prefix; "+
-					"if each tenant has its own search path, migrate only once, and set Schema", needed.step)}
-		}
+	if errorMatches(missingPattern, err) || strings.Contains(text, unknownOption) {
+		return &causedError{ErrSchemaOutdated, err, "run `postrider migrate`, or check Schema and Prefix; " +
+			"if each tenant has its own search path, migrate only once, and set Schema"}
 	}
 	return err
 }

@@ -34,9 +34,6 @@ type Driver[Tx any] struct {
 	PoolSize func() int
 	// DeferCommits is optional. It calls handler with a transaction whose commit does nothing.
 	DeferCommits func(tx Tx, handler func(Tx) error) error
-	// Database is optional. It returns a comparable value that identifies the transaction's database,
-	// or nil. With it, Client.Emit remembers whether PostgreSQL has a function that makes it cheaper.
-	Database func(tx Tx) any
 
 	knowsServer bool // Query and Exec have their own mysqlServer, which all clients of the driver share.
 }
@@ -81,7 +78,6 @@ func SQLLibrary[Tx any](db *sql.DB, dialect Dialect, unwrap func(Tx) SQLTx,
 			return transact(ctx, db.BeginTx, wrapped)
 		},
 		PoolSize: func() int { return db.Stats().MaxOpenConnections },
-		Database: func(tx Tx) any { return databaseOf(unwrap(tx), db) },
 	}
 }
 

@@ -2,14 +2,10 @@ package postrider
 
 import (
 	"context"
-	"regexp"
 	"time"
 )
 
 const isOpen = "status IN ('pending', 'dispatched')"
-
-// shortJobPattern matches the names that postrider_enqueue takes before migration 017.
-var shortJobPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]{1,64}$`)
 
 // Enqueued says what has become of a NewJob.
 type Enqueued struct {
@@ -117,11 +113,11 @@ func timestamp(at time.Time) string {
 	return at.UTC().Format("2006-01-02T15:04:05.000000Z")
 }
 
-// fitsSchema13 returns true if PostgreSQL's postrider_enqueue can write the job.
-func (job *NewJob) fitsSchema13() bool {
+// isPlain returns true if PostgreSQL's postrider_enqueue, which is the faster function, can write the job.
+func (job *NewJob) isPlain() bool {
 	return !job.Replace && job.SerialLimit <= 1 && job.Timeout == 0 && job.TimeoutLimit == 0 && job.RetryDelays == nil &&
 		job.Backoff == nil && job.MaxDeaths == 0 && job.OnWorkerDeath != FailAfterDeath && job.hooks() == nil &&
-		job.FairnessKey == "" && job.ExpiresAfter == 0 && job.OnFailed == "" && shortJobPattern.MatchString(job.Name)
+		job.FairnessKey == "" && job.ExpiresAfter == 0 && job.OnFailed == ""
 }
 
 // enqueue sets Skipped for a unique key on PostgreSQL only if needsSkipped is true, as that takes a query.
@@ -132,7 +128,7 @@ func (s *statements) enqueue(job preparedJob, key *idempotencyKey, needsSkipped 
 		if s.writeIfNew(key, job.event.ID, func() { enqueued = s.insertEventAndJob(job) }) {
 			return enqueued
 		}
-	case job.fitsSchema13():
+	case job.isPlain():
 		written = s.callEnqueue(job, key, needsSkipped)
 	default:
 		written = s.callEnqueueJobs([]preparedJob{job}, key)

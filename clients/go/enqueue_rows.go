@@ -109,11 +109,10 @@ func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJo
 		maxDeaths = orDefault(maxDeaths, 2)
 	}
 	availableAt, timeValue := s.time(orDefault(job.when, &due{}))
+	expiresAt, expiryValue := s.time(job.expiry())
 	args = append(args, string(job.onFailed()), job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath,
 		maxDeaths, hooks, orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey),
-		orNull(serialKey), serialLimit, timeValue)
-	lateColumns, lateValues, lateArgs := s.lateOptions(job)
-	args = append(args, lateArgs...)
+		orNull(serialKey), serialLimit, orNull(job.FairnessKey), timeValue, expiryValue)
 	for _, each := range jobs {
 		args = append(args, each.event.ID)
 	}
@@ -123,9 +122,9 @@ func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJo
 	}
 	target := "outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, timeout_ms," +
 		" timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key," +
-		" serial_key, serial_limit, available_at" + lateColumns + s.pick(", slot)", ")", ")") +
-		" SELECT " + identity + ", seq, id, 'pending', 'job', 'database', " + repeated("?", 12) + ", " +
-		availableAt + lateValues + s.pick(", 0", "", "") + " FROM @outbox_events" + hint +
+		" serial_key, serial_limit, fairness_key, available_at, expires_at" + s.pick(", slot)", ")", ")") +
+		" SELECT " + identity + ", seq, id, 'pending', 'job', 'database', " + repeated("?", 13) + ", " +
+		availableAt + ", " + expiresAt + s.pick(", 0", "", "") + " FROM @outbox_events" + hint +
 		" WHERE id IN (" + repeated(s.cast("uuid"), len(jobs)) + ")"
 	if job.UniqueKey != "" {
 		return s.insertIfAbsent(target, args...)
@@ -134,23 +133,18 @@ func (s *statements) insertJobsAs(identity string, args []any, jobs []preparedJo
 	return s.err == nil
 }
 
-// lateOptions continues the lists of an insert with the columns that an older schema lacks, if the job
-// needs them.
-func (s *statements) lateOptions(job preparedJob) (columns, values string, args []any) {
-	if job.FairnessKey != "" {
-		columns, values, args = ", fairness_key", ", ?", []any{job.FairnessKey}
-	}
+// expiry returns nil if the job does not expire.
+func (job preparedJob) expiry() *due {
 	if job.ExpiresAfter == 0 {
-		return columns, values, args
+		return nil
 	}
 	expiry := *orDefault(job.when, &due{})
 	if expiry.at.IsZero() {
 		expiry.delay += job.ExpiresAfter
 	} else if expiry.at = expiry.at.Add(job.ExpiresAfter); expiry.at.UTC().Year() > 9999 {
-		return columns, values, args
+		return nil
 	}
-	expiresAt, timeValue := s.time(&expiry)
-	return columns + ", expires_at", values + ", " + expiresAt, append(args, timeValue)
+	return &expiry
 }
 
 func repeated(item string, count int) string {

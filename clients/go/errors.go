@@ -13,7 +13,7 @@ var (
 	// its handler ran.
 	ErrTransactionEnded = errors.New("postrider: the transaction has ended or failed while the handler ran")
 	// ErrSchemaOutdated means that the database lacks a table or function that the call needs.
-	ErrSchemaOutdated = errors.New("postrider: the database lacks a step of Postrider's schema")
+	ErrSchemaOutdated = errors.New("postrider: the database lacks the schema that this client needs")
 	// ErrKeyReused means that the idempotency key or the saga's key was used before, for different content.
 	ErrKeyReused = errors.New("postrider: the key was used before for different content")
 	// ErrContentConflict means that a message with this ID was processed before, with different content.

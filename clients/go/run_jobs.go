@@ -172,13 +172,8 @@ func (s *statements) advance(now time.Time, limit time.Duration) time.Duration {
 	return step
 }
 
-// updateExpiring does nothing in an older schema, where expires_at means the column of absent.
 func (s *statements) updateExpiring(changes, condition string) {
-	const pending = " WHERE status = 'pending' AND expires_at "
-	if len(s.query("SELECT 1 FROM (SELECT NULL AS expires_at) AS absent"+
-		" WHERE EXISTS (SELECT 1 FROM @outbox_deliveries"+pending+"IS NOT NULL)")) > 0 {
-		s.exec("UPDATE @outbox_deliveries SET " + changes + pending + condition)
-	}
+	s.exec("UPDATE @outbox_deliveries SET " + changes + " WHERE status = 'pending' AND expires_at " + condition)
 }
 
 // verdictOn is the counterpart of the worker's judge_job. It also sets the run's Delay.

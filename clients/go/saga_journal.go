@@ -217,8 +217,7 @@ func (j *journal) instance(id string) *sagaInstance { return j.instanceWith(id, 
 // instanceForTurn also reads the store that applies if the saga has no steps yet.
 func (j *journal) instanceForTurn(id string) *sagaInstance {
 	return j.instanceWith(id, "(SELECT substr(name, 1, 36) FROM @postrider_schema WHERE number = 0 AND substr(name, 38) = 'keys')"+
-		" AS store, (SELECT (SELECT plain_steps FROM @postrider_schema WHERE number = 0)"+
-		" FROM (SELECT 0 AS plain_steps) AS absent) AS plain")
+		" AS store, (SELECT plain_steps FROM @postrider_schema WHERE number = 0) AS plain")
 }
 
 func (j *journal) instanceWith(id, storeColumns string) *sagaInstance {

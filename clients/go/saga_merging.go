@@ -62,6 +62,6 @@ func (j *journal) endMerged(write func(*journal), isLast bool) error {
 	} else if succeeded == 0 && (errorMatches(endedPattern, err) || !errors.As(err, &ofServer)) {
 		return transactionEnded(err)
 	}
-	j.fail(explained(err, batch[1].Text)) // pgx prepares the write before it runs CLOSE.
+	j.fail(explained(err)) // pgx prepares the write before it runs CLOSE.
 	return j.err
 }

@@ -56,12 +56,10 @@ type frame struct {
 		Topic         string            `json:"topic"`
 		Properties    map[string]string `json:"properties"`
 	} `json:"event"`
-	Current         bool     `json:"current"`
-	CancelRequested bool     `json:"cancel_requested"`
-	Error           string   `json:"error"`
-	Features        []string `json:"features"`
-	Stores          string   `json:"stores"`
-	Subscribers     bool     `json:"subscribers"`
+	Current         bool   `json:"current"`
+	CancelRequested bool   `json:"cancel_requested"`
+	Error           string `json:"error"`
+	Stores          string `json:"stores"`
 }
 
 type frameReceipt struct {
@@ -110,18 +108,16 @@ type session struct {
 
 	middlewareWarning sync.Once
 
-	mutex   sync.Mutex
-	running map[int64]*Attempt
-	unsent  []*outgoing
-	missing map[string]bool // the names that were logged as having no handler
-	// reportsStarts is false until Postrider has said that it knows the frames started and waiting.
-	reportsStarts bool
-	unreported    []int64
+	mutex      sync.Mutex
+	running    map[int64]*Attempt
+	unsent     []*outgoing
+	missing    map[string]bool // the names that were logged as having no handler
+	unreported []int64
 }
 
 // runSession returns when the input has ended, and so have the handlers that still ran. The program
 // is nil if it has started this process.
-func runSession(ctx context.Context, worker *Worker, verb string, program *os.Process, input io.Reader, output io.Writer) error {
+func runSession(ctx context.Context, worker *Worker, program *os.Process, input io.Reader, output io.Writer) error {
 	s := &session{worker: worker, values: ctx, wake: make(chan struct{}, 1),
 		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
 	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true,
@@ -134,22 +130,16 @@ func runSession(ctx context.Context, worker *Worker, verb string, program *os.Pr
 	go s.stopWhenDone(ctx, program)
 	defer s.close()
 	reader := bufio.NewReaderSize(input, 1<<16)
-	var refusal error
 	for {
 		line, err := readLine(reader)
 		if err == io.EOF {
-			return refusal
+			return nil
 		} else if err != nil {
 			return err
 		}
 		received, err := decodeFrame(line)
 		if err != nil {
 			return fmt.Errorf("postrider: cannot read a frame: %w", err)
-		}
-		if received.Type == "ready" && verb == "worker" {
-			if refusal = worker.checkProgram(received); refusal != nil {
-				s.send(&outgoing{Type: "stop"})
-			}
 		}
 		s.dispatch(received)
 	}
@@ -250,23 +240,13 @@ func (s *session) dispatch(received *frame) {
 		s.start(received)
 	case "ready":
 		s.layout = received.Stores
-		s.onReady(received.Features)
+		s.ready.Store(true)
 	case "ping":
 		s.send(&outgoing{Type: "pong"})
 	case "exit":
 		s.exitIfBusy()
 	default:
 		s.notify(received)
-	}
-}
-
-func (s *session) onReady(features []string) {
-	s.mutex.Lock()
-	s.reportsStarts = isOneOf("starts", features...)
-	s.mutex.Unlock()
-	s.ready.Store(true)
-	if len(s.worker.QueueConcurrency) > 0 && !isOneOf("queue_concurrency", features...) {
-		s.worker.logf("QueueConcurrency has no effect, because the postrider program is too old. Upgrade it.")
 	}
 }
 

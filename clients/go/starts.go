@@ -41,9 +41,7 @@ func recallableIfTransactional(given any, handler Handler) Handler {
 
 // noteStart needs the mutex.
 func (s *session) noteStart(attempt *Attempt) {
-	if !s.reportsStarts {
-		return
-	} else if len(s.unreported) == 0 {
+	if len(s.unreported) == 0 {
 		time.AfterFunc(reportInterval, s.reportStarts)
 	}
 	s.unreported = append(s.unreported, attempt.run.ID)
@@ -76,12 +74,9 @@ func (s *session) report(ids ...int64) {
 	}
 }
 
-func (s *session) setWaiting(attempt *Attempt, isWaiting bool) (recall <-chan struct{}, isKnown bool) {
+func (s *session) setWaiting(attempt *Attempt, isWaiting bool) (recall <-chan struct{}) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if !s.reportsStarts {
-		return nil, false
-	}
 	attempt.start.isWaiting, attempt.start.recall = isWaiting, nil
 	if isWaiting && attempt.isRecallable.Load() {
 		attempt.start.recall = make(chan struct{})
@@ -89,7 +84,7 @@ func (s *session) setWaiting(attempt *Attempt, isWaiting bool) (recall <-chan st
 	if attempt.start.isReported {
 		s.report(attempt.run.ID)
 	}
-	return attempt.start.recall, true
+	return attempt.start.recall
 }
 
 // giveBack needs the session's mutex. It does nothing unless the attempt waits and can be recalled.

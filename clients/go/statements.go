@@ -28,8 +28,6 @@ type statements struct {
 	prefix    string
 	sendQuery func(ctx context.Context, statement string, args ...any) ([][]string, error)
 	sendExec  func(ctx context.Context, statement string, args ...any) (int64, error) // can be nil
-	functions *emitFunctions
-	database  func() any // see Driver.Database; can be nil
 	err       error
 }
 
@@ -66,7 +64,7 @@ func (s *statements) query(statement string, args ...any) [][]string {
 		return nil
 	}
 	rows, err := s.sendQuery(s.ctx, s.expand(statement, args), args...)
-	s.err = explained(err, statement)
+	s.err = explained(err)
 	return rows
 }
 
@@ -77,7 +75,7 @@ func (s *statements) exec(statement string, args ...any) int64 {
 		return 0
 	}
 	count, err := s.sendExec(s.ctx, s.expand(statement, args), args...)
-	s.err = explained(err, statement)
+	s.err = explained(err)
 	return count
 }
 
@@ -234,6 +232,13 @@ func (s *statements) earlierEvent(key *idempotencyKey) string {
 
 // emit returns the ID of the new event, or of the one that has the key.
 func (s *statements) emit(event *Event, version *int64, when *due, key *idempotencyKey) string {
+	if s.dialect == Postgres && key == nil && when == nil && event.ContentType == jsonType {
+		// With its last argument, the function checks the search path as mayAddWork does.
+		s.exec("SELECT @postrider_emit("+s.cast("uuid")+", ?, ?, ?, ?, ?, ?, "+strconv.FormatBool(s.tables == s.prefix)+")",
+			event.ID, event.Type, orNull(event.Aggregate.Type), orNull(event.Aggregate.ID), version,
+			string(event.Body), headersColumn(event))
+		return event.ID
+	}
 	column, payload := "payload_bytes", any(event.Body)
 	if event.ContentType == jsonType {
 		column, payload = "payload", string(event.Body)
@@ -249,9 +254,7 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 		if name != "/" {
 			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
 		}
-		if key == nil && when == nil && column == "payload" {
-			s.emitPlain(event, version, statement+s.mayAddWork(), args)
-		} else if key == nil {
+		if key == nil {
 			s.exec(statement+s.mayAddWork(), args...)
 		} else if len(s.queryIfNew(key, event.ID, statement, " RETURNING 1", args)) == 0 {
 			return s.earlierEvent(key)

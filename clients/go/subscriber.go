@@ -3,22 +3,15 @@ package postrider
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
 	"strings"
 )
 
-const (
-	exitUsage         = 64
-	maxBytesWithNames = 100_000
-)
+const maxBytesWithNames = 100_000
 
-var (
-	eventPattern     = regexp.MustCompile(`^(\*|[^*]+(\.\*)?)$`)
-	errProgramTooOld = errors.New("postrider: the program is too old for subscribers")
-)
+var eventPattern = regexp.MustCompile(`^(\*|[^*]+(\.\*)?)$`)
 
 // FailurePolicy says what becomes of the jobs behind a dead letter that has their serial key or aggregate.
 type FailurePolicy string
@@ -102,14 +95,6 @@ func (w *Worker) subscribed() []*subscriber {
 	return active
 }
 
-// checkProgram returns an error if the frame ready shows that the program would ignore a declaration.
-func (w *Worker) checkProgram(ready *frame) error {
-	if len(w.subscribers)+len(w.retired) > 0 && !ready.Subscribers {
-		return fmt.Errorf("%w; upgrade it", errProgramTooOld)
-	}
-	return nil
-}
-
 // Subscribe registers the subscribers, so that they miss no event before a worker starts. Call it after
 // migrating. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
 func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
@@ -122,10 +107,7 @@ func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
 	}
 	declared, _ := encodeJSON(declarations{Subscribers: w.subscribed()}) // It cannot fail for these fields.
 	command.Stdin = bytes.NewReader(declared)
-	if err = command.Run(); command.ProcessState.ExitCode() == exitUsage {
-		return fmt.Errorf("%w, or has refused one of the options", errProgramTooOld)
-	}
-	return programError("route subscribe", err)
+	return programError("route subscribe", command.Run())
 }
 
 // declare returns the job with the subscription's options.

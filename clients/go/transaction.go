@@ -40,10 +40,7 @@ func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 	if !isInWorker || attempt.hasTransacted.Load() {
 		return c.awaitSlotInJob(ctx, attempt, wait)
 	}
-	recall, isKnown := session.setWaiting(attempt, true)
-	if !isKnown {
-		return c.awaitSlotInJob(ctx, attempt, wait)
-	}
+	recall := session.setWaiting(attempt, true)
 	select {
 	case <-wait.ready:
 		attempt.context.restart()

@@ -2,7 +2,6 @@ package postrider
 
 import (
 	"context"
-	"errors"
 	"log"
 	"os"
 	"slices"
@@ -133,7 +132,7 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 		if err != nil {
 			return err
 		}
-		return runSession(ctx, w, words[0], nil, os.Stdin, output)
+		return runSession(ctx, w, nil, os.Stdin, output)
 	}
 	if w.Relay {
 		words = append(words, "--relay")
@@ -156,11 +155,11 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 	if err := command.Start(); err != nil {
 		return programError(words[0], err)
 	}
-	sessionErr := runSession(ctx, w, words[0], command.Process, input, output)
+	sessionErr := runSession(ctx, w, command.Process, input, output)
 	output.Close()
 	err = command.Wait()
 	hasStopped := ctx.Err() != nil && command.ProcessState.ExitCode() == exitJobsWereReleased
-	if err != nil && !hasStopped && !errors.Is(sessionErr, errProgramTooOld) {
+	if err != nil && !hasStopped {
 		return programError(words[0], err)
 	}
 	return sessionErr

@@ -245,8 +245,8 @@ class Postgres(unittest.TestCase):
         emit(tx, "k")
         self.assertEqual(self.db.execute("SELECT count(*) FROM pg_locks WHERE classid = 1349743988").fetchone(), (1,))
 
-    def test_emit_follows_a_search_path_that_changes_after_its_first_call(self):
-        self.cli("migrate", "--schema=tenant", "--to-step=23")
+    def test_emit_follows_a_search_path_that_changes(self):
+        self.cli("migrate", "--schema=tenant")
         tx, emit = self.writers[0], ways_of(postrider.Client())["emit"]
         tx.execute("BEGIN")
         for path in "public", "public", "tenant", "pg_catalog, public":

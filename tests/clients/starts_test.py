@@ -34,7 +34,7 @@ def setUpModule():
 class Peer:
     """The program's side of the protocol."""
 
-    def __init__(self, test, features=("starts", "queue_concurrency"), **variables):
+    def __init__(self, test, **variables):
         self.test, self.frames, self.seen = test, queue.SimpleQueue(), []
         self.log = test.enterContext((db.folder / "peer.log").open("w+"))
         self.process = test.enterContext(start_actor("work", test.driver, variables | {"POSTRIDER_STDIO": "1"},
@@ -44,7 +44,7 @@ class Peer:
         test.addCleanup(reader.join)
         test.addCleanup(self.process.kill)
         self.hello = self.expect("hello")
-        self.send({"type": "ready", "protocol": 1, "concurrency": 100, **({"features": features} if features else {})})
+        self.send({"type": "ready", "protocol": 1, "concurrency": 100})
 
     def read(self):
         for line in self.process.stdout:
@@ -187,15 +187,9 @@ class FirstDriver(Fixture):
                          ["snooze", "invalid_payload", 15_000, "retry", "invalid_payload"])
         self.assertIn("payload.name", job["detail"].lower())
 
-    def test_an_older_program_gets_no_new_frames_and_the_limit_of_a_queue_is_not_dropped_silently(self):
-        peer, gate = Peer(self, features=None, ACTOR_QUEUE_LIMIT="2"), db.folder / "old"
+    def test_hello_names_the_limit_of_a_queue(self):
+        peer = Peer(self, ACTOR_QUEUE_LIMIT="2")
         self.assertEqual((peer.hello["starts"], peer.hello["queue_concurrency"]), (True, {"default": 2}))
-        peer.send(run(1, "app.tasks:value", gate=str(gate)))
-        with self.assertRaises(queue.Empty):
-            peer.frames.get(timeout=0.2)
-        gate.touch()
-        self.assertEqual((peer.outcome(1), peer.seen), (DONE, []))
-        self.assertIn("too old", peer.output())
 
     @unittest.skipIf(LANGUAGE == "go", "it has no event loop")
     def test_jobs_that_block_the_loop_report_one_by_one_and_can_be_recalled(self):

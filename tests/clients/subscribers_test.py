@@ -31,11 +31,6 @@ APP = {"python": [sys.executable, "-B", HERE / "python/subscribers_app.py"],
        "typescript": ["node", WORK / "subscribers_app.mjs"], "go": [WORK / "actor", "subscribers"],
        "cpp": [BUILD / "tests/clients/cpp/cpp-actor", "subscribers"]}[LANGUAGE]
 JOBS_OF_AN_ORDER = {"invoice completed": 1, "audit completed": 3, "mail failed": 1}
-OLDER_PROGRAM = """[ "$1" = worker ] || exit 64
-read -r hello
-echo '{"type":"ready","protocol":1,"concurrency":1'"$READY"'}'
-read -r stop
-"""
 
 
 def text(value: Any) -> str:
@@ -182,10 +177,3 @@ class Subscribers(Tenants):
                 eventually(lambda: len(list(self.folder.glob("release.*"))) == 4)
                 (self.folder / "release").touch()
                 self.await_jobs({"crm completed": 6})
-
-    if LANGUAGE != "cpp":
-        def test_an_older_program_is_an_error(self) -> None:
-            self.shared = self.new_database("main")
-            (self.folder / "older").write_text(OLDER_PROGRAM)
-            for mode in ("work", "subscribe"):
-                self.assertIn("too old for subscribers", self.call(mode, "POSTRIDER=sh older", code=1))

@@ -173,7 +173,7 @@ class Transactions(WithActor):
                 with self.subTest(aggregate), self.refused("invalid"):
                     self.actor("emit", "a", aggregate=aggregate)
 
-    def test_a_missing_step_of_the_schema_is_named(self):
+    def test_a_missing_table_or_function_asks_for_a_migration(self):
         def rename(old, new):
             prefix = contract_test.PREFIX
             db.sql(f"ALTER FUNCTION @{old} RENAME TO {prefix}{new}" if DIALECT == "postgres"
@@ -187,25 +187,29 @@ class Transactions(WithActor):
             self.actor.write("enqueue", "a", idempotency_key="k")
 
     if DIALECT == "postgres":
-        @except_in_cpp  # It never calls this function.
-        def test_emit_calls_its_function_only_where_the_schema_has_it(self):
-            def rename(old, new):
-                db.sql(f"ALTER FUNCTION @{old} RENAME TO {contract_test.PREFIX}{new}")
-
-            def emit(actor):
-                return actor.write("emit", "a", payload={"n": 1}, headers={"h": "v"}, aggregate=["order", "1"])
-
-            actor = Actor(self.driver)
+        @except_in_cpp  # It never calls postrider_emit.
+        def test_a_call_that_an_older_schema_cannot_serve_asks_for_a_migration(self):
+            older = contract_test.Database(f"older_{self.driver}", migrated=False)
+            older.cli("migrate", "--to-step=23")
+            actor = Actor(self.driver, ACTOR_STORE=older.url)
             self.addCleanup(actor.close)
-            written = [emit(actor), emit(actor)]
-            rename("postrider_emit", "absent")
-            self.addCleanup(rename, "absent", "postrider_emit")
-            if self.driver != "query_function":  # It does not show which database it leads to.
-                with self.refused("schema_outdated"):
-                    emit(actor)
-            written += [emit(actor), emit(actor)]
-            self.assertEqual(self.events(), [(each,) for each in written])
-            self.assertEqual(len(set(self.events("type, aggregate_id, payload, headers, content_type, slot"))), 1)
+            with self.refused("schema_outdated"):
+                actor.write("emit", "a")
+            older.cli("migrate", "--to-step=39")
+            with self.refused("schema_outdated"):
+                actor.write("enqueue", "a", serial_key="k", on_failed="skip")
+            older.cli("migrate")
+            actor.write("emit", "a")
+            actor.write("enqueue", "a", serial_key="k", on_failed="skip")
+
+        @except_in_cpp  # It never calls postrider_emit.
+        def test_emit_follows_the_search_path_to_tables_outside_of_public(self):
+            other = contract_test.Database(f"path_{self.driver}")
+            other.sql(f"ALTER DATABASE {other.connection.info.dbname} SET search_path = public, {contract_test.SCHEMA}")
+            actor = Actor(self.driver, ACTOR_STORE=other.url, ACTOR_SCHEMA="")
+            self.addCleanup(actor.close)
+            written = actor.write("emit", "a", aggregate=["order", "1"])
+            self.assertEqual(other.sql("SELECT id FROM @outbox_events"), [(written,)])
 
     @except_in_java
     @except_in_cpp  # Its calls block, and a connection belongs to one thread.

@@ -29,13 +29,7 @@ func New(pool Beginner) postrider.Driver[pgx.Tx] {
 		return pgx.BeginFunc(ctx, pool, body)
 	}
 	return postrider.Driver[pgx.Tx]{Dialect: postrider.Postgres, Query: query, InTransaction: inTransaction,
-		PoolSize: func() int { return poolSize(pool) }, DeferCommits: deferCommits, Database: database}
-}
-
-func database(tx pgx.Tx) (identity any) {
-	defer func() { _ = recover() }() // A transaction that is nil or a test double has no connection.
-	config := tx.Conn().Config()
-	return [...]any{config.Host, config.Port, config.Database, config.User}
+		PoolSize: func() int { return poolSize(pool) }, DeferCommits: deferCommits}
 }
 
 // poolSize uses reflection, because importing pgxpool would add its dependencies to every program.

@@ -22,7 +22,6 @@ from ._drivers import (
     Django,
     Operation,
     SqlAlchemy,
-    emit_functions_of,
     is_broken,
     no_transaction,
     percent_style,
@@ -106,15 +105,14 @@ class AsyncPsycopg:
             return await self.drive(operation)
 
     async def drive(self, operation: Operation[T]) -> T:
-        own = getattr(self.connection, "_con", self.connection)  # The pool of asyncpg lends a new proxy each time.
-        steps = operation(Statements("postgres", self.tables, lambda: emit_functions_of(own)))
+        steps = operation(Statements("postgres", self.tables))
         try:
             sql, values = next(steps)
             while True:
                 try:
                     rows = await self.execute(sql, values)
                 except Exception as error:
-                    sql, values = steps.throw(explained(error, sql))
+                    sql, values = steps.throw(explained(error))
                 else:
                     sql, values = steps.send(rows)
         except StopIteration as end:

@@ -10,10 +10,8 @@ CONFLICTS = {"40001", "40P01", "1020", "1205", "1213", "3101"}
 OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1047", "1053", "1290", "1927",
            "2006", "2013"}
 TWO_SETS = "The search path has two sets of Postrider tables"
-SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
-                "outbox_job_schedules": 17, "postrider_emit(": 24,
-                "postrider_enqueue": 13, "saga_": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
-                "outbox_keys": 2, "outbox_": 1}
+UNKNOWN_OPTION = "There is no option "
+"""Begins the error of Postrider's functions for a job's option that their schema does not have."""
 
 
 def codes_of(error: BaseException | None) -> set[str]:
@@ -55,19 +53,18 @@ def _driver_says(error: BaseException, pattern: str) -> bool:
     return type(error).__name__ in ("OperationalError", "InterfaceError") and bool(re.search(pattern, str(error)))
 
 
-def explained(error: Exception, sql: str) -> Exception:
+def explained(error: Exception) -> Exception:
     """Returns the client's own error if the statement has not found the right tables, and otherwise the error."""
     if f'"{TWO_SETS}"' in str(error):  # An ORM may quote the statement, but only PostgreSQL uses double quotes.
         hidden = Error(f"{TWO_SETS}, so this write could go where no worker looks. Name the worker's schema, as in"
                        ' postrider.Client(schema="public"), or in Django in POSTRIDER["SCHEMA"].')
         hidden.__cause__ = error
         return hidden
-    needed = next(((name, step) for name, step in SCHEMA_STEPS.items() if name in sql), None)
     is_missing = codes_of(error) & MISSING_OBJECT or re.match(
         r"(\(sqlite3\.\w+\) )?(no such (table|column)|table \S+ has no column)", str(error))
-    if not needed or not is_missing:
+    if not is_missing and not ("22023" in codes_of(error) and UNKNOWN_OPTION in str(error)):
         return error
-    outdated = SchemaOutdated(f"This call needs step {needed[1]} of Postrider's schema, which the database lacks."
+    outdated = SchemaOutdated("The database lacks the schema that this Postrider client needs."
                               " Run `postrider migrate`, or check the client's schema and prefix.")
     outdated.__cause__ = error
     return outdated

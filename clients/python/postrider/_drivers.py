@@ -38,15 +38,15 @@ MYSQL_IN_TRANSACTION = 1
 SQLALCHEMY_EVENTS = ("before_execute", "before_cursor_execute", "savepoint", "release_savepoint", "commit")
 """Their listeners can change a statement or refuse a commit."""
 _savepoint_numbers = itertools.count()
-_emit_functions = WeakKeyDictionary[object, dict[str, bool]]()
+_updatable = WeakKeyDictionary[object, set[str]]()
 
 
-def emit_functions_of(connection: object) -> dict[str, bool]:
-    """See `Statements.emit_functions`."""
+def updatable_by(connection: object) -> set[str]:
+    """See `Statements.updatable`."""
     try:
-        return _emit_functions.setdefault(connection, {})
+        return _updatable.setdefault(connection, set())
     except TypeError:  # A wrapper may allow no weak reference.
-        return {}
+        return set()
 
 
 @contextmanager
@@ -119,8 +119,8 @@ class Driver:
         """In a transaction, returns a function that tells whether its connection has broken."""
         return lambda: is_broken(self.connection)
 
-    def emit_functions(self) -> dict[str, bool]:
-        return emit_functions_of(self.connection)
+    def updatable(self) -> set[str]:
+        return updatable_by(self.connection)
 
     def cursor(self) -> Any:
         return self.connection.cursor()
@@ -158,14 +158,14 @@ class Driver:
 
     def drive(self, operation: Operation[T]) -> T:
         """Like `run`, without asking whether a transaction is open."""
-        steps = operation(Statements(self.dialect, self.tables, self.emit_functions))
+        steps = operation(Statements(self.dialect, self.tables, self.updatable))
         try:
             sql, values = next(steps)
             while True:
                 try:
                     rows = self.execute(sql, values)
                 except Exception as error:
-                    sql, values = steps.throw(explained(error, sql))
+                    sql, values = steps.throw(explained(error))
                 else:
                     sql, values = steps.send(rows)
         except StopIteration as end:
@@ -416,8 +416,8 @@ class Django(Driver):
     def pool(self) -> object:
         return getattr(self.connection, "pool", None) if self.connection.connection is None else None
 
-    def emit_functions(self) -> dict[str, bool]:
-        return emit_functions_of(self.connection.connection)
+    def updatable(self) -> set[str]:
+        return updatable_by(self.connection.connection)
 
     def mysql_version(self) -> str:
         return greeting_of(self.connection.connection)
@@ -486,8 +486,8 @@ class SqlAlchemy(Driver):
     def pool(self) -> object:
         return getattr(self.connection.get_bind(), "pool", None) if self.is_session else None
 
-    def emit_functions(self) -> dict[str, bool]:
-        return emit_functions_of(self.bind().connection.driver_connection)
+    def updatable(self) -> set[str]:
+        return updatable_by(self.bind().connection.driver_connection)
 
     def mysql_version(self) -> str:
         return ".".join(map(str, self.bind().dialect.server_version_info or ()))

@@ -38,7 +38,10 @@ class Inbox:
             raise Error("One of the messages already has a receipt.")
 
     def enter(self, sql: Statements) -> Steps[bool]:
-        self.is_marked = sql.dialect == "mysql" and sql.emit_functions().pop(f"{sql.tables}inbox_receipts", False)
+        if sql.dialect == "mysql":
+            updatable, table = sql.updatable(), f"{sql.tables}inbox_receipts"
+            self.is_marked = table in updatable
+            updatable.discard(table)  # The privilege may have been revoked, so `leave` has to confirm it.
         if self.is_shared:
             self.require_all((yield from sql.claim_all(self.receipts)))
         elif not (yield from sql.claim(self.receipt, self.is_marked)):
@@ -58,7 +61,7 @@ class Inbox:
         self.has_left = True
         if self.is_marked:
             yield from sql.store_hash(self.receipt, self.receipt.content_hash)
-            sql.emit_functions()[f"{sql.tables}inbox_receipts"] = True  # The next receipt is inserted with its mark.
+            sql.updatable().add(f"{sql.tables}inbox_receipts")  # The next receipt is inserted with its mark.
 
     def after_failure(self, sql: Statements, attempt: Attempt, failure: Failure) -> Steps[None]:
         """Prevents a retry if the handler has ended its transaction, and a part of its work may be stored."""

@@ -22,9 +22,8 @@ class Enqueued(NamedTuple):
 
 
 def enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[str]:
-    """Needs no migration beyond 013 if the job fits the function postrider_enqueue."""
-    is_basic = job.policy.is_basic and not job.replace and len(job.event.type) <= 64 and ":" not in job.event.type
-    if is_basic and (job.unique_key is None or sql.dialect == "postgres"):
+    """A job without special options takes a faster way, which does not say whether it was skipped."""
+    if job.policy.is_basic and not job.replace and (job.unique_key is None or sql.dialect == "postgres"):
         return (yield from sql.enqueue(job, key))
     return (yield from try_enqueue(sql, job, key)).id
 

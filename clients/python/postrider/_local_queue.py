@@ -231,11 +231,8 @@ class LocalQueue:
 
 
 def _update_expiring(sql: Statements, changes: str, condition: str, values: tuple[object, ...]) -> Steps[None]:
-    """In an older schema, `expires_at` means the column of `absent`, and nothing is updated."""
-    jobs, pending = f"{sql.tables}outbox_deliveries", "WHERE status = 'pending' AND expires_at"
-    if (yield ("SELECT 1 FROM (SELECT NULL AS expires_at) AS absent"
-               f" WHERE EXISTS (SELECT 1 FROM {jobs} {pending} IS NOT NULL)", ())):
-        yield f"UPDATE {jobs} SET {changes} {pending} {condition}", values
+    yield (f"UPDATE {sql.tables}outbox_deliveries SET {changes} WHERE status = 'pending' AND expires_at {condition}",
+           values)
 
 
 def _run_frame(row: Row, event: Event, created_at: str) -> Frame:

@@ -54,10 +54,7 @@ class Session:
         self.starts = Starts(self.send)
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
         self.pid = os.getpid()
-        self.ready = self.closed = self.limits_queues = self.stop_was_requested = False
-        self.needed: dict[str, str] = {}
-        """The fields that `ready` must have, each with the name of its feature."""
-        self.lacking: list[str] = []
+        self.ready = self.closed = self.stop_was_requested = False
 
     async def serve(self, input: IO[bytes], output: IO[bytes], hello: Frame) -> None:
         """`hello` has the worker's own fields of that frame."""
@@ -65,7 +62,6 @@ class Session:
         self.pipes = await _pipes.connect(reader, input, output)
         self.output.insert(0, encode({"type": "hello", "protocol": 1, "ping": True, "starts": True, "stores": True,
                                       "pid": None if self.keep_process else self.pid, **hello}))
-        self.limits_queues = bool(hello["queue_concurrency"])
         self.flush()
         atexit.register(self.on_exit)
         try:
@@ -110,17 +106,8 @@ class Session:
             case "exit":
                 self.exit_if_busy()
             case "ready":
-                self.stores = frame.get("stores")
-                self.on_ready(frame.get("features") or [])
-                self.lacking = [feature for field, feature in self.needed.items() if not frame.get(field)]
-                if self.lacking:
-                    self.stop()
-
-    def on_ready(self, features: list[str]) -> None:
-        self.ready, self.starts.is_enabled = True, "starts" in features
-        if self.limits_queues and "queue_concurrency" not in features:
-            log.warning("queue_concurrency has no effect, because the postrider program is too old. Upgrade it.")
-        self.watch_idleness(FIRST_FETCH_SECONDS)
+                self.ready, self.stores = True, frame.get("stores")
+                self.watch_idleness(FIRST_FETCH_SECONDS)
 
     def start(self, run: Frame) -> None:
         attempt_id = run["id"]

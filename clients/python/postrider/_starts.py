@@ -12,15 +12,11 @@ class Starts:
     """Its methods run on the event loop."""
 
     def __init__(self, send: Callable[[Frame], None]) -> None:
-        self.is_enabled = False
-        """False until Postrider has said that it knows these frames."""
         self._send = send
         self._unreported: dict[int, Attempt] = {}
         self._is_timer_set = False
 
     def add(self, attempt_id: int, attempt: Attempt) -> None:
-        if not self.is_enabled:
-            return
         self._unreported[attempt_id] = attempt
         if not self._is_timer_set:
             self._is_timer_set = True
@@ -31,7 +27,7 @@ class Starts:
 
     def report(self, attempts: Iterable[Attempt]) -> None:
         ids: dict[str, list[int]] = {}
-        for attempt in attempts if self.is_enabled else ():
+        for attempt in attempts:
             attempt._is_reported = True
             ids.setdefault("waiting" if attempt._is_waiting else "started", []).append(attempt._run["id"])
         for kind, each in ids.items():

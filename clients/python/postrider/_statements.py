@@ -14,7 +14,7 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from ._database_errors import TWO_SETS
-from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, SchemaOutdated, TransactionEnded, milliseconds
+from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, TransactionEnded, milliseconds
 from ._event import JSON, Event, to_json
 
 T = TypeVar("T")
@@ -130,9 +130,8 @@ class Statements:
     dialect: Dialect
     tables: str
     """The schema and the prefix that precede each table's name."""
-    emit_functions: Callable[[], dict[str, bool]] = dict
-    """Returns what the connection has learned: by `tables`, whether it can call postrider_emit, and by the name of
-    the table of receipts, whether it may update them."""
+    updatable: Callable[[], set[str]] = set
+    """Returns the tables that the connection has shown it may update."""
 
     def cast(self, postgres_type: str) -> str:
         """A placeholder for a string. Some drivers would otherwise demand an object of the column's type."""
@@ -242,7 +241,11 @@ class Statements:
     def emit(self, event: Event, version: int | None = None, due: Due | None = None,
              key: Key | None = None) -> Steps[str]:
         if self.dialect == "postgres" and key is None and due is None and event.content_type == JSON:
-            yield from self.emit_plain(event, version)
+            # With its last argument, the function checks the search path as `may_add_work` does.
+            yield (f"SELECT {self.tables}postrider_emit(CAST(? AS uuid), ?, ?, ?, CAST(? AS bigint), ?, ?,"
+                   f" {'.' not in self.tables})",
+                   (event.id, event.type, *(event.aggregate or (None, None)), version, event.body.decode(),
+                    headers_column(event)))
             return event.id
         insert = self.event_insert(event, version, due)
         if self.dialect == "postgres":
@@ -250,25 +253,6 @@ class Statements:
             return event.id if rows or not key else (yield from self.earlier_event(key))
         steps = self.emit_in_steps(event, insert, key)
         return (yield from self.all_or_nothing(steps) if key else steps)
-
-    def emit_plain(self, event: Event, version: int | None) -> Steps[None]:
-        """Calling a missing function would abort the transaction, so a connection's first insert looks for it."""
-        known, has_schema = self.emit_functions(), "." in self.tables
-        if known.get(self.tables):
-            try:
-                yield (f"SELECT {'' if has_schema else 'public.'}{self.tables}postrider_emit(CAST(? AS uuid), ?, ?, ?,"
-                       f" CAST(? AS bigint), ?, ?, {not has_schema})",
-                       (event.id, event.type, *(event.aggregate or (None, None)), version, event.body.decode(),
-                        headers_column(event)))
-            except SchemaOutdated:
-                known.clear()
-                raise
-            return
-        sql, values = self.with_key(None, event.id, *self.event_insert(event, version, None))
-        if self.tables not in known:
-            sql += f" RETURNING to_regproc('{self.tables}postrider_emit') IS NOT NULL"
-            sql += "" if has_schema else " AND current_schema() = 'public'"
-        known[self.tables] = (yield sql, values) == [(True,)]
 
     def emit_in_steps(self, event: Event, insert: Statement, key: Key | None) -> Steps[str]:
         if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):
@@ -332,28 +316,23 @@ class Statements:
                     identity: Statement = ("id, '@enqueue', type", ())) -> Statement:
         """The rest of an INSERT that gives each of the events a job. `identity` selects its id, route and name."""
         policy, (time, time_values) = job.policy, self.time(job.due or Due())
-        late: dict[str, Statement] = {}  # Not every schema has these columns.
-        if self.dialect == "postgres":
-            late["slot"] = "0", ()
-        if policy.fairness_key is not None:
-            late["fairness_key"] = "?", (policy.fairness_key,)
-        if policy.expires_after_ms is not None:
-            late["expires_at"] = self.time((job.due or Due()).later(policy.expires_after_ms))
+        expiry, expiry_values = self.time(
+            None if policy.expires_after_ms is None else (job.due or Due()).later(policy.expires_after_ms))
+        slot_column, slot = (", slot", ", 0") if self.dialect == "postgres" else ("", "")
         on_failed = policy.on_failed or ("halt" if policy.serial_limit == 1 else "skip")
-        time = ", ".join([time, *(expression for expression, _ in late.values())])
-        time_values += tuple(value for _, values in late.values() for value in values)
         # A scan would lock other events.
         hint = f" FORCE INDEX ({self.tables.rpartition('.')[2]}outbox_events_id_key)" * (
             self.dialect == "mysql" and len(event_ids) > 1)
         return ("outbox_deliveries (id, route, job, event_seq, event_id, status, kind, transport, on_failed, queue,"
                 " priority, unique_key, serial_key, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,"
-                f" max_deaths, serial_limit, hooks, {', '.join(['available_at', *late])})"
+                f" max_deaths, serial_limit, hooks, fairness_key, available_at, expires_at{slot_column})"
                 f" SELECT {identity[0]}, seq, id, 'pending', 'job', 'database', '{on_failed}',"
-                f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events{hint}"
+                f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time}, {expiry}{slot} FROM {self.tables}outbox_events{hint}"
                 f" WHERE id IN ({', '.join([self.cast('uuid')] * len(event_ids))})",
                 (*identity[1], job.queue, job.priority, job.unique_key, job.serial_key, to_json(policy.retry_delays),
                  policy.timeout_ms, policy.timeout_limit_ms, policy.on_worker_death, policy.max_deaths,
-                 policy.serial_limit, policy.hooks and to_json(policy.hooks), *time_values, *event_ids))
+                 policy.serial_limit, policy.hooks and to_json(policy.hooks), policy.fairness_key, *time_values,
+                 *expiry_values, *event_ids))
 
     def claim(self, receipt: Receipt, as_unfinished: bool = False) -> Steps[bool]:
         check_names(consumer=receipt.consumer, source=receipt.source, message_id=receipt.message_id)

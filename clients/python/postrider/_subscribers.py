@@ -9,7 +9,6 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from . import _job_writes, _program
-from ._errors import ProgramError
 from ._event import new_id, to_json
 from ._event_types import EventType, type_of
 from ._jobs import Job, new_job, options_of
@@ -17,8 +16,6 @@ from ._policy import JobDefaults, check_keywords, check_name
 from ._statements import Due, Statements, Steps, text_of, time_of
 
 Events = str | Sequence[str | EventType[Any]]
-TOO_OLD = "The postrider program is too old for {}. Upgrade it."
-USAGE_ERROR = 64
 PLACEHOLDER = re.compile(r"\{(.*?)\}")
 
 
@@ -90,7 +87,5 @@ def route_events(sql: Statements, subscribers: Mapping[str, Subscriber], seq: in
 def register(subscribers: Mapping[str, Subscriber], command: Sequence[str], environment: Mapping[str, str]) -> None:
     declared = to_json({"subscribers": [each.declaration() for each in subscribers.values()]}).encode()
     code = subprocess.run(command, env=environment, input=declared, stdout=subprocess.DEVNULL, check=False).returncode
-    if code == USAGE_ERROR:
-        raise ProgramError("The postrider program is too old for subscribers, or has refused one of the options.")
     if code:
         raise _program.failure("route subscribe", code)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 from . import _django, _program, _subscribers
 from ._attempt import Attempt, Frame, Handler
 from ._calls import is_async, log
-from ._errors import Duration, Error, ProgramError
+from ._errors import Duration, Error
 from ._event import to_json
 from ._event_types import EventType, type_of
 from ._jobs import Job, attempt_options, name_of
@@ -361,8 +361,6 @@ class Worker:
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
-        if words[0] == "worker" and (self._pipeline.subscribers or self._retired):
-            session.needed = {"subscribers": "subscribers"}
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, {
             "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,
@@ -381,7 +379,5 @@ class Worker:
             code = await asyncio.to_thread(child.process.wait) if child else 0
         if cancellation:
             raise cancellation
-        if session.lacking:
-            raise ProgramError(_subscribers.TOO_OLD.format(session.lacking[0]))
         if code != 0 and not (code == JOBS_WERE_RELEASED and session.stop_was_requested):
             raise _program.failure(words[0], code)

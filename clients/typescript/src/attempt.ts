@@ -50,8 +50,8 @@ export interface State {
 export interface UpdateReceiver {
   ask(id: number, fields: object): Promise<State>;
   warn?(message: string): void;
-  /** Says that the attempt waits for its first transaction, or no longer does. It is false if Postrider cannot tell. */
-  reportWait?(id: number, isWaiting: boolean): boolean;
+  /** Says that the attempt waits for its first transaction, or no longer does. */
+  reportWait?(id: number, isWaiting: boolean): void;
 }
 
 /** One run of a handler, together with the job's or the message's event. */
@@ -176,9 +176,10 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     return { number: this.#run.place ?? this.#run.id, isKept: this.#run.place !== undefined && !this.hasTransacted };
   }
 
-  /** @internal */
+  /** @internal Returns false in a test, where there is no program to tell. */
   reportWait(isWaiting: boolean): boolean {
-    return this.#session.reportWait?.(this.#run.id, isWaiting) ?? false;
+    this.#session.reportWait?.(this.#run.id, isWaiting);
+    return this.#session.reportWait !== undefined;
   }
 
   /** @internal */

@@ -7,8 +7,7 @@ import { batchOf, emitMany, enqueueEach, enqueueMany } from "./batches.js";
 import { Mysql } from "./connections.js";
 import { deferringCommits } from "./deferral.js";
 import {
-  connectionOf, emitFunctionsOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere,
-  type Transaction,
+  connectionOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere, type Transaction,
 } from "./drivers.js";
 import { PostriderError, Refused } from "./errors.js";
 import { addCause, contentHash, currentEvent, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
@@ -402,7 +401,7 @@ export class Client {
 
   /** @internal */
   run<Tx extends Transaction, T>(tx: Tx, operation: (sql: Statements) => Steps<T>): Result<Tx, T> {
-    return run(tx, (dialect) => operation(new Statements(dialect, this.tablesOf(tx), emitFunctionsOf(tx))));
+    return run(tx, (dialect) => operation(new Statements(dialect, this.tablesOf(tx))));
   }
 
   /** @internal */

@@ -38,6 +38,8 @@ function valueOf(result: Settled | undefined): unknown {
 /** One call of the client on one connection. */
 export abstract class Connection {
   abstract readonly dialect: Dialect;
+  /** Set it for an adapter if no check precedes the reads. The first one then learns where the rows are. */
+  mustFindRows = false;
   private unwrap = SHAPES[0] as Unwrap;
 
   constructor(private readonly query: Query) {}
@@ -54,11 +56,12 @@ export abstract class Connection {
   }
 
   *execute([sql, values]: Statement): Flow<Rows> {
+    if (this.mustFindRows && isRead(sql)) yield* this.findRows();
     try {
       const result = yield* wait(this.send(sql, values));
       return isRead(sql) ? this.rowsOf(result) : [];
     } catch (error) {
-      throw explained(error, sql);
+      throw explained(error);
     }
   }
 
@@ -79,6 +82,7 @@ export abstract class Connection {
   protected learnShape(result: unknown): string {
     const fits = (rows?: Rows) => rows?.length === 1 && rows[0]?.length === 1 && /^\d+$/.test(String(rows[0][0]));
     this.unwrap = SHAPES.find((unwrap) => fits(toRows(unwrap(result)))) ?? badShape();
+    this.mustFindRows = false;
     return String(this.rowsOf(result)[0]?.[0]);
   }
 
@@ -94,9 +98,9 @@ export abstract class Connection {
         yield* this.tryToExecute(statement);
       }
     }
-    results.forEach((result, at) => {
-      if (result.status === "rejected") throw explained(result.reason, write.statements[at]?.[0] ?? "");
-    });
+    for (const result of results) {
+      if (result.status === "rejected") throw explained(result.reason);
+    }
     return [counts];
   }
 

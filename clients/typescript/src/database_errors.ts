@@ -2,11 +2,10 @@
 
 import { NoTransaction, PostriderError, SchemaOutdated } from "./errors.js";
 
-const SCHEMA_STEPS = { postrider_enqueue_jobs: 17, postrider_emit_events: 17, outbox_job_: 17, postrider_enqueue: 13,
-  "postrider_emit(": 24,
-  saga_barrier: 7, saga_instances: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2, outbox_: 1 };
 const MISSING_OBJECT =
   /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
+/** Postrider's functions say this of a job's option that their schema does not have. */
+const UNKNOWN_OPTION = /There is no option \w/;
 
 /** The text of the error that a statement raises on purpose. */
 export const HIDDEN_TABLES = "The search path has two sets of Postrider tables";
@@ -70,7 +69,7 @@ export function isUnavailable(error: unknown): boolean {
 }
 
 /** Returns an error with advice if the statement has failed for a known reason, and otherwise the error itself. */
-export function explained(error: unknown, sql: string): unknown {
+export function explained(error: unknown): unknown {
   if (isUnpreparable(error)) {
     return new TypeError(
       "This call needs a savepoint, which MySQL cannot prepare. Let the adapter send statements without values as text.",
@@ -81,11 +80,10 @@ export function explained(error: unknown, sql: string): unknown {
     return new PostriderError(`${HIDDEN_TABLES}, so this write could go where no worker looks. Name the worker's` +
       ' schema, as in new Client({ schema: "public" }).', { cause: error });
   }
-  const step = Object.entries(SCHEMA_STEPS).find(([name]) => sql.includes(name))?.[1];
-  if (!step || !MISSING_OBJECT.test(describe(error))) return error;
+  if (![MISSING_OBJECT, UNKNOWN_OPTION].some((each) => each.test(describe(error)))) return error;
   const advice = "Run `postrider migrate`, or check the client's schema and prefix." +
     " If each tenant has its own search path, migrate only once, and give the client that schema.";
-  return new SchemaOutdated(`This call needs step ${step} of Postrider's schema, which the database lacks. ${advice}`,
+  return new SchemaOutdated(`The database lacks the schema that this Postrider client needs. ${advice}`,
     { cause: error });
 }
 

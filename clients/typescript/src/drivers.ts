@@ -5,7 +5,7 @@ import { noTransaction } from "./database_errors.js";
 import { NoTransaction } from "./errors.js";
 import { serverOf, serverOfMysql2 } from "./snapshot_isolation.js";
 import { requireOwnTurn } from "./sqlite_turns.js";
-import { type Dialect, drive, type Flow, isRead, type Rows, type Steps } from "./steps.js";
+import { type Dialect, drive, type Flow, type Rows, type Steps } from "./steps.js";
 
 /** Any other driver or ORM. `query` must run the statement on the connection that has the open transaction. */
 export interface Queryable {
@@ -81,16 +81,6 @@ const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection
 /** True if a client of pg knows that its next statement will run in a transaction. */
 export const isIdleInTransaction = (tx: object) =>
   (tx as { readyForQuery?: boolean }).readyForQuery === true && (tx as PgClient).getTransactionStatus?.() === "T";
-
-const emitFunctions = new WeakMap<object, Map<string, boolean>>();
-
-/** Returns what `emit` has learned about the transaction's database, if that can be told from other databases. */
-export function emitFunctionsOf(tx: Transaction): Map<string, boolean> | undefined {
-  const origin = isOrm(tx) ? tx.origin?.() : isAdapter(tx) ? undefined : tx;
-  if (typeof origin !== "object" || origin === null) return undefined;
-  if (!emitFunctions.has(origin)) emitFunctions.set(origin, new Map());
-  return emitFunctions.get(origin);
-}
 
 const KEPT_STATEMENTS = 128;
 const KEPT_LENGTH = 8192;
@@ -200,10 +190,8 @@ export function runAnywhere<Db extends Transaction, T>(
 ): Result<Db, T> {
   return start(db, function* () {
     const connection = connectionOf(db, true);
-    const steps = operation(connection.dialect);
-    const first = steps.next();
-    if (isAdapter(db) && Array.isArray(first.value) && isRead(first.value[0])) yield* connection.findRows();
-    return yield* perform(connection, steps, true, first);
+    connection.mustFindRows = isAdapter(db);
+    return yield* perform(connection, operation(connection.dialect), true);
   });
 }
 

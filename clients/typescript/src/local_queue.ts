@@ -69,12 +69,8 @@ export class LocalQueue {
     };
   }
 
-  /** In an older schema, `expires_at` means the column of `absent`, and nothing is updated. */
   private *updateExpiring(changes: string, condition: string): Steps<void> {
-    const pending = "WHERE status = 'pending' AND expires_at";
-    const found = yield [`SELECT 1 AS one FROM (SELECT NULL AS expires_at) AS absent
-      WHERE EXISTS (SELECT 1 FROM ${this.jobs} ${pending} IS NOT NULL)`];
-    if (found.length > 0) yield [`UPDATE ${this.jobs} SET ${changes} ${pending} ${condition}`];
+    yield [`UPDATE ${this.jobs} SET ${changes} WHERE status = 'pending' AND expires_at ${condition}`];
   }
 
   *start({ rowId }: DueJob): Steps<void> {

@@ -19,7 +19,7 @@ export async function beginMerged(client: MergingClient, sql: Statements, receip
     return insert.rowCount;
   } catch (error) {
     const hasBegun = await client.query("SELECT 1").then(() => false, isInFailedTransaction);
-    throw !hasBegun && isUnavailable(error) ? new DatabaseFailed(error) : explained(error, script);
+    throw !hasBegun && isUnavailable(error) ? new DatabaseFailed(error) : explained(error);
   }
 }
 

@@ -49,7 +49,7 @@ export function sendBatch(client: object, statements: Statement[]): Promise<Batc
       text: statements.map(([sql]) => sql).join("; "),
       // Tracers and pg's `query_timeout` replace this function.
       callback(error?: unknown): void {
-        resolve(error ? { rows, failure: { at, error: explained(error, statements[at]?.[0] ?? "") } } : { rows });
+        resolve(error ? { rows, failure: { at, error: explained(error) } } : { rows });
       },
       submit: (wire: Wire): void => submit(wire, statements),
       handleDataRow: ({ fields }: { fields: unknown[] }): number => rows.push(fields),

@@ -63,9 +63,8 @@ const POLICY_OPTIONS = ["serialLimit", "onFailed", "timeoutMs", "timeoutLimitMs"
   "onWorkerDeath", "maxDeaths", "fairnessKey", "expiresAfterMs", ...Object.keys(HOOKS)] as (keyof JobDefaults)[];
 export const JOB_DEFAULTS = ["queue", "priority", "maxAttempts", "uniqueKey", "serialKey", ...POLICY_OPTIONS];
 
-/** True if `postrider_enqueue` of an older schema cannot write the job. */
-export const needsStep17 = (name: string, options: JobDefaults) =>
-  !/^[\w.-]{1,64}$/.test(name) || POLICY_OPTIONS.some((option) => options[option] != null);
+/** True if the job has an option that `postrider_enqueue` does not take. */
+export const hasPolicy = (options: JobDefaults) => POLICY_OPTIONS.some((option) => options[option] != null);
 
 export function checkJobName(name: unknown, what = "A job's name"): void {
   if (typeof name === "string" && /^[\w.:-]{1,255}$/.test(name)) return;

@@ -21,7 +21,7 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; features?: string[]; stores?: string | null; subscribers?: boolean }
+  | { type: "ready"; stores?: string | null }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
@@ -31,8 +31,6 @@ interface SessionOptions {
   logger: Logger;
   idleTimeoutMs: number | undefined;
   keepProcess: boolean;
-  limitsQueues: boolean;
-  needsSubscribers: boolean;
 }
 
 export class Session {
@@ -40,8 +38,6 @@ export class Session {
   /** Says how the stores differ, if the worker serves many. */
   stores: string | undefined;
   stopWasRequested = false;
-  /** What the worker needs, but the program is too old for. */
-  lacking: string | undefined;
   /** The attempts whose handlers have not been called, because an earlier one blocks the event loop. */
   private readonly queued = new Map<number, RunFrame>();
   private readonly running = new Map<number, Attempt>();
@@ -95,10 +91,9 @@ export class Session {
     this.options.logger.warn(message);
   }
 
-  reportWait(id: number, isWaiting: boolean): boolean {
+  reportWait(id: number, isWaiting: boolean): void {
     if (isWaiting) this.starts.wait(id);
     else this.starts.resume(id);
-    return this.starts.isEnabled;
   }
 
   /** Writes at once, because a framework may end the process in its own signal handler. */
@@ -130,9 +125,8 @@ export class Session {
         return void this.queued.set(frame.id, frame);
       case "ready":
         this.stores = frame.stores ?? undefined;
-        if (this.options.needsSubscribers && !frame.subscribers) this.lacking = "subscribers";
-        if (this.lacking) this.stop();
-        return this.onReady(frame.features ?? []);
+        this.ready = true;
+        return this.watchIdleness(FIRST_FETCH_MS);
       case "cancel":
       case "recall":
         if (this.queued.delete(frame.id)) return this.send({ type: "result", id: frame.id, ...NOT_STARTED });
@@ -146,15 +140,6 @@ export class Session {
         this.queued.clear();
         return this.exitIfBusy();
     }
-  }
-
-  private onReady(features: string[]): void {
-    this.ready = true;
-    this.starts.isEnabled = features.includes("starts");
-    if (this.options.limitsQueues && !features.includes("queue_concurrency")) {
-      this.options.logger.warn("queueConcurrency has no effect, because the postrider program is too old. Upgrade it.");
-    }
-    this.watchIdleness(FIRST_FETCH_MS);
   }
 
   /** Handlers that compute would hold back their results and hide their starts, if the loop never paused. */

@@ -3,8 +3,6 @@
 const REPORT_MS = 20;
 
 export class Starts {
-  /** False until Postrider has said that it knows these frames. */
-  isEnabled = false;
   private readonly started = new Set<number>();
   private readonly waiting = new Set<number>();
   private readonly reportedAsWaiting = new Set<number>();
@@ -40,7 +38,6 @@ export class Starts {
   }
 
   private note(ids: Set<number>, id: number): void {
-    if (!this.isEnabled) return;
     ids.add(id);
     if (this.isTimerSet) return;
     this.isTimerSet = true;

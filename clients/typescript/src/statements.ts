@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
 import { HIDDEN_TABLES, noTransaction } from "./database_errors.js";
-import { ContentConflict, Fail, KeyReused, PostriderError, SchemaOutdated, TransactionEnded } from "./errors.js";
+import { ContentConflict, Fail, KeyReused, PostriderError, TransactionEnded } from "./errors.js";
 import { type Event, JSON_TYPE } from "./event.js";
 import { type Dialect, PROCEED, type Statement, type Steps, type Write } from "./steps.js";
 
@@ -27,7 +27,6 @@ export interface Policy {
   serial_limit: number | null;
   hooks: string | null;
   on_failed?: string;
-  /** These two are left out unless they are set, because an older schema does not have them. */
   fairness_key?: string;
   expires_after_ms?: number;
 }
@@ -42,7 +41,7 @@ export interface NewJob {
   priority: number;
   maxAttempts: number | null;
   policy: Policy;
-  /** True if the function `postrider_enqueue` can write it, which an older schema has too. */
+  /** True if the function `postrider_enqueue` can write it, which is the faster one. */
   isPlain: boolean;
 }
 
@@ -91,16 +90,19 @@ export function functionOptions(job: NewJob): object {
 }
 
 export class Statements {
-  /**
-   * `tables` is the schema and the prefix that precede each table's name. `emitFunctions` remembers for each such
-   * value whether the database has the function postrider_emit.
-   */
-  constructor(
-    readonly dialect: Dialect, readonly tables: string, private readonly emitFunctions?: Map<string, boolean>,
-  ) {}
+  /** `tables` is the schema and the prefix that precede each table's name. */
+  constructor(readonly dialect: Dialect, readonly tables: string) {}
 
   *emit(event: Event, version?: number, due?: Due, key?: Key): Steps<string> {
     const { aggregate } = event;
+    if (this.dialect === "postgres" && !key && due === undefined && event.contentType === JSON_TYPE) {
+      // With its last argument, the function checks the search path as `mayAddWork` does.
+      const call = `${this.tables}postrider_emit(${this.cast("uuid")}, ?, ?, ?, CAST(? AS bigint), ?, ?,
+        ${!this.tables.includes(".")})`;
+      yield { statements: [[`SELECT CASE WHEN ${PROCEED} THEN ${call} IS NULL END AS result`, [event.id, event.type,
+        aggregate?.type ?? null, aggregate?.id ?? null, version ?? null, event.text, headersColumn(event)]]] };
+      return event.id;
+    }
     const name = aggregate && `${aggregate.type}/${aggregate.id}`;
     const [from, ...fromValues] = name && this.dialect === "postgres"
       ? [`FROM ${this.tables}outbox_lock_aggregate(hashtext(?))`, name]
@@ -116,11 +118,6 @@ export class Statements {
       [event.id, event.type, aggregate?.type ?? null, aggregate?.id ?? null, version ?? null, event.contentType,
         headersColumn(event), payload, ...timeValues, ...fromValues],
     ];
-    const isPlain = this.dialect === "postgres" && !key && due === undefined && column === "payload";
-    if (isPlain && this.emitFunctions && this.emitFunctions.get(this.tables) !== false) {
-      yield* this.emitPlain(event, version, insert, this.emitFunctions);
-      return event.id;
-    }
     const { statements, undo } = this.claimKey(key, event.id);
     const lock = name && this.dialect === "mysql" ? this.lock(name) : undefined;
     const [row = []] = yield this.dialect === "postgres"
@@ -129,30 +126,6 @@ export class Statements {
     if (Number(row.at(-1)) === 1) return event.id;
     if (key && Number(row[0]) === 0) return yield* this.earlierEvent(key);
     throw noTransaction();
-  }
-
-  /** Calling a missing function would abort the transaction, so the first insert into a database looks for it. */
-  private *emitPlain(
-    event: Event, version: number | undefined, [insert, values]: Statement, known: Map<string, boolean>,
-  ): Steps<void> {
-    const name = `${this.tables}postrider_emit`;
-    const hasSchema = this.tables.includes(".");
-    if (!known.has(this.tables)) {
-      const exists = `to_regproc('${name}') IS NOT NULL${hasSchema ? "" : " AND current_schema() = 'public'"}`;
-      const [row] = yield oneStatement(undefined, returningOne([insert, values]), `CAST(${exists} AS integer)`);
-      known.set(this.tables, Number(row?.[0]) === 1);
-      return;
-    }
-    const call =
-      `${hasSchema ? "" : "public."}${name}(${this.cast("uuid")}, ?, ?, ?, CAST(? AS bigint), ?, ?, ${!hasSchema})`;
-    try {
-      yield { statements: [[`SELECT CASE WHEN ${PROCEED} THEN ${call} IS NULL END AS result`, [
-        event.id, event.type, event.aggregate?.type ?? null, event.aggregate?.id ?? null, version ?? null, event.text,
-        headersColumn(event)]]] };
-    } catch (error) {
-      if (error instanceof SchemaOutdated) known.clear();
-      throw error;
-    }
   }
 
   /** Only PostgreSQL takes a unique key here. */

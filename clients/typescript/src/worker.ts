@@ -3,7 +3,6 @@
 import { Attempt, type Handler } from "./attempt.js";
 import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
-import { ProgramError } from "./errors.js";
 import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, integerIn } from "./options.js";
@@ -26,8 +25,6 @@ import { type AnyEventType, type AnyJob } from "./writes.js";
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
 const MAX_BYTES_WITH_NAMES = 100_000;
-const USAGE_ERROR = 64;
-const TOO_OLD = "The postrider program is too old for";
 const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 
 export interface WorkerOptions extends Names {
@@ -179,7 +176,6 @@ export class Worker {
     child.stdin.on("error", () => undefined).end(JSON.stringify({ subscribers })); // The exit code says more.
     child.stdout.resume();
     const code = await exitCode;
-    if (code === USAGE_ERROR) throw new ProgramError(`${TOO_OLD} subscribers, or has refused one of the options.`);
     if (code !== 0) throw failure(code);
   }
 
@@ -329,8 +325,6 @@ export class Worker {
       logger: this.logger,
       idleTimeoutMs: program && options.idleTimeoutMs,
       keepProcess,
-      limitsQueues: Object.keys(queueConcurrency ?? {}).length > 0,
-      needsSubscribers: words[0] === "worker" && this.subscribers.length + this.#retired.size > 0,
     });
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
@@ -350,7 +344,6 @@ export class Worker {
     this.#sessions++;
     try {
       const [code = 0] = await Promise.all([program?.exitCode, session.read(program?.child.stdout ?? process.stdin)]);
-      if (session.lacking) throw new ProgramError(`${TOO_OLD} ${session.lacking}. Upgrade it.`);
       const hasStopped = code === 0 || (code === JOBS_WERE_RELEASED && session.stopWasRequested);
       if (program && !hasStopped) throw program.failure(code);
     } finally {

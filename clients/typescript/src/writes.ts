@@ -7,7 +7,7 @@ import { encodeEvent, type EventType } from "./event_types.js";
 import type { Job } from "./jobs.js";
 import { InvalidPayload } from "./json.js";
 import { writePayload } from "./payloads.js";
-import { checkJob, JOB_DEFAULTS, type JobDefaults, jitterHeader, needsStep17, policyOf } from "./policy.js";
+import { checkJob, hasPolicy, JOB_DEFAULTS, type JobDefaults, jitterHeader, policyOf } from "./policy.js";
 import { checkNames, type Due, type Key, type NewJob } from "./statements.js";
 
 const MAX_DELAY_MS = 10 * 365 * 86_400_000;
@@ -113,7 +113,7 @@ export function newJob(job: AnyJob, json: string, options: JobOptions): NewJob {
   if (options.onFailed === "halt" && !serialKey) throw new RangeError('onFailed: "halt" needs a serialKey.');
   const policy = policyOf(options);
   const event = new Event(newId(), name, json, { ...headersOf(options), ...jitterHeader(options) });
-  const isPlain = !replace && !needsStep17(name, options);
+  const isPlain = !replace && !hasPolicy(options);
   return { event, queue, due: dueOf(options), uniqueKey, replace, serialKey, priority, maxAttempts, policy, isPlain };
 }
 

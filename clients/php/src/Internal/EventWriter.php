@@ -6,13 +6,10 @@ namespace Postrider\Internal;
 
 use Postrider\Event;
 use Postrider\Exception\ContentConflict;
-use Postrider\Exception\SchemaOutdated;
 
 /** Writes events and idempotency keys. A row is an event's fields with its id, headers and body. */
 final class EventWriter
 {
-    private bool $hasEmitFunction = true;
-
     public function __construct(private readonly Sql $sql)
     {
     }
@@ -103,14 +100,9 @@ final class EventWriter
     /** @param list<array<string, mixed>> $rows */
     private function callFunction(array $rows): void
     {
-        if ($this->hasEmitFunction && count($rows) === 1 && self::isJson($rows[0]) && !self::isDelayed($rows[0])) {
-            try {
-                $this->sql->run('SELECT @postrider_emit(?, ?, ?, ?, ?, ?, ?, false)', self::arguments($rows[0]));
-                return;
-            } catch (SchemaOutdated $error) {
-                $this->hasEmitFunction = false; // The function for batches is slower, but older schemas have it.
-                throw $error;
-            }
+        if (count($rows) === 1 && self::isJson($rows[0]) && !self::isDelayed($rows[0])) {
+            $this->sql->run('SELECT @postrider_emit(?, ?, ?, ?, ?, ?, ?, false)', self::arguments($rows[0]));
+            return;
         }
         $fields = fn (array $row): array => array_diff_key($row, ['body' => 0, 'options' => 0])
             + (self::isJson($row) ? ['payload' => $row['body']] : ['payload_base64' => base64_encode($row['body'])]);

@@ -12,7 +12,9 @@ final class Sql
 {
     private const MYSQL_DUPLICATE_KEY = 1062;
     private const LOCKING = '/^(INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$)/s';
-    private const MISSING_OBJECT = ['42P01', '42883', '3F000', '42S02'];
+    private const MISSING_OBJECT = ['42P01', '42703', '42883', '3F000', '42S02', '42S22'];
+    /** SQLite has no code for a missing object. The last message is that of Postrider's functions. */
+    private const MISSING_MESSAGE = '/^no such (table|column)|^table \S+ has no column|There is no option \w/';
 
     public readonly bool $isPostgres;
     public readonly bool $isMysql;
@@ -66,7 +68,7 @@ final class Sql
             return $statement;
         } catch (\PDOException $error) {
             $isMissing = in_array($error->getCode(), self::MISSING_OBJECT, true)
-                || str_starts_with($error->errorInfo[2] ?? '', 'no such table');
+                || preg_match(self::MISSING_MESSAGE, $error->errorInfo[2] ?? '') === 1;
             throw $isMissing ? new SchemaOutdated($error) : $error;
         }
     }

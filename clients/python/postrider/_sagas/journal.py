@@ -144,8 +144,7 @@ class Journal:
         """Its `store` is the one that applies if it has no steps yet."""
         store = (f"coalesce((SELECT substr(name, 1, 36) FROM {self.tables}postrider_schema"
                  " WHERE number = 0 AND substr(name, 38) = 'keys'), '') AS store,"
-                 f" (SELECT (SELECT plain_steps FROM {self.tables}postrider_schema WHERE number = 0)"
-                 " FROM (SELECT 0 AS plain_steps) AS absent) AS plain")
+                 f" (SELECT plain_steps FROM {self.tables}postrider_schema WHERE number = 0) AS plain")
         found = yield from self.instances("id = ?", (id,), input="saga_data", store=store)
         return found[0] if found else None
 

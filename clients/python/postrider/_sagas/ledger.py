@@ -345,7 +345,7 @@ class Ledger:
                 raise NeedsFence
             return
         if self.runtime.is_merged:
-            own = Journal(self.definition._client, Statements("postgres", self.runtime.tables, dict))
+            own = Journal(self.definition._client, Statements("postgres", self.runtime.tables))
             # Inside of the savepoint, updating the row that the fence has locked would use up a multixact id.
             await self._end_merged((f"CLOSE {GUARD}", ()), (RELEASE, ()),
                                    *own.write(instance, timer, keep_timer, rows, lines),

@@ -14,7 +14,6 @@ from .._errors import ProgramError
 from . import _app, _tenants
 from ._settings import options, store_url
 
-FIRST_STEP_WITH_SUBSCRIBERS = 35
 NOT_REGISTERED = "Postrider has not registered any subscribers, so new ones can miss events until a worker starts."
 
 
@@ -42,8 +41,7 @@ def register(connection: Any, tenant: str | None) -> None:
     except Exception as error:  # A machine that only migrates may lack the program, or what the handlers import.
         log.warning("%s %s: %s", NOT_REGISTERED, type(error).__name__, error)
         return
-    if _schema.missing_steps(_schema.executor(connection), DIALECTS[connection.vendor], schema, prefix,
-                             FIRST_STEP_WITH_SUBSCRIBERS):
+    if _schema.missing_steps(_schema.executor(connection), DIALECTS[connection.vendor], schema, prefix, None):
         return  # Only other apps were migrated.
     try:
         _subscribers.register(subscribers, command, environment)

@@ -193,8 +193,7 @@ export class Journal {
   *instanceForTurn(id: string): Steps<Instance | undefined> {
     return (yield* this.select("id = ?", [id], `saga_data, (SELECT substr(name, 1, 36)
       FROM ${this.sql.tables}postrider_schema WHERE number = 0 AND substr(name, 38) = 'keys') AS store,
-      (SELECT (SELECT plain_steps FROM ${this.sql.tables}postrider_schema WHERE number = 0)
-       FROM (SELECT 0 AS plain_steps) AS absent) AS plain`))[0];
+      (SELECT plain_steps FROM ${this.sql.tables}postrider_schema WHERE number = 0) AS plain`))[0];
   }
 
   *select(where: string, values: string[], lastColumns = "'null' AS saga_data"): Steps<Instance[]> {

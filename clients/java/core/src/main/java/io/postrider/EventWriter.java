@@ -1,6 +1,5 @@
 package io.postrider;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -8,16 +7,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The statements that write events. */
 record EventWriter(Sql sql) {
   private static final String INSERT = "INSERT INTO @outbox_events (id, type, aggregate_type, aggregate_id,"
       + " aggregate_version, content_type, headers, payload, payload_bytes, available_at) ";
-  /** For each connection, and by the function's full name, whether the database has postrider_emit. */
-  private static final Map<Connection, Map<String, Boolean>> EMIT_FUNCTIONS =
-      Collections.synchronizedMap(new WeakHashMap<>());
 
   record Row(Event event, Long version, Due due) {
     String aggregate() {
@@ -31,6 +25,14 @@ record EventWriter(Sql sql) {
 
   /** Returns the id of the new event, or of the one that has the key. */
   String write(Row row, IdempotencyKey key) throws SQLException {
+    Event event = row.event();
+    if (sql.isPostgres && key == null && row.due() == null && row.isJson()) {
+      // With its last argument, the function checks the search path as mayAddWork does.
+      sql.query(found -> true, "SELECT @postrider_emit(CAST(? AS uuid), ?, ?, ?, CAST(? AS bigint), ?, ?, "
+          + sql.schema.isEmpty() + ")", event.id(), event.type(), event.aggregateType(), event.aggregateId(),
+          row.version(), event.text(), Sql.headersOf(event));
+      return event.id();
+    }
     boolean isNew;
     if (sql.isPostgres) {
       List<Object> values = new ArrayList<>();
@@ -39,48 +41,11 @@ record EventWriter(Sql sql) {
         statement += " FROM @outbox_lock_aggregate(hashtext(?))";
         values.add(row.aggregate());
       }
-      if (key == null && row.due() == null && row.isJson()) {
-        writePlain(row, statement + sql.mayAddWork(), values.toArray());
-        return row.event().id();
-      }
       isNew = !IdempotencyKey.queryIfNew(sql, key, found -> true, statement, " RETURNING 1", values).isEmpty();
     } else {
       isNew = IdempotencyKey.writeIfNew(sql, key, () -> insertOnMysql(List.of(row))) != null;
     }
-    return isNew || key == null ? row.event().id() : key.earlierEvent(sql);
-  }
-
-  /** Calling a missing function would abort the transaction, so a connection's first insert looks for it. */
-  private void writePlain(Row row, String insert, Object[] values) throws SQLException {
-    boolean bySearchPath = sql.schema.isEmpty();
-    String name = (bySearchPath ? "" : '"' + sql.schema + "\".") + sql.prefix + "postrider_emit";
-    Map<String, Boolean> known = EMIT_FUNCTIONS.computeIfAbsent(physicalConnection(), any -> new ConcurrentHashMap<>());
-    Boolean exists = known.get(name);
-    if (exists == null) {
-      known.put(name, sql.query(found -> found.getBoolean(1), insert + " RETURNING to_regproc('" + name
-          + "') IS NOT NULL" + (bySearchPath ? " AND current_schema() = 'public'" : ""), values).contains(true));
-    } else if (!exists) {
-      sql.update(insert, values);
-    } else {
-      Event event = row.event();
-      try {
-        sql.query(found -> true, "SELECT " + (bySearchPath ? "public." : "") + name
-            + "(CAST(? AS uuid), ?, ?, ?, CAST(? AS bigint), ?, ?, " + bySearchPath + ")", event.id(), event.type(),
-            event.aggregateType(), event.aggregateId(), row.version(), event.text(), Sql.headersOf(event));
-      } catch (PostriderException error) {
-        known.clear();
-        throw error;
-      }
-    }
-  }
-
-  /** A pool lends a new wrapper for each transaction. */
-  private Connection physicalConnection() {
-    try {
-      return sql.connection.unwrap(Connection.class);
-    } catch (SQLException | UnsupportedOperationException opaque) {
-      return sql.connection;
-    }
+    return isNew || key == null ? event.id() : key.earlierEvent(sql);
   }
 
   void writeMany(List<Row> rows) throws SQLException {

@@ -165,16 +165,12 @@ record JobWriter(Sql sql) {
     Collections.addAll(values, options.timeoutMs(), options.timeoutLimitMs(), options.onWorkerDeath(),
         options.maxDeaths(), options.hooks() == null ? null : Json.write(options.hooks()), options.queue(),
         Json.write(options.retryDelays()), options.priority(), options.uniqueKey(), serialKey,
-        serialKey == null ? null : options.serialLimit(), options.onFailed());
+        serialKey == null ? null : options.serialLimit(), options.onFailed(), options.fairnessKey());
     String columns = "timeout_ms, timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority,"
-        + " unique_key, serial_key, serial_limit, on_failed, available_at";
-    String expressions = Sql.repeated("?", values.size()) + ", " + sql.time(options.due(), values);
-    if (options.fairnessKey() != null || options.expiresAfterMs() != null) { // Older schemas lack these columns.
-      Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
-      values.add(options.fairnessKey());
-      columns += ", fairness_key, expires_at";
-      expressions += ", ?, " + sql.time(expiry, values);
-    }
+        + " unique_key, serial_key, serial_limit, on_failed, fairness_key, available_at, expires_at";
+    Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
+    String expressions = Sql.repeated("?", values.size()) + ", " + sql.time(options.due(), values) + ", "
+        + sql.time(expiry, values);
     jobs.forEach(job -> values.add(job.event().id()));
     // A scan would lock other events.
     String target = "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, job, "

@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 final class Sql {
   private static final Set<String> MISSING_OBJECT = Set.of("42P01", "42703", "42883", "3F000", "42S02", "42S22");
   private static final String HIDDEN_TABLES = "The search path has two sets of Postrider tables";
+  /** Postrider's functions say this of a job's option that their schema does not have. */
+  private static final String UNKNOWN_OPTION = "There is no option ";
   private static final Pattern LOCKING =
       Pattern.compile("INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$", Pattern.DOTALL);
   private static final Pattern PLACEHOLDER = Pattern.compile("\\?");
@@ -254,12 +256,14 @@ final class Sql {
   }
 
   private static SQLException explained(SQLException error) {
-    if (String.valueOf(error.getMessage()).contains('"' + HIDDEN_TABLES + '"')) {
+    String message = String.valueOf(error.getMessage());
+    String state = String.valueOf(error.getSQLState());
+    if (message.contains('"' + HIDDEN_TABLES + '"')) {
       throw new PostriderException(CONFIGURATION, "This write could go where no relay or worker looks. Give Postrider"
           + " their schema, such as public.", error);
-    } else if (MISSING_OBJECT.contains(String.valueOf(error.getSQLState()))) {
-      throw new PostriderException(SCHEMA_OUTDATED, "The database lacks a step of Postrider's schema. Run `postrider"
-          + " migrate`, and check the schema and the prefix.", error);
+    } else if (MISSING_OBJECT.contains(state) || state.equals("22023") && message.contains(UNKNOWN_OPTION)) {
+      throw new PostriderException(SCHEMA_OUTDATED, "The database lacks the schema that this Postrider client needs."
+          + " Run `postrider migrate`, and check the schema and the prefix.", error);
     }
     return error;
   }
