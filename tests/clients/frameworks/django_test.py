@@ -102,6 +102,18 @@ class Router:
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "main.db"}, "jobs": DATABASES["default"]}
 DATABASE_ROUTERS = ["mysite.settings.Router"]
 """
+PRIMARY_ROUTER = """
+class Router:
+    def db_for_write(self, model, **_):
+        return "primary"
+
+    def allow_migrate(self, db, app_label, **_):
+        return True
+
+DATABASES = {"default": {}, "users": {"ENGINE": "django.db.backends.sqlite3", "NAME": "users.db"},
+             "primary": DATABASES["default"]}
+DATABASE_ROUTERS = ["mysite.settings.Router"]
+"""
 TENANT_ROUTER = """
 class Router:
     tenant = None
@@ -338,6 +350,25 @@ class Project(unittest.TestCase):
         self.assertIn("routed", self.manage("postrider", "job", "list"))
         self.assertIn("routed", self.db.cli("job", "list", *(f"--{key.lower()}={name}"
                                                              for key, name in self.names.items())))
+
+    def test_without_a_default_database_the_tables_are_where_the_router_sends_writes(self):
+        self.configure(PRIMARY_ROUTER)
+        self.manage("migrate", "--database=primary")
+        self.shell("from postrider.django import enqueue; enqueue('routed')")
+        self.assertIn("routed", self.db.cli("job", "list", *(f"--{key.lower()}={name}"
+                                                             for key, name in self.names.items())))
+
+    def test_migrate_creates_the_tables_for_tests_without_migrations(self):
+        self.configure('DATABASES["default"]["TEST"] = {"MIGRATE": False}')
+        (self.project / "test_flushed.py").write_text(FLUSHING_TEST)
+        self.assertIn("Found 2 test(s)", self.manage("test", "test_flushed", "--noinput", POSTRIDER="missing"))
+
+    def test_migrate_applies_the_steps_of_recorded_migrations_and_stops_at_an_earlier_target(self):
+        enqueue = "from postrider.django import enqueue; enqueue('late')"
+        self.manage("migrate", "postrider", "0009", "--fake")
+        self.assertIn("SchemaOutdated", self.manage("shell", "--command", enqueue, code=1))
+        self.manage("migrate", "postrider", "--fake")
+        self.shell(enqueue)
 
     def test_the_database_in_the_settings_needs_no_consent_of_a_router(self):
         self.configure(ROUTER + """

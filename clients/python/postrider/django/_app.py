@@ -5,9 +5,8 @@ import importlib
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from django.apps.registry import Apps
 from django.conf import settings
-from django.db import DEFAULT_DB_ALIAS, connections, models, router, transaction
+from django.db import DEFAULT_DB_ALIAS, connections, router, transaction
 from django.utils.module_loading import autodiscover_modules
 
 from .. import _django, middleware
@@ -21,7 +20,7 @@ from .._stores import PerStore, current_scope, current_store
 from .._worker import Worker
 from .._writer import JobOptions
 from . import _tenants
-from ._settings import options, store_in
+from ._settings import options, routed_model, store_in
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -102,17 +101,10 @@ def _routed_store_database() -> str | None:
     if store_in(main) and connections[main].in_atomic_block:
         return None  # It is a store too, and the job belongs into its open transaction.
     try:
-        alias = router.db_for_write(_routed_model())
+        alias = router.db_for_write(routed_model())
     except Exception:  # Some routers raise while no tenant is selected.
         return None
     return alias if alias != DEFAULT_DB_ALIAS and store_in(alias) else None
-
-
-@functools.cache
-def _routed_model() -> type[models.Model]:
-    """Routers decide by a model, and the app has none. This one stays out of the project's registry."""
-    meta = type("Meta", (), {"app_label": "postrider", "apps": Apps(), "managed": False})
-    return type("Job", (models.Model,), {"__module__": __name__, "Meta": meta})
 
 
 @functools.cache

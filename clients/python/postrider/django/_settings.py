@@ -4,13 +4,15 @@ import functools
 import os
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, fields
 from typing import Any, Literal
 from urllib.parse import quote, urlencode
 
+from django.apps.registry import Apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
-from django.db import connections, router
+from django.db import connections, models, router
 
 # Django's own options for PostgreSQL. All others are libpq's.
 NOT_FOR_LIBPQ = {"assume_role", "client_encoding", "context", "cursor_factory", "isolation_level", "pool",
@@ -62,7 +64,26 @@ def options() -> Options:
 def routed_database(_routers: tuple[str, ...]) -> str:
     """The database to which the routers send the app. It is asked once, as an answer can depend on the tenant."""
     aliases = sorted(settings.DATABASES, key=lambda alias: alias != "default")
-    return next((alias for alias in aliases if router.allow_migrate(alias, "postrider")), "default")
+    allowed = (alias for alias in aliases if router.allow_migrate(alias, "postrider"))
+    if not is_empty(first := next(allowed, "default")):
+        return first
+    # As in Django's own example, `default` is empty. Jobs then belong where the routers send other writes.
+    usable = [alias for alias in allowed if not is_empty(alias)]
+    with suppress(Exception):  # Some routers raise while no tenant is selected.
+        if (written := router.db_for_write(routed_model())) in usable:
+            return str(written)
+    return usable[0] if usable else first
+
+
+def is_empty(alias: str) -> bool:
+    return bool(connections.settings[alias]["ENGINE"] == "django.db.backends.dummy")
+
+
+@functools.cache
+def routed_model() -> type[models.Model]:
+    """Routers decide by a model, and the app has none. This one stays out of the project's registry."""
+    meta = type("Meta", (), {"app_label": "postrider", "apps": Apps(), "managed": False})
+    return type("Job", (models.Model,), {"__module__": __name__, "Meta": meta})
 
 
 def store_in(alias: str) -> str | None:

@@ -4,7 +4,7 @@ from django.db import connections
 from django.db.models.signals import post_migrate
 
 from .. import _django
-from . import _checks, _subscribing, _tenants
+from . import _checks, _operations, _subscribing, _tenants
 from ._settings import options
 
 
@@ -14,6 +14,7 @@ class PostriderConfig(AppConfig):
     verbose_name = "Postrider"
 
     def ready(self) -> None:
+        post_migrate.connect(_operations.after_migrate, sender=self)  # Subscribers need the tables.
         post_migrate.connect(_subscribing.after_migrate, sender=self)
         post_migrate.connect(_checks.after_flush, sender=self)
         checks.register(_checks.check_sqlite)
