@@ -2,7 +2,10 @@ package starter;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
 import jakarta.persistence.PostUpdate;
+import jakarta.persistence.PrePersist;
+import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Version;
 
 @Entity
@@ -13,6 +16,14 @@ class Account {
   Long version;
   long balance;
   transient Runnable afterUpdate = () -> {};
+  transient Runnable inOtherCallbacks = () -> {};
+
+  @PrePersist
+  @PostPersist
+  @PreUpdate
+  void changing() {
+    inOtherCallbacks.run();
+  }
 
   @PostUpdate
   void updated() {

@@ -341,6 +341,47 @@ class TransactionsTest {
   }
 
   @Test
+  void theCallbacksOfAnEntityCanEmit() {
+    in(JPA, REQUIRED, () -> {
+      Account opened = new Account();
+      opened.id = 2;
+      opened.inOtherCallbacks = () -> emit("opened");
+      entities.persist(opened);
+    });
+    in(JPA, REQUIRED, () -> {
+      Account account = entities.find(Account.class, 2L);
+      account.balance++;
+      account.inOtherCallbacks = () -> emit("changing");
+      account.afterUpdate = () -> emit("changed");
+      emit("paid"); // It flushes.
+    });
+    assertThat(database.sql.update("DELETE FROM account WHERE id = 2 AND balance = 1 AND version = 1")).isOne();
+    assertThat(types()).containsExactly("opened", "opened", "changing", "changed", "paid");
+  }
+
+  @Test
+  void theTimeoutOfTheTransactionEndsAWriteThatWaits() throws Exception {
+    NewEvent event = NewEvent.of("paid", null).aggregate("account", 1);
+    TransactionTemplate limited = new TransactionTemplate(beans.getBean(JPA, PlatformTransactionManager.class));
+    limited.setTimeout(2);
+    List<Throwable> failures = new ArrayList<>();
+    try (Connection rival = database.sql.getDataSource().getConnection()) {
+      rival.setAutoCommit(false);
+      new Postrider().emit(rival, event);
+      // A pool may close the connection after a timeout, and the failed rollback then hides the write's error.
+      catchThrowable(() -> limited.executeWithoutResult(status -> {
+        status.setRollbackOnly();
+        failures.add(catchThrowable(() -> outbox.emit(event)));
+      }));
+    }
+    assertThat(failures.getFirst()).hasStackTraceContaining(switch (Database.SERVER.getScheme()) {
+      case "postgresql" -> "canceling statement";
+      case "mariadb" -> "max_statement_time";
+      default -> "cancelled due to timeout";
+    });
+  }
+
+  @Test
   void aStaleEntityFailsTheWriteAsItWouldFailTheCommit() {
     Throwable failure = catchThrowable(() -> in(JPA, REQUIRED, () -> {
       pay();

@@ -46,8 +46,8 @@ final class Sql {
   /** One of postgres, mysql and mariadb. */
   final String database;
   final boolean isPostgres;
-  /** Precedes the statements that write or lock. */
-  private final String comment;
+  /** The first version that runs the comment before a statement that writes or locks, or 0 if it needs none. */
+  private final int commentVersion;
   private int savepoints;
 
   Sql(Connection connection, String schema, String prefix) throws SQLException {
@@ -62,20 +62,28 @@ final class Sql {
           + " with @Import(RecordingOutbox.class).");
     }
     isPostgres = database.equals("postgres");
-    comment = database.equals("mariadb") ? snapshotIsolationOff(server.getDatabaseProductVersion()) : "";
+    commentVersion = database.equals("mariadb") ? commentVersionOf(server.getDatabaseProductVersion()) : 0;
     if (!isPostgres && !schema.isEmpty()) {
       throw new PostriderException(CONFIGURATION, "Only PostgreSQL has a schema for Postrider. Use a prefix instead.");
     }
   }
 
-  /**
-   * Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot. The
-   * number is the first version with the setting in the server's series. See docs/internals/writing.md.
-   */
-  private static String snapshotIsolationOff(String announced) {
+  /** Returns the first version of the server's series that has snapshot isolation. See docs/internals/writing.md. */
+  private static int commentVersionOf(String announced) {
     String version = announced.replace("5.5.5-", "");
-    int since = version.startsWith("10.11.") ? 101108 : version.startsWith("11.4.") ? 110402 : 110501;
-    return "/*M!" + since + " SET STATEMENT innodb_snapshot_isolation=0 FOR */ ";
+    return version.startsWith("10.11.") ? 101108 : version.startsWith("11.4.") ? 110402 : 110501;
+  }
+
+  /**
+   * Keeps MariaDB from rolling back the transaction if our statement locks a row that is newer than its snapshot.
+   * MariaDB's driver sends a timeout in a SET STATEMENT of its own, which this one replaces, so it repeats the timeout.
+   */
+  private String snapshotIsolationOff() throws SQLException {
+    try (Statement sample = connection.createStatement()) { // Spring and pools give every new statement its timeout.
+      int seconds = sample.getQueryTimeout();
+      return "/*M!" + commentVersion + " SET STATEMENT innodb_snapshot_isolation=0"
+          + (seconds > 0 ? ", max_statement_time=" + seconds : "") + " FOR */ ";
+    }
   }
 
   /** Returns null for a database that is not supported. */
@@ -229,12 +237,12 @@ final class Sql {
     return event.headers().isEmpty() ? null : Json.write(event.headers());
   }
 
-  private String expand(String text, Object[] values) {
+  private String expand(String text, Object[] values) throws SQLException {
     Iterator<Object> value = Arrays.asList(values).iterator();
     String statement = Arrays.stream(values).noneMatch(this::needsHex) ? text
         : PLACEHOLDER.matcher(text).replaceAll(found -> needsHex(value.next()) ? "unhex(?)" : "?");
-    if (!comment.isEmpty() && LOCKING.matcher(statement).lookingAt()) {
-      statement = comment + statement;
+    if (commentVersion != 0 && LOCKING.matcher(statement).lookingAt()) {
+      statement = snapshotIsolationOff() + statement;
     }
     return statement.replace(" @", schema.isEmpty() ? " " + prefix : " \"" + schema + "\"." + prefix);
   }

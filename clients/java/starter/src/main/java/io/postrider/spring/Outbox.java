@@ -21,8 +21,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Writes events and jobs in Spring's current transaction, and refuses to write without one. It flushes JPA first. A
- * database error is thrown as a {@code DataAccessException}.
+ * Writes events and jobs in Spring's current transaction, and refuses to write without one. It flushes JPA first,
+ * except in an entity's callback. A database error is thrown as a {@code DataAccessException}.
  */
 public class Outbox {
   private static final boolean HAS_JPA = ClassUtils.isPresent("jakarta.persistence.EntityManager", null)
@@ -84,13 +84,20 @@ public class Outbox {
 
   /** A class of its own, which is loaded only if the application has JPA. */
   private static final class Jpa {
+    /** Hibernate is not reentrant, and JPA has no way to ask whether it is flushing or calling a listener. */
+    private static boolean isCalledByHibernate() {
+      return StackWalker.getInstance()
+          .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.event.")));
+    }
+
     /**
      * Hibernate would send its UPDATE at the commit, after the event has locked the aggregate. That deadlocks with a
      * transaction which has locked the row first.
      */
     static void flush() {
       Map.copyOf(TransactionSynchronizationManager.getResourceMap()).forEach((factory, resource) -> {
-        if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isJoinedToTransaction()) {
+        if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isJoinedToTransaction()
+            && !isCalledByHibernate()) {
           try {
             holder.getEntityManager().flush();
           } catch (RuntimeException error) {
