@@ -7,7 +7,10 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"reflect"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -17,12 +20,49 @@ const hiddenTables = "The search path has two sets of Postrider tables"
 // unknownOption begins the error of Postrider's functions for a job's option that their schema does not have.
 const unknownOption = "There is no option "
 
-// The drivers are no dependencies, so their errors are recognised by their text.
+// These are for errors without a code: those of SQLite, of a driver itself, and those that were flattened to a string.
 var (
-	deniedPattern  = regexp.MustCompile(`\bError 114[23]\b`)
-	missingPattern = regexp.MustCompile(
-		`\b(SQLSTATE (42P01|42703|42883|3F000)|Error (1146|1054)|no such (table|column)|has no column)\b`)
+	flattenedCode   = regexp.MustCompile(`\b(?:SQLSTATE[ =]|Error )(\w{4,5})\b`)
+	missingPattern  = regexp.MustCompile(`\b(no such (table|column)|has no column)\b`)
+	conflictPattern = regexp.MustCompile(`\bdatabase is locked\b`)
+	outagePattern   = regexp.MustCompile(`\bconn closed\b|\binvalid connection$`)
 )
+
+// codeOf returns the SQLSTATE or MySQL's number of the first error in the tree that has one, or "". The
+// drivers are no dependencies, so it knows their errors by their methods and fields.
+func codeOf(err error) string {
+	if value := reflect.Indirect(reflect.ValueOf(err)); value.Kind() == reflect.Struct {
+		if number := value.FieldByName("Number"); number.CanUint() { // go-sql-driver/mysql
+			return strconv.FormatUint(number.Uint(), 10)
+		}
+	}
+	switch err := err.(type) {
+	case interface{ SQLState() string }: // pgx and lib/pq
+		return err.SQLState()
+	case interface{ Field(byte) string }: // Bun and go-pg
+		return err.Field('C')
+	case interface{ Unwrap() error }:
+		return codeOf(err.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, each := range err.Unwrap() {
+			if code := codeOf(each); code != "" {
+				return code
+			}
+		}
+	}
+	return ""
+}
+
+func hasCode(err error, codes []string) bool { return slices.Contains(codes, codeOf(err)) }
+
+// errorMatches is like hasCode, but reads the text of an error without a code. The pattern can be nil.
+func errorMatches(err error, codes []string, pattern *regexp.Regexp) bool {
+	if err == nil || codeOf(err) != "" {
+		return hasCode(err, codes)
+	}
+	found := flattenedCode.FindStringSubmatch(err.Error())
+	return found != nil && slices.Contains(codes, found[1]) || pattern != nil && pattern.MatchString(err.Error())
+}
 
 // causedError is one of this package's errors that also wraps the driver's.
 type causedError struct {
@@ -35,7 +75,7 @@ func (e *causedError) Is(target error) bool { return target == e.kind }
 func (e *causedError) Unwrap() error        { return e.cause }
 
 func isDenied(err error) bool {
-	return err != nil && deniedPattern.MatchString(err.Error())
+	return errorMatches(err, deniedOnMysqlCodes, nil)
 }
 
 // explained returns ErrSchemaOutdated if the statement has failed for lack of a table, a function or an
@@ -49,31 +89,18 @@ func explained(err error) error {
 		return fmt.Errorf("postrider: this write could go where no worker looks, so set Client.Schema to the "+
 			"worker's schema, such as public: %w", err)
 	}
-	if errorMatches(missingPattern, err) || strings.Contains(text, unknownOption) {
+	if errorMatches(err, missingObjectCodes, missingPattern) || strings.Contains(text, unknownOption) {
 		return &causedError{ErrSchemaOutdated, err, "run `postrider migrate`, or check Schema and Prefix; " +
 			"if each tenant has its own search path, migrate only once, and set Schema"}
 	}
 	return err
 }
 
-var (
-	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213|3101)|database is locked)\b`)
-	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1047|1053|1290|1927|2006|2013)|` +
-		`conn closed)\b|\binvalid connection$`)
-)
-
-func errorMatches(pattern *regexp.Regexp, err error) bool {
-	var coded interface{ SQLState() string }
-	if errors.As(err, &coded) {
-		return pattern.MatchString("SQLSTATE " + coded.SQLState())
-	}
-	return err != nil && pattern.MatchString(err.Error())
-}
-
-func isConflict(err error) bool { return errorMatches(conflictPattern, err) }
+func isConflict(err error) bool { return errorMatches(err, conflictCodes, conflictPattern) }
 
 func isOutage(err error) bool {
-	return errors.Is(err, driver.ErrBadConn) || errors.Is(err, sql.ErrConnDone) || errorMatches(outagePattern, err)
+	return errors.Is(err, driver.ErrBadConn) || errors.Is(err, sql.ErrConnDone) ||
+		errorMatches(err, outageCodes, outagePattern)
 }
 
 // isNetworkError does not say which connection has failed.

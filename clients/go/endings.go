@@ -3,16 +3,16 @@ package postrider
 import (
 	"context"
 	"errors"
-	"regexp"
 )
 
 // This file judges a handler whose transaction has ended while it ran. docs/internals/clients.md
 // explains the rules.
 
-var (
-	lostGuardPattern     = regexp.MustCompile(`\b(SQLSTATE (34000|3B001|25P01)|Error 1305|no such savepoint)\b`)
-	inTransactionPattern = regexp.MustCompile(`\bError 1568\b`)
-)
+// hasEndedOrFailed takes the error of CLOSE. It is true if the handler has ended the transaction, or has
+// ignored an error.
+func hasEndedOrFailed(err error) bool {
+	return hasCode(err, lostGuardCodes) || hasCode(err, failedTransactionCodes)
+}
 
 // errorOf runs a statement whether or not an earlier one has failed.
 func (s *statements) errorOf(statement string) error {
@@ -28,13 +28,21 @@ func (s *statements) mayHaveWrittenLater(guard string, hasReturned bool) bool {
 	if !hasReturned && !errors.Is(s.err, ErrNoTransaction) { // To roll back and fail is common.
 		return false
 	}
-	// On PostgreSQL the guard stays, in case the code around the handler commits after all.
-	probe := s.pick("MOVE 0 IN ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + guard
-	if !(hasReturned && errorMatches(lostGuardPattern, s.err)) && !errorMatches(lostGuardPattern, s.errorOf(probe)) {
+	if !(hasReturned && hasCode(s.err, lostGuardCodes)) && !s.lacksGuard(guard) {
 		return false
 	}
 	// A deadlock is common on MySQL, and what follows it is in a new transaction.
-	return s.dialect != MySQL || !errorMatches(inTransactionPattern, s.errorOf("SET TRANSACTION READ WRITE"))
+	return s.dialect != MySQL || !hasCode(s.errorOf("SET TRANSACTION READ WRITE"), insideTransactionCodes)
+}
+
+// lacksGuard needs no code from the driver: the guard is gone if it cannot be used while other statements work.
+func (s *statements) lacksGuard(guard string) bool {
+	// On PostgreSQL the guard stays, in case the code around the handler commits after all.
+	err := s.errorOf(s.pick("MOVE 0 IN ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + guard)
+	if err != nil && s.dialect == SQLite { // It also refuses RELEASE while the rows of a write are open.
+		err = s.errorOf("ROLLBACK TO SAVEPOINT " + guard)
+	}
+	return err != nil && (hasCode(err, lostGuardCodes) || s.errorOf("SELECT 1") == nil)
 }
 
 // storeUnfinished commits a receipt that makes every later attempt fail as partly_committed. It

@@ -3,14 +3,10 @@ package postrider
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"postrider/internal/merging"
 )
-
-// endedPattern is what CLOSE answers if the handler has ended the transaction, or has ignored an error.
-var endedPattern = regexp.MustCompile(`\bSQLSTATE (34000|25P02)\b`)
 
 // unfinishedHash marks a receipt while its handler runs. MySQL and SQLite cannot refuse a handler's
 // commit, and a receipt must never stand for work that was not done.
@@ -102,8 +98,8 @@ func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
 	// If the handler has committed a receipt without the mark, a retry would skip the rest of its work.
 	if mayLookFinished && c.hasReceipt(ctx, own) {
 		return partlyCommitted("delete its row in inbox_receipts")
-	} else if hasSucceeded && request.Commits && errorMatches(endedPattern, err) {
-		if len(members) == 1 && errorMatches(lostGuardPattern, err) {
+	} else if hasSucceeded && request.Commits && hasEndedOrFailed(err) {
+		if len(members) == 1 && hasCode(err, lostGuardCodes) {
 			culprit = &members[0]
 		}
 		err = transactionEnded(err)

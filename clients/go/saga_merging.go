@@ -59,7 +59,7 @@ func (j *journal) endMerged(write func(*journal), isLast bool) error {
 	var ofServer interface{ SQLState() string }
 	if err == nil || succeeded >= len(batch) {
 		return err
-	} else if succeeded == 0 && (errorMatches(endedPattern, err) || !errors.As(err, &ofServer)) {
+	} else if succeeded == 0 && (hasEndedOrFailed(err) || !errors.As(err, &ofServer)) {
 		return transactionEnded(err)
 	}
 	j.fail(explained(err)) // pgx prepares the write before it runs CLOSE.

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-var deniedOnPostgresPattern = regexp.MustCompile(`\b42501\b|permission denied for`)
+var deniedOnPostgresPattern = regexp.MustCompile(`permission denied for`)
 
 // Store is one of the stores of a configuration that has many, such as a tenant's schema or database.
 type Store struct {
@@ -141,7 +141,8 @@ func (c *Client[Tx]) compareName(ctx context.Context) error {
 			" (SELECT substr(name, 1, 36) FROM @postrider_schema WHERE number = 0)")
 		return sql.err
 	})
-	if err != nil && !isDenied(err) && !errorMatches(deniedOnPostgresPattern, err) { // A role need not see the name.
+	// A role need not see the name.
+	if err != nil && !isDenied(err) && !errorMatches(err, deniedOnPostgresCodes, deniedOnPostgresPattern) {
 		return databaseFailed(err)
 	} else if len(rows) > 0 && rows[0][0] != c.store {
 		return wrongStore("the connection for the store %s leads to the store %s, so correct the function that "+

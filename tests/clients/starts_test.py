@@ -115,6 +115,17 @@ class OnServer(Fixture):
         peer.send(lost[0] | {"id": 7, "event": lost[0]["event"] | {"payload": '{"name": "again"}'}})
         self.assertEqual((peer.outcome(7), self.effects()), (DONE, ["again"]))
 
+    if DIALECT == "mysql":
+        def test_a_server_that_refuses_writes_uses_no_attempt(self):
+            peer = Peer(self)
+            self.addCleanup(db.sql, "DROP TRIGGER IF EXISTS demoted")
+            for number, outcome in (1836, DATABASE_FAILED), (1792, DATABASE_FAILED), (1644, EXCEPTION):
+                db.sql("CREATE TRIGGER demoted BEFORE INSERT ON @inbox_receipts FOR EACH ROW"
+                       f" SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = {number}")
+                peer.send(run(number, "typed", name="a"))
+                self.assertEqual(peer.outcome(number), outcome, peer.output())
+                db.sql("DROP TRIGGER demoted")
+
     def test_a_transaction_that_cannot_begin_uses_no_attempt(self):
         if self.driver == "gorm":
             return  # The application cannot start without its database.

@@ -2,13 +2,9 @@
 
 import re
 
+from ._error_codes import CONFLICT, DENIED_ON_MYSQL, MISSING_OBJECT, OUTAGE
 from ._errors import Error, SchemaOutdated
 
-MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
-MYSQL_ACCESS_DENIED = {"1142", "1143"}
-CONFLICTS = {"40001", "40P01", "1020", "1205", "1213", "3101"}
-OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1047", "1053", "1290", "1927",
-           "2006", "2013"}
 TWO_SETS = "The search path has two sets of Postrider tables"
 UNKNOWN_OPTION = "There is no option "
 """Begins the error of Postrider's functions for a job's option that their schema does not have."""
@@ -27,15 +23,15 @@ def codes_of(error: BaseException | None) -> set[str]:
 
 
 def is_denied(error: Exception) -> bool:
-    return bool(codes_of(error) & MYSQL_ACCESS_DENIED)
+    return bool(codes_of(error) & DENIED_ON_MYSQL)
 
 
 def is_conflict(error: BaseException) -> bool:
-    return bool(codes_of(error) & CONFLICTS) or _driver_says(error, "database is locked")
+    return bool(codes_of(error) & CONFLICT) or _driver_says(error, "database is locked")
 
 
 def is_outage(error: BaseException) -> bool:
-    return bool(codes_of(error) & OUTAGES) or _driver_says(error, r"connection (is|was) (closed|lost)|server closed")
+    return bool(codes_of(error) & OUTAGE) or _driver_says(error, r"connection (is|was) (closed|lost)|server closed")
 
 
 def is_lost_connection(error: BaseException) -> bool:
@@ -62,7 +58,7 @@ def explained(error: Exception) -> Exception:
         return hidden
     is_missing = codes_of(error) & MISSING_OBJECT or re.match(
         r"(\(sqlite3\.\w+\) )?(no such (table|column)|table \S+ has no column)", str(error))
-    if not is_missing and not ("22023" in codes_of(error) and UNKNOWN_OPTION in str(error)):
+    if not is_missing and UNKNOWN_OPTION not in str(error):
         return error
     outdated = SchemaOutdated("The database lacks the schema that this Postrider client needs."
                               " Run `postrider migrate`, or check the client's schema and prefix.")

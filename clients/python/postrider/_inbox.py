@@ -10,12 +10,13 @@ from ._database_errors import codes_of, is_denied, is_unavailable
 from ._deferral import SET, Calls
 from ._drivers import Operation, Psycopg
 from ._endings import Failure, error_of
+from ._error_codes import FAILED_TRANSACTION, LOST_GUARD
 from ._errors import DatabaseFailed, Error, Fail
 from ._merging import Script, can_begin_in_script, merged_begin
 from ._statements import COMMIT_GUARD, UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed, transaction_ended
 
 PSYCOPG_IN_ERROR = 3
-ENDED_OR_FAILED = {"34000", "25P02"}
+ENDED_OR_FAILED = LOST_GUARD | FAILED_TRANSACTION
 """What CLOSE answers if the handler has ended the transaction, or has swallowed an error."""
 
 

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeVar
 
 from ._async_drivers import ASYNC, aunsuppressed
-from ._database_errors import codes_of, is_denied
+from ._database_errors import codes_of
 from ._drivers import SYNC, adapt, unsuppressed
+from ._error_codes import DENIED_ON_MYSQL, DENIED_ON_POSTGRES
 from ._errors import DatabaseFailed, Error, WrongStore
 from ._event import current_event
 from ._statements import Statements, Steps, text_of
@@ -150,7 +151,7 @@ class StoreConnection:
         except WrongStore:
             raise
         except Exception as error:
-            if not is_denied(error) and "42501" not in codes_of(error):  # A role need not see the name.
+            if not codes_of(error) & (DENIED_ON_POSTGRES | DENIED_ON_MYSQL):  # A role need not see the name.
                 raise DatabaseFailed from error
         self.is_checked = True
 

@@ -1,9 +1,10 @@
 /** Recognises the few database errors that the client handles, whichever driver or ORM has thrown them. */
 
+import * as codes from "./error_codes.js";
 import { NoTransaction, PostriderError, SchemaOutdated } from "./errors.js";
 
-const MISSING_OBJECT =
-  /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
+/** SQLite has no code for these. */
+const MISSING_OBJECT = /^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
 /** Postrider's functions say this of a job's option that their schema does not have. */
 const UNKNOWN_OPTION = /There is no option \w/;
 
@@ -18,37 +19,39 @@ function describe(error: unknown, depth = 0): string {
   return [code, errno, message, ...wrapped].filter(Boolean).join("\n");
 }
 
-export const isDenied = (error: unknown) => /^114[23]$/m.test(describe(error));
+/** Prisma has the database's code only in its message. */
+function hasCode(error: unknown, wanted: string[]): boolean {
+  return [...describe(error).matchAll(/^(\w+)$|Code: `(\w+)`/gm)]
+    .some(([, own, ofPrisma]) => wanted.includes(own ?? ofPrisma ?? ""));
+}
 
-export const isDeniedOnPostgres = (error: unknown) => /^42501$/m.test(describe(error));
+export const isDenied = (error: unknown) => hasCode(error, codes.DENIED_ON_MYSQL);
 
-export const isOutsideTransaction = (error: unknown) =>
-  /^(25P01|1305)$|ER_SP_DOES_NOT_EXIST|used in transaction|postrider_probe does not exist/m.test(describe(error));
+export const isDeniedOnPostgres = (error: unknown) => hasCode(error, codes.DENIED_ON_POSTGRES);
+
+export const isOutsideTransaction = (error: unknown) => hasCode(error, codes.OUTSIDE_TRANSACTION) ||
+  /ER_SP_DOES_NOT_EXIST|used in transaction|postrider_probe does not exist/.test(describe(error));
 
 /** What SQLite answers to BEGIN in a transaction, and MySQL to SET TRANSACTION. */
-export const isInsideTransaction = (error: unknown) =>
-  /^1568$|within a transaction|while a transaction is in progress/m.test(describe(error));
+export const isInsideTransaction = (error: unknown) => hasCode(error, codes.INSIDE_TRANSACTION) ||
+  /within a transaction|while a transaction is in progress/.test(describe(error));
 
 /** The cursor or the savepoint that guards a handler's transaction has ended with it. */
-export const lacksGuard = (error: unknown) =>
-  /(^|Code: `)(34000|3B001|25P01|1305)($|`)|postrider_\w+"? does not exist|no such savepoint/m.test(describe(error));
+export const lacksGuard = (error: unknown) => hasCode(error, codes.LOST_GUARD);
 
 /** MySQL has no savepoints for a driver that prepares every statement. */
 export const isUnpreparable = (error: unknown) =>
-  /^1295$|not supported in the prepared statement protocol/m.test(describe(error));
+  hasCode(error, codes.UNPREPARABLE) || describe(error).includes("not supported in the prepared statement protocol");
 
-/** A deadlock, a lock that was not granted in time, or a failure to serialize. Prisma has the code in its message. */
+/** A deadlock, a lock that was not granted in time, or a failure to serialize. */
 export const isConflict = (error: unknown) =>
-  /(^|Code: `)(40001|40P01|1020|1205|1213|3101|P2034|SQLITE_BUSY\w*)($|`)/m.test(describe(error));
+  hasCode(error, codes.CONFLICT) || /(^|Code: `)SQLITE_BUSY\w*($|`)/m.test(describe(error));
 
-const OUTAGE_CODES =
-  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1047|1053|1290|1927|2006|2013|4031|450(09|13)|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
 /** knex puts the statement and a dash before the driver's message. */
 const LOST_CONNECTION =
   /(^| - )(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|in closed state/m;
 
-export const isOutage = (error: unknown) =>
-  [OUTAGE_CODES, LOST_CONNECTION].some((each) => each.test(describe(error)));
+export const isOutage = (error: unknown) => hasCode(error, codes.OUTAGE) || LOST_CONNECTION.test(describe(error));
 
 /** Drivers pass these on from Node.js, and so do the clients of other systems. */
 export const isSocketError = (error: unknown) => /^(ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT)$/m.test(describe(error));
@@ -58,7 +61,8 @@ export const isLostConnection = (error: unknown) => isOutage(error) || isSocketE
   /query runner (was )?already released/i.test(describe(error)); // TypeORM releases a connection that breaks.
 
 /** PostgreSQL's answer to any statement after one that has failed. */
-export const isInFailedTransaction = (error: unknown) => /^25P02$|current transaction is aborted/m.test(describe(error));
+export const isInFailedTransaction = (error: unknown) =>
+  hasCode(error, codes.FAILED_TRANSACTION) || describe(error).includes("current transaction is aborted");
 
 /** For an error from connecting or from BEGIN. It is false for a mistake in the code that opens the transaction. */
 export function isUnavailable(error: unknown): boolean {
@@ -80,7 +84,8 @@ export function explained(error: unknown): unknown {
     return new PostriderError(`${HIDDEN_TABLES}, so this write could go where no worker looks. Name the worker's` +
       ' schema, as in new Client({ schema: "public" }).', { cause: error });
   }
-  if (![MISSING_OBJECT, UNKNOWN_OPTION].some((each) => each.test(describe(error)))) return error;
+  const saysSo = [MISSING_OBJECT, UNKNOWN_OPTION].some((each) => each.test(describe(error)));
+  if (!saysSo && !hasCode(error, codes.MISSING_OBJECT)) return error;
   const advice = "Run `postrider migrate`, or check the client's schema and prefix." +
     " If each tenant has its own search path, migrate only once, and give the client that schema.";
   return new SchemaOutdated(`The database lacks the schema that this Postrider client needs. ${advice}`,

@@ -28,7 +28,11 @@ export class Failure {
   /** On PostgreSQL the guard stays, in case the code around the handler commits after all. */
   *hasEnded({ dialect }: Statements): Steps<boolean> {
     if (this.wentOn && lacksGuard(this.error)) return true;
-    return lacksGuard(yield* errorOf(`${dialect === "postgres" ? "MOVE 0 IN" : "RELEASE SAVEPOINT"} ${this.guard}`));
+    let error = yield* errorOf(`${dialect === "postgres" ? "MOVE 0 IN" : "RELEASE SAVEPOINT"} ${this.guard}`);
+    // SQLite also refuses RELEASE while the rows of a write are open.
+    if (error && dialect === "sqlite") error = yield* errorOf(`ROLLBACK TO SAVEPOINT ${this.guard}`);
+    // Whatever the driver says, the guard is gone if it cannot be used while other statements work.
+    return Boolean(error) && (lacksGuard(error) || !(yield* errorOf("SELECT 1")));
   }
 
   /** Tells whether statements after the end may have been committed. To roll back and throw is common. */

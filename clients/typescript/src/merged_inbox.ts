@@ -1,6 +1,6 @@
 /** With a pool of pg, the inbox needs one round trip before its handler and one after it. */
 
-import { explained, isInFailedTransaction, isUnavailable } from "./database_errors.js";
+import { explained, isInFailedTransaction, isUnavailable, lacksGuard } from "./database_errors.js";
 import { DatabaseFailed } from "./postponed.js";
 import { COMMIT_GUARD, type Receipt, type Statements, transactionEnded } from "./statements.js";
 
@@ -8,8 +8,6 @@ import { COMMIT_GUARD, type Receipt, type Statements, transactionEnded } from ".
 export interface MergingClient {
   query(sql: string): Promise<unknown>;
 }
-
-const NO_SUCH_CURSOR = "34000";
 
 /** Sends BEGIN, the guard and the receipts, and returns how many of those are new. */
 export async function beginMerged(client: MergingClient, sql: Statements, receipts: Receipt[]): Promise<number> {
@@ -28,7 +26,7 @@ export async function commitMerged(client: MergingClient): Promise<void> {
   try {
     await client.query("CLOSE postrider_inbox; COMMIT");
   } catch (cause) {
-    const hasEnded = isInFailedTransaction(cause) || (cause as { code?: string }).code === NO_SUCH_CURSOR;
+    const hasEnded = isInFailedTransaction(cause) || lacksGuard(cause);
     throw hasEnded ? transactionEnded({ cause }) : cause;
   }
 }

@@ -16,7 +16,7 @@ final class Inbox
     /** Marks a receipt whose handler went on after the end of its transaction, and may have committed since. */
     private const ENDED = 'ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff';
     private const INSERT = 'INSERT INTO @inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ';
-    private const MYSQL_DENIED = [1142, 1143];
+    private const SQLITE_ERROR = 1;
 
     /** @var array<string, string> The trace context of the message whose handler runs. */
     public static array $trace = [];
@@ -77,7 +77,7 @@ final class Inbox
             }
             return !$this->sql->isPostgres;
         } catch (\PDOException $error) {
-            return in_array($error->errorInfo[1] ?? null, self::MYSQL_DENIED, true) ? false : throw $error;
+            return Sql::hasCode($error, ErrorCodes::DENIED_ON_MYSQL) ? false : throw $error;
         }
     }
 
@@ -92,7 +92,7 @@ final class Inbox
             $work();
         } catch (NoTransaction $refusal) {
             $probe = $this->sql->isPostgres ? "MOVE 0 IN $name" : "RELEASE SAVEPOINT $name";
-            if (str_contains($this->errorOf($probe), $name)) {
+            if ($this->lacksGuard($this->errorOf($probe))) {
                 $onEnded();
             }
             throw $refusal;
@@ -102,12 +102,19 @@ final class Inbox
             $this->sql->pdo->exec($this->sql->isPostgres ? "CLOSE $name" : "RELEASE SAVEPOINT $name");
         } catch (\PDOException $error) {
             $advice = 'The transaction has ended inside the handler. Let database errors propagate, and do not commit.';
-            if (!str_contains($error->getMessage(), $name)) {
+            if (!$this->lacksGuard($error)) {
                 throw $error;
             }
             $onEnded();
             throw new NoTransaction($advice, 0, $error);
         }
+    }
+
+    /** Takes the error of a statement that uses the guard. SQLite has only its general code for a missing savepoint. */
+    private function lacksGuard(?\PDOException $error): bool
+    {
+        return $error !== null && ($this->sql->isPostgres || $this->sql->isMysql
+            ? Sql::hasCode($error, ErrorCodes::LOST_GUARD) : ($error->errorInfo[1] ?? null) === self::SQLITE_ERROR);
     }
 
     /**
@@ -126,14 +133,13 @@ final class Inbox
         }
     }
 
-    /** Returns the message of the statement's error, or an empty string. */
-    private function errorOf(string $statement): string
+    private function errorOf(string $statement): ?\PDOException
     {
         try {
             $this->sql->pdo->exec($statement);
-            return '';
+            return null;
         } catch (\PDOException $error) {
-            return $error->getMessage();
+            return $error;
         }
     }
 }

@@ -10,9 +10,7 @@ use Postrider\Exception\SchemaOutdated;
 /** Runs statements, in which @ before a name stands for the schema and the prefix. */
 final class Sql
 {
-    private const MYSQL_DUPLICATE_KEY = 1062;
     private const LOCKING = '/^(INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$)/s';
-    private const MISSING_OBJECT = ['42P01', '42703', '42883', '3F000', '42S02', '42S22'];
     /** SQLite has no code for a missing object. The last message is that of Postrider's functions. */
     private const MISSING_MESSAGE = '/^no such (table|column)|^table \S+ has no column|There is no option \w/';
 
@@ -67,7 +65,7 @@ final class Sql
             $statement->execute();
             return $statement;
         } catch (\PDOException $error) {
-            $isMissing = in_array($error->getCode(), self::MISSING_OBJECT, true)
+            $isMissing = self::hasCode($error, ErrorCodes::MISSING_OBJECT)
                 || preg_match(self::MISSING_MESSAGE, $error->errorInfo[2] ?? '') === 1;
             throw $isMissing ? new SchemaOutdated($error) : $error;
         }
@@ -108,7 +106,7 @@ final class Sql
         try {
             return $this->run($insert . ($this->isMysql ? '' : ' ON CONFLICT DO NOTHING'), $values)->rowCount() > 0;
         } catch (\PDOException $error) {
-            return ($error->errorInfo[1] ?? null) === self::MYSQL_DUPLICATE_KEY ? false : throw $error;
+            return self::hasCode($error, ErrorCodes::DUPLICATE_KEY) ? false : throw $error;
         }
     }
 
@@ -135,6 +133,12 @@ final class Sql
         }
         $this->pdo->exec("RELEASE $savepoint");
         return $result;
+    }
+
+    /** @param list<string> $codes One of the lists of ErrorCodes. */
+    public static function hasCode(\PDOException $error, array $codes): bool
+    {
+        return array_intersect(array_slice($error->errorInfo ?? [], 0, 2), $codes) !== [];
     }
 
     public function onMysql(string $clause): string

@@ -41,7 +41,7 @@ public final class Locks {
     try {
       return sql.isPostgres ? sql.atomically(write::run) : write.run();
     } catch (SQLException error) {
-      if (sql.isPostgres ? "55P03".equals(error.getSQLState()) : error.getErrorCode() == 1205) {
+      if (Sql.hasCode(error, ErrorCodes.LOCK_TIMEOUT)) {
         throw new PostriderException(PostriderException.Reason.SELF_DEADLOCK, "This write would wait for a transaction"
             + " that its own thread has suspended, as REQUIRES_NEW does, and that has written the same aggregate, id or"
             + " key. Write both in one transaction, let the caller write after this call, or use another aggregate.",

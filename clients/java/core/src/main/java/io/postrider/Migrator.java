@@ -22,7 +22,6 @@ final class Migrator {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NODE = "concat(@@hostname,':',@@port)";
   private static final String USER_ON_NODE = "concat_ws('/', @@hostname, @@port, current_user(), '')";
-  private static final List<Integer> LOCK_CONFLICTS = List.of(1205, 1213, 3101);
   private static final Pattern TABLE =
       Pattern.compile("CREATE TABLE (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>(\\w+)");
   private static final Pattern VIEW =
@@ -161,7 +160,7 @@ final class Migrator {
       sql.execute("INSERT IGNORE INTO " + table + " (id, node) VALUES (1, " + holder + ")");
       return !sql.strings("SELECT id FROM " + table + " WHERE node = " + holder).isEmpty();
     } catch (SQLException error) {
-      if (LOCK_CONFLICTS.contains(error.getErrorCode())) {
+      if (Sql.hasCode(error, ErrorCodes.CONFLICT)) {
         return false;
       }
       throw error;
@@ -193,7 +192,7 @@ final class Migrator {
 
   /** A statement that waits for a table's lock makes writers wait behind it, so it gives up soon and is repeated. */
   private void letWritersThrough(SQLException error) throws SQLException {
-    boolean isLocked = sql.isPostgres ? "55P03".equals(error.getSQLState()) : error.getErrorCode() == 1205;
+    boolean isLocked = Sql.hasCode(error, ErrorCodes.LOCK_TIMEOUT);
     if (!isLocked || mustGiveUp()) {
       throw new SQLException("Postrider's migration has failed, and the next one continues it. " + error.getMessage(),
           error.getSQLState(), error.getErrorCode(), error);

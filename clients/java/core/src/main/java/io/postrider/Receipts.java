@@ -16,8 +16,6 @@ record Receipts(Sql sql) {
   private static final byte[] ENDED = HexFormat.of().parseHex("ff".repeat(32));
   private static final String INSERT =
       "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)";
-  private static final int MYSQL_NO_SUCH_SAVEPOINT = 1305;
-  private static final int MYSQL_IN_TRANSACTION = 1568;
   private static final String KEY = " WHERE consumer = ? AND source = ? AND message_id = ?";
   private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
 
@@ -88,8 +86,7 @@ record Receipts(Sql sql) {
   private void preventRepetition(Receipt receipt, SQLException ofGuard) {
     try {
       // A deadlock is common on MySQL, and what follows it is in a new transaction.
-      if (sql.isPostgres ? "34000".equals(ofGuard.getSQLState())
-          : ofGuard.getErrorCode() == MYSQL_NO_SUCH_SAVEPOINT && !isInMysqlTransaction()) {
+      if (Sql.hasCode(ofGuard, ErrorCodes.LOST_GUARD) && (sql.isPostgres || !isInMysqlTransaction())) {
         sql.execute("ROLLBACK");
         sql.insertIfAbsent(INSERT, receipt.consumer, receipt.source, receipt.messageId, ENDED);
         sql.execute("COMMIT");
@@ -104,7 +101,7 @@ record Receipts(Sql sql) {
       sql.execute("SET TRANSACTION READ WRITE");
       return false;
     } catch (SQLException error) {
-      if (error.getErrorCode() == MYSQL_IN_TRANSACTION) {
+      if (Sql.hasCode(error, ErrorCodes.INSIDE_TRANSACTION)) {
         return true;
       }
       throw error;

@@ -22,7 +22,6 @@ import java.util.regex.Pattern;
 
 /** Runs statements on one connection. An @ after a space stands for the tables' schema and prefix. */
 final class Sql {
-  private static final Set<String> MISSING_OBJECT = Set.of("42P01", "42703", "42883", "3F000", "42S02", "42S22");
   private static final String HIDDEN_TABLES = "The search path has two sets of Postrider tables";
   /** Postrider's functions say this of a job's option that their schema does not have. */
   private static final String UNKNOWN_OPTION = "There is no option ";
@@ -263,13 +262,17 @@ final class Sql {
     return statement;
   }
 
+  /** Takes one of the lists of {@link ErrorCodes}. */
+  static boolean hasCode(SQLException error, Set<String> codes) {
+    return codes.contains(String.valueOf(error.getSQLState())) || codes.contains(String.valueOf(error.getErrorCode()));
+  }
+
   private static SQLException explained(SQLException error) {
     String message = String.valueOf(error.getMessage());
-    String state = String.valueOf(error.getSQLState());
     if (message.contains('"' + HIDDEN_TABLES + '"')) {
       throw new PostriderException(CONFIGURATION, "This write could go where no relay or worker looks. Give Postrider"
           + " their schema, such as public.", error);
-    } else if (MISSING_OBJECT.contains(state) || state.equals("22023") && message.contains(UNKNOWN_OPTION)) {
+    } else if (hasCode(error, ErrorCodes.MISSING_OBJECT) || message.contains(UNKNOWN_OPTION)) {
       throw new PostriderException(SCHEMA_OUTDATED, "The database lacks the schema that this Postrider client needs."
           + " Run `postrider migrate`, and check the schema and the prefix.", error);
     }

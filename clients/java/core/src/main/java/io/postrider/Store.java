@@ -59,7 +59,7 @@ public record Store(String name, String schema, String prefix) {
     try {
       names = sql.isPostgres ? sql.atomically(read) : read.run();
     } catch (SQLException error) {
-      if (!"42501".equals(error.getSQLState()) && error.getErrorCode() != 1142) {
+      if (!Sql.hasCode(error, ErrorCodes.DENIED_ON_POSTGRES) && !Sql.hasCode(error, ErrorCodes.DENIED_ON_MYSQL)) {
         throw error;
       }
     } catch (PostriderException error) {
