@@ -117,6 +117,28 @@ func TestSchedules(t *testing.T) {
 	expect(t, "true done", wasSubscribed, postridertest.Call(t, &worker, Report.New(struct{}{})).Outcome)
 }
 
+func TestAJobThatFailsAfterItsClaimPaysOnce(t *testing.T) {
+	tx := begin(t)
+	_, err := tx.Exec("CREATE TABLE payments (order_id integer)")
+	check(t, err)
+	_, err = client.Enqueue(ctx, tx, Charge.New(7))
+	check(t, err)
+	check(t, tx.Commit())
+	var crashing postrider.Worker
+	Charge.Handle(&crashing, func(ctx context.Context, job *postrider.Job[int]) error {
+		if err := charge(ctx, job); err != nil || job.Number > 1 {
+			return err
+		}
+		return postrider.Retry("crashed", "", time.Second)
+	})
+	runs := postridertest.RunCommittedJobs(t, client, &crashing, postridertest.Options{Advance: time.Hour})
+	var payments int
+	check(t, client.InTransaction(ctx, func(tx *sql.Tx) error {
+		return tx.QueryRow("SELECT count(*) FROM payments").Scan(&payments)
+	}))
+	expect(t, "2 1", len(runs), payments)
+}
+
 func TestRiversFirstProgramRunsInAWorker(t *testing.T) {
 	var store string
 	tx := begin(t)
