@@ -32,7 +32,14 @@ func (s *statements) mayHaveWrittenLater(guard string, hasReturned bool) bool {
 		return false
 	}
 	// A deadlock is common on MySQL, and what follows it is in a new transaction.
-	return s.dialect != MySQL || !hasCode(s.errorOf("SET TRANSACTION READ WRITE"), insideTransactionCodes)
+	return s.dialect != MySQL || !s.isInMysqlTransaction()
+}
+
+// isInMysqlTransaction has no space after SET, because ProxySQL would then answer itself. MariaDB before
+// 11.1 has only the second name.
+func (s *statements) isInMysqlTransaction() bool {
+	return hasCode(s.errorOf("SET@@transaction_read_only = 0"), insideTransactionCodes) ||
+		hasCode(s.errorOf("SET@@tx_read_only = 0"), insideTransactionCodes)
 }
 
 // lacksGuard needs no code from the driver: the guard is gone if it cannot be used while other statements work.

@@ -16,6 +16,7 @@ import subprocess
 import unittest
 
 import contract_test
+import proxysql
 from contract_test import (
     DIALECT,
     DRIVERS,
@@ -268,6 +269,27 @@ class WithoutUpdate(WithActor, unittest.TestCase):
             jobs = [self.enqueue("effect", "a", steps) for steps in (["once retry"], [commit], [commit, "once retry"])]
         self.run_jobs(ACTOR_STORE=db.url.replace("tester", user))
         self.assertEqual([self.state_of(job) for job in jobs], ["completed", "partly_committed", "partly_committed"])
+
+
+@unittest.skipUnless(DIALECT == "mysql" and LANGUAGE not in ("php", "cpp"), "these do not ask for the transaction")
+class BehindProxySql(WithActor, unittest.TestCase):
+    # After that greeting, Connector/J reads a variable that MariaDB 10 lacks.
+    driver = "mariadb" if (LANGUAGE, KIND) == ("java", "mariadb") else DRIVERS[0]
+
+    def test_a_handler_that_goes_on_in_a_new_transaction_as_after_a_deadlock_is_retried(self):
+        with self.actor.transaction():
+            job = self.enqueue("effect", "a", ["once sql ROLLBACK AND NO CHAIN", "write b"])
+        with proxysql.before(db.url) as proxy:
+            self.run_jobs(ACTOR_STORE=proxy.url)
+        self.assertEqual((self.state_of(job), self.effects()), ("completed", ["a", "ab"]))
+
+    def test_snapshot_isolation_is_switched_off_although_the_greeting_hides_mariadb(self):
+        with proxysql.before(db.url) as proxy:
+            actor = Actor(self.driver, ACTOR_STORE=proxy.url)
+            self.addCleanup(actor.close)
+            actor.write("emit", "a")
+        if KIND == "mariadb":
+            self.assertIn(b"innodb_snapshot_isolation=0", b"".join(proxy.in_order))
 
 
 @unittest.skipUnless(LANGUAGE == "typescript" and KIND == "sqlite", "only this driver shares one connection")

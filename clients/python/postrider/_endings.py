@@ -19,6 +19,14 @@ def error_of(statement: str) -> Steps[Exception | None]:
     return None
 
 
+def is_in_mysql_transaction() -> Steps[bool]:
+    """ProxySQL itself answers what begins with SET and a space. MariaDB before 11.1 has only the second name."""
+    for variable in "transaction_read_only", "tx_read_only":
+        if codes_of((yield from error_of(f"SET@@{variable} = 0"))) & INSIDE_TRANSACTION:
+            return True
+    return False
+
+
 @contextmanager
 def judged(wrote_late: Callable[[], bool | None]) -> Iterator[None]:
     """Notes on a handler's error whether it has committed after the end of its transaction, if that is known."""
@@ -53,6 +61,5 @@ class Failure:
         if (seen := vars(self.error).get(WROTE_LATE)) is not None:
             return bool(seen)
         if sql.dialect == "mysql":  # A deadlock is common there, and what follows it is in a new transaction.
-            return self.went_on and INSIDE_TRANSACTION.isdisjoint(
-                codes_of((yield from error_of("SET TRANSACTION READ WRITE"))))
+            return self.went_on and not (yield from is_in_mysql_transaction())
         return self.went_on

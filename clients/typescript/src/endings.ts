@@ -16,6 +16,12 @@ export function* errorOf(statement: string): Steps<unknown> {
   }
 }
 
+/** ProxySQL itself answers what begins with SET and a space. MariaDB before 11.1 has only the second name. */
+function* isInMysqlTransaction(): Steps<boolean> {
+  return isInsideTransaction(yield* errorOf("SET@@transaction_read_only = 0")) ||
+    isInsideTransaction(yield* errorOf("SET@@tx_read_only = 0"));
+}
+
 /** The error of an attempt. It is the client's own if the handler has returned. */
 export class Failure {
   /** True if the handler has not noticed the end of its transaction. */
@@ -38,7 +44,7 @@ export class Failure {
   /** Tells whether statements after the end may have been committed. To roll back and throw is common. */
   *mayHaveWritten({ dialect }: Statements): Steps<boolean> {
     // A deadlock is common on MySQL, and without autocommit what follows it is in a new transaction.
-    return this.wentOn && (dialect !== "mysql" || !isInsideTransaction(yield* errorOf("SET TRANSACTION READ WRITE")));
+    return this.wentOn && (dialect !== "mysql" || !(yield* isInMysqlTransaction()));
   }
 
   /** For PostgreSQL. Returns true if it has prevented a retry. */

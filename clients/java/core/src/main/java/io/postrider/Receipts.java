@@ -7,6 +7,7 @@ import static io.postrider.PostriderException.Reason.TRANSACTION_ENDED;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /** The statements of the inbox. */
 record Receipts(Sql sql) {
@@ -96,15 +97,17 @@ record Receipts(Sql sql) {
     }
   }
 
-  private boolean isInMysqlTransaction() throws SQLException {
-    try {
-      sql.execute("SET TRANSACTION READ WRITE");
-      return false;
-    } catch (SQLException error) {
-      if (Sql.hasCode(error, ErrorCodes.INSIDE_TRANSACTION)) {
-        return true;
+  /** ProxySQL itself answers what begins with SET and a space. MariaDB before 11.1 has only the second name. */
+  private boolean isInMysqlTransaction() {
+    for (String variable : List.of("transaction_read_only", "tx_read_only")) {
+      try {
+        sql.execute("SET@@" + variable + " = 0");
+      } catch (SQLException error) {
+        if (Sql.hasCode(error, ErrorCodes.INSIDE_TRANSACTION)) {
+          return true;
+        }
       }
-      throw error;
     }
+    return false;
   }
 }

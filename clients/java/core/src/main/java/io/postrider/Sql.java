@@ -27,6 +27,8 @@ final class Sql {
   private static final String UNKNOWN_OPTION = "There is no option ";
   private static final Pattern LOCKING =
       Pattern.compile("INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$", Pattern.DOTALL);
+  /** The versions that need no comment. A proxy in front of MariaDB names an older one. */
+  private static final Pattern REAL_MYSQL = Pattern.compile("8\\.0\\.(2[3-9]|[3-9]\\d)|8\\.[1-9]|9\\.");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\?");
   private static final int MAX_CHUNK_ROWS = 500;
   private static final int MAX_CHUNK_BYTES = 1 << 20;
@@ -61,7 +63,7 @@ final class Sql {
           + " with @Import(RecordingOutbox.class).");
     }
     isPostgres = database.equals("postgres");
-    commentVersion = database.equals("mariadb") ? commentVersionOf(server.getDatabaseProductVersion()) : 0;
+    commentVersion = isPostgres ? 0 : commentVersionOf(server.getDatabaseProductVersion());
     if (!isPostgres && !schema.isEmpty()) {
       throw new PostriderException(CONFIGURATION, "Only PostgreSQL has a schema for Postrider. Use a prefix instead.");
     }
@@ -70,6 +72,9 @@ final class Sql {
   /** Returns the first version of the server's series that has snapshot isolation. See docs/internals/writing.md. */
   private static int commentVersionOf(String announced) {
     String version = announced.replace("5.5.5-", "");
+    if (REAL_MYSQL.matcher(version).lookingAt()) {
+      return 0;
+    }
     return version.startsWith("10.11.") ? 101108 : version.startsWith("11.4.") ? 110402 : 110501;
   }
 
