@@ -22,6 +22,7 @@ from harness import BUILD, PATIENCE, SOURCE, Receiver, eventually
 TREE = pathlib.Path(os.environ["POSTRIDER_TEST_RELEASED"])
 RELEASED, TODAY = (TREE, TREE / "build/dev/bin"), (SOURCE, BUILD / "bin")
 RECEIVE = ["receive", "--listen=127.0.0.1:0", "--consumer=crm", "--exec", "sh", "-c", "cat >> messages.jsonl"]
+ROUTES = {"orders", "subscriber.post", "subscriber.notify", "app.message", "app.saga"}
 # A migration gives way when it cannot get its locks, and asks to be run again.
 MIGRATE = 'until "$0" migrate "$@"; do [ $? = 75 ] || exit 1; done'
 # It applies the steps of its client at the start, and writes until the file `done` exists.
@@ -162,7 +163,7 @@ class Upgrade:
     def test_nothing_is_lost_or_doubled_and_no_writer_fails(self: Any) -> None:
         self.prepare()
         old = Daemons(self, RELEASED)
-        eventually(lambda: len(self.query("SELECT DISTINCT route FROM outbox_route_holders")) >= 6, 0.2)
+        eventually(lambda: ROUTES <= set(self.query("SELECT route FROM outbox_route_holders")), 0.2)
         with self.writing():
             self.await_progress(old)
             self.run_program("sh", "-c", MIGRATE, TODAY[1] / "postrider")
