@@ -154,7 +154,8 @@ class Upgrade:
         eventually(lambda: len(set(self.receiver.accepted)) == len(payments)
                    and set(self.lines("effects")) == set(effects)
                    and len(self.posted("post") + self.posted("notify")) >= 2 * len(payments), 0.2)
-        for arrived in self.receiver.accepted, self.posted("post"), self.posted("notify"):
+        # A relay that is shut out cannot record what it has just sent, so a webhook may get that again.
+        for arrived in dict.fromkeys(self.receiver.accepted), self.posted("post"), self.posted("notify"):
             self.assertEqual(by_account(arrived), by_account(payments))
         self.assertCountEqual(self.lines("effects"), effects)
         self.assertEqual([int(json.loads(line)["id"]) for line in self.lines("messages.jsonl")],
