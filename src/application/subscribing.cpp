@@ -107,7 +107,6 @@ Result<std::vector<std::string>> State::subscribe(core::RegisteredUntil until) {
   std::vector<Route> stored;
   const auto store = [&](Tables& tables) {
     const auto work = [&](RouteRegistry& registry, auto& /*open*/) -> Result<void> {
-      POSTRIDER_TRY(runtime::add_last_relay(tables, registry));
       stored = POSTRIDER_TRY(store_handler_routes(*this, registry));
       return {};
     };

@@ -12,10 +12,9 @@ inline constexpr const char* held_place = "@unrouted";
 
 struct Place {
   enum class Kind : std::uint8_t {
-    route,      ///< `ROUTE`
-    side,       ///< `ROUTE@TARGET` has the backlog that the route no longer asks for.
-    suspended,  ///< `ROUTE@suspended@TARGET` has what only a target that is not in force asks for.
-    held,       ///< `held_place`
+    route,  ///< `ROUTE`
+    side,  ///< `ROUTE@TARGET` has what the filter in force excludes, but that target has asked for.
+    held,  ///< `held_place`
   };
 
   Kind kind = Kind::route;
@@ -23,13 +22,16 @@ struct Place {
   std::string target = {};
 
   [[nodiscard]] static Place parse(const std::string& name);
-  [[nodiscard]] std::string name() const;
-  /// Tells whether this is a side place or a suspended one.
-  [[nodiscard]] bool is_beside_route() const;
-  /// The same, if it is kept for this target. A name has only the start of a long target.
-  [[nodiscard]] bool is_kept_for(const std::string& whole_target) const;
+  [[nodiscard]] bool is_beside_route() const { return kind == Kind::side; }
+  /// Tells whether this is a side place of the target, in any variant. A name has only the start of
+  /// a long target.
+  [[nodiscard]] bool is_kept_for(const std::string& other_target) const;
 };
 
 [[nodiscard]] std::string side_place(const std::string& route, const std::string& target);
+
+/// A webhook's target ends with this mark and its *variant*, which covers its secrets and headers.
+inline constexpr const char* variant_mark = ".~";
+[[nodiscard]] std::string without_variant(const std::string& target);
 
 }  // namespace postrider

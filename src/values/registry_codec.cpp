@@ -25,6 +25,7 @@ nlohmann::json registry_json(const std::optional<Route>& route) {
 nlohmann::json registry_json(const KnownFilter& filter) {
   auto entry = route_entry(filter.route);
   entry["last_seq"] = filter.last_seq;
+  entry["is_sorted_out"] = filter.is_sorted_out;
   return entry;
 }
 
@@ -60,6 +61,7 @@ void read_registry_json(const nlohmann::json& json, std::optional<Route>& route)
 void read_registry_json(const nlohmann::json& json, KnownFilter& filter) {
   read_registry_json(json, filter.route);
   filter.last_seq = json.value("last_seq", filter.last_seq);
+  filter.is_sorted_out = json.value("is_sorted_out", false);
 }
 
 void read_registry_json(const nlohmann::json& json, Timestamp& time) {
@@ -92,7 +94,9 @@ void visit_route_state(auto& record, const auto& visit) {
   visit("owner", record.owner);
   visit("is_from_flag", record.is_from_flag);
   visit("never_lapses", record.never_lapses);
+  visit("registered_by", record.registered_by);
   visit("absent_after_seq", record.absent_after_seq);
+  visit("held_after_seq", record.held_after_seq);
   visit("unheld_since", record.unheld_since);
   visit("former_names", record.former_names);
   visit("missed_up_to", record.missed_up_to);
@@ -127,13 +131,13 @@ StoredKind stored_kind_of(const Transfer& each) {
   if (const auto* const late = each.as<transfer::LateHandOver>())
     return {hand_over, late->missed_up_to, late->unrouted, late->filters, late->wanted_up_to};
   if (const auto* const offered = each.as<transfer::Offer>())
-    return {offer, offered->last_seq, Unrouted::hold, offered->former_filters};
+    return {offer, offered->last_seq, Unrouted::hold, offered->former_filters,
+            offered->wanted_up_to};
   if (const auto* const retirement = each.as<transfer::Retire>())
     return {retire, retirement->kept_up_to, retirement->unrouted};
   if (const auto* const jobs = each.as<transfer::MakeJobs>())
     return {.number = make_jobs, .retired_route = jobs->retired_route};
-  if (const auto* const aside = each.as<transfer::SetAside>())
-    return {set_aside, aside->kept_up_to.value_or(highest_seq)};
+  if (each.is<transfer::SetAside>()) return {set_aside};
   if (each.is<transfer::Collect>()) return {collect};
   return {each.is<transfer::MoveJobs>() ? move_jobs : hand_over};
 }
@@ -141,10 +145,9 @@ StoredKind stored_kind_of(const Transfer& each) {
 transfer::Kind transfer_kind_of(const StoredKind& stored) {
   using enum StoredKind::Number;
   const auto& [number, boundary, unrouted, filters, wanted_up_to, retired_route] = stored;
-  if (number == set_aside)
-    return transfer::SetAside{boundary == highest_seq ? std::nullopt : std::optional(boundary)};
+  if (number == set_aside) return transfer::SetAside{};
   if (number == collect) return transfer::Collect{};
-  if (number == offer) return transfer::Offer{boundary, filters};
+  if (number == offer) return transfer::Offer{boundary, filters, wanted_up_to};
   if (number == retire) return transfer::Retire{boundary, unrouted};
   if (number == make_jobs) return transfer::MakeJobs{retired_route};
   if (number == move_jobs) return transfer::MoveJobs{};
@@ -239,7 +242,6 @@ StoredRoutes stored_routes_of(const RouteRegistry& registry) {
     }
   }
   for (auto& [owner, group] : stored) {
-    group.precedes_relay = registry.precedes_relay;
     if (const auto app = registry.apps.find(owner); app != registry.apps.end()) {
       group.program = app->second.program;
       group.app_name = app->second.app_name;
@@ -277,7 +279,6 @@ Result<void> decode_registry(const StoredRoutes& stored, const std::string& stat
   registry.transfers.clear();
   registry.sides_with_deliveries.clear();
   registry.forgotten_filters.clear();
-  registry.precedes_relay = precedes_relay(stored);
   for (const auto& [owner, group] : stored)
     read_route_group(owner, group, registry);
   try {

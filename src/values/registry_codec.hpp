@@ -13,7 +13,7 @@ namespace postrider {
 
 [[nodiscard]] StoredRoutes stored_routes_of(const RouteRegistry& registry);
 [[nodiscard]] std::string encode_route_states(const RouteRegistry& registry);
-/// Replaces the fields from `routes` to `precedes_relay`. An empty text has no states.
+/// Replaces the fields from `routes` to `forgotten_filters`. An empty text has no states.
 [[nodiscard]] Result<void> decode_registry(const StoredRoutes& stored, const std::string& states,
                                            RouteRegistry& registry);
 

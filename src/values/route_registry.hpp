@@ -73,11 +73,14 @@ struct RouteRecord {
   std::set<std::string> registered_types;
   bool is_from_flag = false;
   bool never_lapses = false;
+  /// Who has stored the route, for as long as no process has had it. The first one redefines it.
+  std::string registered_by;
 
   Presence presence = Presence::unknown;
   bool owes_jobs = false;             ///< Readers owe it its events, and make none of its jobs.
   Timestamp unheld_since;             ///< It is zero while the route has a process.
   std::int64_t absent_after_seq = 0;  ///< Later events came after the route's last process.
+  std::int64_t held_after_seq = highest_seq;  ///< Later events were routed in its absence.
   std::optional<Absence> absence;
 
   std::map<std::string, std::string> former_names;  ///< each with its last target
@@ -105,7 +108,6 @@ struct RouteRegistry {
   std::set<std::string> sides_with_deliveries;
   /// The filters that chose the backlogs of forgotten routes. Each is named as its side place.
   std::vector<Route> forgotten_filters;
-  bool precedes_relay = false;  ///< So far, only apps have routed the events of this database.
   std::vector<RouteHolder> holders;
 
   // The rules only read the rest.

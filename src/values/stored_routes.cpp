@@ -54,7 +54,6 @@ void visit_optional_fields(Group& group, const Visit& visit) {
   visit("destinations", group.destinations);
   visit("never_lapse", group.never_lapse);
   visit("owed_jobs", group.owed_jobs);
-  visit("precedes_relay", group.precedes_relay);
   visit("backfill_routes", group.backfill.routes);
   visit("backfill_after_seq", group.backfill.after_seq);
   visit("backfill_last_seq", group.backfill.last_seq);
@@ -146,10 +145,6 @@ std::vector<Route> definitions_in_force(const StoredRoutes& stored) {
     }
   }
   return routes;
-}
-
-bool precedes_relay(const StoredRoutes& stored) {
-  return std::ranges::any_of(stored, [](const auto& each) { return each.second.precedes_relay; });
 }
 
 bool is_stored_route(const StoredRoutes& stored, const std::string& name) {

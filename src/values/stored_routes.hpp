@@ -13,7 +13,7 @@
 
 namespace postrider {
 
-/// The events that apps routed before the first relay came, and that its routes have yet to get.
+/// The retained events that version 0.7.0 has yet to give to the routes of its first relay.
 struct Backfill {
   std::vector<std::string> routes;  ///< It is empty when nothing is left to do.
   std::int64_t after_seq = 0;
@@ -36,7 +36,6 @@ struct RouteGroup {
   std::set<std::string> owed_jobs;  ///< These job routes are owed their events, and make no jobs.
   std::string program;              ///< the executable that has the handlers; empty for a relay
   std::string app_name;             ///< The named app that has taken over the unnamed app's group.
-  bool precedes_relay = false;      ///< So far, only apps have routed the events of this database.
   Backfill backfill;
 
   [[nodiscard]] bool has_handlers() const { return !program.empty(); }
@@ -55,7 +54,6 @@ inline constexpr const char* program_relays = "postrider relay";
 /// Returns every definition that takes events, also those of handlers.
 [[nodiscard]] std::vector<Route> definitions_in_force(const StoredRoutes& stored);
 
-[[nodiscard]] bool precedes_relay(const StoredRoutes& stored);
 /// Whether any owner has a route of this name.
 [[nodiscard]] bool is_stored_route(const StoredRoutes& stored, const std::string& name);
 

@@ -23,6 +23,7 @@ struct KnownFilter {
   Route route;
   /// It has taken no later event of any backlog. A filter that is in force has no such bound.
   std::int64_t last_seq = highest_seq;
+  bool is_sorted_out = false;  ///< What only this filter asks for has been set aside.
 };
 
 namespace transfer {
@@ -39,18 +40,16 @@ struct LateHandOver {
 };
 
 /// What a route no longer asks for moves to a side place.
-struct SetAside {
-  /// With this, only the later owed events move, and no deliveries.
-  std::optional<std::int64_t> kept_up_to = {};
-};
+struct SetAside {};
 
 /// What a route asks for moves back from a side place.
 struct Collect {};
 
-/// New routes and changed filters get a copy of the owed events that no route has got.
+/// New routes and changed filters get a copy of the held events, which no route has got.
 struct Offer {
   std::int64_t last_seq = highest_seq;
   std::vector<KnownFilter> former_filters = {};  ///< Each has the name of its route.
+  std::int64_t wanted_up_to = 0;  ///< The source had a process for these, so they are not held.
 };
 
 /// The later owed events of a retired route are dropped, or follow `unrouted`.
@@ -67,7 +66,7 @@ struct MakeJobs {
 /// The open jobs of a subscriber move to its new queue.
 struct MoveJobs {};
 
-/// The routes of the first relay are owed what only apps have routed. It comes from no place.
+/// Version 0.7.0 has begun to give its first routes the retained events. It comes from no place.
 struct Backfill {
   std::int64_t last_seq = 0;
 };

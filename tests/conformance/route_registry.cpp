@@ -293,7 +293,7 @@ TEST_P(RouteConformance, The_owed_events_of_a_subscriber_become_jobs_that_follow
   EXPECT_EQ(harness_->jobs(), std::vector<std::string>(3, "notify in urgent"));
 }
 
-TEST_P(RouteConformance, The_first_relay_after_only_subscribers_is_owed_what_they_have_routed) {
+TEST_P(RouteConformance, The_first_relay_after_only_subscribers_is_not_owed_what_they_have_routed) {
   Deployments deployments(*harness_);
   deployments.start("worker", subscriber("mail", "default"));
   auto reader = relay("worker");
@@ -303,10 +303,8 @@ TEST_P(RouteConformance, The_first_relay_after_only_subscribers_is_owed_what_the
   reader.settle(reader.owing(events, {}));
 
   deployments.start("first", publishing("out"));
-  deployments.start("second", publishing("search"));
 
-  EXPECT_EQ(reader.owed(), seqs_of(events));
-  EXPECT_THAT(reader.owed("search"), IsEmpty());
+  EXPECT_THAT(reader.owed(), IsEmpty());
 }
 
 TEST_P(RouteConformance, A_bare_relay_learns_what_a_suspended_destination_asks_for) {
@@ -319,7 +317,7 @@ TEST_P(RouteConformance, A_bare_relay_learns_what_a_suspended_destination_asks_f
   std::vector<std::string> names;
   for (const auto& route : definitions_in_force(stored))
     names.push_back(route.name);
-  EXPECT_THAT(names, ::testing::UnorderedElementsAre("out", "out@suspended@other"));
+  EXPECT_THAT(names, ::testing::UnorderedElementsAre("out", "out@other"));
 }
 
 TEST_P(RouteConformance, A_retirement_keeps_the_earlier_backlog_and_holds_what_came_later) {

@@ -316,6 +316,7 @@ class Restores(Damaged):
         "outbox_owed": "owed_events_missing", "outbox_replays": "replays_missing",
         "outbox_job_schedules": "schedules_missing", "inbox_messages": "messages_missing",
         "saga_instances": "sagas_missing", "saga_barrier": "saga_steps_missing",
+        "outbox_stored_routes": "routes_missing",
     }
     # A new table has to get rows in `make_busy`, unless it is added here.
     WITHOUT_WORK = frozenset((

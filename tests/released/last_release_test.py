@@ -15,8 +15,10 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+import administered
 import empty_databases
 import release
+from deployed import Deployed, renamed_from, route
 from harness import BUILD, PATIENCE, SOURCE, Receiver, eventually
 
 TREE = pathlib.Path(os.environ["POSTRIDER_TEST_RELEASED"])
@@ -200,3 +202,55 @@ class Mariadb(Upgrade, empty_databases.Mariadb):
 
 class Mysql(Upgrade, empty_databases.Mysql):
     pass
+
+
+class Routes(Deployed, administered.OnSqlite):
+    """The last release leaves its work half done, because a trigger refuses to move any."""
+
+    def use(self, database: Any) -> None:
+        self.database, self.sql = database, self.enterContext(database.session())
+        self.released("migrate", "")
+
+    def released(self, words: str, routes: str) -> None:
+        status = self.start(*words.split(), self.config(routes), program=RELEASED[1] / "postrider")
+        self.assertIn(status.wait(PATIENCE), (0, 75), status.log())
+
+    def stall(self, routes: str) -> None:
+        self.sql.run("CREATE TRIGGER stall BEFORE INSERT ON outbox_owed BEGIN SELECT raise(ABORT, 'not yet'); END")
+        self.released("relay", routes)
+        self.sql.run("DROP TRIGGER stall")
+
+    def test_its_absent_routes_side_places_and_unfinished_transfers_go_on(self) -> None:
+        first = route("old", events="a.b") + route("feed", "internal", "user.*") + route("gone", events="lone")
+        for name in "old", "feed":
+            self.released(f"route pause {name}", first)
+        self.write(0, 1)
+        self.emit("user.new", 2)
+        self.released("relay --drain", first)
+        self.emit("lone", 3)
+        second = route("feed", "partner", "shipped")
+        self.released("relay --drain", route("old", events="a.b") + second)
+        second += route("new", "old", "a.b", renamed_from("old")) + route("heir", events="lone")
+        self.stall(second)
+        [(states,)] = self.sql.run("SELECT states FROM outbox_stored_routes")
+        self.assertLessEqual({"old", "gone"}, {each["from"] for each in json.loads(states)["transfers"]})
+        self.assertEqual(self.sql.count("outbox_owed WHERE route LIKE 'feed@%'"), 1)
+
+        self.cli("migrate", self.config(second))
+        for name in "new", "feed":
+            self.cli("route", "resume", name, self.config(second))
+        self.drain(second + route("own", "internal", "user.*") + route("gone", events="lone"))
+
+        sent = {name: sorted(self.sent(name)) for name in ("old", "internal", "partner", "heir", "gone")}
+        self.assertEqual(sent, {"old": [0, 1], "internal": [2], "partner": [], "heir": [3], "gone": [3]})
+        self.assertEqual(self.sql.count("outbox_owed"), 0)
+
+    def test_a_backlog_that_its_narrower_filter_has_left_is_set_aside(self) -> None:
+        self.released("route pause feed", route("feed", events="*"))
+        self.write(0)
+        self.emit("user.reset", 1)
+        for events in "*", "a.*":
+            self.released("relay --drain", route("feed", events=events))
+        for words in ["migrate"], ["route", "resume", "feed"], ["relay", "--drain"]:
+            self.cli(*words, self.config(route("feed")))
+        self.assertEqual((self.sent("feed"), self.sql.count("outbox_owed WHERE route LIKE 'feed@%'")), ([0], 1))

@@ -57,15 +57,18 @@ bool DeploymentChecker::has_always_asked(char lineage, const Event& event) const
   });
 }
 
-/// Tells whether the event is merely owed, and only routes without a process can have asked for it.
-bool DeploymentChecker::is_untaken(const Fate& fate, char by_others_than) const {
+/// Tells whether the event is merely owed, and only routes that had no process when it was written,
+/// or since, can have asked for it.
+bool DeploymentChecker::is_held(const Fate& fate, char by_others_than) const {
   const auto may_run = [&](char lineage) {
     return registered_.contains(lineage) || declared_.any([&](const Declaration& each) {
-      return each.route.lineage() == lineage && each.last_seq == Declaration::open;
+      return each.route.lineage() == lineage && each.last_seq >= fate.event->seq.value();
     });
   };
   for (const auto& place : places_of(fate.event->seq)) {
-    if (!tables_.routes().owes(place, fate.event->seq) || place != name_in(place)) return false;
+    if (!tables_.routes().owes(place, fate.event->seq) || place != name_in(place) ||
+        may_run(place.front()))
+      return false;
   }
   return fate.arrivals.empty() && !declared_.any([&](const Declaration& each) {
     const char lineage = each.route.lineage();
@@ -85,35 +88,15 @@ void DeploymentChecker::on_heard(DeployedProcess& process) {
   process.is_heard = true;
   if (!process.stores_routes) return;
   declared_.close_ended(run_.now(), last_seq());
-  owe_history_to_first_relay(process);
   for (const auto& route : process.configuration.routes) {
     declared_.on_heard(route, last_seq(), false);
     if (heard_.insert(route.lineage()).second) on_first_heard(route.lineage());
   }
 }
 
-// Without subscribers and apps, the first relay would have found all events unrouted.
-void DeploymentChecker::owe_history_to_first_relay(const DeployedProcess& process) {
-  const auto is_of_relay = [](const DeployedRoute& route) {
-    return !route.is_subscriber && !route.feeds_handlers();
-  };
-  if (declared_.any([&](const Declaration& each) {
-        return each.process != &process && is_of_relay(each.route);
-      }))
-    return;
-  for (const auto& route : process.configuration.routes) {
-    if (!is_of_relay(route) || heard_.contains(route.lineage())) continue;
-    for (auto& [seq, fate] : fates_) {
-      if (fate.routed_as) fate.history_of.insert(route.lineage());
-    }
-  }
-}
-
-// `--to` only tries a destination out, so it is promised no earlier events.
 void DeploymentChecker::on_first_heard(char lineage) {
   for (auto& [seq, fate] : fates_) {
-    if (lineage != 't' && lineage != 'h' && fate.routed_as && is_untaken(fate, lineage))
-      fate.offers.insert(lineage);
+    if (lineage != 'h' && fate.routed_as && is_held(fate, lineage)) fate.offers.insert(lineage);
   }
 }
 
@@ -159,7 +142,6 @@ void DeploymentChecker::on_written() {
   const auto& [seq, row] = *tables_.events().rbegin();
   auto& fate = fates_[seq];
   fate.event = row.event.get();
-  fate.written_at = run_.now();
   for (const auto& each : declared_.all()) {
     if (each.is_heard() && each.route.asks_for(*fate.event))
       fate.asked_when_written.insert(each.route.lineage());
@@ -171,12 +153,14 @@ void DeploymentChecker::on_routed(Fate& fate, const DeployedProcess& reader) {
   run_.history.note("  {} is routed", event.seq.value());
   fate.routed_as = routed_++;
   for (const auto& each : declared_.all()) {
-    if (!each.route.asks_for(event) || (!each.is_heard() && each.process != &reader)) continue;
+    if (!each.route.asks_for(event)) continue;
+    fate.may_be_new_for.insert(each.route.lineage());
+    if (!each.is_heard() && each.process != &reader) continue;
     // A process that has begun to leave may already have been replaced.
     if (!each.is_heard() && each.process->stores_routes) continue;
     auto& debt = fate.debts[each.route.lineage()];
     debt.askers.push_back(&each);
-    debt.had_process = true;
+    debt.had_process = debt.is_taken = true;
   }
   for (const char lineage : heard_) {
     if (!fate.debts.contains(lineage)) add_debt_of_absent(fate, lineage);
@@ -228,13 +212,22 @@ void DeploymentChecker::on_settled(const DeployedProcess& process) {
 
 // ---- what a destination gets
 
-// The filter has to be one that the destination has had since the event was written.
-void DeploymentChecker::on_sent(const DeployedRoute& route, const Event& event) {
+// The filter has to be one that the destination still has, as far as the sender can know. A
+// subscriber's worker checks that itself, so for its jobs any filter since the event will do.
+void DeploymentChecker::on_sent(const DeployedRoute& route, const Event& event,
+                                Instant informed_at) {
   const auto destination = route.destination();
+  check_no_history(fate_of(event.seq), route.lineage());
+  const auto is_present = [&](const Declaration& each) {
+    if (each.route.feeds_handlers()) return true;
+    if (each.route.is_subscriber)
+      return each.process->only_registers || event.seq.value() <= each.last_seq;
+    return !each.process->only_registers &&
+           std::max(each.may_count_until(), each.process->ended_at) >= informed_at;
+  };
   const auto asks = [&](const Declaration& each) {
-    const bool lasts = each.route.feeds_handlers() || each.process->only_registers;
-    return each.route.asks_for(event) && (lasts || event.seq.value() <= each.last_seq) &&
-           each.route.destination() == destination;
+    return each.route.asks_for(event) && each.route.destination() == destination &&
+           is_present(each);
   };
   if (declared_.any(asks)) return;
   const auto has_asked = [&](const Declaration& each) {
@@ -243,10 +236,33 @@ void DeploymentChecker::on_sent(const DeployedRoute& route, const Event& event) 
   if (route.is_subscriber && declared_.any(has_asked)) {
     is_exempt("exempt_job_of_a_dropped_type");
   } else if (declared_.any(has_asked) &&
-             declared_.may_have_silent_reader(fate_of(event.seq).written_at)) {
+             declared_.may_have_silent_reader(informed_at - crash_shows_after)) {
     is_exempt("exempt_filter_kept_for_a_silent_reader");
   } else {
-    run_.history.violate("G3", "{} has not asked for event {}", destination, event.seq.value());
+    run_.history.violate("G3", "{} does not ask for event {}", destination, event.seq.value());
+  }
+}
+
+// An event that a running route has taken is not held. Only while it also waits for an absent route
+// does the registry have to infer that, and then it errs towards offering the event.
+void DeploymentChecker::check_no_history(const Fate& fate, char lineage) {
+  if (!fate.routed_as || fate.may_be_new_for.contains(lineage)) return;
+  for (const auto& [taker, debt] : fate.debts) {
+    for (const auto* const asker : debt.askers) {
+      if (!debt.is_taken || !asker->process->stores_routes) continue;
+      const auto& route = asker->route;
+      const auto is_another = [&](const std::string& name) {
+        return !name.starts_with(lineage) && !declared_.are_one_route(name, route.name);
+      };
+      const bool is_doubtful = route.feeds_handlers() || !has_never_changed(route) ||
+                               fate.waited_under.contains(route.name);
+      if (is_doubtful && std::ranges::any_of(fate.waited_under, is_another)) {
+        is_exempt("exempt_offer_in_doubt");
+      } else {
+        run_.history.violate("G3", "route {} gets the old event {}", lineage,
+                             fate.event->seq.value());
+      }
+    }
   }
 }
 
@@ -262,7 +278,7 @@ void DeploymentChecker::on_job(const Delivery& row, const JobPolicy& job, Instan
   route.is_subscriber = route.name != row.route;
   const auto destination = route.destination();
   add_arrival(fate, {route.name, destination, nullptr, 0, routed_, true});
-  on_sent(route, *fate.event);
+  on_sent(route, *fate.event, informed_at);
   const auto may_run = [&](const Declaration& each) {
     return each.may_count_until() >= informed_at && each.route.destination() == destination;
   };
@@ -419,6 +435,10 @@ std::optional<bool> DeploymentChecker::has_got(const std::string& route, Seq seq
 
 // ---- the end
 
+bool DeploymentChecker::is_declared(char lineage) const {
+  return declared_.any([&](const Declaration& each) { return each.route.lineage() == lineage; });
+}
+
 bool DeploymentChecker::has_never_changed(const DeployedRoute& route) const {
   return !declared_.may_be_retired(route.name) && !declared_.any([&](const Declaration& each) {
     return each.route.lineage() == route.lineage() && each.route != route;
@@ -488,12 +508,6 @@ void DeploymentChecker::check_served(const Fate& fate) {
   for (const auto& [lineage, debt] : fate.debts) {
     if (!fate.has_reached(lineage) && !is_exempt(reason_to_miss(fate, lineage)))
       run_.history.violate("G2", "route {} has lost event {}", lineage, seq.value());
-  }
-  for (const char lineage : fate.history_of) {
-    run_.history.count("deliveries_due_to_a_first_relay");
-    if (!fate.has_reached(lineage) && has_always_asked(lineage, *fate.event) &&
-        !is_exempt(reason_to_miss(fate, lineage)))
-      run_.history.violate("G2", "the first relay's {} lacks event {}", lineage, seq.value());
   }
   if (!fate.arrivals.empty()) return;
   for (const char lineage : fate.offers) {

@@ -1,7 +1,8 @@
 #pragma once
 /// \file
-/// Judges the invariant of docs/internals/deployments.md: each destination gets every event that
-/// its own filter asks for, and no other.
+/// Judges the invariant of docs/internals/deployments.md: a destination gets every new event that
+/// its filter matches, and those that are held when it is added. It gets no other, and none that
+/// its present filter excludes.
 ///
 /// The checker sees the declarations, the messages, the jobs and the waiting work, but nothing of
 /// the registry or its rules. It exempts only single events, and counts each under its reason.
@@ -34,7 +35,8 @@ class DeploymentChecker {
   void forbid_repeats(char lineage) { undisturbed_.insert(lineage); }
 
   void on_written();
-  void on_sent(const DeployedRoute& route, const Event& event);
+  /// The sender knew what had happened by `informed_at`.
+  void on_sent(const DeployedRoute& route, const Event& event, Instant informed_at);
   /// `tokens` is what `sum_of_tokens` returned when the message was sent.
   void on_arrived(const DeployedProcess& sender, const DeployedRoute& route, const Event& event,
                   std::int64_t tokens);
@@ -49,6 +51,7 @@ class DeploymentChecker {
   [[nodiscard]] std::optional<bool> has_got(const std::string& route, Seq seq) const;
   [[nodiscard]] std::optional<Seq> first_waiting_for(
       const std::vector<DeployedRoute>& routes) const;
+  [[nodiscard]] bool is_declared(char lineage) const;
   /// Tells whether the lineage has had no other definition, and nobody has retired it.
   [[nodiscard]] bool has_never_changed(const DeployedRoute& route) const;
   /// Requires: all processes have had `routes`, and no fault, for long enough.
@@ -59,6 +62,7 @@ class DeploymentChecker {
   struct Debt {
     std::vector<const Declaration*> askers;
     bool had_process = false;  ///< One of them ran, so no retirement may drop the event.
+    bool is_taken = false;     ///< One still ran when the event was routed, so it is not held.
   };
 
   struct Arrival {
@@ -72,13 +76,12 @@ class DeploymentChecker {
 
   struct Fate {
     const Event* event = nullptr;
-    Instant written_at;
     std::optional<std::size_t> routed_as;  ///< So many events were routed before it.
     bool was_held = false;
     std::set<char> asked_when_written;  ///< A running process of these lineages asked for it.
     std::map<char, Debt> debts;
-    std::set<char> offers;               ///< It was untaken when these lineages were added.
-    std::set<char> history_of;           ///< It was routed when the first relay brought these.
+    std::set<char> offers;          ///< It was held when these lineages were added.
+    std::set<char> may_be_new_for;  ///< These lineages had ever asked for it when it was routed.
     std::set<std::string> waited_under;  ///< The names of the routes for which it has waited.
     std::vector<Arrival> arrivals;
 
@@ -90,16 +93,16 @@ class DeploymentChecker {
   [[nodiscard]] std::set<std::string> places_of(Seq seq) const;
   [[nodiscard]] bool waits_under(const std::string& name, Seq seq) const;
   [[nodiscard]] bool has_always_asked(char lineage, const Event& event) const;
-  [[nodiscard]] bool is_untaken(const Fate& fate, char by_others_than) const;
+  [[nodiscard]] bool is_held(const Fate& fate, char by_others_than) const;
   /// Counts the reason, and returns whether there is one.
   bool is_exempt(std::string_view reason);
 
-  void owe_history_to_first_relay(const DeployedProcess& process);
   void on_first_heard(char lineage);
   void end_registrations();
   void on_routed(Fate& fate, const DeployedProcess& reader);
   void add_debt_of_absent(Fate& fate, char lineage);
   void on_job(const Delivery& row, const JobPolicy& job, Instant informed_at);
+  void check_no_history(const Fate& fate, char lineage);
   void add_arrival(Fate& fate, Arrival arrival);
   [[nodiscard]] bool has_changed_names(const Fate& fate, const std::string& name) const;
   [[nodiscard]] std::string_view reason_to_repeat(const Fate& fate, const Arrival& first,

@@ -16,6 +16,13 @@ void distort_holders(const Run& run, RouteRegistry& registry) {
     if (run.planted("targets_share_filters")) holder.destination.clear();
     if (run.planted("rename_adds_route")) holder.route.renamed_from.clear();
   }
+  for (auto& [name, record] : registry.routes) {
+    if (run.planted("new_route_gets_history")) record.held_after_seq = 0;
+    for (auto& filter : record.filters) {
+      if (run.planted("narrower_filter_keeps_backlog") && record.turns.empty())
+        filter.is_sorted_out = true;
+    }
+  }
 }
 
 void distort_decision(const Run& run, RouteRegistry& registry) {

@@ -66,6 +66,17 @@ void DeploymentOperator::rename(DeployedRoute& route, bool declares) {
   (declares ? route.renamed_from : undeclared_[route.name]) = former;
 }
 
+void DeploymentOperator::migrate_and_deploy() {
+  const char lineage = choices_.one_of({'q', 'j', 'p'});
+  if (processes_.checker().is_declared(lineage)) return;
+  previous_ = current_;
+  if (find(lineage) == nullptr) current_.routes.push_back(draw_route(lineage));
+  const auto route = *find(lineage);
+  route.is_subscriber ? processes_.subscribe(route) : processes_.migrate(route);
+  processes_.write();
+  if (choices_.chance(70)) deploy();
+}
+
 void DeploymentOperator::roll_back() {
   std::swap(previous_, current_);
   deploy();
@@ -175,8 +186,8 @@ void DeploymentOperator::restart_worker() {
   processes_.start(services().back());
 }
 
-void DeploymentOperator::try_destination() {
-  const auto kind = choices_.chance(50) ? Kind::trial_loop : Kind::trial_pass;
+void DeploymentOperator::relay_from_flag() {
+  const auto kind = choices_.chance(50) ? Kind::flag_loop : Kind::flag_pass;
   processes_.start({{{"t0", "t0-target", "abc"}}}, kind);
 }
 

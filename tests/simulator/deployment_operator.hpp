@@ -18,6 +18,8 @@ class DeploymentOperator {
 
   void start_first();
   void edit();
+  /// Adds a route, and migrates some time before the relay starts.
+  void migrate_and_deploy();
   void roll_back();
   void start_another();
   void toggle_pause();
@@ -28,7 +30,7 @@ class DeploymentOperator {
   /// Declares the job of the job route as a subscriber, in another queue.
   void replace_job_route();
   void restart_worker();
-  void try_destination();
+  void relay_from_flag();
   void start_app();
   void start_bare_relay();
 

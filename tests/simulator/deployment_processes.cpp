@@ -77,7 +77,7 @@ DeploymentProcesses::DeploymentProcesses(Run& run, const DeploymentSetup& setup)
 // ---- starting and stopping
 
 engine::RouteMemberOptions DeploymentProcesses::member_options(const Process& process) {
-  const bool is_trial = process.kind == Kind::trial_loop || process.kind == Kind::trial_pass;
+  const bool is_from_flag = process.kind == Kind::flag_loop || process.kind == Kind::flag_pass;
   const std::string owner = process.kind == Kind::app ? "relay of app" : program_relays;
   engine::RouteMemberOptions options;
   options.policy = {process.is_worker ? subscribers_owner : owner, deployed_term, process.loops()};
@@ -93,8 +93,8 @@ engine::RouteMemberOptions DeploymentProcesses::member_options(const Process& pr
     if (each.is_subscriber && !each.renamed_from.empty())
       holder.route = core::with_stored_predecessor(registry_.snapshot(), holder.route);
     holder.loops = process.loops();
-    holder.is_from_flag = is_trial;
-    if (!each.makes_jobs() && process.kind != Kind::trial_pass) holder.destination = each.target;
+    holder.is_from_flag = is_from_flag;
+    if (!each.makes_jobs()) holder.destination = each.target;
   }
   set_rule_hooks(run_, checker_, options);
   return options;
@@ -102,16 +102,15 @@ engine::RouteMemberOptions DeploymentProcesses::member_options(const Process& pr
 
 void DeploymentProcesses::start(const DeployedConfiguration& configuration, Kind kind) {
   constexpr auto kinds =
-      std::to_array<const char*>({"relay-", "pass-", "trial-", "trial-pass-", "app-", "bare-"});
+      std::to_array<const char*>({"relay-", "pass-", "flag-", "flag-pass-", "app-", "bare-"});
   if (living_.size() == (setup_.layout == DeploymentSetup::Layout::one_process ? 4 : 5)) return;
   auto& process = *living_.emplace_back(&processes_.emplace_back());
   const auto& deployed = configuration.routes;
   process.kind = kind;
   process.is_worker =
       kind == Kind::loop && std::ranges::all_of(deployed, &DeployedRoute::is_subscriber);
-  has_other_owners_ |= std::ranges::any_of(deployed, &DeployedRoute::is_subscriber);
   const std::string name = process.is_worker ? "worker-" : kinds.at(static_cast<std::size_t>(kind));
-  const bool stores = kind != Kind::bare && (kind != Kind::trial_pass || has_other_owners_);
+  const bool stores = kind != Kind::bare;
   process.seen = &checker_.on_start({name + std::to_string(++started_), configuration, stores});
   process.next_pass = process.leased_at = run_.now();
   std::vector<Route> routes;
@@ -171,7 +170,6 @@ bool DeploymentProcesses::call_once(const std::string& caller, const DeployedRou
                                      .has_left = true,
                                      .only_registers = true});
   history_.note("{} registers {}: {}", process.name(), route.name, route.types);
-  has_other_owners_ = true;
   acting_.push_back(&process);
   const bool is_stored = static_cast<bool>(call());
   acting_.pop_back();
@@ -185,6 +183,16 @@ void DeploymentProcesses::subscribe(const DeployedRoute& subscriber) {
     return core::register_subscribers(registry, {definition_of(subscriber)}, policy);
   };
   call_once("migration-", subscriber,
+            [&] { return engine::RouteMember(registry_, run_.clock, options).visit(no_wait_); });
+}
+
+void DeploymentProcesses::migrate(const DeployedRoute& route) {
+  engine::RouteMemberOptions options{{}, {program_relays, deployed_term}, false, 0ms};
+  options.reconcile = [&](RouteRegistry& registry, const core::RoutePolicy& policy) {
+    if (run_.planted("migration_registers_nothing")) return core::reconcile(registry, policy);
+    return core::register_routes(registry, {definition_of(route)}, policy, "file");
+  };
+  call_once("migration-", route,
             [&] { return engine::RouteMember(registry_, run_.clock, options).visit(no_wait_); });
 }
 
@@ -296,7 +304,7 @@ void DeploymentProcesses::step(Process& process, core::Input input) {
       for (const auto& message : submit->messages) {
         history_.note("{} sends {} to {}", process.name(), message.event->seq.value(),
                       route.target);
-        checker_.on_sent(route, *message.event);
+        checker_.on_sent(route, *message.event, process.leased_at);
         process.in_flight.push_back({submit->route, message, checker_.sum_of_tokens()});
       }
     } else if (std::holds_alternative<core::action::Done>(asked)) {

@@ -51,12 +51,12 @@ struct DeploymentSetup {
 class DeploymentProcesses {
  public:
   enum class Kind : std::uint8_t {
-    loop,        ///< `relay --loop`, or a worker if it has only subscribers
-    pass,        ///< `relay`
-    trial_loop,  ///< `relay --loop --to`
-    trial_pass,  ///< `relay --to`
-    app,         ///< the relay of a C++ `App`
-    bare,        ///< a `Relay` of the library, which stores no routes
+    loop,       ///< `relay --loop`, or a worker if it has only subscribers
+    pass,       ///< `relay`
+    flag_loop,  ///< `relay --loop --to`
+    flag_pass,  ///< `relay --to`
+    app,        ///< the relay of a C++ `App`
+    bare,       ///< a `Relay` of the library, which stores no routes
   };
 
   struct SentMessage {
@@ -83,7 +83,7 @@ class DeploymentProcesses {
     [[nodiscard]] const std::vector<DeployedRoute>& routes() const {
       return seen->configuration.routes;
     }
-    [[nodiscard]] bool loops() const { return kind != Kind::pass && kind != Kind::trial_pass; }
+    [[nodiscard]] bool loops() const { return kind != Kind::pass && kind != Kind::flag_pass; }
     [[nodiscard]] bool has_ended() const { return seen->ended_at != Instant::max(); }
   };
 
@@ -93,8 +93,9 @@ class DeploymentProcesses {
   void start(const DeployedConfiguration& configuration, Kind kind = Kind::loop);
   void stop(Process& process);
   void crash(Process& process);
-  /// These two are the calls by which a migration and an app store routes without a relay.
+  /// These three are the calls by which a migration and an app store routes without a relay.
   void subscribe(const DeployedRoute& subscriber);
+  void migrate(const DeployedRoute& route);
   bool store_handlers(const DeployedRoute& handlers);
 
   void write();
@@ -147,7 +148,6 @@ class DeploymentProcesses {
   std::vector<Process*> living_;
   std::vector<Process*> acting_;  ///< The second has interrupted the first.
   int started_ = 0;
-  bool has_other_owners_ = false;  ///< An app or a subscriber has been declared.
 };
 
 /// Returns the name that the route has in the tables.

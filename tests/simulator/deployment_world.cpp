@@ -41,11 +41,12 @@ class DeploymentWorld {
                                      {&Self::operate<&Operator::toggle_pause>, 2, false},
                                      {&Self::disturb<&Operator::toggle_route>, 3, false},
                                      {&Self::disturb<&Operator::widen_subscriber>, 3, false},
-                                     {&Self::disturb<&Operator::try_destination>, 1, false},
+                                     {&Self::disturb<&Operator::relay_from_flag>, 1, false},
                                      {&Self::disturb<&Operator::start_app>, 1, false},
                                      {&Self::disturb<&Operator::start_bare_relay>, 1, false},
                                      {&Self::disturb<&Operator::replace_job_route>, 1, false},
-                                     {&Self::break_transfers, 1, false}});
+                                     {&Self::break_transfers, 1, false},
+                                     {&Self::disturb<&Operator::migrate_and_deploy>, 3, false}});
     constexpr auto restarts =
         std::to_array<MoveOf<Self>>({{&Self::work, 8, true},
                                      {&Self::write, 6, true},

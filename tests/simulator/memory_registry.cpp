@@ -62,16 +62,12 @@ Result<void> MemoryRegistry::change(const Work& work, Deadline deadline) {
     return done;
   }
   ++transactions_;
-  const auto is_unused = [](const auto& row) { return row.token == FencingToken(); };
-  POSTRIDER_TRY(
-      store(registry, rows_.precedes_relay || std::ranges::all_of(std::get<1>(before), is_unused)));
+  POSTRIDER_TRY(store(registry));
   return interrupt_();
 }
 
-Result<void> MemoryRegistry::store(const RouteRegistry& registry, bool had_no_relay) {
+Result<void> MemoryRegistry::store(const RouteRegistry& registry) {
   auto stored = stored_routes_of(registry);
-  for (auto& [owner, group] : stored)
-    group.precedes_relay = had_no_relay && !stored.contains(program_relays);
   auto routing = encode_stored_routes(stored, true);
   if (std::exchange(routing_, routing) != routing) POSTRIDER_TRY(fence_readers());
   stored = POSTRIDER_TRY(decode_stored_routes(encode_stored_routes(stored)));
@@ -119,8 +115,6 @@ Result<void> MemoryRegistry::end(const std::string& process, Deadline /*deadline
 }
 
 bool MemoryRegistry::waits_for(const Transfer& transfer, Seq seq) const {
-  if (const auto* const backfill = transfer.as<transfer::Backfill>())
-    return seq.value() <= backfill->last_seq && tables_.events().at(seq).routed_at;
   return transfer.reads_deliveries ? tables_.is_open({seq, transfer.from})
                                    : tables_.routes().owes(transfer.from, seq);
 }
@@ -137,10 +131,6 @@ Result<core::TransferPage> MemoryRegistry::read_page(const Transfer& transfer) {
         transfer.reads_deliveries && tables_.find_job(tables_.deliveries().at(key).id) != nullptr;
     for (const auto& [place, owed] : tables_.routes().owed) {
       if (owed.contains(seq)) waiting.owed_to.insert(place);
-    }
-    if (!transfer.is<transfer::Backfill>()) continue;
-    for (const auto& route : transfer.to) {
-      if (tables_.deliveries().contains({seq, route})) waiting.owed_to.insert(route);
     }
   }
   return page;

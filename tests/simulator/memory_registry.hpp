@@ -46,7 +46,7 @@ class MemoryRegistry final : public engine::RouteRegistryStore, engine::Registry
   Result<void> fence_readers() override;
   Result<void> alert_readers() override;
 
-  Result<void> store(const RouteRegistry& registry, bool had_no_relay);
+  Result<void> store(const RouteRegistry& registry);
   [[nodiscard]] bool waits_for(const Transfer& transfer, Seq seq) const;
   void list_owed(RouteRegistry& registry) const;
   void move_delivery(Seq seq, const core::TransferStep& step, const std::string& to);

@@ -107,7 +107,8 @@ const std::vector<World>& all_worlds() {
        {"absent_route_makes_jobs", "targets_share_filters", "no_side_place",
         "backlog_follows_redirect", "unequal_filters_not_suspended", "rename_adds_route",
         "new_route_not_offered", "retirement_drops_backlog", "routes_change_unfenced",
-        "hand_over_unprepared"},
+        "hand_over_unprepared", "narrower_filter_keeps_backlog", "new_route_gets_history",
+        "migration_registers_nothing"},
        250},
   };
   return worlds;

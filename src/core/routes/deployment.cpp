@@ -25,7 +25,10 @@ std::optional<RouteRefusal> refusal_of_route(const RouteRegistry& registry,
   const auto& name = own.route.name;
   const auto place = place_of(registry, own);
   const auto* const record = find_in_force(registry, place);
-  if (record == nullptr) return std::nullopt;
+  if (record == nullptr || !record->registered_by.empty()) return std::nullopt;
+  if (own.is_from_flag && !record->is_from_flag && record->presence != Presence::unknown &&
+      !has_target_of(own, *record))
+    return RouteRefusal{not_from_flag, place};
   // Events that waited for a process are no reason, if one with the job route runs already.
   if (own.route.job && !record->route().job && registry.owed.contains(place) &&
       std::ranges::none_of(holders_of(registry, place),

@@ -19,9 +19,10 @@ inline constexpr std::size_t max_stored_routes = 5000;
 /// Why a process must not store its routes.
 struct RouteRefusal {
   enum class Kind : std::uint8_t {
-    other_filter,  ///< `other_owner` has stored this name with another filter.
-    still_owed,    ///< The route is owed messages, and is to become a job route.
-    too_many,      ///< With this route, more than `max_stored_routes` would be stored.
+    other_filter,   ///< `other_owner` has stored this name with another filter.
+    still_owed,     ///< The route is owed messages, and is to become a job route.
+    not_from_flag,  ///< `--to` would take the place of a route that a file has declared.
+    too_many,       ///< With this route, more than `max_stored_routes` would be stored.
   };
 
   Kind kind = Kind::other_filter;

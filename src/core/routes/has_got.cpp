@@ -81,18 +81,6 @@ Got route_has_got(const RouteRegistry& registry, const RouteRecord& record, cons
   return has_always_asked && waiting.seq > past.missed_up_to ? Got::yes : Got::unknown;
 }
 
-/// Returns the event after which the place has had no process, as far as that is known.
-std::int64_t unattended_after(const RouteRegistry& registry, const std::string& place) {
-  if (const auto* const record = find_in_force(registry, place))
-    return record->is_absent() ? record->absent_after_seq : highest_seq;
-  for (const auto& each : registry.transfers) {
-    if (each.from != place) continue;
-    if (const auto* const retirement = each.as<transfer::Retire>()) return retirement->kept_up_to;
-    if (const auto* const late = each.as<transfer::LateHandOver>()) return late->wanted_up_to;
-  }
-  return highest_seq;
-}
-
 // A filter that came after such an event has been offered it, unless another route had got it.
 Got any_route_has_got(const RouteRegistry& registry, const std::string& place,
                       const WaitingEvent& waiting) {
@@ -101,7 +89,7 @@ Got any_route_has_got(const RouteRegistry& registry, const std::string& place,
   for (const auto& [name, record] : registry.routes) {
     const auto past = past_of(registry, record, place);
     const auto got = route_has_got(registry, record, past, waiting);
-    const bool gets_offers = !record.filters.empty() && !record.is_from_flag;
+    const bool gets_offers = !record.filters.empty();
     const bool is_owed = record.is_absent() && waiting.owed_to.contains(name);
     if (got == Got::yes || (got == Got::unknown && has_been_offered && gets_offers && !is_owed &&
                             !past.awaits_transfer && asks_for(registry, name, waiting)))
@@ -126,6 +114,17 @@ bool asks_for(const RouteRegistry& registry, const std::string& route,
   return found != registry.routes.end() &&
          std::ranges::any_of(definitions_of(found->second),
                              [&](const Route* each) { return asks_for(*each, waiting); });
+}
+
+std::int64_t unattended_after(const RouteRegistry& registry, const std::string& place) {
+  if (const auto* const record = find_in_force(registry, place))
+    return record->is_absent() ? record->absent_after_seq : highest_seq;
+  for (const auto& each : registry.transfers) {
+    if (each.from != place) continue;
+    if (const auto* const retirement = each.as<transfer::Retire>()) return retirement->kept_up_to;
+    if (const auto* const late = each.as<transfer::LateHandOver>()) return late->wanted_up_to;
+  }
+  return highest_seq;
 }
 
 Got has_got(const RouteRegistry& registry, const std::string& route, const std::string& place,

@@ -30,6 +30,10 @@ struct WaitingEvent {
 [[nodiscard]] bool asks_for(const RouteRegistry& registry, const std::string& route,
                             const WaitingEvent& waiting);
 
+/// Returns the event after which the place has had no process, as far as that is known.
+[[nodiscard]] std::int64_t unattended_after(const RouteRegistry& registry,
+                                            const std::string& place);
+
 enum class Got : std::uint8_t { no, unknown, yes };
 
 /// In place of a name, it asks whether at least one route has got the event.

@@ -80,15 +80,6 @@ std::vector<const Route*> definitions_of(const RouteRecord& record) {
   return all;
 }
 
-bool has_routes_of(const RouteRegistry& registry, const std::string& owner) {
-  return std::ranges::any_of(
-      registry.routes, [&](const auto& each) { return each.second.definitions.contains(owner); });
-}
-
-bool expects_backfill(const RouteRegistry& registry) {
-  return registry.precedes_relay && !has_routes_of(registry, program_relays);
-}
-
 bool is_absent(const RouteRegistry& registry, const std::string& place) {
   const auto found = registry.routes.find(place);
   return found == registry.routes.end() || found->second.is_absent();
@@ -130,8 +121,8 @@ bool may_be_one_destination(const std::string& digest, const std::string& other)
          other.starts_with(digest + '.');
 }
 
-std::string without_variant(const std::string& digest) {
-  return digest.substr(0, digest.find(variant_mark));
+std::string whole_target_of(const RouteRecord& record) {
+  return record.route().job ? target_of(record) : digest_of(record);
 }
 
 bool are_other_variants(const std::string& digest, const std::string& other) {
@@ -224,21 +215,15 @@ RouteHolders holders_of(const RouteRegistry& registry, const std::string& name) 
   return std::move(holders_by_route(registry)[name]);
 }
 
-bool may_replace(const RouteHolder& holder, const RouteRecord& record) {
-  return !holder.is_from_flag || record.presence == Presence::unknown || record.is_from_flag;
-}
-
 bool may_serve(const RouteRegistry& registry, const RouteHolder& holder) {
   const auto& name = holder.route.name;
   const auto* const record = find_in_force(registry, name);
   if (record == nullptr) return place_of(registry, holder) == name;
   if (has_target_of(holder, *record))
     return !is_subscriber(holder.route) || are_placed_alike(holder.route, record->route());
-  if (holder.route.job || record->route().job || !may_replace(holder, *record)) return false;
+  if (holder.route.job || record->route().job) return false;
   const auto agrees = [&](const Route& each) { return have_same_filter(each, holder.route); };
-  // The backlog may have been chosen by an earlier filter.
-  return has_always_had_filter(*record, holder.route) &&
-         std::ranges::all_of(definitions_of(*record), [&](auto* each) { return agrees(*each); }) &&
+  return std::ranges::all_of(definitions_of(*record), [&](auto* each) { return agrees(*each); }) &&
          std::ranges::all_of(holders_of(registry, name), agrees, &RouteHolder::route);
 }
 

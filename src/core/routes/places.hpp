@@ -24,9 +24,6 @@ using RouteHolders = std::vector<const RouteHolder*>;
 [[nodiscard]] std::vector<std::string> route_names(const RouteRegistry& registry);
 /// Returns every definition that takes events under the route's name, with its versions.
 [[nodiscard]] std::vector<const Route*> definitions_of(const RouteRecord& record);
-[[nodiscard]] bool has_routes_of(const RouteRegistry& registry, const std::string& owner);
-/// Tells whether the next routes of a relay are owed the events that apps have routed so far.
-[[nodiscard]] bool expects_backfill(const RouteRegistry& registry);
 /// A place that is no stored route counts as absent too.
 [[nodiscard]] bool is_absent(const RouteRegistry& registry, const std::string& place);
 /// Such a place sends nothing, so that no event overtakes the work that is being moved.
@@ -43,9 +40,8 @@ inline constexpr const char* subscribers_target = "(subscriber)";
 [[nodiscard]] std::string target_of(const RouteRecord& record);
 /// A digest may lack its second part, which follows a dot, or be empty. It then says less.
 [[nodiscard]] bool may_be_one_destination(const std::string& digest, const std::string& other);
-/// A webhook's digest ends with this mark and its *variant*, which covers its secrets and headers.
-inline constexpr const char* variant_mark = ".~";
-[[nodiscard]] std::string without_variant(const std::string& digest);
+/// Returns the route's target with its variant.
+[[nodiscard]] std::string whole_target_of(const RouteRecord& record);
 /// Tells whether both digests have a variant, and those differ.
 [[nodiscard]] bool are_other_variants(const std::string& digest, const std::string& other);
 [[nodiscard]] const std::string& digest_of(const RouteRecord& record);
@@ -75,10 +71,8 @@ inline constexpr const char* variant_mark = ".~";
 /// Returns those of one route. It costs as much as asking for all.
 [[nodiscard]] RouteHolders holders_of(const RouteRegistry& registry, const std::string& name);
 
-/// `--to` never replaces a route that a file has declared.
-[[nodiscard]] bool may_replace(const RouteHolder& holder, const RouteRecord& record);
 /// Tells whether the holder's definition may send the route's events. Another destination may do
-/// so only while all definitions, past and present, ask for the same events.
+/// so only while all definitions ask for the same events.
 [[nodiscard]] bool may_serve(const RouteRegistry& registry, const RouteHolder& holder);
 
 }  // namespace postrider::core

@@ -30,8 +30,7 @@ Transfer retirement_after(const std::string& name, std::int64_t kept_up_to, Unro
 
 /// Tells whether a filter counts as in force, although no definition has it any more.
 bool is_outdated(const RouteRecord& record, const KnownFilter& filter) {
-  const auto has_it = [&](const Route* each) { return have_same_filter(*each, filter.route); };
-  return filter.last_seq == highest_seq && std::ranges::none_of(definitions_of(record), has_it);
+  return filter.last_seq == highest_seq && !is_in_force(record, filter);
 }
 
 /// One pass over the registry. Each step builds on the ones before it.
@@ -51,10 +50,11 @@ class Reconciler {
     for_each_route(&Reconciler::follow_presence);
     for (const auto& [name, target] : left_targets_)
       offer_to_former_target(name, target);
-    offer_untaken_events();  // Offers come first, because the next two steps drop events.
+    offer_held_events();  // Offers come first, because the next two steps drop events.
     for_each_route(&Reconciler::take_former_places);
     for_each_route(&Reconciler::retire_if_asked);
     end_former_filters();
+    for_each_route(&Reconciler::apply_filter_to_backlog);
     in_transfer_ = routes_in_transfer(registry_);
     for_each_route(&Reconciler::instruct_readers);
     return std::move(changes_);
@@ -159,41 +159,51 @@ class Reconciler {
   }
 
   void add_routes() {
-    const bool follows_apps = expects_backfill(registry_);
-    Transfer backfill{transfer::Backfill{registry_.last_seq}};
     // Of two versions that start together, the one with the former name comes first.
     for (const bool is_renamed : {false, true}) {
       for (const auto& holder : registry_.holders) {
-        if (holder.route.renamed_from.empty() == is_renamed || !is_running(registry_, holder) ||
-            registry_.routes.contains(place_of(registry_, holder)))
+        if (holder.route.renamed_from.empty() == is_renamed || !is_running(registry_, holder))
           continue;
-        add_route(holder);
-        if (follows_apps && holder.owner == program_relays)
-          backfill.to.push_back(holder.route.name);
+        const auto stored = registry_.routes.find(place_of(registry_, holder));
+        if (stored == registry_.routes.end()) {
+          add_route(holder);
+        } else if (!stored->second.registered_by.empty() && stored->first == holder.route.name) {
+          define_registered_route(stored->second, holder);
+        }
       }
     }
-    if (!backfill.to.empty()) registry_.transfers.insert(registry_.transfers.begin(), backfill);
+  }
+
+  // A registration knows neither the destination nor the service.
+  void define_registered_route(RouteRecord& record, const RouteHolder& holder) {
+    record.registered_by.clear();
+    record.definitions = {{holder.owner, {holder.route, holder.destination}}};
+    record.owner = holder.owner;
+    claim_target(record, holder);
+  }
+
+  void claim_target(RouteRecord& record, const RouteHolder& holder) {
+    // A service that has taken turns under another's name now has its own.
+    const auto is_own = [target = target_of(holder)](const DestinationTurn& each) {
+      return without_variant(each.target) == target;
+    };
+    for (auto& [other_name, other] : registry_.routes) {
+      if (std::ranges::any_of(other.turns, is_own)) other.turns.clear();
+    }
+    record.is_from_flag = holder.is_from_flag;
+    collect_side_places(registry_, record, true);
+    changes_.push_back({RouteChange::Kind::added, record.name()});
   }
 
   void add_route(const RouteHolder& holder) {
     const auto& name = holder.route.name;
-    const auto target = target_of(holder);
-    // A service that has taken turns under another's name now has its own.
-    const auto is_own = [&](const DestinationTurn& each) {
-      return without_variant(each.target) == target;
-    };
-    for (auto& [other_name, other] : registry_.routes) {
-      if (std::ranges::any_of(other.turns, is_own)) forget_turns(registry_, other);
-    }
     auto& record = store_route(registry_, holder.owner, holder.route, holder.destination);
-    record.is_from_flag = holder.is_from_flag;
     begin_record(record);
-    collect_side_places(registry_, record, true);
+    claim_target(record, holder);
     // Only a route that has been forgotten has filters already. Its queue may have been another.
     if (is_subscriber(holder.route) && !record.filters.empty())
       registry_.transfers.push_back(job_move_of(name));
     added_.insert(name);
-    changes_.push_back({RouteChange::Kind::added, name});
   }
 
   void follow_holders(RouteRecord& record, const RouteHolders& holders) {
@@ -224,11 +234,7 @@ class Reconciler {
     if (!definitions.contains(record.owner)) record.owner = definitions.begin()->first;
   }
 
-  void follow_presence(RouteRecord& record, const RouteHolders& all_holders) {
-    auto holders = all_holders;
-    std::erase_if(holders, [&](const RouteHolder* each) {
-      return !has_target_of(*each, record) && !may_replace(*each, record);
-    });
+  void follow_presence(RouteRecord& record, const RouteHolders& holders) {
     if (!holders.empty()) {
       record.never_lapses = holders.front()->never_lapses;
       record.is_from_flag &= std::ranges::all_of(holders, &RouteHolder::is_from_flag);
@@ -287,22 +293,18 @@ class Reconciler {
     changes_.push_back(
         {record.is_absent() ? RouteChange::Kind::absent : RouteChange::Kind::returned,
          record.name()});
-    if (!record.is_absent()) sort_events_of_absence(record);
+    const auto has_gone = [&](const KnownFilter& each) { return is_outdated(record, each); };
+    if (record.is_absent()) {
+      record.held_after_seq = last_routed_to(record.name());
+    } else if (std::ranges::any_of(record.filters, has_gone)) {
+      returned_changed_.insert(record.name());
+    }
   }
 
-  // They were chosen by a filter that no process had. A job route sorts them as it makes its jobs.
-  void sort_events_of_absence(const RouteRecord& record) {
-    const auto& name = record.name();
-    const auto has_gone = [&](const KnownFilter& each) { return is_outdated(record, each); };
-    if (std::ranges::none_of(record.filters, has_gone) ||
-        (!registry_.owed.contains(name) && !is_in_transfer(registry_, name)))
-      return;
-    returned_changed_.insert(name);
-    if (record.route().job) return;
-    registry_.transfers.push_back({transfer::SetAside{record.absent_after_seq},
-                                   name,
-                                   {side_place(name, target_of(record))},
-                                   record.absent_after_seq});
+  /// Returns a bound on the route's backlog, with what is on its way there.
+  [[nodiscard]] std::int64_t last_routed_to(const std::string& name) const {
+    if (is_in_transfer(registry_, name)) return last_routed_in_backlogs();
+    return registry_.owed.contains(name) ? registry_.owed.at(name) : 0;
   }
 
   void count_absence(RouteRecord& record) const {
@@ -343,8 +345,8 @@ class Reconciler {
     offer.former_filters.front().route.name = side_place(name, target);
     std::vector<std::string> takers;
     for (const auto& [other_name, other] : registry_.routes) {
-      if (other_name == name || other.presence != Presence::present || other.is_from_flag ||
-          target_of(other) != target || are_other_variants(digest_of(other), whole_target))
+      if (other_name == name || other.presence != Presence::present || target_of(other) != target ||
+          are_other_variants(digest_of(other), whole_target))
         continue;
       takers.push_back(other_name);
       if (has_sent_elsewhere(other)) continue;
@@ -354,14 +356,14 @@ class Reconciler {
     if (!takers.empty()) registry_.transfers.push_back({offer, name, takers});
   }
 
-  void offer_untaken_events() {
+  void offer_held_events() {
     transfer::Offer offer;
     std::vector<std::string> takers;
     for (const auto& name : route_names(registry_)) {
       auto& record = registry_.routes.at(name);
       const auto routes = definitions_of(record);
       const auto is_known = [&](const Route* each) { return was_in_force(record, *each); };
-      if (!record.is_from_flag && !std::ranges::all_of(routes, is_known)) {
+      if (!std::ranges::all_of(routes, is_known)) {
         takers.push_back(name);
         // The filters that a new route has inherited are named as when they were forgotten.
         const bool is_new = added_.contains(name);
@@ -382,11 +384,14 @@ class Reconciler {
       const auto& place = owed.first;
       const bool has_left_some = returned_changed_.contains(place) && takers.size() > 1;
       if ((!is_absent(registry_, place) && !has_left_some) || place == held_place) continue;
+      const auto* const record = find_in_force(registry_, place);
       offer.last_seq = owed.second;
+      offer.wanted_up_to = record != nullptr
+                               ? std::min(record->held_after_seq, record->absent_after_seq)
+                               : unattended_after(registry_, place);
+      if (offer.wanted_up_to >= offer.last_seq) continue;
       const auto empties_it = [&](const Transfer& each) {
-        const auto* const aside = each.as<transfer::SetAside>();
-        return each.from == place &&
-               (each.may_drop_events() || (aside != nullptr && aside->kept_up_to));
+        return each.from == place && each.may_drop_events();
       };
       transfers.insert(std::ranges::find_if(transfers, empties_it), {offer, place, takers});
     }
@@ -413,7 +418,9 @@ class Reconciler {
   void retire_if_asked(RouteRecord& record, const RouteHolders& /*holders*/) {
     // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): it outlives the record.
     const auto name = record.name();
-    const bool is_listed = std::ranges::count(policy_.retired, name) > 0;
+    const bool is_listed =
+        std::ranges::contains(policy_.retired, name) ||
+        (!record.registered_by.empty() && std::ranges::contains(policy_.withdrawn, name));
     const bool lapses = policy_.lapse_after.count() > 0 && !record.never_lapses &&
                         record.owner == policy_.owner && record.absence &&
                         record.absence->length >= policy_.lapse_after;
@@ -441,13 +448,15 @@ class Reconciler {
     }
   }
 
-  /// Returns a bound on the routed events that a backlog has, or that a backfill can add to one.
+  // A subscriber's worker checks the type of each job. A route without a target sends nothing yet.
+  void apply_filter_to_backlog(RouteRecord& record, const RouteHolders& /*holders*/) {
+    if (!is_subscriber(record.route()) && !target_of(record).empty())
+      set_aside_excluded(registry_, record, whole_target_of(record));
+  }
+
+  /// Returns a bound on the routed events that any backlog has.
   [[nodiscard]] std::int64_t last_routed_in_backlogs() const {
-    if (!has_routes_of(registry_, program_relays)) return registry_.last_seq;
     std::int64_t last = 0;
-    for (const auto& each : registry_.transfers) {
-      if (const auto* const backfill = each.as<transfer::Backfill>()) last = backfill->last_seq;
-    }
     for (const auto& [place, last_seq] : registry_.owed)
       last = std::max(last, last_seq);
     return last;
@@ -505,7 +514,7 @@ void forget_route(RouteRegistry& registry, const std::string& name) {
     auto& forgotten = registry.forgotten_filters;
     for (const auto& filter : record->filters) {
       if (forgotten.size() >= max_forgotten_filters) forgotten.erase(forgotten.begin());
-      forgotten.emplace_back(filter.route).name = side_place(name, target_of(*record));
+      forgotten.emplace_back(filter.route).name = side_place(name, whole_target_of(*record));
     }
   }
   erase_route(registry, name);

@@ -24,6 +24,8 @@ struct RoutePolicy {
   Unrouted unrouted = Unrouted::hold;
   /// A reader that stops had found no event after this one, so later ones came after its routes.
   std::int64_t read_up_to = highest_seq;
+  /// The configuration has lost these routes since it registered them. See `register_routes`.
+  std::vector<std::string> withdrawn = {};
 
   /// How often a process counts absences, and looks at a registry that is at rest.
   [[nodiscard]] milliseconds interval() const;

@@ -16,12 +16,18 @@ constexpr const char* registering_process = "@registration";
 RouteHolder registering_holder(const RouteRegistry& registry, const Route& route) {
   RouteHolder holder;
   holder.process = registering_process;
-  holder.owner = subscribers_owner;
+  holder.owner = is_subscriber(route) ? subscribers_owner : program_relays;
   holder.route = with_stored_predecessor(registry, route);
   holder.loops = false;
   holder.started_at = registry.now;
   holder.expires_at = registry.now + milliseconds(1);
   return holder;
+}
+
+void end_registration(RouteRegistry& registry, const RoutePolicy& policy, RouteChanges& changes) {
+  std::erase_if(registry.holders,
+                [](const RouteHolder& each) { return each.process == registering_process; });
+  std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
 }
 
 // A worker must not leave its types behind, as it may be a canary, or the last of an old version.
@@ -113,9 +119,43 @@ RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Rou
     if (const auto found = registry.routes.find(route.name); found != registry.routes.end())
       found->second.registered_types.insert(route.events.begin(), route.events.end());
   }
-  std::erase_if(registry.holders,
-                [](const RouteHolder& each) { return each.process == registering_process; });
+  end_registration(registry, policy, changes);
+  return changes;
+}
+
+std::vector<Route> unregistered_routes(const RouteRegistry& registry, std::vector<Route> routes) {
+  std::erase_if(routes, [&](const Route& route) {
+    const auto stored =
+        registry.routes.find(place_of(registry, registering_holder(registry, route)));
+    // Without its destination, a rollback cannot be told from a new route with a former name.
+    const auto has_had_name = [&](const auto& each) {
+      return each.second.former_names.contains(route.name);
+    };
+    if (stored == registry.routes.end()) return std::ranges::any_of(registry.routes, has_had_name);
+    return stored->second.registered_by.empty() || stored->first != route.name ||
+           have_same_filter(stored->second.route(), route);
+  });
+  return routes;
+}
+
+RouteChanges register_routes(RouteRegistry& registry, const std::vector<Route>& routes,
+                             const RoutePolicy& policy, const std::string& source) {
+  auto changes = reconcile(registry, policy);
+  auto added = unregistered_routes(registry, routes);
+  std::set<std::string> without_backlog;
+  for (auto& route : added) {
+    route.renamed_from.clear();  // Only a process takes over what a former name has left.
+    registry.holders.push_back(registering_holder(registry, route));
+    if (!was_retired(registry, route)) without_backlog.insert(route.name);
+  }
   std::ranges::move(reconcile(registry, policy), std::back_inserter(changes));
+  end_registration(registry, policy, changes);
+  for (const auto& route : added) {
+    const auto found = registry.routes.find(route.name);
+    if (found == registry.routes.end()) continue;
+    found->second.registered_by = source;
+    if (without_backlog.contains(route.name)) found->second.absent_after_seq = 0;
+  }
   return changes;
 }
 

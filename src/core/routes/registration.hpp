@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Stores subscribers and handlers before any process has them, so that their events wait.
+/// Stores routes, subscribers and handlers before any process has them, so that their events wait.
 ///
 /// Invariant: a registration only adds, because the processes of the former version still run.
 
@@ -23,6 +23,13 @@ enum class RegisteredUntil : std::uint8_t {
 RouteChanges register_subscribers(RouteRegistry& registry, const std::vector<Route>& subscribers,
                                   const RoutePolicy& policy,
                                   RegisteredUntil until = RegisteredUntil::deployed);
+/// Returns those of a relay's `routes` that `register_routes` would store.
+[[nodiscard]] std::vector<Route> unregistered_routes(const RouteRegistry& registry,
+                                                     std::vector<Route> routes);
+/// Adds the routes that are missing, without their destinations, and reconciles. `source` stands
+/// for their configuration, which may withdraw them until a process has had them.
+RouteChanges register_routes(RouteRegistry& registry, const std::vector<Route>& routes,
+                             const RoutePolicy& policy, const std::string& source);
 /// Tells whether `route` would share the place of another of the `subscribers` of its version, to
 /// which a rename links it. A registration leaves such a subscriber out.
 [[nodiscard]] bool is_name_taken(const RouteRegistry& registry,

@@ -62,48 +62,16 @@ std::set<std::string> places_with_work(const RouteRegistry& registry) {
   return places;
 }
 
-/// Whom the work of a place is known to wait for. The name of a place has no variant.
-struct Claimants {
-  std::vector<std::string> digests;
-  std::vector<const Route*> filters;
-};
-
-void add_claimants(const RouteRegistry& registry, const RouteRecord& record, const Place& place,
-                   Claimants& claimants) {
-  const auto add = [&](const std::string& digest) {
-    if (place.is_kept_for(without_variant(digest))) claimants.digests.push_back(digest);
+/// It may say no although that holds, but never yes. A pattern counts as a type, whose wildcards
+/// only wildcards match.
+bool asks_for_all_of(const Route& route, const Route& other) {
+  const auto is_no_stricter = [](const auto& conditions, const auto& others) {
+    return conditions.empty() || std::ranges::is_permutation(conditions, others);
   };
-  if (place.kind == Place::Kind::suspended) {
-    for (const auto* const each : holders_of(registry, record.name())) {
-      if (has_target_of(*each, record)) continue;
-      add(each->destination);
-      claimants.filters.push_back(&each->route);
-    }
-    return;
-  }
-  add(digest_of(record));
-  for (const auto& each : record.turns)
-    add(each.target);
-  for (const auto& each : record.filters)
-    claimants.filters.push_back(&each.route);
-}
-
-// The same filter makes another variant a rotation, unless the one that left the work still runs.
-bool is_kept_for_other_variant(const RouteRegistry& registry, const Place& place,
-                               const RouteRecord& taker) {
-  Claimants claimants;
-  for (const auto& [name, record] : registry.routes) {
-    if (stands_for(record, place.route)) add_claimants(registry, record, place, claimants);
-  }
-  const auto differs = [&](const auto& each) { return are_other_variants(each, digest_of(taker)); };
-  if (claimants.digests.empty() || !std::ranges::all_of(claimants.digests, differs)) return false;
-  const auto agrees = [&](const Route* each) { return have_same_filter(*each, taker.route()); };
-  const auto claims_it = [&](const RouteHolder& each) {
-    return std::ranges::count(claimants.digests, each.destination) > 0 && agrees(&each.route) &&
-           is_running(registry, each);
-  };
-  return std::ranges::none_of(claimants.filters, agrees) ||
-         std::ranges::any_of(registry.holders, claims_it);
+  return std::ranges::all_of(other.events,
+                             [&](const auto& type) { return matches(route, type); }) &&
+         is_no_stricter(route.aggregate_types, other.aggregate_types) &&
+         is_no_stricter(route.match_headers, other.match_headers);
 }
 
 }  // namespace
@@ -137,10 +105,9 @@ void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::st
     remember_filter(record, each);
     return true;
   });
-  const bool is_same = side == side_place(place, target_of(record)) &&
-                       (record.route().job || has_always_had_filter(record, record.route()));
-  if (!side.empty() && !is_same)
-    registry.transfers.push_back({transfer::SetAside{}, record.name(), {side}});
+  if (const auto former = Place::parse(side);
+      !side.empty() && !former.is_kept_for(target_of(record)))
+    set_aside_excluded(registry, record, former.target);
 }
 
 Transfer job_move_of(const std::string& name) {
@@ -166,7 +133,7 @@ void announce_types(RouteRecord& record, const std::set<std::string>& types) {
   std::erase_if(record.side_routes, is_announcement);
   if (types.empty()) return;
   auto& side = *record.side_routes.emplace(record.side_routes.begin());
-  side.name = Place{Place::Kind::suspended, record.name(), subscribers_target}.name();
+  side.name = side_place(record.name(), subscribers_target);
   side.events.assign(types.begin(), types.end());
 }
 
@@ -184,28 +151,32 @@ void remember_filter(RouteRecord& record, const Route& route) {
   const auto is_it = [&](const Route& each) { return have_same_filter(each, route); };
   const auto known = std::ranges::find_if(filters, is_it, &KnownFilter::route);
   if (known != filters.end()) {
-    known->last_seq = highest_seq;
+    *known = {known->route};
     return;
   }
   if (filters.size() >= max_remembered_filters) filters.erase(filters.begin());
   filters.push_back({route});
 }
 
-std::string whole_target_of(const RouteRecord& record) {
-  return record.route().job ? target_of(record) : digest_of(record);
+bool is_in_force(const RouteRecord& record, const KnownFilter& filter) {
+  return std::ranges::any_of(definitions_of(record), [&](const Route* each) {
+    return have_same_filter(*each, filter.route);
+  });
 }
 
-void forget_turns(const RouteRegistry& registry, RouteRecord& record) {
-  const auto places = places_with_work(registry);
-  for (const auto& turn : std::exchange(record.turns, {})) {
-    const auto target = without_variant(turn.target);
-    const auto is_its_place = [&](const Place& each) {
-      return each.is_kept_for(target) && stands_for(record, each.route);
-    };
-    if (target != turn.target && std::ranges::any_of(places, is_its_place, &Place::parse) &&
-        std::ranges::count(record.turns, turn.target, &DestinationTurn::target) == 0)
-      record.turns.push_back(turn);
+bool set_aside_excluded(RouteRegistry& registry, RouteRecord& record, const std::string& target) {
+  bool excludes_some = false;
+  for (auto& filter : record.filters) {
+    if (filter.is_sorted_out || is_in_force(record, filter)) continue;
+    filter.is_sorted_out = true;
+    const auto covers_it = [&](const Route* each) { return asks_for_all_of(*each, filter.route); };
+    excludes_some |= std::ranges::none_of(definitions_of(record), covers_it);
   }
+  if (excludes_some) {
+    registry.transfers.push_back(
+        {transfer::SetAside{}, record.name(), {side_place(record.name(), target)}});
+  }
+  return excludes_some;
 }
 
 void collect_side_places(RouteRegistry& registry, const RouteRecord& record, bool has_new_target) {
@@ -214,7 +185,7 @@ void collect_side_places(RouteRegistry& registry, const RouteRecord& record, boo
     const auto place = Place::parse(name);
     if (!place.is_kept_for(target_of(record)) && !is_kept_for_replaced_job(place, record)) continue;
     if (stands_for(record, place.route) ||
-        (takes_from_others && !is_kept_for_other_variant(registry, place, record)))
+        (takes_from_others && !are_other_variants(place.target, digest_of(record))))
       registry.transfers.push_back({transfer::Collect{}, name, {record.name()}});
   }
 }
@@ -241,7 +212,7 @@ const RouteHolder* Succession::successor() const {
   for (const auto* const each : holders_) {
     if (each->route.name == name() && keeps_target(each)) {
       incumbents.push_back(each);
-    } else if (may_replace(*each, *record_) && !is_in_transfer(registry_, each->route.name)) {
+    } else if (!is_in_transfer(registry_, each->route.name)) {
       others.push_back(each);
     }
   }
@@ -259,7 +230,7 @@ const RouteHolder* Succession::successor() const {
 }
 
 void Succession::succeed(const RouteHolder& next) {
-  const auto former_target = target_of(*record_);
+  const auto former_target = whole_target_of(*record_);
   const bool is_redirected = !has_target_of(next, *record_);
   if (is_redirected) note_turn();
   if (next.route.name != name()) rename_to(next.route);
@@ -332,15 +303,13 @@ void Succession::redirect_to(const RouteHolder& next, const std::string& former_
 
 // The backlog was chosen by earlier filters, which the present destination may not share.
 void Succession::sort_backlog(const std::string& former_target) {
-  if (!has_always_had_filter(*record_, route())) {
-    registry_.transfers.push_back(
-        {transfer::SetAside{}, name(), {side_place(name(), former_target)}});
+  if (set_aside_excluded(registry_, *record_, former_target)) {
     // The same deployment may have given the former target another route.
     for (const auto& each : changes_) {
       const bool has_new_target =
           each.kind == RouteChange::Kind::added || each.kind == RouteChange::Kind::redirected;
       const auto* const other = has_new_target ? find_in_force(registry_, each.route) : nullptr;
-      if (other != nullptr && target_of(*other) == former_target)
+      if (other != nullptr && target_of(*other) == without_variant(former_target))
         collect_side_places(registry_, *other, true);
     }
   }
@@ -402,7 +371,7 @@ void Succession::set_side_routes() {
     if (has_target_of(*each, *record_) || have_same_filter(each->route, route())) continue;
     if (has_own_route(registry_, *each)) continue;
     auto side = each->route;
-    side.name = Place{Place::Kind::suspended, name(), target_of(*each)}.name();
+    side.name = side_place(name(), each->route.job ? target_of(*each) : each->destination);
     if (!has_alike(sides, side)) sides.push_back(std::move(side));
   }
   if (!std::ranges::is_permutation(sides, record_->side_routes, are_stored_alike))
@@ -437,8 +406,9 @@ void Succession::take_former_places(Unrouted unrouted) {
       remember_filter(*record_, filter.route);
     const bool has_other_target =
         target != target_of(*record_) || are_other_variants(digest_of(*old), digest_of(*record_));
+    const auto whole_target = whole_target_of(*old);
     erase_route(registry_, former);
-    has_other_target ? sort_backlog(target) : collect_side_places(registry_, *record_, false);
+    has_other_target ? sort_backlog(whole_target) : collect_side_places(registry_, *record_, false);
   }
 }
 

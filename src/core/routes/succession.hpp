@@ -63,16 +63,17 @@ void inherit_backlog(RouteRegistry& registry, RouteRecord& record, const std::st
 [[nodiscard]] Route version_of(const RouteRecord& record, const Route& route);
 /// Returns the types that are registered for a subscriber which is to replace this job route.
 [[nodiscard]] std::set<std::string> announced_types(const RouteRecord& record);
-/// Replaces them. Their events wait in a suspended place, unless the job route takes them.
+/// Replaces them. Their events wait in a side place, unless the job route takes them.
 void announce_types(RouteRecord& record, const std::set<std::string>& types);
 /// Adds the version, or renews it if a third of its term has passed.
 void keep_version(RouteRecord& record, const Route& route, Timestamp now, milliseconds term);
 /// Adds a filter to those that the route has had.
 void remember_filter(RouteRecord& record, const Route& route);
-/// Returns the route's target with its variant.
-[[nodiscard]] std::string whole_target_of(const RouteRecord& record);
-/// Drops the route's turns, except one for each variant whose backlog still waits beside it.
-void forget_turns(const RouteRegistry& registry, RouteRecord& record);
+/// Tells whether a definition of the route, or one of its versions, has this filter.
+[[nodiscard]] bool is_in_force(const RouteRecord& record, const KnownFilter& filter);
+/// If a former filter has asked for more than those in force, the rest of its backlog moves to the
+/// side place of `target`. Returns whether that transfer has been added.
+bool set_aside_excluded(RouteRegistry& registry, RouteRecord& record, const std::string& target);
 /// Lets the route collect what waits for its target. A route that has had that target before takes
 /// nothing from other routes' side places, because it may have sent those events itself. Nor does a
 /// subscriber, because all subscribers have the same target. What another route keeps for another

@@ -64,7 +64,7 @@ class EventRule {
     if (kind.retired_route || !waiting_.event) return;
     const auto& record = registry_.routes.at(transfer_.from);
     if (!is_subscriber(record.route()) && !is_asked_for_by(transfer_.from))
-      move_.to = {side_place(transfer_.from, target_of(record))};
+      move_.to = {side_place(transfer_.from, whole_target_of(record))};
   }
 
   void operator()(const transfer::LateHandOver& kind) {
@@ -75,8 +75,13 @@ class EventRule {
     keep_if_untaken(kind.unrouted);
   }
 
+  // A job stays in its queue, so it waits as a dead letter. That of a former target is left to run.
   void operator()(const transfer::SetAside& /*kind*/) {
-    if (!waiting_.is_job && !is_asked_for_by(transfer_.from)) send();
+    if (is_asked_for_by(transfer_.from)) return;
+    if (!waiting_.is_job) return send();
+    const auto* const record = find_in_force(registry_, transfer_.from);
+    move_.fails = record != nullptr && waiting_.event && !is_subscriber(record->route()) &&
+                  Place::parse(transfer_.to.front()).is_kept_for(target_of(*record));
   }
 
   void operator()(const transfer::Collect& /*kind*/) {
@@ -90,7 +95,8 @@ class EventRule {
     if (waiting_.seq > kind.last_seq) return;
     const bool is_held = transfer_.from == held_place;
     const bool is_debt = is_to_former_target(kind, transfer_.from);
-    const bool is_untaken = is_held || is_debt || got_by(any_route) != Got::yes;
+    const bool is_untaken =
+        is_held || is_debt || (waiting_.seq > kind.wanted_up_to && got_by(any_route) != Got::yes);
     const auto lacks_it = [&](const std::string& name) {
       if (is_held) return true;
       const auto got = got_by(name);
@@ -202,15 +208,14 @@ TransferStep advance(RouteRegistry& registry, Transfer& transfer, TransferPage p
     EventMove move{std::move(waiting)};
     std::visit(EventRule(registry, transfer, move), transfer.kind);
     keep_track(registry, transfer, move);
-    if (move.leaves || !move.to.empty()) step.moves.push_back(std::move(move));
+    if (move.leaves || move.fails || !move.to.empty()) step.moves.push_back(std::move(move));
   }
   transfer.after_seq = std::max(transfer.after_seq, page.searched_up_to);
   const auto* const offer = transfer.as<transfer::Offer>();
   if (page.has_more && (offer == nullptr || transfer.after_seq < offer->last_seq)) return step;
-  const auto* const aside = transfer.as<transfer::SetAside>();
   const bool moves_deliveries =
-      transfer.is<transfer::HandOver, transfer::LateHandOver, transfer::Collect>() ||
-      (aside != nullptr && !aside->kept_up_to);
+      transfer
+          .is<transfer::HandOver, transfer::LateHandOver, transfer::Collect, transfer::SetAside>();
   step.is_last = transfer.reads_deliveries || !moves_deliveries;
   if (const auto* const retirement = transfer.as<transfer::Retire>())
     step.discards_after = retirement->kept_up_to;

@@ -24,7 +24,7 @@ struct TransferPage {
 
 struct EventMove {
   WaitingEvent waiting;
-  std::vector<std::string> to = {};  ///< A delivery goes to one place, and always leaves.
+  std::vector<std::string> to = {};  ///< A delivery goes to one place, unless it only fails.
   bool leaves = false;
   /// An owed event becomes a dead letter of `unrouted_route`, and a job one of its new route.
   bool fails = false;

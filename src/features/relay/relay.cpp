@@ -31,7 +31,6 @@
 #include "runtime/monitoring/telemetry.hpp"
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/removed_routes.hpp"
-#include "runtime/routes/trial_pass.hpp"
 #include "runtime/stores/identity_claims.hpp"
 
 namespace postrider::cli {
@@ -127,14 +126,6 @@ class RelayRun {
   /// Returns false if a signal came first.
   Result<bool> await_database(StartCheck& start, Daemon& daemon) {
     return start.finish(session_, log_, daemon.monitor().health(), signals_);
-  }
-
-  /// If the database fails here, the registry still keeps `--to` from taking over a route.
-  void set_trial_aside(Setup& setup) {
-    const auto notice = runtime::set_trial_aside(setup.session, true);
-    if (!notice || notice->empty()) return;
-    log_.write(Severity::warning, "route_set_aside", {{"detail", *notice}});
-    setup.destinations = runtime::open_destinations(setup.session, options_.stdout_is_taken);
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
@@ -269,7 +260,6 @@ CommandResult run_daemon(const Call<RelayCommandOptions>& options, Setup setup, 
     RelayRun run(options, setup.session, console, signals);
     const bool reached = POSTRIDER_TRY(run.await_database(setup.start, daemon));
     if (!reached) return ExitCode::ok;
-    run.set_trial_aside(setup);
     const auto code =
         POSTRIDER_TRY(run.run_loop(std::move(store), std::move(setup.destinations), daemon));
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
@@ -278,8 +268,7 @@ CommandResult run_daemon(const Call<RelayCommandOptions>& options, Setup setup, 
   }
 }
 
-CliResult<void> open_relay(const RelayCommandOptions& flags, Console& console, Setup& setup,
-                           RelayStore& store) {
+CliResult<void> open_relay(const RelayCommandOptions& flags, Setup& setup, RelayStore& store) {
   auto& session = setup.session;
   POSTRIDER_TRY(about("configuration", harden_process(session)));
   store = runtime::open_relay_store(session);
@@ -288,10 +277,6 @@ CliResult<void> open_relay(const RelayCommandOptions& flags, Console& console, S
   };
   POSTRIDER_TRY(flags.loop ? setup.start.begin(session, check) : check(session));
   POSTRIDER_TRY(check_chosen_store(session));
-  if (!flags.loop) {
-    const auto notice = POSTRIDER_TRY(runtime::set_trial_aside(session, false));
-    if (!notice.empty()) console.note(notice + "\n");
-  }
   setup.destinations =
       POSTRIDER_TRY(open_destinations(session, !flags.loop, flags.stdout_is_taken));
   return {};
@@ -324,7 +309,7 @@ CommandResult relay_once(const Call<RelayCommandOptions>& options, Console& cons
   const auto work = [&](const Session& session, Console& own) -> CommandResult {
     Setup setup{session, {}};
     RelayStore store;
-    POSTRIDER_TRY(open_relay(options.flags, own, setup, store));
+    POSTRIDER_TRY(open_relay(options.flags, setup, store));
     if (session.settings().pool.serves_many_stores)
       POSTRIDER_TRY(identities.claim(session, survey));
     if (setup.destinations.standard_output) output_is_taken = true;
@@ -372,7 +357,7 @@ CliResult<RelayLoop> prepare_relay_loop(const Call<RelayCommandOptions>& options
   const bool many = setup->session.has_many_stores();
   if (!many) {
     POSTRIDER_TRY(setup->session.open_loaded(Needs::store_and_routes, console));
-    POSTRIDER_TRY(open_relay(options.flags, console, *setup, *store));
+    POSTRIDER_TRY(open_relay(options.flags, *setup, *store));
   }
   const auto daemon = std::make_shared<Daemon>(options.database, overrides_of(options.flags));
   const auto kind = options.flags.is_hosted ? Daemon::Kind::hosted_relay : Daemon::Kind::relay;

@@ -82,18 +82,6 @@ void add_route_subscribe_command(Command route) {
   subscribe.add_database();
 }
 
-void add_route_skip_history_command(Command route) {
-  auto skip = route.command(
-      "skip-history", "Let the routes of the first relay start with new events",
-      "  postrider route skip-history\n\n"
-      "The first relay of a database also gets the retained events that subscribers and apps\n"
-      "have already handled. To decline those, run this just before that relay starts.");
-  skip.runs(run_route_skip_history);
-  auto& chosen = route.flags<RouteOptions>();
-  skip.add_operator(chosen.reason, chosen.operator_name);
-  skip.add_database();
-}
-
 void add_route(Command app) {
   auto route = app.command("route", "List, test, pause and resume routes and subscribers",
                            "  postrider route list\n"
@@ -135,7 +123,6 @@ void add_route(Command app) {
   forget.flag("--dry-run", chosen.dry_run, "Only say what would happen").excludes(type);
   forget.flag("--yes", chosen.yes, "Do not ask for confirmation");
   add_route_plan_command(route);
-  add_route_skip_history_command(route);
   add_route_subscribe_command(route);
   add_route_test_command(route);
 }

@@ -49,7 +49,6 @@ CommandResult run_route_list(const Call<RouteOptions>& options, Console& console
 CommandResult run_route_forget(const Call<RouteOptions>& options, Console& console);
 CommandResult run_route_plan(const Call<RouteOptions>& options, Console& console);
 CommandResult run_route_subscribe(const Call<RouteOptions>& options, Console& console);
-CommandResult run_route_skip_history(const Call<RouteOptions>& options, Console& console);
 CommandResult run_route_pause(const Call<RouteOptions>& options, Console& console);
 CommandResult run_route_resume(const Call<RouteOptions>& options, Console& console);
 

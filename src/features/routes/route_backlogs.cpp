@@ -36,6 +36,9 @@ bool lacks_process(const RouteRegistry& registry, const std::string& place) {
 void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   const auto& name = backlog.name;
   const auto discard = fmt::format("run `postrider route forget {} --discard`.", name);
+  const auto replay =
+      "To send them elsewhere, use `postrider replay` with a route that matches. To drop them, " +
+      discard;
   const auto place = Place::parse(name);
   const auto* const record = core::find_in_force(registry, place.route);
   backlog.unattended = !backlog.paused;
@@ -56,16 +59,23 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
                                            "events, or a version with other secrets or headers.",
                                            place.route));
     backlog.advice =
-        "Let the route match them again, give that version a route with a name of its own and "
-        "the same secrets and headers or the same filter, or " +
-        discard;
+        "Let the route match them again, or give that version a route with a name of its own and "
+        "the same secrets and headers. " +
+        replay;
   } else if (place.is_beside_route()) {
     add_route_trouble(backlog, fmt::format("Only another destination of the route {} asks for "
                                            "these events.",
                                            place.route));
     backlog.advice =
-        "Give that destination a route with a name of its own. A webhook needs the "
-        "same secrets and headers as before, or the same filter. Otherwise " +
+        "Give that destination a route with a name of its own. A webhook needs the same secrets "
+        "and headers as before. " +
+        replay;
+  } else if (record != nullptr && !record->registered_by.empty() &&
+             record->owner == program_relays) {
+    add_route_trouble(backlog, "This route is registered, but no relay has started with it.");
+    backlog.advice =
+        "Run `postrider relay` with its configuration. If you do not need the route, remove it "
+        "from there, and " +
         discard;
   } else if (registry.routes.contains(name) || registry.routes.empty()) {
     add_route_trouble(backlog, "No running process has this route. It is absent.");
@@ -79,10 +89,9 @@ void note_absence(observe::Backlog& backlog, const RouteRegistry& registry) {
   }
 }
 
-/// Tells whether this is a suspended place whose process is running, or may be about to start.
-bool awaits_deployment(const RouteRegistry& registry, const Place& place, milliseconds age) {
-  if (place.kind != Place::Kind::suspended) return false;
-  if (age <= std::chrono::minutes(1)) return true;
+/// Tells whether this is the side place of a running process that waits for its turn.
+bool awaits_deployment(const RouteRegistry& registry, const Place& place) {
+  if (!place.is_beside_route()) return false;
   const auto* const record = core::find_in_force(registry, place.route);
   return record != nullptr &&
          std::ranges::any_of(core::holders_of(registry, place.route), [&](const RouteHolder* each) {
@@ -103,7 +112,7 @@ observe::Backlog owed_backlog(const RouteRegistry& registry, const std::string& 
   if (retention.count() > 0 && age > retention) {
     add_route_trouble(backlog,
                       "It holds back retention, which keeps the events that a route is owed.");
-  } else if (awaits_deployment(registry, Place::parse(route), age)) {
+  } else if (awaits_deployment(registry, Place::parse(route))) {
     backlog.oldest_age.reset();  // While its process runs, the shared name is reported.
   }
   return backlog;
@@ -158,11 +167,18 @@ Result<Backlogs> read_route_backlogs(BacklogSource& source) {
   const auto& settings = source.settings;
   auto registry = runtime::read_registry(tables);
   // These share a round trip.
-  const auto owed = tables.select<std::string, std::int64_t, Timestamp>("places_owed");
+  auto owed = tables.select<std::string, std::int64_t, Timestamp>("places_owed");
   const auto paused = tables.values<std::string>("routes_paused");
   if (!registry) return registry.error();
   if (!owed) return owed.error();
   if (!paused) return paused.error();
+
+  for (const auto& place : registry->sides_with_deliveries) {
+    const auto rows = POSTRIDER_TRY(
+        tables.select<std::int64_t, Timestamp>("places_retries", {{":route", place}}));
+    const auto [retries, oldest] = rows.at(0);
+    if (retries > 0 && !registry->owed.contains(place)) owed->emplace_back(place, retries, oldest);
+  }
 
   core::reconcile(*registry, {});  // No relay may have noticed a crash yet.
   Backlogs backlogs;

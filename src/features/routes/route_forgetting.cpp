@@ -44,6 +44,13 @@ class RouteForgetting {
     const auto& name = flags_.name;
     const auto owed = POSTRIDER_TRY(runtime::owed_extent(tables, name, 0));
     Preview preview{owed_sentence(subject(), owed), owed.events};
+    if (registry.sides_with_deliveries.contains(name)) {
+      const auto rows = POSTRIDER_TRY(
+          tables.select<std::int64_t, Timestamp>("places_retries", {{":route", name}}));
+      const auto retries = std::get<0>(rows.at(0));
+      preview.owed += retries;
+      preview.fact += fmt::format(" It has {} to retry.", counted(retries, "event"));
+    }
     if (!registry.routes.contains(name)) return preview;
     const auto unread = POSTRIDER_TRY(
         runtime::count_unread(tables, {registry.routes.at(name).route()}, registry.last_seq));
@@ -63,6 +70,7 @@ class RouteForgetting {
     }
     while (progress_.retirement)
       POSTRIDER_TRY(change(&RouteForgetting::discard_page));
+    if (flags_.discard && Place::parse(flags_.name).is_beside_route()) return discard_retries();
     auto text =
         flags_.discard
             ? fmt::format(
@@ -96,6 +104,7 @@ class RouteForgetting {
  private:
   struct Progress {
     std::optional<Transfer> retirement;
+    std::optional<std::int64_t> retries_after_seq;
     std::int64_t discarded = 0;
     std::int64_t untaken = 0;
     std::optional<std::int64_t> first_unread;  ///< of those from before the route's last process
@@ -112,6 +121,28 @@ class RouteForgetting {
         return (this->*step)(tables, registry);
       });
     });
+  }
+
+  // No route ever comes back under the name of a side place to send them.
+  Result<std::string> discard_retries() {
+    for (progress_.retries_after_seq = 0; progress_.retries_after_seq;)
+      POSTRIDER_TRY(change(&RouteForgetting::discard_page_of_retries));
+    return fmt::format(
+        "Forgot {}, and discarded {} that had been set aside. Its dead letters remain.\n",
+        subject(), counted(progress_.discarded, "event"));
+  }
+
+  Result<void> discard_page_of_retries(Tables& tables, RouteRegistry& registry) {
+    if (core::is_in_transfer(registry, flags_.name)) return being_moved();
+    auto& after_seq = progress_.retries_after_seq;
+    const auto page = POSTRIDER_TRY(runtime::read_waiting_events(
+        tables, {transfer::Collect{}, flags_.name, {}, after_seq.value_or(0), true}));
+    const auto retries = POSTRIDER_TRY(runtime::discard_deliveries(tables, flags_.name, page));
+    progress_.discarded += retries;
+    after_seq = std::max(page.searched_up_to, page.events.empty() ? 0 : page.events.back().seq);
+    if (!page.has_more) after_seq.reset();
+    if (retries == 0) return {};
+    return tables.audit(who_, "route_discard", flags_.name, fmt::format("{} retries", retries));
   }
 
   [[nodiscard]] Error not_stored() const {
@@ -161,15 +192,14 @@ class RouteForgetting {
   [[nodiscard]] Result<void> check(const RouteRegistry& registry) const {
     const auto& name = flags_.name;
     const bool is_stored = registry.routes.contains(name);
-    const bool discards = flags_.discard && registry.owed.contains(name);
+    const bool discards = flags_.discard && (registry.owed.contains(name) ||
+                                             registry.sides_with_deliveries.contains(name));
     const auto lease = registry.route_leases.find(name);
     const bool has_process = !core::holders_of(registry, name).empty() ||
                              (is_stored && core::has_older_sender(registry, name));
     if (lease != registry.route_leases.end() && !lease->second.empty()) return in_use();
     if (discards && has_process) return in_use();
-    const bool only_backfills = std::ranges::all_of(
-        registry.transfers, [](const Transfer& each) { return each.is<transfer::Backfill>(); });
-    if (core::is_in_transfer(registry, name) && !only_backfills) return being_moved();
+    if (core::is_in_transfer(registry, name)) return being_moved();
     if (discards && is_being_read(registry)) return being_moved();
     return is_stored || discards ? Result<void>() : not_stored();
   }

@@ -15,6 +15,7 @@
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_places.hpp"
+#include "runtime/routes/route_registration.hpp"
 #include "tables/table_check.hpp"
 
 namespace postrider::cli {
@@ -108,18 +109,18 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
   const auto registry = POSTRIDER_TRY(runtime::read_registry(tables));
   const auto owner = flags.app.empty() ? program_relays : "relay of " + flags.app;
   const auto own = runtime::own_routes(session, owner, true);
-  const auto policy = runtime::route_policy(session.settings(), owner);
+  auto policy = runtime::route_policy(session.settings(), owner);
+  if (flags.app.empty()) policy.withdrawn = runtime::withdrawn_routes(session, registry);
   if (const auto refusal = core::refusal_of(registry, own)) return runtime::refusal_error(*refusal);
 
   const auto changes = core::plan_deployment(registry, own, policy);
   const auto unread = POSTRIDER_TRY(
       runtime::count_unread(tables, planned_routes(registry, own, changes), registry.last_seq));
-  const auto history = POSTRIDER_TRY(runtime::count_history(tables, registry, own));
   RoutePlan plan;
   for (const auto& change : changes) {
     PlannedChange planned{change, runtime::change_text(change)};
     planned.unread = unread.of(change.route);
-    planned.waiting = planned.unread + history.of(change.route);
+    planned.waiting = planned.unread;
     for (const auto& counts : status.routes) {
       if (counts.route != change.route && counts.route != change.former_name) continue;
       planned.waiting += counts.due + counts.delayed;
@@ -127,8 +128,6 @@ Result<RoutePlan> plan_routes(const Session& session, const RouteOptions& flags)
     }
     if (planned.unread > 0)
       planned.detail += " No relay has yet read " + unread.text_of(change.route) + " for it.";
-    if (history.of(change.route) > 0)
-      planned.detail += " " + runtime::history_text(history, change.route);
     planned.needs_attention =
         change.kind == absent && std::ranges::count(flags.allowed_absent, change.route) == 0;
     if (planned.needs_attention)

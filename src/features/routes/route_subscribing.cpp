@@ -1,4 +1,4 @@
-// `route subscribe` and `route skip-history`, which both prepare for routes that are yet to start.
+// `route subscribe`.
 
 #include <fmt/format.h>
 
@@ -6,11 +6,9 @@
 #include "cli/given_event.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "core/routes/places.hpp"
 #include "core/routes/registration.hpp"
 #include "features/routes/commands.hpp"
 #include "runtime/routes/own_routes.hpp"
-#include "runtime/routes/registry_tables.hpp"
 #include "runtime/subscribers/registering.hpp"
 
 namespace postrider::cli {
@@ -33,26 +31,6 @@ CommandResult run_route_subscribe(const Call<RouteOptions>& options, Console& co
     return ExitCode::ok;
   };
   return for_every_store(options.database, {}, console, work);
-}
-
-CommandResult run_route_skip_history(const Call<RouteOptions>& options, Console& console) {
-  const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
-  const auto work = [&](const Session& session, Console& own) -> CommandResult {
-    bool was_expected = false;
-    POSTRIDER_TRY(transact(session, [&](Tables& tables) {
-      const auto skip = [&](RouteRegistry& registry, auto& /*open*/) {
-        was_expected = core::expects_backfill(registry);
-        registry.precedes_relay = false;
-        return was_expected ? tables.audit(who, "route_skip_history", "", "") : Result<void>();
-      };
-      return runtime::change_registry(tables, who, skip);
-    }));
-    own.print(was_expected ? "The routes of the first relay will get no event that has been routed "
-                             "before they start.\n"
-                           : "No history is waiting for a first relay. Nothing was changed.\n");
-    return ExitCode::ok;
-  };
-  return for_every_store(options.database, {}, console, if_usable(work));
 }
 
 }  // namespace postrider::cli

@@ -24,6 +24,7 @@
 #include "features/schema/giving_way.hpp"
 #include "features/schema/order_trigger.hpp"
 #include "runtime/integrity/losses.hpp"
+#include "runtime/routes/route_registration.hpp"
 #include "store/common/usable_schema.hpp"
 #include "tables/tables.hpp"
 
@@ -318,6 +319,10 @@ CommandResult migrate_up(const Call<MigrateOptions>& options, const Session& ses
   // A store that has just been created cannot be a copy.
   if (schema_of(steps) == 0 && !session.settings().store_name.empty())
     POSTRIDER_TRY(join_many_stores(session));
+  const auto routes =
+      POSTRIDER_TRY(runtime::register_routes(session, Deadline::after(bookkeeping_timeout)));
+  if (schema_of(steps) > 0 && !routes.empty())
+    console.print(fmt::format("registered routes: {}\n", fmt::join(routes, ", ")));
   console.print(
       !applied ? "The tables are up to date.\n"
                : "The tables are ready. Next: start your workers, or postrider relay for routes\n");

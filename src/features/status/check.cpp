@@ -227,9 +227,6 @@ CommandResult check_one_store(const Call<CheckOptions>& options, const MaxAges& 
   POSTRIDER_TRY(check_tables_may_run(tables));
   auto status =
       POSTRIDER_TRY(session.backend().operations()->bounded_status(0, session.deadline()));
-  std::erase_if(status.routes, [](const auto& each) {
-    return Place::parse(each.route).kind == Place::Kind::suspended;
-  });
 
   auto blocked = POSTRIDER_TRY(read_blocked_work(tables));
   if (options.flags.allow_paused) overlook_paused_subscribers(status, blocked);

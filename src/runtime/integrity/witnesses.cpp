@@ -67,6 +67,14 @@ Loss describe_lost(Evidence& evidence, const Witness& witness, Timestamp since) 
         "Rewind the consumer, or have the sender replay its events. The inbox skips what it "
         "has processed."};
   }
+  if (witness.subject == subject::routes) {
+    return {"routes_missing", name,
+            "The stored routes were missing from outbox_stored_routes. The routes and subscribers "
+            "that outbox_route_history lists have been restored, but it lacks job routes, the "
+            "handlers of C++ apps, and recent changes.",
+            "Start every relay, worker and app, and use `postrider replay` for those that have "
+            "missed events since the restore."};
+  }
   if (witness.subject == subject::replays) {
     return {"replays_missing", name,
             fmt::format("The replay {} of the route {} is missing from outbox_replays.",
@@ -90,6 +98,7 @@ Result<std::optional<Timestamp>> judge_witness(const runtime::Session& session, 
   const auto ask = [&](const std::string& statement) {
     return unless_unavailable(tables.first<Timestamp>(statement, name));
   };
+  if (about == subject::routes) return Verdict(witness.noted_at);
   if (about == subject::deliveries && evidence.may_read_events)
     return ask("witness_lost_deliveries");
   if (about == subject::owed && evidence.may_read_routes) return ask("witness_lost_owed");

@@ -18,6 +18,8 @@ inline constexpr std::string_view owed = "owed";
 inline constexpr std::string_view messages = "messages";
 inline constexpr std::string_view replays = "replays";
 inline constexpr std::string_view schedules = "schedules";
+/// The registry of routes writes this one when it finds its own row missing.
+inline constexpr std::string_view routes = "routes";
 }  // namespace subject
 
 /// Returns the losses that the witnesses show, and sets their `is_lost`. With `records`, that is

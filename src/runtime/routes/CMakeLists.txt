@@ -15,6 +15,6 @@ postrider_subject(routes
     route_log.hpp route_log.cpp
     route_places.hpp route_places.cpp
     route_recorder.hpp route_recorder.cpp
+    route_registration.hpp route_registration.cpp
     sharing_store.hpp sharing_store.cpp
-    stored_routes.hpp stored_routes.cpp
-    trial_pass.hpp trial_pass.cpp)
+    stored_routes.hpp stored_routes.cpp)

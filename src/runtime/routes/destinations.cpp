@@ -15,7 +15,7 @@
 #include "base/try.hpp"
 #include "config/declared_sagas.hpp"
 #include "config/secret_files.hpp"
-#include "core/routes/places.hpp"
+#include "values/place.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -46,7 +46,7 @@ std::string webhook_variant(const config::RouteSettings& settings) {
     if (lines != nullptr && key.ends_with(".headers"))
       text += fmt::format("\n{}", fmt::join(*lines, "\n"));
   }
-  return core::variant_mark + short_digest(text, 3);
+  return variant_mark + short_digest(text, 3);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "runtime/routes/own_routes.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 
@@ -10,7 +11,6 @@
 #include "engine/worker_identity.hpp"
 #include "runtime/routes/destinations.hpp"
 #include "runtime/routes/registry_tables.hpp"
-#include "runtime/routes/trial_pass.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::runtime {
@@ -18,16 +18,18 @@ namespace postrider::runtime {
 std::vector<RouteHolder> own_routes(const Session& session, const std::string& owner, bool loops) {
   const auto& period = *config::find_key("retention", "removed_routes");
   const bool is_stated = config::find_value(session.loaded(), period, -1) != nullptr;
+  const bool is_from_flag =
+      owner != subscribers_owner &&
+      std::ranges::contains(session.loaded().values, "--to", &config::SetValue::origin);
   std::vector<RouteHolder> own;
   for (const auto& each : session.settings().routes) {
     auto& holder = own.emplace_back();
     holder.owner = owner;
     holder.route = each.route;
     holder.loops = loops;
-    holder.is_from_flag = owner != subscribers_owner && has_route_from_flag(session);
+    holder.is_from_flag = is_from_flag;
     holder.never_lapses = is_stated && session.settings().removed_routes.count() == 0;
-    // The destination that a pass only tries out must not bind the name.
-    if (loops || !holder.is_from_flag) holder.destination = destination_digest(each);
+    holder.destination = destination_digest(each);
   }
   if (!own.empty()) own.front().retires = session.settings().retired_routes;
   return own;
@@ -50,6 +52,14 @@ Error refusal_error(const core::RouteRefusal& refusal) {
                     "other one is retired, run `postrider route forget {1}`.",
                     refusal.other_owner, refusal.route));
   }
+  if (refusal.kind == core::RouteRefusal::Kind::not_from_flag) {
+    return config_error(fmt::format(
+        "--to runs the route \"{0}\", but the database has that route with another destination, "
+        "whose events it would take. To try a destination, use `postrider route test --to URL "
+        "--send`. To add one, give it a route of its own in a file. If the stored route is "
+        "retired, run `postrider route forget {0} --discard`.",
+        refusal.route));
+  }
   if (refusal.kind == core::RouteRefusal::Kind::still_owed) {
     return config_error(fmt::format(
         "the route \"{0}\" is still owed events, which a job route cannot send. Give the job route "
@@ -65,7 +75,6 @@ Error refusal_error(const core::RouteRefusal& refusal) {
 }
 
 Result<void> check_routes_may_start(const Session& session) {
-  if (has_route_from_flag(session)) return {};  // It gets another name if its own is taken.
   const auto registry = registry_store_of(session, program_relays)->read(session.deadline());
   if (!registry) return {};
   const auto refusal = core::refusal_of(*registry, own_routes(session, program_relays, true));
@@ -88,10 +97,10 @@ std::string change_text(const core::RouteChange& change) {
   using enum core::RouteChange::Kind;
   switch (change.kind) {
     case added:
-      return "It gets new events, and those that no route has taken.";
+      return "It gets new events, and those that are held. Only a replay gives it older ones.";
     case changed:
-      return "It has another filter, or other options. A filter applies to the events that no "
-             "relay has read, so an earlier backlog is still sent.";
+      return "It has another filter, or other options. Waiting events that the new filter excludes "
+             "are set aside, and are not sent.";
     case redirected:
       return "It has another destination or job, which also gets the waiting events that match.";
     case renamed:
@@ -99,31 +108,12 @@ std::string change_text(const core::RouteChange& change) {
     case absent:
       return "Its events wait while no process has it. " + absence_advice(change.route);
     case returned:
-      return "It gets the events that came while it was absent, if it still asks for them. A "
-             "backlog from before that is still sent.";
+      return "It gets the events that have waited for it, if it still asks for them.";
     case retired:
     case lapsed:
       break;
   }
   return "It is deleted, and is not sent the events written since its last process stopped.";
-}
-
-Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,
-                                  const std::vector<RouteHolder>& own) {
-  std::vector<Route> routes;
-  for (const auto& each : core::expects_backfill(registry) ? own : std::vector<RouteHolder>()) {
-    if (each.owner == program_relays && !registry.routes.contains(each.route.name))
-      routes.push_back(each.route);
-  }
-  return count_routed(tables, routes, registry.last_seq);
-}
-
-std::string history_text(const EventCounts& history, const std::string& route) {
-  return fmt::format(
-      "As a route of the first relay, it also gets the retained history that subscribers and apps "
-      "have already handled: {}. To decline that, run `postrider route skip-history` before the "
-      "relay starts. Afterwards, stop the relay, and run `postrider route forget {} --discard`.",
-      history.text_of(route), route);
 }
 
 ConflictText conflict_text(const core::NameConflict& conflict) {

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/routes/deployment.hpp"
-#include "runtime/routes/route_places.hpp"
 #include "runtime/session/session.hpp"
 
 namespace postrider::runtime {
@@ -36,11 +35,6 @@ struct ConflictText {
 [[nodiscard]] std::string twin_text(const std::string& twin);
 /// For a subscriber of which `core::is_name_taken` is true.
 [[nodiscard]] std::string taken_name_text();
-
-/// Counts the routed events that `own` would get if it started now, as the routes of a first relay.
-[[nodiscard]] Result<EventCounts> count_history(Tables& tables, const RouteRegistry& registry,
-                                                const std::vector<RouteHolder>& own);
-[[nodiscard]] std::string history_text(const EventCounts& history, const std::string& route);
 
 /// Names a relay. Replicas share their configuration, and in containers even their process id.
 [[nodiscard]] std::string replica_name();

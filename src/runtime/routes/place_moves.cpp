@@ -118,8 +118,15 @@ Result<void> move_owed_events(Tables& tables, const core::TransferStep& step) {
 Result<void> move_deliveries(Tables& tables, const core::TransferStep& step) {
   std::vector<SqlParameters> targets;
   targets.reserve(step.moves.size());
-  for (const auto& move : step.moves)
-    targets.push_back({{":seq", move.waiting.seq}, {":route", move.to.at(0)}});
+  for (const auto& move : step.moves) {
+    const SqlParameter seq{":seq", move.waiting.seq};
+    if (move.to.empty()) {
+      POSTRIDER_TRY(tables.execute_queued("places_exclude_job", {seq, {":route", step.from}}));
+    } else {
+      targets.push_back({seq, {":route", move.to.front()}});
+    }
+  }
+  if (targets.empty()) return {};
   const auto found =
       POSTRIDER_TRY(tables.run_each("places_has_delivery", targets, {SqlType::integer}));
   for (std::size_t i = 0; i < targets.size(); ++i) {

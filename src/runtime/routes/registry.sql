@@ -12,6 +12,13 @@ UPDATE {schema}{prefix}outbox_stored_routes
 SET states = :states
 WHERE id = 1;
 
+-- name: registry_note_loss
+-- `check` fails, and the purge waits, until an operator has accepted the loss. Primary key.
+INSERT INTO {schema}{prefix}outbox_witnesses (
+  subject, name, first_seq, last_seq, item, detail, noted_at, is_lost)
+VALUES ('routes', '', 0, 0, '', '', {now}, 1)
+{or_update subject, name} is_lost = 1;
+
 -- name: registry_leases
 -- The owners of partitions, whose route is empty, and the routes that one of them lacks. It reads
 -- both tables, which are small.

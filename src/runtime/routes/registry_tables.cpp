@@ -12,6 +12,7 @@
 #include "runtime/routes/route_places.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "values/registry_codec.hpp"
+#include "values/subscriber.hpp"
 
 namespace postrider::runtime {
 namespace {
@@ -127,7 +128,7 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
     if (change.kind != retired && change.kind != lapsed) return {};
     POSTRIDER_TRY(tables_.execute_queued("registry_end_lease", {{":route", change.route}}));
     const Operator who{who_.name, change.kind == retired
-                                      ? "it is in relay.retired_routes"
+                                      ? "the configuration has retired it"
                                       : "no process has had it for retention.removed_routes"};
     return tables_.audit(who, change.kind == retired ? "route_forget" : "route_lapse", change.route,
                          "");
@@ -178,13 +179,33 @@ class SqlRegistryTransaction final : public engine::RegistryTransaction {
   std::size_t page_events_;
 };
 
-Result<void> change_in_pages(Tables& tables, const Operator& who,
+// The row is never deleted, so the history can prove that it has been lost. A relay of 0.4.0 or
+// earlier has stored no routes, and an app that comes before its successor must not read past them.
+Result<void> restore_from_history(Tables& tables, RouteRegistry& registry, bool is_relay) {
+  if (!registry.routes.empty() || POSTRIDER_TRY(tables.first<std::string>("stored_routes_get")))
+    return {};
+  const bool is_lost = POSTRIDER_TRY(inspect::had_stored_routes(tables));
+  if (!is_lost && is_relay) return {};
+  const auto last = POSTRIDER_TRY(inspect::routes_at(tables, registry.now));
+  for (auto [route, address] : last.value_or(inspect::RecordedRoutes())) {
+    // The history lacks the options of jobs, but an absent subscriber makes none.
+    if (route.job && route.name.starts_with(subscriber_prefix))
+      route.job->job = route.name.substr(subscriber_prefix.size());
+    if (route.job && (!is_subscriber(route) || !validate(route).empty())) continue;
+    const auto* const owner = route.job ? subscribers_owner : program_relays;
+    core::store_route(registry, owner, route, "").registered_by = "history";
+  }
+  return is_lost ? tables.execute_queued("registry_note_loss") : Result<void>();
+}
+
+Result<void> change_in_pages(Tables& tables, const Operator& who, bool is_relay,
                              const engine::RouteRegistryStore::Work& work,
                              std::size_t page_events) {
   RouteRegistry before;
   RouteRegistry after;
   POSTRIDER_TRY(change_stored_routes(tables, [&](StoredRoutes& stored) -> Result<void> {
     after = before = POSTRIDER_TRY(read_registry_parts(tables));
+    POSTRIDER_TRY(restore_from_history(tables, after, is_relay));
     SqlRegistryTransaction transaction(tables, who, before.last_seq, page_events);
     POSTRIDER_TRY(work(after, transaction));
     stored = stored_routes_of(after);
@@ -209,7 +230,6 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
     const auto allowed = deadline.remaining();
     auto changed = write(deadline, [&](Tables& tables) {
       const auto with_more_facts = [&](RouteRegistry& registry, auto& open) -> Result<void> {
-        if (owner_ != program_relays) POSTRIDER_TRY(add_last_relay(tables, registry));
         const auto& settings = session_.settings();
         if (!settings.retired_routes.empty() || settings.removed_routes.count() > 0) {
           const auto first = POSTRIDER_TRY(tables.first<std::int64_t>("registry_first_unrouted"));
@@ -217,8 +237,8 @@ class SqlRegistryStore final : public engine::RouteRegistryStore {
         }
         return work(registry, open);
       };
-      return change_in_pages(tables, {session_.settings().relay.name, ""}, with_more_facts,
-                             page_events_);
+      return change_in_pages(tables, {session_.settings().relay.name, ""}, owner_ == program_relays,
+                             with_more_facts, page_events_);
     });
     const auto taken = allowed - deadline.remaining();
     if (taken > allowed / 4) {
@@ -293,16 +313,7 @@ Result<RouteRegistry> read_registry(Tables& tables) {
 
 Result<void> change_registry(Tables& tables, const Operator& who,
                              const engine::RouteRegistryStore::Work& work) {
-  return change_in_pages(tables, who, work, max_page_events);
-}
-
-Result<void> add_last_relay(Tables& tables, RouteRegistry& registry) {
-  if (POSTRIDER_TRY(tables.first<std::string>("stored_routes_get"))) return {};
-  const auto last = POSTRIDER_TRY(inspect::routes_at(tables, registry.now));
-  for (const auto& each : last.value_or(inspect::RecordedRoutes())) {
-    if (!each.route.job) core::store_route(registry, program_relays, each.route, "");
-  }
-  return {};
+  return change_in_pages(tables, who, false, work, max_page_events);
 }
 
 std::unique_ptr<engine::RouteRegistryStore> registry_store_of(const Session& session,

@@ -18,10 +18,6 @@ namespace postrider::runtime {
 [[nodiscard]] Result<void> change_registry(Tables& tables, const Operator& who,
                                            const engine::RouteRegistryStore::Work& work);
 
-/// A database that comes from version 0.4.0 or earlier may have had a relay that stored no routes.
-/// This adds its publishing routes, as far as the history knows them, unless routes are stored.
-[[nodiscard]] Result<void> add_last_relay(Tables& tables, RouteRegistry& registry);
-
 /// Ownership: borrows `session`.
 [[nodiscard]] std::unique_ptr<engine::RouteRegistryStore> registry_store_of(const Session& session,
                                                                             std::string owner);

@@ -1,6 +1,10 @@
 #include "runtime/routes/route_history.hpp"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
+
+#include "values/subscriber.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -18,6 +22,7 @@ std::string encode_routes(const RecordedRoutes& routes) {
     entry["events"] = route.events;
     entry["aggregate_types"] = route.aggregate_types;
     entry["match_headers"] = route.match_headers;
+    entry["stored"] = true;
     list.push_back(std::move(entry));
   }
   return list.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace);
@@ -66,6 +71,19 @@ Result<std::optional<RecordedRoutes>> routes_at(Tables& tables, Timestamp time) 
   if (!rows && !is_table_unavailable(rows.error())) return rows.error();
   if (!rows || rows->empty()) return std::optional<RecordedRoutes>();
   return decode_routes(std::get<std::string>(rows->front()));
+}
+
+// Before 0.8.0, only subscribers and the routes of other processes were always stored.
+Result<bool> had_stored_routes(Tables& tables) {
+  const auto rows = tables.select<Timestamp, std::string>("history_at", {{":at", end_of_history}});
+  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
+  if (!rows || rows->empty() || !decode_routes(std::get<std::string>(rows->front()))) return false;
+  const auto was_stored = [](const nlohmann::json& entry) {
+    return entry.contains("stored") || entry.value("to", "").starts_with('(') ||
+           entry.value("name", "").starts_with(subscriber_prefix);
+  };
+  return std::ranges::any_of(nlohmann::json::parse(std::get<std::string>(rows->front())),
+                             was_stored);
 }
 
 }  // namespace postrider::inspect

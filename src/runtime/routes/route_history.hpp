@@ -28,5 +28,7 @@ Result<void> record_routes(Tables& tables, const RecordedRoutes& routes, const s
 
 /// Returns nothing if no routes were recorded for that time, or if their table is unavailable.
 Result<std::optional<RecordedRoutes>> routes_at(Tables& tables, Timestamp time);
+/// Tells whether the latest record proves that `outbox_stored_routes` has had a row.
+Result<bool> had_stored_routes(Tables& tables);
 
 }  // namespace postrider::inspect

@@ -12,7 +12,10 @@
 namespace postrider::runtime {
 
 void RouteLog::plan(const RouteRegistry& registry, const core::RoutePolicy& policy) {
-  if (core::route_names(registry).empty()) return;
+  const auto has_run = [&](const std::string& name) {
+    return registry.routes.at(name).registered_by.empty();
+  };
+  if (std::ranges::none_of(core::route_names(registry), has_run)) return;
   for (const auto& change : core::plan_deployment(registry, own_, policy)) {
     const bool is_absent = change.kind == core::RouteChange::Kind::absent;
     const auto& place = change.former_name.empty() ? change.route : change.former_name;
@@ -23,12 +26,6 @@ void RouteLog::plan(const RouteRegistry& registry, const core::RoutePolicy& poli
                 {"has_backlog", registry.owed.contains(place) ? "yes" : "no"},
                 {"detail", change_text(change)}});
   }
-}
-
-void RouteLog::history(const EventCounts& counts) {
-  for (const auto& [route, count] : counts.by_route)
-    log_.write(Severity::info, "route_gets_history",
-               {{"route", route}, {"detail", history_text(counts, route)}});
 }
 
 void RouteLog::follow(const RouteRegistry& registry, const core::RouteChanges& changes) {
@@ -45,8 +42,7 @@ void RouteLog::follow(const RouteRegistry& registry, const core::RouteChanges& c
   for (const auto& own : own_) {
     const auto& name = own.route.name;
     const auto* const record = core::find_in_force(registry, name);
-    if (record != nullptr && (loops_ || !own.is_from_flag))
-      warn_of_other_definitions(*record, own, holders[name]);
+    if (record != nullptr) warn_of_other_definitions(*record, own, holders[name]);
     if (twins.contains(name)) warn("job_made_twice", name, twin_text(twins.at(name)));
   }
   warn_of_conflicts(registry);

@@ -10,7 +10,6 @@
 #include "core/routes/places.hpp"
 #include "core/routes/reconcile.hpp"
 #include "observe/log.hpp"
-#include "runtime/routes/route_places.hpp"
 
 namespace postrider::runtime {
 
@@ -22,7 +21,6 @@ class RouteLog {
 
   /// Says at the start what `postrider route plan` would print, unless the database is new.
   void plan(const RouteRegistry& registry, const core::RoutePolicy& policy);
-  void history(const EventCounts& counts);
   void follow(const RouteRegistry& registry, const core::RouteChanges& changes);
   void transfer_failed(const std::string& place, const Error& error);
 

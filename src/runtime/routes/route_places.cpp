@@ -141,14 +141,14 @@ Result<EventCounts> without_counts(const Error& error) {
   return error;
 }
 
-Result<EventCounts> count_in_range(Tables& tables, const std::vector<Route>& routes, bool routed,
+Result<EventCounts> count_in_range(Tables& tables, const std::vector<Route>& routes,
                                    std::int64_t after_seq, std::int64_t last_seq) {
   constexpr int max_counted_pages = 25;
   EventCounts counts;
   for (int pages = 0; after_seq < last_seq && !routes.empty(); ++pages) {
     counts.is_partial = pages == max_counted_pages;
     if (counts.is_partial) break;
-    const auto page = read_event_range(tables, routed, after_seq, last_seq);
+    const auto page = read_event_range(tables, false, after_seq, last_seq);
     if (!page) return without_counts(page.error());
     for (const auto& route : routes) {
       for (const auto& each : page->events) {
@@ -178,12 +178,7 @@ Result<EventCounts> count_unread(Tables& tables, const std::vector<Route>& route
                                  std::int64_t last_seq) {
   const auto first = tables.first<std::int64_t>("registry_first_unrouted");
   if (!first) return without_counts(first.error());
-  return count_in_range(tables, routes, false, first->value_or(last_seq + 1) - 1, last_seq);
-}
-
-Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& routes,
-                                 std::int64_t last_seq) {
-  return count_in_range(tables, routes, true, 0, last_seq);
+  return count_in_range(tables, routes, first->value_or(last_seq + 1) - 1, last_seq);
 }
 
 Result<std::vector<std::string>> unserved_routes(Tables& tables) {
@@ -231,6 +226,14 @@ Result<std::int64_t> discard_owed(Tables& tables, const std::string& place, std:
   POSTRIDER_TRY(tables.audit(who, "route_discard", place,
                              fmt::format("{} events, from seq {} to {}", events, first, last)));
   return std::int64_t{events};
+}
+
+Result<std::int64_t> discard_deliveries(Tables& tables, const std::string& place,
+                                        const core::TransferPage& page) {
+  if (page.events.empty()) return std::int64_t{0};
+  return tables.execute("places_discard_deliveries", {{":route", place},
+                                                      {":first_seq", page.events.front().seq},
+                                                      {":last_seq", page.events.back().seq}});
 }
 
 Result<core::TransferPage> read_waiting_events(Tables& tables, const Transfer& transfer,

@@ -43,10 +43,8 @@ struct EventCounts {
   [[nodiscard]] std::string text_of(const std::string& route) const;
 };
 
-/// These two count up to `last_seq`: what no relay has read yet, and what a backfill would give.
+/// Counts the events up to `last_seq` that no relay has read yet.
 [[nodiscard]] Result<EventCounts> count_unread(Tables& tables, const std::vector<Route>& routes,
-                                               std::int64_t last_seq);
-[[nodiscard]] Result<EventCounts> count_routed(Tables& tables, const std::vector<Route>& routes,
                                                std::int64_t last_seq);
 
 /// Returns the routes whose destination no running process has.
@@ -59,6 +57,10 @@ struct EventCounts {
 /// Gives those up, audits that, and returns their number.
 [[nodiscard]] Result<std::int64_t> discard_owed(Tables& tables, const std::string& place,
                                                 std::int64_t after_seq, const Operator& who);
+
+/// Discards the pending deliveries of one page of a side place, and returns their number.
+[[nodiscard]] Result<std::int64_t> discard_deliveries(Tables& tables, const std::string& place,
+                                                      const core::TransferPage& page);
 
 /// Requires: `tables` is a transaction.
 [[nodiscard]] Result<core::TransferPage> read_waiting_events(

@@ -113,6 +113,23 @@ WHERE event_seq = :seq
   AND route = :former
   AND kind = 'publish';
 
+-- name: places_discard_deliveries
+-- No relay has the lease of a side place, so none of these is in flight. The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET status = 'discarded', finished_at = {now}, delivery_timeout_at = NULL
+WHERE event_seq BETWEEN :first_seq AND :last_seq
+  AND route = :route
+  AND status IN ('pending', 'dispatched');
+
+-- name: places_retries
+-- The index of due deliveries.
+SELECT count(*), coalesce(min(available_at), {now})
+FROM {schema}{prefix}outbox_deliveries
+WHERE route = :route
+  AND kind = 'publish'
+  AND current = {true}
+  AND status = 'pending';
+
 -- name: places_job
 -- The last column counts the jobs that the event already has under the new name. The same index.
 SELECT d.queue, coalesce(d.serial_key, ''), (
@@ -200,6 +217,15 @@ SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed',
   failure_detail = 'only the subscriber that this job route has replaced asks for the event. Discard the job, or restore the subscriber and retry it.'
 WHERE event_seq = :seq
   AND route = :former
+  AND status = 'pending';
+
+-- name: places_exclude_job
+-- It must not hold up the jobs that the route still asks for. The same index.
+UPDATE {schema}{prefix}outbox_deliveries
+SET finished_at = {now}, failure_code = 'handler_retired', status = 'failed', on_failed = 'skip',
+  failure_detail = 'the filter of its route no longer matches the event. Discard the job, or retry it to run it anyway.'
+WHERE event_seq = :seq
+  AND route = :route
   AND status = 'pending';
 
 -- name: places_move_failed_job

@@ -13,7 +13,7 @@
 #include "runtime/routes/own_routes.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/route_log.hpp"
-#include "runtime/routes/trial_pass.hpp"
+#include "runtime/routes/route_registration.hpp"
 #include "runtime/session/privilege_check.hpp"
 #include "values/registry_codec.hpp"
 #include "values/server_full.hpp"
@@ -118,18 +118,12 @@ class RegisteredStore final : public SharingStore {
     options.reads = sharing_.reads;
     options.on_transfer_failed = std::bind_front(&RegisteredStore::report_failed_transfer, this);
     if (!sharing_.loops) options.work_time = session_.settings().relay.store_timeout;
-    if (!sharing_.loops && has_route_from_flag(session_)) {
-      options.stores_routes = should_store_trial(registry, own_.at(0).route.name);
-      options.policy.counts_absences = false;
-      options.policy.lapse_after = {};
-    }
-    if (!options.stores_routes) return options;
+    if (sharing_.owner == program_relays)
+      options.policy.withdrawn = withdrawn_routes(session_, registry);
     const auto refusal = core::refusal_of(registry, own_);
     if (refusal && !sharing_.is_reloaded) return refusal_error(*refusal);
     // A plan assumes that the process replaces its like, but workers may differ in their handlers.
     if (sharing_.owner != subscribers_owner) log_.plan(registry, options.policy);
-    Tables tables(session_.backend().database(), deadline.remaining() / 2);
-    if (const auto history = count_history(tables, registry, own_)) log_.history(*history);
     return options;
   }
 

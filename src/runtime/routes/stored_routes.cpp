@@ -1,7 +1,5 @@
 #include "runtime/routes/stored_routes.hpp"
 
-#include <algorithm>
-
 #include "runtime/routes/route_ages.hpp"
 
 namespace postrider::runtime {
@@ -24,14 +22,10 @@ Result<StoredRoutes> read_stored_routes(Tables& tables) {
 
 Result<StoredRoutes> change_stored_routes(
     Tables& tables, const std::function<Result<void>(StoredRoutes&)>& change) {
-  const auto tokens = POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
+  POSTRIDER_TRY(tables.values<std::int64_t>("stored_routes_lock"));
   auto stored = POSTRIDER_TRY(select_stored_routes(tables));
   const auto before = encode_stored_routes(stored, true);
   POSTRIDER_TRY(change(stored));
-  const bool had_no_relay =
-      precedes_relay(stored) || std::ranges::count(tokens, 0) == std::ssize(tokens);
-  for (auto& [owner, group] : stored)
-    group.precedes_relay = had_no_relay && !stored.contains(program_relays);
   if (encode_stored_routes(stored, true) != before)
     POSTRIDER_TRY(tables.execute("stored_routes_fence"));
   const auto text = POSTRIDER_TRY(with_route_ages(tables, encode_stored_routes(stored)));

@@ -251,13 +251,29 @@ class Moves(Subscribed):
         self.assertEqual(self.booked("invoice"), [0, 3, 6])
         self.assertNotIn("handler_missing", worker.log())
 
-    def test_the_first_route_says_how_much_history_it_gets(self):
-        self.worker({"invoice": ALL, "mail": ALL})
-        self.write(0, 1)
-        self.await_booked("invoice", 0, 1)
-        self.assertRegex(self.cli("route", "plan", self.config(RELAY)), "2 events.*skip-history")
-        self.assertRegex(self.relay(RELAY).log(), "route_gets_history.*2 events")
-        eventually(lambda: sorted(self.sent("audit")) == [0, 1])
+    def test_the_first_route_gets_no_history_but_all_that_follows_its_migration(self):
+        self.worker({"invoice": ALL})
+        self.write(0)
+        self.await_booked("invoice", 0)
+        self.assertIn("registered routes: audit", self.cli("migrate", self.config(RELAY)))
+        self.write(3)
+        self.await_booked("invoice", 3)
+        self.relay(RELAY)
+        self.write(6)
+        eventually(lambda: 6 in self.sent("audit"))
+        self.assertEqual(self.sent("audit"), [3, 6])
+
+    def test_a_subscriber_whose_record_is_lost_misses_nothing_and_check_fails(self):
+        self.register({"invoice": ALL})
+        self.drain(RELAY)
+        self.sql.run("DELETE FROM outbox_stored_routes")
+        self.write(0)
+        self.drain(RELAY)
+        self.worker({"invoice": ALL | {"queue": "bills"}})
+        self.await_booked("invoice", 0)
+        self.assertIn("missing from outbox_stored_routes", self.cli("check", code=1))
+        self.cli("verify", "--accept-loss", "--reason=replayed")
+        self.cli("check")
 
     def test_a_worker_reads_only_while_no_relay_runs(self):
         self.worker({"invoice": ALL})
@@ -268,11 +284,11 @@ class Moves(Subscribed):
             eventually(self.relay_reads, 0.1)
             self.write(number)
             self.await_booked("invoice", number)
-            eventually(lambda sent=number: len(self.sent("audit")) > sent)
+            eventually(lambda sent=number: sent in self.sent("audit"))
             self.stop(relay)
             self.write(number + 1)
             self.await_booked("invoice", number + 1)
-        self.assertEqual(sorted(self.sent("audit")), [0, 1, 2, 3])
+        self.assertEqual(sorted(self.sent("audit")), [1, 2, 3])
 
 
 class OnSqlite(Moves, administered.OnSqlite):
@@ -314,19 +330,8 @@ class OnSqlite(Moves, administered.OnSqlite):
         self.register({"invoice": ALL | {"renamed_from": "fee"}})
         self.sql.run("INSERT INTO outbox_events (type, payload, created_at) "
                      "VALUES ('a.other', '1', strftime('%Y-%m-%dT%H:%M:%S.000000Z', 'now', '-2 minutes'))")
-        eventually(lambda: self.sql.count("outbox_owed WHERE route LIKE 'fee@suspended@%'"))
+        eventually(lambda: self.sql.count("outbox_owed WHERE route LIKE 'fee@%'"))
         self.assertIn("route forget fee --type", self.cli("check", code=1))
-
-    def test_the_history_can_be_declined(self):
-        self.worker({"invoice": ALL})
-        self.write(0)
-        self.await_booked("invoice", 0)
-        self.assertIn("will get no event", self.cli("route", "skip-history"))
-        self.relay(RELAY)
-        eventually(self.relay_reads, 0.1)
-        self.write(3)
-        eventually(lambda: self.sent("audit"))
-        self.assertEqual(self.sent("audit"), [3])
 
     def test_a_clean_restart_of_a_worker_does_not_interrupt_the_relay(self):
         self.relay(RELAY)

@@ -1,4 +1,4 @@
-"""Processes that disagree on what a route is: versions of one service, different services, and trial passes."""
+"""Processes that disagree on what a route is: versions of one service, different services, and `--to`."""
 
 import json
 from typing import Any
@@ -81,10 +81,6 @@ class OnSqlite(Definitions, administered.OnSqlite):
         self.cli("relay")
         self.sql.run("UPDATE outbox_stored_routes SET routes = replace(routes, 'postrider relay', 'relay of shop')")
 
-    def trial(self) -> None:
-        self.configure(f'store = "{self.database.url()}"')
-        self.cli("relay", "--to=file:trial.jsonl")
-
     def test_a_wider_filter_is_in_force_for_as_long_as_its_process_runs(self) -> None:
         def earliest_end() -> int:
             return int(min(each["until_ms"] for each in self.versions()))
@@ -140,22 +136,24 @@ class OnSqlite(Definitions, administered.OnSqlite):
         self.relay(WIDE, until="lease_gained")
         self.assertIn("still has the route", self.cli("route", "forget", "search", code=75))
 
-    def test_a_trial_pass_stores_no_route(self) -> None:
-        self.trial()
-        self.assertEqual(self.sql.count("outbox_stored_routes"), 0)
-
-    def test_a_trial_pass_leaves_the_stored_route_of_its_name_all_its_events(self) -> None:
-        self.routes(WIDE)
-        self.cli("route", "pause", "all")
+    def test_the_flag_runs_a_real_route_that_keeps_its_events_between_passes(self) -> None:
+        self.configure(f'store = "{self.database.url()}"')
+        self.cli("relay", "--to=file:flag.jsonl")
         self.write(0)
+        self.configure(f'store = "{self.database.url()}"\n{WIDE}')
         self.cli("relay")
-        self.write(1)
-        self.trial()
-        self.assertEqual((self.delivered("trial.jsonl"), self.sql.count("outbox_route_absences")), ([1], 0))
-        self.routes("")
-        self.cli("route", "resume", "all")
-        self.cli("relay", "--drain")
-        self.assertEqual(sorted(self.delivered()), [0, 1])
+        self.configure(f'store = "{self.database.url()}"')
+        self.cli("relay", "--drain", "--to=file:flag.jsonl")
+        self.assertEqual(self.delivered("flag.jsonl"), [0])
+
+    def test_a_route_that_leaves_its_file_before_it_has_ever_run_is_withdrawn(self) -> None:
+        for command in "migrate", "relay":
+            self.routes(SHIP)
+            self.cli("migrate")
+            self.assertIn("ship", self.cli("route", "list"))
+            self.routes("")
+            self.cli(command)
+            self.assertEqual([each["name"] for each in self.stored()["postrider relay"]["routes"]], ["all"])
 
     def test_a_route_whose_own_relay_has_switched_lapsing_off_never_lapses(self) -> None:
         self.routes(WIDE + '[retention]\nremoved_routes = "off"')

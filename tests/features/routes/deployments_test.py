@@ -98,6 +98,47 @@ class Deployments(Deployed):
         self.drain(internal)
         self.assertEqual((self.sent("internal"), self.counts("due")), ([9], {}))
 
+    def test_a_narrower_filter_sets_aside_what_it_excludes_until_it_asks_again(self):
+        wide, narrow = AUDIT + route("feed", events="*"), AUDIT + route("feed")
+        self.emit("user.reset", 9)
+        self.leave_backlog(wide, "feed", *range(MANY))
+        self.drain(narrow, code=75)
+        self.cli("route", "resume", "feed")
+        self.drain(narrow)
+        self.assert_once_and_in_order(self.sent("feed"), MANY)
+        self.assertIn("Only an earlier filter of the route feed", self.cli("status"))
+        self.drain(wide)
+        self.assertEqual((self.sent("feed")[MANY:], self.counts("due")), ([9], {}))
+
+    def test_a_waiting_job_that_it_excludes_becomes_a_dead_letter_that_holds_up_nothing(self):
+        self.write(0)
+        self.emit("user.left", 1)
+        self.drain(job_route("fee", events="*"))
+        self.drain(FEE)
+        self.assertEqual(self.sql.run("SELECT status, on_failed FROM outbox_deliveries ORDER BY event_seq"),
+                         [("pending", "halt"), ("failed", "skip")])
+        self.assertIn("handler_retired", self.cli("dead", "list"))
+
+    def test_a_retry_that_it_excludes_fails_the_check_until_it_is_discarded(self):
+        self.sql.run("INSERT INTO outbox_events (type, payload, available_at) VALUES ('user.reset', '9', "
+                     f"'{'2100-01-01T00:00:00.000000Z' if 'sqlite' in self.database.url() else '2037-01-01'}')")
+        self.cli("relay", self.config(route("feed", events="*")))
+        self.sql.run("UPDATE outbox_deliveries SET available_at = "
+                     f"'{'2020-01-01T00:00:00.000000Z' if 'sqlite' in self.database.url() else '2020-01-01'}'")
+        self.drain(route("feed"))
+        self.assertEqual(self.sent("feed"), [])
+        [advice] = set(re.findall(r"`postrider (route forget feed@\S+ --discard)`", self.cli("check", code=1)))
+        self.assertIn("discarded 1 event", self.cli(*advice.split()))
+        self.cli("check")
+
+    def test_a_new_route_does_not_get_the_backlog_that_a_removed_one_had_before(self):
+        users = route("users", events="user.*")
+        self.leave_backlog(users + BILLING, "billing", 0)
+        self.write(1)
+        self.drain(users)
+        self.drain(users + route("partner"))
+        self.assertEqual((self.sent("partner"), self.counts("due")), ([1], {"billing": 2}))
+
     def test_a_retired_route_drops_only_what_came_after_its_last_process(self):
         others = route("others", events="a.b")
         self.leave_backlog(others + BILLING, "billing", 0)
@@ -284,7 +325,7 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.sql.run("UPDATE outbox_route_holders SET started_at = '2020-01-01T00:00:00.000000Z'")
         self.assertIn("replay --route NAME --since 2020-01-01", self.cli("check", code=1))
         self.stop(second)
-        self.assertIn("all@suspended@", self.cli("check", "--max-due-age=1ms"))
+        self.assertIn("all@", self.cli("check", "--max-due-age=1ms", code=1))
         self.relay(route("users", events="user.*"))
         eventually(lambda: self.sent("users"))
         self.assertEqual((set(self.sent("orders")), self.sent("users")), ({0}, [1]))
@@ -344,8 +385,10 @@ class OnSqlite(Deployments, administered.OnSqlite):
     def test_neither_the_flag_nor_init_takes_the_route_of_a_file(self):
         self.cli("relay")
         self.write(0)
-        self.relay("", "--to=file:trial.jsonl")
-        eventually(lambda: self.sent("trial") and self.counts("due") == {"all": 1})
+        for mode in "--drain", "--loop":
+            self.assertIn("route test --to", self.cli("relay", mode, self.config(""), "--to=file:flag.jsonl", code=78))
+        self.cli("relay")
+        self.assertEqual((self.sent("flag"), self.delivered()), ([], [0]))
         init = self.start("init", "--config=new.toml", f"--store={self.database.url()}", "--to=file:other.jsonl")
         self.assertEqual(init.wait(), 0)
         self.assertIn('already has a route "all"', init.log())

@@ -137,17 +137,18 @@ class Owed(administered.Administered):
         self.assertIn("discarded 70 events", self.cli("route", "forget", "search", "--discard"))
         self.assertEqual(self.due(), {})
 
-    def test_the_first_relay_gets_what_apps_have_routed_but_a_later_route_does_not(self) -> None:
+    def test_history_that_the_last_release_has_begun_to_give_to_its_first_routes_arrives(self) -> None:
         self.write(*range(EVENTS))
         self.cli("job", "enqueue", "a.b", "--queue=direct")
         self.cli("relay")
-        # This is what an app with the route `all` leaves.
+        self.routes(SEARCH + SHIP + 'unique_key = "{aggregate_id}"')
+        self.cli("relay")
         [(text,)] = self.sql.run("SELECT routes FROM outbox_stored_routes")
-        stored = {"relay of shop": json.loads(text)["postrider relay"] | {"precedes_relay": True}}
+        stored = json.loads(text)
+        stored["postrider relay"] |= {"backfill_routes": ["search", "ship"], "backfill_last_seq": EVENTS + 1}
         self.sql.run(f"UPDATE outbox_stored_routes SET routes = '{json.dumps(stored)}'")
 
         self.write(EVENTS)
-        self.routes(SEARCH + SHIP + 'unique_key = "{aggregate_id}"')
         self.cli("relay", "--drain")
         self.assertEqual(self.sql.count("outbox_deliveries WHERE job = 'ship'"), administered.AGGREGATES)
         self.routes(SEARCH + SEARCH.replace("search", "later"))

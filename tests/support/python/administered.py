@@ -23,8 +23,9 @@ class Administered(ProgramTest):
     def use(self, database):
         self.database = database
         self.sql = self.enterContext(database.session())
-        self.set_up(database.url())
+        self.configure(f'store = "{database.url()}"')  # A migration would register the route.
         self.cli("migrate")
+        self.set_up(database.url())
 
     def set_up(self, store, more="", relay=""):
         self.configure(f"""

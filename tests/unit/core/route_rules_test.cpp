@@ -201,6 +201,7 @@ TEST_F(RouteRules, A_late_rename_hands_over_only_what_the_new_name_has_not_got) 
 
 TEST_F(RouteRules, A_second_new_route_does_not_keep_an_open_offer_from_the_first) {
   run_only({holder("old", "x")});
+  run_only({});
   registry.last_seq = registry.owed["old"] = 1;
   run_only({holder("first", "y")});
   run_only({holder("first", "y"), holder("second", "z")});
@@ -211,6 +212,7 @@ TEST_F(RouteRules, A_filter_that_returns_is_offered_only_what_was_routed_without
   const auto offered_to = [&](std::int64_t owed_before_the_change) {
     registry = {};
     run_only({holder("wide", "x", {"a", "b"}), holder("gone", "y", {"b"})});
+    run_only({holder("wide", "x", {"a", "b"})});
     registry.last_seq = 1;
     if (owed_before_the_change > 0) registry.owed["gone"] = owed_before_the_change;
     run_only({holder("wide", "x")});
@@ -223,20 +225,58 @@ TEST_F(RouteRules, A_filter_that_returns_is_offered_only_what_was_routed_without
   EXPECT_EQ(offered_to(1), "gone");
 }
 
-TEST_F(RouteRules, A_route_from_the_flag_has_not_taken_a_backlog_that_is_older_than_itself) {
-  auto trial = holder("all", "t");
-  trial.is_from_flag = true;
-  run_only({holder("old", "x")});
+TEST_F(RouteRules, A_route_from_the_flag_replaces_only_another_one_from_the_flag) {
+  auto from_flag = holder("all", "y");
+  from_flag.is_from_flag = true;
+  run_only({holder("all", "x")});
+  EXPECT_EQ(refusal_of(registry, {from_flag}).value().kind, RouteRefusal::Kind::not_from_flag);
+  registry = {};
+  run_only({from_flag});
+  from_flag.destination = "x";
+  EXPECT_FALSE(refusal_of(registry, {from_flag}));
+}
+
+TEST_F(RouteRules, A_new_route_is_offered_only_what_came_in_the_absence_of_another) {
+  const auto goes_to = [&](std::int64_t owed_before_the_absence) {
+    registry = {};
+    run_only({holder("old", "x")});
+    registry.last_seq = 1;
+    if (owed_before_the_absence > 0) registry.owed["old"] = owed_before_the_absence;
+    run_only({});
+    registry.owed["old"] = 1;
+    run_only({holder("new", "y")});
+    return move_event("old", "a");
+  };
+  EXPECT_EQ(goes_to(0), "new");
+  EXPECT_EQ(goes_to(1), "old");
+}
+
+TEST_F(RouteRules, The_first_process_of_a_registered_route_gives_it_its_service_and_destination) {
+  auto own = holder("all", "x", {"b"});
+  own.owner = "relay of shop";
+  register_routes(registry, {holder("all", "").route}, policy, "file");
+  EXPECT_TRUE(is_absent(registry, "all"));
+  EXPECT_FALSE(refusal_of(registry, {own}));
+  run_only({own});
+  EXPECT_EQ(registry.routes.at("all").definitions.size(), 1U);
+  EXPECT_EQ(move_event("all", "a"), "all@x");
+  EXPECT_TRUE(unregistered_routes(registry, {holder("all", "").route}).empty());
+}
+
+TEST_F(RouteRules, A_registered_route_collects_what_waits_for_its_destination_when_it_starts) {
+  run_only({holder("all", "x")});
+  registry.sides_with_deliveries.insert("all@y");
+  register_routes(registry, {holder("own", "").route}, policy, "file");
+  run_only({holder("all", "x"), holder("own", "y")});
+  EXPECT_EQ(move_event("all@y", "a", true), "own");
+}
+
+TEST_F(RouteRules, Only_a_route_that_has_never_had_a_process_can_be_withdrawn) {
+  register_routes(registry, {holder("used", "").route, holder("unused", "").route}, policy, "file");
+  run_only({holder("used", "x")});
+  policy.withdrawn = {"used", "unused"};
   run_only({});
-  registry.last_seq = registry.owed["old"] = 1;
-  run_only({trial});
-  const auto before = registry;
-  run_only({trial, holder("new", "y")});
-  EXPECT_EQ(move_event("old", "a"), "new");
-  registry = before;
-  policy.retired = {"old"};
-  run_only({trial});
-  EXPECT_EQ(move_event("old", "a"), held_place);
+  EXPECT_EQ(route_names(registry), Names{"used"});
 }
 
 TEST_F(RouteRules, A_dead_letter_in_a_side_place_follows_its_target_to_another_name) {
@@ -263,10 +303,9 @@ TEST_F(RouteRules, A_former_name_is_free_only_after_its_work_has_left) {
   EXPECT_EQ(reconcile(registry, policy), (RouteChanges{{Change::added, "all"}}));
 }
 
-TEST_F(RouteRules, A_second_destination_does_not_send_what_an_earlier_filter_has_chosen) {
+TEST_F(RouteRules, A_second_destination_sends_only_while_it_has_the_filter_in_force) {
   run_only({holder("all", "x", {"a", "b"})});
   EXPECT_TRUE(may_serve(registry, holder("all", "y", {"a", "b"})));
-  run_only({holder("all", "x")});
   EXPECT_FALSE(may_serve(registry, holder("all", "y")));
 }
 
@@ -302,19 +341,26 @@ TEST_F(RouteRules, A_worker_that_starts_adds_its_types_only_for_a_term) {
   EXPECT_FALSE(asks_for(registry, "subscriber.mail", waiting("b")));
 }
 
-TEST_F(RouteRules, A_route_that_returns_narrower_keeps_only_what_came_before_its_absence) {
-  const auto goes_to = [&](std::int64_t last_before, bool is_delivery) {
+TEST_F(RouteRules, What_a_narrower_filter_excludes_waits_aside_until_it_is_asked_for_again) {
+  for (const bool is_delivery : {false, true}) {
     registry = {};
-    run_only({holder("all", "x", {"a", "b"})});
-    registry.last_seq = last_before;
-    run_only({});
-    registry.owed["all"] = 1;
+    run_only({holder("all", "x", {"*"})});
     run_only({holder("all", "x")});
-    return move_event("all", "b", is_delivery);
-  };
-  EXPECT_EQ(goes_to(0, false), "all@x");
-  EXPECT_EQ(goes_to(1, false), "all");
-  EXPECT_EQ(goes_to(0, true), "all");
+    EXPECT_EQ(move_event("all", "b", is_delivery), "all@x");
+    if (!is_delivery) registry.owed["all@x"] = 1;
+    run_only({holder("all", "x", {"a", "b"})});
+    EXPECT_EQ(move_event("all@x", "b", is_delivery), "all");
+  }
+}
+
+TEST_F(RouteRules, A_wider_filter_does_not_stop_its_route_for_a_transfer) {
+  auto narrow = holder("all", "x", {"order.p*"});
+  narrow.route.aggregate_types = {"order"};
+  run_only({narrow});
+  run_only({holder("all", "x", {"order.*"})});
+  EXPECT_TRUE(registry.transfers.empty());
+  run_only({narrow});
+  EXPECT_EQ(registry.transfers.size(), 1U);
 }
 
 TEST_F(RouteRules, A_route_that_is_split_while_it_is_absent_leaves_its_backlog_to_the_new_part) {
@@ -400,7 +446,7 @@ TEST_F(RouteRules, Whether_a_route_has_got_an_event_is_unknown_if_it_may_be_youn
 
 TEST_F(RouteRules, Types_registered_beside_a_job_route_wait_for_their_subscriber_alone) {
   const auto next = successor({"a", "b"});
-  const std::string place = "fee@suspended@(subscriber)";
+  const std::string place = "fee@(subscriber)";
   run_only({job_holder("fee")});
   register_subscribers(registry, {next.route}, policy);
   EXPECT_FALSE(asks_for(registry, "fee", waiting("b")));
@@ -473,10 +519,7 @@ TEST_F(RouteRules, Another_secret_is_the_same_target_only_while_it_asks_for_the_
   EXPECT_FALSE(asks_for(registry, "hook", waiting("b")));
   EXPECT_EQ(disagreements(registry).at(0).kind, NameConflict::Kind::running_together);
   run_only({other});
-  EXPECT_EQ(move_event("hook", "a"), "hook@x");
-  registry.owed["hook@x"] = 1;
-  run_only({other, holder("own", "x.~3")});
-  EXPECT_EQ(move_event("hook@x", "a"), "own");
+  EXPECT_EQ(move_event("hook", "a"), "hook@x.~1");
 }
 
 TEST_F(RouteRules, A_series_of_new_secrets_and_filters_is_no_conflict) {
@@ -537,29 +580,23 @@ TEST_F(RouteRules, A_backlog_that_is_set_aside_waits_for_its_own_variant) {
     const auto other = holder("other", "x.~3", {"a", "c"});
     run_only({holder("hook", "x.~1")});
     run_only({next});
-    EXPECT_EQ(move_event("hook", "a"), "hook@x");
-    registry.sides_with_deliveries.insert("hook@x");
+    EXPECT_EQ(move_event("hook", "a"), "hook@x.~1");
+    registry.sides_with_deliveries.insert("hook@x.~1");
     run_only({next, other});
     EXPECT_TRUE(registry.transfers.empty());
-    run_only({next, other, holder("twin", "x.~4"), holder("wide", "x.~1", {"a", "d"}),
-              holder("own", "x.~1")});
-    EXPECT_EQ(registry.transfers.size(), 2U);
-    EXPECT_EQ(move_event("hook@x", "a", true), "wide");
+    run_only({next, other, holder("own", "x.~1")});
+    EXPECT_EQ(move_event("hook@x.~1", "a", true), "own");
   }
 }
 
-TEST_F(RouteRules, A_route_that_is_split_during_a_rotation_strands_no_backlog) {
-  run_only({holder("hook", "x.~1", {"a", "b"})});
-  run_only({holder("hook", "x.~2"), holder("rest", "x.~2", {"b"})});
-  EXPECT_EQ(move_event("hook", "b"), "rest");
-}
-
-TEST_F(RouteRules, Another_variant_does_not_collect_what_waits_for_a_suspended_one) {
-  const auto next = holder("hook", "x.~2", {"a", "b"});
-  run_only({holder("hook", "x.~1")});
-  registry.sides_with_deliveries.insert("hook@suspended@x");
-  run_only({holder("hook", "x.~1"), next, holder("other", "x.~3", {"a", "b"})});
-  EXPECT_TRUE(registry.transfers.empty());
+TEST_F(RouteRules, The_side_places_that_the_last_release_has_named_are_collected) {
+  for (const auto* const place : {"hook@x", "hook@suspended@x"}) {
+    registry = {};
+    run_only({holder("hook", "y.~1")});
+    registry.owed[place] = 1;
+    run_only({holder("hook", "y.~1"), holder("own", "x.~2")});
+    EXPECT_EQ(move_event(place, "a"), "own");
+  }
 }
 
 TEST_F(RouteRules, Two_webhooks_that_take_turns_are_a_conflict) {
