@@ -353,7 +353,9 @@ std::string_view DeploymentChecker::reason_to_follow(const Fate& fate, const Arr
   const char lineage = late.name.front();
   if (!declared_.are_one_route(early.name, late.name)) return "exempt_order_under_another_name";
   if (has_changed_names(fate, late.name)) return "exempt_order_after_a_late_rename";
-  if (successor.was_held && fate.routed_as.value_or(routed_) >= early.routed_before)
+  if (successor.was_held &&
+      fate.routed_as.value_or(routed_) >=
+          std::min(early.routed_before, successor.routed_as.value_or(routed_)))
     return "exempt_order_of_a_held_successor";
   if (fate.was_held && successor.routed_as && !successor.debts.contains(lineage))
     return "exempt_order_of_a_held_event_and_an_offer";

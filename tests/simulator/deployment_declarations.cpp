@@ -25,6 +25,8 @@ DeployedProcess& Declarations::add(DeployedProcess process) {
     };
     const bool looks_it_up = added.only_registers || (route.is_subscriber && any(is_job_route));
     if (looks_it_up && !heard_names_.contains(route.renamed_from)) early_names_.insert(route.name);
+    if (route.is_subscriber && route.name.ends_with("-target") && !any(is_job_route))
+      premature_names_.insert(route.name);
   }
   return added;
 }
@@ -61,6 +63,7 @@ bool Declarations::are_one_route(const std::string& name, const std::string& oth
 // may be a new route, which uses a name that has become free.
 bool Declarations::is_plain_rename(const std::string& former, const std::string& name) const {
   std::optional<std::string> destination;
+  std::set<std::string> filters;
   bool is_declared = false;
   for (const auto& each : all_) {
     const auto& route = each.route;
@@ -70,9 +73,11 @@ bool Declarations::is_plain_rename(const std::string& former, const std::string&
     const auto own = route.makes_jobs() && route.target == name ? "j" : route.destination();
     if (destination.value_or(own) != own) return false;
     destination = own;
+    filters.insert(route.types);
     is_declared = is_declared || route.name == name;
   }
-  return is_declared && !early_names_.contains(name);
+  return is_declared && !early_names_.contains(name) &&
+         (filters.size() == 1 || !premature_names_.contains(name));
 }
 
 bool Declarations::has_two_names(char lineage) const {

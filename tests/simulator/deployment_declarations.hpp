@@ -108,6 +108,8 @@ class Declarations {
   std::set<std::string> heard_names_;
   /// These looked for their predecessor before any process with it had been heard.
   std::set<std::string> early_names_;
+  /// These have replaced a job route before it had ever run. Both are stored once it does.
+  std::set<std::string> premature_names_;
 };
 
 }  // namespace postrider::simulation

@@ -55,7 +55,7 @@ Error refusal_error(const core::RouteRefusal& refusal) {
   if (refusal.kind == core::RouteRefusal::Kind::not_from_flag) {
     return config_error(fmt::format(
         "--to runs the route \"{0}\", but the database has that route with another destination, "
-        "whose events it would take. To try a destination, use `postrider route test --to URL "
+        "whose events it would take. To try a destination, use `postrider route test all --to URL "
         "--send`. To add one, give it a route of its own in a file. If the stored route is "
         "retired, run `postrider route forget {0} --discard`.",
         refusal.route));

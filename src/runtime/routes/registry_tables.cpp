@@ -189,8 +189,11 @@ Result<void> restore_from_history(Tables& tables, RouteRegistry& registry, bool 
   const auto last = POSTRIDER_TRY(inspect::routes_at(tables, registry.now));
   for (auto [route, address] : last.value_or(inspect::RecordedRoutes())) {
     // The history lacks the options of jobs, but an absent subscriber makes none.
-    if (route.job && route.name.starts_with(subscriber_prefix))
+    if (route.job && route.name.starts_with(subscriber_prefix)) {
       route.job->job = route.name.substr(subscriber_prefix.size());
+      route.job->queue = "default";
+      route = job_route(route.name, route.events, *route.job);
+    }
     if (route.job && (!is_subscriber(route) || !validate(route).empty())) continue;
     const auto* const owner = route.job ? subscribers_owner : program_relays;
     core::store_route(registry, owner, route, "").registered_by = "history";

@@ -386,7 +386,7 @@ class OnSqlite(Deployments, administered.OnSqlite):
         self.cli("relay")
         self.write(0)
         for mode in "--drain", "--loop":
-            self.assertIn("route test --to", self.cli("relay", mode, self.config(""), "--to=file:flag.jsonl", code=78))
+            self.assertIn("route test all", self.cli("relay", mode, self.config(""), "--to=file:flag.jsonl", code=78))
         self.cli("relay")
         self.assertEqual((self.sent("flag"), self.delivered()), ([], [0]))
         init = self.start("init", "--config=new.toml", f"--store={self.database.url()}", "--to=file:other.jsonl")
