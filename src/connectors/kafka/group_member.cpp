@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/repeated_headers.hpp"
+#include "base/text.hpp"
 #include "connectors/kafka/kafka_errors.hpp"
 
 namespace postrider::kafka {
@@ -86,8 +87,7 @@ Result<void> change_assignment(rd_kafka_t* handle, const PartitionList* partitio
 }  // namespace
 
 Properties consumer_properties(const KafkaConsumerOptions& options) {
-  const auto session_ms = options.session_timeout.count();
-  return {
+  Properties properties{
       {"group.id", options.group},
       // Only what `acknowledge` has stored is ever committed.
       {"enable.auto.offset.store", "false"},
@@ -98,10 +98,16 @@ Properties consumer_properties(const KafkaConsumerOptions& options) {
       {"check.crcs", "true"},
       {"enable.partition.eof", "true"},
       {"topic.metadata.refresh.interval.ms", std::to_string(metadata_interval.count())},
-      {"session.timeout.ms", std::to_string(session_ms)},
-      {"heartbeat.interval.ms", std::to_string(session_ms / heartbeats_per_session)},
       {"queued.max.messages.kbytes", std::to_string(buffered_kib)},
   };
+  // With the protocol of KIP-848 the broker sets both intervals, and librdkafka refuses ours.
+  if (lower_case(property_of(options.cluster, "group.protocol").value_or("")) != "consumer") {
+    const auto session_ms = options.session_timeout.count();
+    properties.emplace_back("session.timeout.ms", std::to_string(session_ms));
+    properties.emplace_back("heartbeat.interval.ms",
+                            std::to_string(session_ms / heartbeats_per_session));
+  }
+  return properties;
 }
 
 GroupMember::GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup,

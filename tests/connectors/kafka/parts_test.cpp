@@ -8,6 +8,7 @@
 
 #include <postrider/publisher/kafka.hpp>
 
+#include "connectors/kafka/group_member.hpp"
 #include "connectors/kafka/kafka_errors.hpp"
 #include "connectors/kafka/kafka_outcome.hpp"
 #include "connectors/kafka/kafka_producer.hpp"
@@ -52,6 +53,16 @@ TEST(KafkaParts, Many_messages_are_grouped_by_partition_and_each_key_keeps_its_o
   const auto few = grouped_by_partition(std::span(messages).first(20), MessageFormat::plain, 6);
   EXPECT_THAT(few, SizeIs(20));
   EXPECT_TRUE(std::ranges::is_sorted(few));
+}
+
+TEST(KafkaParts, With_the_new_group_protocol_the_broker_sets_the_timeouts) {
+  using ::testing::Contains;
+  using ::testing::Key;
+  const auto timeout = Key(::testing::AnyOf("session.timeout.ms", "heartbeat.interval.ms"));
+  KafkaConsumerOptions options;
+  EXPECT_THAT(consumer_properties(options), Contains(timeout).Times(2));
+  options.cluster.properties = {"group.protocol: consumer"};
+  EXPECT_THAT(consumer_properties(options), Not(Contains(timeout)));
 }
 
 TEST(KafkaParts, Each_error_code_has_its_outcome) {
