@@ -27,6 +27,14 @@ Error bad_secret(std::size_t number) {
           "webhook", ""};
 }
 
+/// As in the libraries of Standard Webhooks, the prefix and the padding may be left out.
+std::optional<std::string> key_in_secret(std::string_view secret) {
+  if (secret.starts_with(secret_prefix)) secret.remove_prefix(secret_prefix.size());
+  std::string padded(secret);
+  padded.resize((padded.size() + 3) / 4 * 4, '=');
+  return decode_base64(padded);
+}
+
 Error unverified(std::string message) {
   return {ErrorCode::auth_failed, Disposition::reject, std::move(message), "webhook", ""};
 }
@@ -68,9 +76,7 @@ Result<WebhookKeys> WebhookKeys::parse(std::span<const std::string> secrets) {
   }
   WebhookKeys keys;
   for (const auto& secret : secrets) {
-    auto key = secret.starts_with(secret_prefix)
-                   ? decode_base64(std::string_view(secret).substr(secret_prefix.size()))
-                   : std::nullopt;
+    auto key = key_in_secret(secret);
     if (!key || key->size() < least_key_bytes || key->size() > most_key_bytes) {
       return bad_secret(keys.keys_.size() + 1);
     }

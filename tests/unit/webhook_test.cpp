@@ -107,13 +107,19 @@ TEST(Webhook, Refusals_name_neither_secret_nor_signature) {
   EXPECT_THAT(refused.error().message, Not(HasSubstr(old_signature)));
 }
 
+TEST(Webhook, A_secret_without_its_prefix_or_its_padding_is_the_same_key) {
+  const auto unpadded = old_secret.substr(0, old_secret.size() - 1);
+  for (const auto& secret : {old_secret.substr(6), unpadded, unpadded.substr(6)})
+    EXPECT_EQ(keys({secret}).sign("m", sent, body), keys({old_secret}).sign("m", sent, body));
+}
+
 TEST(Webhook, Secrets_that_cannot_be_keys_are_refused_by_their_number) {
   const auto whsec = [](std::size_t bytes) {
     return "whsec_" + encode_base64(std::string(bytes, 'k'));
   };
   for (const auto& secret : std::vector<std::string>{
            "", "canary", "whsec_", "whsec_canary!", "whsk_" + old_secret.substr(6), whsec(23),
-           whsec(65), old_secret.substr(0, old_secret.size() - 1)}) {
+           whsec(65), old_secret.substr(0, old_secret.size() - 3)}) {
     const auto parsed = WebhookKeys::parse(std::vector{old_secret, secret});
     ASSERT_FALSE(parsed.ok()) << secret;
     EXPECT_THAT(parsed.error().message, HasSubstr("number 2"));
