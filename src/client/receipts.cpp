@@ -5,6 +5,7 @@
 #include "client/call.hpp"
 #include "client/lending.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
+#include "values/content_type_attribute.hpp"
 #include "values/message_decoding.hpp"
 
 namespace postrider {
@@ -16,7 +17,7 @@ ContentHash delivered_hash(const Message& message) {
   NewEvent content;
   content.type = message.type;
   content.aggregate = message.aggregate;
-  content.content_type = message.content_type;
+  content.content_type = hashed_content_type(message);
   content.payload = message.payload;
   return content_hash(content);
 }

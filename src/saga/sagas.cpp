@@ -20,6 +20,7 @@
 #include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"
 #include "values/cause.hpp"
+#include "values/content_type_attribute.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -358,7 +359,9 @@ class Sagas::Impl {
       return core::invalid_saga_message(
           "the event has no id, so its duplicates cannot be recognised. Set the id.");
     }
-    return tables.claim_receipt(graph.name, message.id.value().to_string(), content_hash(message));
+    auto content = message;
+    content.content_type = hashed_content_type(message);
+    return tables.claim_receipt(graph.name, message.id.value().to_string(), content_hash(content));
   }
 
   [[nodiscard]] core::DefinitionLookup definition_of(const SagaInstance& instance) const {

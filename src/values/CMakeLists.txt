@@ -4,6 +4,7 @@ postrider_library(values
     attempt.cpp
     cause.hpp
     content_hash.cpp
+    content_type_attribute.hpp
     delivery.cpp
     diagnosis.cpp seconds_text.hpp
     row_id_header.hpp

@@ -17,6 +17,7 @@
 #include "base/digest.hpp"
 #include "base/http_fields.hpp"
 #include "base/utf8.hpp"
+#include "values/content_type_attribute.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider {
@@ -302,6 +303,8 @@ Result<ReceivedEvent> decode_with(const ParsedLayout& layout, const IncomingMess
   ReceivedEvent event;
   event.content_type = first_of(headers, {"content-type", "Content-Type"});
   const auto cloud_event = cloud_event_of(message, event.content_type, body);
+  if (const auto* const attribute = content_type_attribute(headers))
+    event.content_type = *attribute;
 
   if (layout.id.empty()) {
     read_usual_id(message, cloud_event, event);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/timestamp_text.hpp"
+#include "values/content_type_attribute.hpp"
 #include "values/id_time.hpp"
 #include "values/message_decoding.hpp"
 #include "values/name_check.hpp"
@@ -42,7 +43,7 @@ ContentHash hash_of(const ReceivedEvent& envelope, const std::string& payload, H
   content.type = envelope.type;
   // Stored receipts have the tenant in the place of a missing aggregate.
   content.aggregate = envelope.aggregate ? envelope.aggregate : tenant;
-  content.content_type = envelope.content_type;
+  content.content_type = hashed_content_type(envelope);
   content.headers = std::move(headers);
   content.payload = payload;
   return content_hash(content);

@@ -28,6 +28,27 @@ TEST(Arrival, A_key_that_names_a_tenant_gives_no_order_and_keeps_the_receipt) {
   EXPECT_EQ(of_tenant.identity.content_hash, in_group.identity.content_hash);
 }
 
+TEST(Arrival, The_content_type_of_a_CloudEvents_attribute_is_read_and_keeps_the_receipt) {
+  IncomingMessage message;
+  message.headers = {{"ce-id", "e-1"}};
+  message.body = "text";
+  const auto arrival_with = [&](const char* header) {
+    auto typed = message;
+    typed.headers[header] = "text/plain";
+    return identify(typed, decode_message(typed), {});
+  };
+  const auto untyped = identify(message, decode_message(message), {}).identity.content_hash;
+
+  for (const auto* header : {"ce-datacontenttype", "Ce-Datacontenttype"}) {
+    EXPECT_EQ(arrival_with(header).event->content_type, "text/plain");
+    EXPECT_EQ(arrival_with(header).identity.content_hash, untyped);
+  }
+  const auto typed = arrival_with("content-type").identity.content_hash;
+  EXPECT_NE(typed, untyped);
+  message.headers["ce-datacontenttype"] = "text/html";
+  EXPECT_EQ(arrival_with("content-type").identity.content_hash, typed);
+}
+
 class ReceiverCoreTest : public ::testing::Test {
  protected:
   ReceiverCoreTest() {
