@@ -79,9 +79,16 @@ postrider_example(delivery SOURCES delivery/main.cpp DEPENDS app)
 postrider_example(demo SOURCES demo/demo.cpp demo/services.hpp DEPENDS app_sqlite)
 postrider_example(coroutines SOURCES coroutines/main.cpp DEPENDS app_sqlite postrider_dep_boost)
 if(TARGET postrider_store_postgres AND TARGET postrider_dep_pqxx)
+  add_library(orders_domain SHARED orders/domain.hpp orders/domain.cpp)
+  postrider_compile_flags(orders_domain)
+  set_target_properties(orders_domain PROPERTIES CXX_VISIBILITY_PRESET hidden)
+  target_link_libraries(orders_domain PRIVATE postrider::postgres postrider_dep_pqxx)
+  target_link_options(orders_domain PRIVATE $<$<PLATFORM_ID:Linux>:LINKER:--exclude-libs,ALL>)
+  # It uses what every version of libpqxx has, and version 7.10 deprecates that.
+  target_compile_options(orders_domain PRIVATE -Wno-deprecated-declarations)
+
   postrider_example(orders SOURCES orders/main.cpp)
   # It shares no code with the other examples, and so does without SQLite.
-  set_property(TARGET example_orders PROPERTY LINK_LIBRARIES postrider::app_postgres postrider_dep_pqxx)
-  # It uses what every version of libpqxx has, and version 7.10 deprecates that.
-  target_compile_options(example_orders PRIVATE -Wno-deprecated-declarations)
+  set_property(TARGET example_orders PROPERTY LINK_LIBRARIES
+               orders_domain postrider::app_postgres postrider_dep_pqxx)
 endif()

@@ -1,42 +1,44 @@
 // `orders N` places the orders 1 to N, and works until SIGTERM. Start several, and kill any.
 #include <csignal>
+#include <iostream>
 #include <thread>
+#include <variant>
 
 #include <postrider/app/pqxx.hpp>
 
-struct Order {
-  int id;  // It has no default, so a payload without it is refused.
-};
-POSTRIDER_EVENT(Order, "order.placed", id)
-const postrider::JobType<Order> write_invoice{"invoice:write", {.queue = "billing"}};
-const postrider::SagaType<Order> fulfil{"fulfil"};
+#include "domain.hpp"
 
-auto book(const char* entry) {
-  return [entry](pqxx::work& tx, const Order& order) {
-    tx.exec_params("INSERT INTO ledger (order_id, entry) VALUES ($1, $2)", order.id, entry);
-  };
+using OrderResult = std::variant<OrderPaid, OrderCancelled>;
+
+auto booking(const char* entry) {
+  return [entry](pqxx::work& tx, const Order& order) { book(tx, order.id, entry); };
 }
 
-void place_order(pqxx::work& tx, const Order& order) {
-  const auto* insert = "INSERT INTO orders VALUES ($1) ON CONFLICT DO NOTHING";
-  if (tx.exec_params(insert, order.id).affected_rows() == 0) return;
-  postrider::add(tx, order, {.aggregate = {"order", std::to_string(order.id)}});
-  postrider::enqueue(tx, write_invoice, order);
-  postrider::start_saga(tx, fulfil, order.id, order);
+void notify_customer(pqxx::work& tx, const OrderResult& result) {
+  const auto* entry = std::holds_alternative<OrderPaid>(result) ? "thanked" : "apologized";
+  std::visit([&](const auto& order) { book(tx, order.id, entry); }, result);
+}
+
+void report_errors(const postrider::HandlerInfo& handler, const postrider::NextHandler& next) {
+  try {
+    next();
+  } catch (const std::exception& error) {  // The app still retries the handler.
+    std::cerr << handler.name << " failed on " << handler.event.id << ": " << error.what() << '\n';
+  }
 }
 
 int main(int argc, char** argv) {
   postrider::App app(postrider::load_config(), "orders");
   app.migrate();
-  app.job(write_invoice, book("invoiced"));
-  app.message(book("counted"));
-  // [saga]
+  app.use(report_errors);
+  app.job(write_invoice, booking("invoiced"));
+  app.message(booking("counted"));
+  app.on<OrderResult>("notify_customer", notify_customer, {.max_attempts = 5});
   app.saga(fulfil, [](postrider::SagaRun<pqxx::work>& saga, const Order& order) {
-    saga.transaction("stock", order, book("reserved"), book("released"));
+    saga.transaction("stock", order, booking("reserved"), cancel);
     if (order.id % 10 == 0) throw postrider::Refused{"card_declined"};  // This undoes "stock".
-    saga.transaction("payment", order, book("charged"), book("refunded"));
+    saga.transaction("payment", order, charge, booking("refunded"));
   });
-  // [saga]
 
   sigset_t stop{};
   sigaddset(&stop, SIGTERM);

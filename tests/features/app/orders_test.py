@@ -20,21 +20,23 @@ class OnPostgres(administered.OnPostgres):
         """The replicas create Postrider's tables themselves."""
         self.sql = self.enterContext(database.session())
         self.sql.run((SOURCE / "schema.sql").read_text())
-        self.configure(f'store = "{database.url()}"')
+        self.url = database.url()
+        self.configure(f'store = "{self.url}"')
 
     def await_entries(self, wanted):
         while (seen := self.sql.count("ledger")) < wanted:  # Each wait ends at the next progress.
             eventually(lambda seen=seen: self.sql.count("ledger") > seen, 0.1)
 
     def assert_each_effect_once(self, orders, replicas):
-        self.await_entries(4 * orders)
+        self.await_entries(5 * orders)
         eventually(lambda: self.sql.count("saga_instances WHERE state IN ('completed', 'compensated')") == orders, 0.2)
         eventually(lambda: self.sql.count("outbox_deliveries WHERE status = 'dispatched'") == 0, 0.2)
         for replica in replicas:
             eventually(lambda replica=replica: "app_started" in replica.log())
             self.stop(replica)
         expected = [(order, entry) for order in range(1, orders + 1)
-                    for entry in ("invoiced", "counted", "reserved", "charged" if order % 10 else "released")]
+                    for entry in ("invoiced", "counted", "reserved",
+                                  *(("charged", "thanked") if order % 10 else ("released", "apologized")))]
         self.assertEqual(collections.Counter(self.sql.run("SELECT * FROM ledger")), collections.Counter(expected))
         self.assertEqual(self.sql.count("outbox_deliveries WHERE status IN ('failed', 'held')"), 0)
 
@@ -43,7 +45,16 @@ class OnPostgres(administered.OnPostgres):
         libraries = subprocess.check_output(["ldd", ORDERS], text=True)
         self.assertIn("libpq", libraries)
         self.assertNotRegex(libraries, "kafka|nats|rabbitmq|hiredis|mariadb|sqlite|curl")
+        domain = next(line.split()[2] for line in libraries.splitlines() if "liborders_domain" in line)
+        exported = subprocess.check_output(["nm", "--dynamic", "--defined-only", "--demangle", domain], text=True)
+        self.assertNotRegex(exported, r"(?m)^\w+ \w postrider::")
+
+        # The default schema has the tables of another service, where the library must write nothing.
+        self.configure(f'store = "{self.url}"\nschema = "shop"')
+        self.sql.run("SET search_path = shop, public")
         self.assert_each_effect_once(10, [self.start("10", program=ORDERS) for _ in range(2)])
+        self.assertEqual(self.sql.count("shop.outbox_events WHERE aggregate_type = 'order'"), 20)
+        self.assertEqual(self.sql.count("public.outbox_events"), 0)
 
     def test_it_shares_its_routes_with_the_program(self):
         def place(order):
@@ -95,7 +106,7 @@ class OnPostgres(administered.OnPostgres):
         chance = random.Random(seed)
         replicas = [self.start(str(orders), program=ORDERS) for _ in range(2)]
         for kill in range(1, kills + 1):
-            self.await_entries(4 * orders * kill // (kills + 1))
+            self.await_entries(5 * orders * kill // (kills + 1))
             time.sleep(chance.uniform(0, 0.05))
             victim = replicas.pop(chance.randrange(2))
             self.assertIsNone(victim.poll(), victim.log())
