@@ -90,7 +90,7 @@ struct HandlerInfo {
 
   Kind kind;              ///< A subscriber is a job.
   std::string_view name;  ///< of the job or the step, or the type of the message or the command
-  const Event& event;     ///< For a saga's step, it is that of the job which runs the saga.
+  const Event& event;     ///< For a saga's step, it is Postrider's own, which runs the saga.
 };
 
 /// Runs the handler and returns its outcome, or throws its exception.
@@ -248,8 +248,8 @@ class App {
     return *this;
   }
 
-  /// Calls `middleware` around every handler, and around each step and undo of a saga that is a
-  /// function. The first one added is the outermost. It runs on the handler's thread, inside its
+  /// Calls `middleware` around every handler, and around each step and undo of a saga that runs in
+  /// this app. The first one added is the outermost. It runs on the handler's thread, inside its
   /// transaction, and must call `next` once. The handler's exception counts even if the middleware
   /// catches it, and one of the middleware counts like the handler's. With a `Completion`, `next`
   /// returns when the handler does.

@@ -20,13 +20,16 @@
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <future>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
 #include <thread>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -142,7 +145,9 @@ bool is_ready(const std::future<T>& answer, std::chrono::seconds patience) {
 /// may never answer once that is broken, so another session watches and cancels them.
 class Link {
  public:
-  explicit Link(const std::string& conninfo) : conninfo_(conninfo), client_(conninfo) {}
+  /// Drogon watches only the first socket that libpq opens, and aborts if that is replaced.
+  explicit Link(const std::string& conninfo)
+      : conninfo_(with_one_address(conninfo)), client_(conninfo_) {}
 
   Open begin() {
     throw_if_lost();
@@ -150,18 +155,32 @@ class Link {
     const auto begun = std::make_shared<std::promise<Open>>();
     client_->newTransactionAsync([begun](const Open& open) { begun->set_value(open); });
     auto open = await(begun->get_future());
-    const auto own = run(open, "SELECT pg_backend_pid(), extract(epoch FROM now())");
+    const auto own = run(open,
+                         "SELECT pg_backend_pid(), extract(epoch FROM now()), "
+                         "current_setting('transaction_read_only')");
     set_running({own[0][0].as<std::string>(), own[0][1].as<std::string>()});
+    is_read_only_ = own[0][2].as<std::string>() == "on";
     return open;
   }
 
+  /// Whether the last transaction has begun as a read-only one, as on a standby.
+  [[nodiscard]] bool is_read_only() const { return is_read_only_; }
+
   drogon::orm::Result run(const Open& open, const std::string& sql,
                           const std::vector<std::string>& values = {}) {
+    return run_bound(open, sql, [&](auto& binder) {
+      for (const auto& value : values)
+        binder << value;
+    });
+  }
+
+  /// `bind` passes the values to Drogon's binder.
+  template <class Bind>
+  drogon::orm::Result run_bound(const Open& open, const std::string& sql, const Bind& bind) {
     throw_if_lost();
     const auto done = std::make_shared<std::promise<drogon::orm::Result>>();
     auto binder = *open << sql;
-    for (const auto& value : values)
-      binder << value;
+    bind(binder);
     binder >> [done](const drogon::orm::Result& result) { done->set_value(result); };
     binder >> [done](const std::exception_ptr& thrown) { done->set_exception(thrown); };
     binder.exec();
@@ -179,7 +198,7 @@ class Link {
   }
 
   /// Thread safety: any thread.
-  void cancel() { find_running("pg_cancel_backend(pid)"); }
+  void cancel() { find_running("pg_cancel_backend(pid)", "false"); }
 
  private:
   /// The time tells a transaction from the next one of the same process, as behind a pooler.
@@ -193,32 +212,36 @@ class Link {
     running_ = std::move(running);
   }
 
-  /// Selects `what` for our transaction in another session. Returns false unless that has found it.
-  bool find_running(const std::string& what) {
+  /// Selects `what` for our process in another session, if it has our transaction or `or_else`
+  /// holds. Returns false unless that session has found it.
+  bool find_running(const std::string& what, const std::string& or_else) {
     std::unique_lock lock(mutex_);
     const auto running = running_;
     lock.unlock();
     if (running.pid.empty()) return false;
     const Client other(conninfo_);
+    // A role that the URL or the login has set may neither see nor cancel the login's sessions.
     auto answer = other->execSqlAsyncFuture(
-        "SELECT " + what +
-            " FROM pg_stat_activity WHERE pid = $1 AND extract(epoch FROM xact_start) = $2",
+        "SELECT CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN (SELECT " + what +
+            " FROM pg_stat_activity WHERE pid = $1 AND pid <> pg_backend_pid()"
+            " AND (extract(epoch FROM xact_start) = $2 OR " +
+            or_else + ")) END",
         running.pid, running.began_at);
-    return is_ready(answer, connect_timeout) && !answer.get().empty();
+    return is_ready(answer, connect_timeout) && !answer.get()[0][0].isNull();
   }
 
   void throw_if_lost() const {
     if (is_lost_) throw Exception(postgres_error("", "", "", "the handler's transaction"));
   }
 
-  /// It waits for as long as the server has the transaction.
+  /// It waits for as long as the server has the transaction, or may be running a statement.
   template <class T>
   T await(std::future<T> answer) {
     constexpr std::chrono::seconds moment{1};
     auto patience = running_.pid.empty() ? connect_timeout : moment;
     for (; !is_ready(answer, patience); patience = connect_timeout) {
       is_lost_ = true;  // It stays so if the other session throws.
-      is_lost_ = !find_running("1") && !is_ready(answer, moment);
+      is_lost_ = !find_running("1", "state IN ('active', 'disabled')") && !is_ready(answer, moment);
       throw_if_lost();
     }
     return answer.get();
@@ -227,16 +250,89 @@ class Link {
   std::string conninfo_;
   Client client_;
   bool is_lost_ = false;
+  bool is_read_only_ = false;
   std::mutex mutex_;  ///< Only the thread of the transactions writes `running_`.
   Running running_;
 };
 
+/// What a handler gets in the place of Drogon's transaction, so that its statements fail too when
+/// the connection breaks. They run on the calling thread, and so do their callbacks.
+///
+/// `Options` are the parameters that later versions of Drogon add for a new transaction.
+template <class... Options>
+class WatchedTransaction final
+    : public drogon::orm::Transaction,
+      public std::enable_shared_from_this<WatchedTransaction<Options...>> {
+ public:
+  WatchedTransaction(Link& link, Open open) : link_(&link), open_(std::move(open)) {
+    type_ = open_->type();
+  }
+
+  /// Makes later statements fail, because the application may keep this object.
+  void detach() { link_ = nullptr; }
+
+  void rollback() override { open_->rollback(); }
+  void setCommitCallback(const std::function<void(bool)>& /*never_called*/) override {}
+  void setTimeout(double seconds) override { open_->setTimeout(seconds); }
+  bool hasAvailableConnections() const noexcept override {
+    return open_->hasAvailableConnections();
+  }
+  Open newTransaction(const std::function<void(bool)>& /*never_called*/, Options...) override {
+    return this->shared_from_this();
+  }
+  void newTransactionAsync(const std::function<void(const Open&)>& begun, Options...) override {
+    begun(this->shared_from_this());
+  }
+
+ private:
+  void execSql(const char* sql, std::size_t sql_size, std::size_t count,
+               std::vector<const char*>&& values, std::vector<int>&& sizes,
+               std::vector<int>&& are_binary, drogon::orm::ResultCallback&& succeed,
+               std::function<void(const std::exception_ptr&)>&& fail) override {
+    const auto bind = [&](auto& binder) {
+      for (std::size_t i = 0; i < count; ++i) {
+        if (values[i] == nullptr) {
+          binder << nullptr;
+        } else if (are_binary[i] != 0) {
+          binder << std::vector<char>(values[i], values[i] + sizes[i]);
+        } else {
+          binder << std::string(values[i]);
+        }
+      }
+    };
+    std::optional<drogon::orm::Result> result;
+    std::exception_ptr failure;
+    try {
+      if (link_ == nullptr) throw drogon::orm::TransactionRollback("The handler has returned");
+      result = link_->run_bound(open_, std::string(sql, sql_size), bind);
+    } catch (const Exception& lost) {  // Drogon's callbacks take only its own exceptions.
+      failure = std::make_exception_ptr(drogon::orm::BrokenConnection(lost.what()));
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    result ? succeed(*result) : fail(failure);
+  }
+
+  Link* link_;
+  Open open_;
+};
+
+template <class Callback, class... Options>
+WatchedTransaction<Options...>* watched_for(void (drogon::orm::DbClient::*)(Callback, Options...));
+using Watched =
+    std::remove_pointer_t<decltype(watched_for(&drogon::orm::DbClient::newTransactionAsync))>;
+
 /// Drogon keeps only the text of a server's error. That may quote values, so it is not passed on.
-inline std::string_view sqlstate_of(std::string_view message) {
+///
+/// The server may speak any language. So the two states that decide whether a handler runs again
+/// are recognised without its words: the loss of the guard's cursor, and a read-only server.
+inline std::string_view sqlstate_of(std::string_view message, std::string_view statement,
+                                    bool is_read_only) {
+  if (statement.starts_with("guard_") && message.find("postrider_handler") != message.npos)
+    return "34000";
   using Known = std::pair<std::string_view, std::string_view>;
   constexpr std::array known{Known{"The transaction has been rolled back", "25P02"},
                              Known{"ERROR:  duplicate key", "23505"},
-                             Known{"ERROR:  cursor", "34000"},
                              Known{"ERROR:  deadlock", "40P01"},
                              Known{"ERROR:  could not serialize", "40001"},
                              Known{"ERROR:  canceling statement", "57014"},
@@ -247,7 +343,7 @@ inline std::string_view sqlstate_of(std::string_view message) {
   for (const auto& [start, sqlstate] : known) {
     if (message.starts_with(start)) return sqlstate;
   }
-  return "XX000";
+  return is_read_only ? "25006" : "XX000";
 }
 
 class Driver;
@@ -257,18 +353,21 @@ class Connection;
 
 /// The first parameter of a handler on PostgreSQL. Use `tx->execSqlSync` or a `Mapper` on
 /// `tx.get()`, and pass it to the calls of postrider/client.hpp. It is valid until the handler
-/// returns, and the app commits it.
+/// returns, and the app commits it. Every statement blocks, so use it on one thread at a time.
 ///
 /// Let the exception of a failed statement pass, because Drogon has rolled back by then. Drogon
 /// reopens an idle connection unseen, so put settings into the store's URL, not into `on_connect`.
 class DrogonTransaction {
  public:
-  ~DrogonTransaction() { link_.end(open_); }
+  ~DrogonTransaction() {
+    static_cast<drogon_parts::Watched&>(*watched_).detach();
+    link_.end(open_);
+  }
   DrogonTransaction(const DrogonTransaction&) = delete;
   DrogonTransaction& operator=(const DrogonTransaction&) = delete;
 
-  [[nodiscard]] const std::shared_ptr<drogon::orm::Transaction>& get() const { return open_; }
-  drogon::orm::Transaction* operator->() const { return open_.get(); }
+  [[nodiscard]] const std::shared_ptr<drogon::orm::Transaction>& get() const { return watched_; }
+  drogon::orm::Transaction* operator->() const { return watched_.get(); }
 
  private:
   friend class drogon_parts::Driver;
@@ -282,6 +381,7 @@ class DrogonTransaction {
 
   drogon_parts::Link& link_;
   drogon_parts::Open open_;
+  drogon_parts::Open watched_ = std::make_shared<drogon_parts::Watched>(link_, open_);
 };
 
 namespace drogon_parts {
@@ -298,7 +398,9 @@ class Driver final : public SqlDriver {
     try {
       return read(tx_.run(statement.sql, statement.values));
     } catch (const drogon::orm::DrogonDbException& failure) {
-      return postgres_error(sqlstate_of(failure.base().what()), "", "", statement.name);
+      const auto sqlstate =
+          sqlstate_of(failure.base().what(), statement.name, tx_.link_.is_read_only());
+      return postgres_error(sqlstate, "", "", statement.name);
     } catch (const Exception& lost) {
       return lost.error();
     }

@@ -136,8 +136,10 @@ App& App::retire(const std::string& subscriber) {
 }
 
 App& App::saga(SagaDefinition definition) {
-  State::to_register(*this).subscriptions.add_saga(std::move(definition));
-  state_->must_subscribe = true;
+  auto& state = State::to_register(*this);
+  app_parts::wrap_local_steps(definition, state.middleware);
+  state.subscriptions.add_saga(std::move(definition));
+  state.must_subscribe = true;
   return *this;
 }
 

@@ -24,10 +24,7 @@ bool has_lost_database(AppConnection& connection, const std::exception_ptr& thro
   try {
     std::rethrow_exception(thrown);
   } catch (const Exception& exception) {
-    const auto& origin = exception.error().origin;
-    const bool is_outage = exception.code() == ErrorCode::unavailable ||
-                           exception.code() == ErrorCode::primary_not_writable;
-    if (is_outage && (origin == "postgres" || origin == "mariadb")) return true;
+    if (is_database_outage(exception.error())) return true;
   } catch (...) {
   }
   try {
@@ -143,6 +140,13 @@ JobOutcome partly_committed() {
 
 }  // namespace
 
+bool is_database_outage(const Error& error) {
+  constexpr std::string_view disk_full = "53100";
+  return (error.origin == "postgres" || error.origin == "mariadb") &&
+         (error.code == ErrorCode::unavailable || error.code == ErrorCode::primary_not_writable ||
+          error.native_code == disk_full);
+}
+
 JobOutcome outcome_of_thrown(const std::exception_ptr& thrown) {
   if (was_handler_interrupted()) return JobOutcome::cancelled();
   auto outcome = job_outcome_of(thrown);
@@ -155,9 +159,9 @@ JobOutcome outcome_of_thrown(const std::exception_ptr& thrown) {
 }
 
 HandlerConnections::HandlerConnections(const runtime::Session& session)
-    : store_(session.settings().store_name),
+    : session_(session),
+      store_(session.settings().store_name),
       names_(session.settings().names),
-      timeout_(session.settings().relay.store_timeout),
       login_(login_of(session)),
       idle_timeout_(session.settings().pool.idle_timeout),
       max_kept_(session.settings().worker.concurrency) {
@@ -404,9 +408,11 @@ void HandlerConnections::set_up(AppConnection& connection, Driver driver) const 
 
 HandlerPool::Open HandlerConnections::connect(Driver driver) const {
   const auto native = native_driver(dialect_.value());
-  auto address =
-      login_.url_source ? login_.url_source(Deadline::after(timeout_)).value() : login_.url;
-  if (native.address_of != nullptr) address = native.address_of(address);
+  auto address = login_.url_source ? login_.url_source(session_.deadline()).value() : login_.url;
+  if (native.address_of != nullptr) {
+    address =
+        native.address_of(address, {login_, names_, session_.backend().pool, session_.deadline()});
+  }
   auto connection = (driver != nullptr ? driver : native.connect)(address, names_);
   if (native.add_pipeline != nullptr)
     connection = native.add_pipeline(std::move(connection), names_);

@@ -28,6 +28,7 @@ class HandlerConnections {
   };
 
   /// If the session has many stores, it only holds the pool, and the dialect of the handlers.
+  /// Ownership: borrows the session.
   explicit HandlerConnections(const runtime::Session& session);
   /// For one of those stores. Throws if the handlers belong to another database.
   HandlerConnections(const runtime::Session& session, const HandlerConnections& all);
@@ -76,16 +77,19 @@ class HandlerConnections {
            const AppConnection::Work& work, bool& is_lost);
   [[nodiscard]] HandlerPool::Open connect(Driver driver) const;
 
+  const runtime::Session& session_;
   std::optional<SqlDialect> dialect_;
   std::vector<SetUp> set_ups_;
   const std::string store_;
   const SchemaNames names_;
-  const milliseconds timeout_;
   const registry::StoreLogin login_;
   const milliseconds idle_timeout_;
   const std::size_t max_kept_;
   std::shared_ptr<HandlerPool> pool_ = std::make_shared<HandlerPool>(idle_timeout_, max_kept_);
 };
+
+/// Whether a database server is lost or takes no writes, which is not the fault of a handler.
+[[nodiscard]] bool is_database_outage(const Error& error);
 
 /// Returns what a handler's exception means: a retry, unless it is an `Exception` that is final,
 /// or the handler has been asked to stop.

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <span>
+#include <vector>
 
 #include <postrider/app.hpp>
 
@@ -13,5 +14,15 @@ namespace postrider::app_parts {
 /// the functions throws.
 [[nodiscard]] JobOutcome call_through(std::span<const Middleware> chain, const HandlerInfo& info,
                                       const std::function<JobOutcome()>& handler);
+
+/// Passes the event that the orchestrator handles on to the local step that it causes.
+struct OrchestratorTransaction : SagaTransaction {
+  const Event& event;
+};
+
+/// Puts the local steps of a declared saga and their undos inside the chain.
+///
+/// Requires: the saga gets only an `OrchestratorTransaction`. Ownership: borrows the chain.
+void wrap_local_steps(SagaDefinition& definition, const std::vector<Middleware>& chain);
 
 }  // namespace postrider::app_parts

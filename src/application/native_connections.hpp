@@ -7,7 +7,9 @@
 #include <memory>
 #include <optional>
 #include <postrider/app/driver.hpp>
+#include <postrider/connection_pool.hpp>
 #include <string>
+#include "registry/rds_login.hpp"
 
 namespace postrider::app_parts {
 
@@ -30,10 +32,18 @@ class PipelinedConnection : public WatchedConnection {
   [[nodiscard]] virtual bool has_failed_at_start() const = 0;
 };
 
+/// What it takes to borrow one of the store's own connections.
+struct StoreAccess {
+  const registry::StoreLogin& login;
+  const SchemaNames& names;
+  std::shared_ptr<ConnectionPool> pool;
+  Deadline deadline;
+};
+
 struct NativeDriver {
   decltype(AppConnector::connect) connect = nullptr;
   /// Returns what `connect` and other drivers get instead of the URL. It may be null.
-  std::string (*address_of)(const std::string& url) = nullptr;
+  std::string (*address_of)(const std::string& url, const StoreAccess& store) = nullptr;
   /// Makes a `PipelinedConnection` of one that allows it. It may be null.
   std::unique_ptr<AppConnection> (*add_pipeline)(std::unique_ptr<AppConnection> connection,
                                                  const SchemaNames& names) = nullptr;

@@ -3,6 +3,7 @@
 #include <libpq-events.h>
 #include <libpq-fe.h>
 
+#include <algorithm>
 #include <array>
 #include <postrider/libpq.hpp>
 #include <string_view>
@@ -11,11 +12,21 @@
 #include "client/lending.hpp"
 #include "registry/declaration.hpp"
 #include "store/postgres/connection/handler_pipeline.hpp"
+#include "store/postgres/connection/postgres_connection.hpp"
 #include "store/postgres/connection/postgres_conninfo.hpp"
 #include "store/sql/factories.hpp"
 
 namespace postrider::app_parts {
 namespace {
+
+void append_keyword(std::string& conninfo, std::string_view keyword, std::string_view value) {
+  conninfo.append(" ").append(keyword).append("='");
+  for (const char c : value) {
+    if (c == '\'' || c == '\\') conninfo += '\\';
+    conninfo += c;
+  }
+  conninfo += '\'';
+}
 
 /// A handler's connection verifies the server and notices a dead one as the others do.
 /// Later keywords win, so the URL's own follow the defaults.
@@ -33,14 +44,40 @@ std::string conninfo_with_defaults(const std::string& url) {
   if (store::postgres::host_list(url).prefer_writable)
     conninfo += " target_session_attrs=read-write";
   for (const auto* option = options.get(); option->keyword != nullptr; ++option) {
-    if (option->val == nullptr) continue;
-    conninfo.append(" ").append(option->keyword).append("='");
-    for (const char c : std::string_view(option->val)) {
-      if (c == '\'' || c == '\\') conninfo += '\\';
-      conninfo += c;
-    }
-    conninfo += '\'';
+    if (option->val != nullptr) append_keyword(conninfo, option->keyword, option->val);
   }
+  return conninfo;
+}
+
+/// Returns the index of the host to which the store's connections lead.
+std::size_t host_of(const StoreAccess& access) {
+  PostgresOptions options;
+  options.conninfo = access.login.url;
+  options.conninfo_source = access.login.url_source;
+  options.names = access.names;
+  options.pool = access.pool;
+  store::postgres::PostgresConnection connection(options, store::postgres::Use::people);
+  connection.open(access.deadline).value();
+  return connection.host();
+}
+
+/// The store's host comes first, because a former primary may be silent, or writable again.
+std::string conninfo_for_handlers(const std::string& url, const StoreAccess& access) {
+  using store::postgres::Host;
+  auto conninfo = conninfo_with_defaults(url);
+  auto hosts = store::postgres::host_list(url).hosts;
+  if (hosts.size() == 1) return conninfo;
+  const auto first = static_cast<std::ptrdiff_t>(host_of(access) % hosts.size());
+  std::ranges::rotate(hosts, hosts.begin() + first);
+  const auto append_list = [&](std::string_view keyword, std::string Host::*field) {
+    std::string list;
+    for (const auto& host : hosts)
+      list += (list.empty() ? "" : ",") + host.*field;
+    append_keyword(conninfo, keyword, list);
+  };
+  append_list("host", &Host::name);
+  append_list("hostaddr", &Host::address);
+  append_list("port", &Host::port);
   return conninfo;
 }
 
@@ -171,7 +208,18 @@ std::unique_ptr<AppConnection> add_postgres_pipeline(std::unique_ptr<AppConnecti
 }  // namespace
 
 void postrider_link_application_postgres(NativeDriver& driver) {
-  driver = {connect_as<LibpqAppConnection>, conninfo_with_defaults, add_postgres_pipeline};
+  driver = {connect_as<LibpqAppConnection>, conninfo_for_handlers, add_postgres_pipeline};
 }
 
 }  // namespace postrider::app_parts
+
+std::string postrider::with_one_address(const std::string& conninfo) {
+  const auto connection = app_parts::open_postgres(conninfo);
+  auto narrowed = conninfo;
+  app_parts::append_keyword(narrowed, "host", PQhost(connection.get()));
+  app_parts::append_keyword(narrowed, "hostaddr", PQhostaddr(connection.get()));
+  app_parts::append_keyword(narrowed, "port", PQport(connection.get()));
+  // With sslmode=prefer, libpq also opens a second socket after TLS has failed.
+  if (PQsslInUse(connection.get()) == 0) narrowed += " sslmode=disable";
+  return narrowed;
+}

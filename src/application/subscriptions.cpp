@@ -6,6 +6,7 @@
 #include <postrider/saga/received.hpp>
 #include <string_view>
 #include <utility>
+#include "application/middleware.hpp"
 #include "base/digest.hpp"
 #include "base/try.hpp"
 #include "client/lending.hpp"
@@ -40,7 +41,8 @@ Subscriptions::Subscriptions(HandlerConnections& connections, const runtime::Ses
       settings_(session.settings().receive),
       name_(app_name(settings_.consumer)) {
   orchestrator_.apply = [this](void*, const Transaction& tx, const Event& event) {
-    static_cast<void>(sagas_.handle(tx, event).value());
+    const SagaTransaction& joined = tx;
+    static_cast<void>(sagas_.handle(OrchestratorTransaction{joined, event}, event).value());
     return JobOutcome::done();
   };
 }

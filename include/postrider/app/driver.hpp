@@ -35,10 +35,17 @@ class AppConnection {
 struct AppConnector {
   std::optional<SqlDialect> dialect = {};  ///< It is empty if any database will do.
   /// Gets libpq's connection string or the store's URL, and throws if it cannot connect.
+  /// Of several hosts, the string names the store's current one first.
   /// Null stands for the database's C library.
   std::unique_ptr<AppConnection> (*connect)(const std::string& address,
                                             const SchemaNames& names) = nullptr;
 };
+
+/// Narrows the string that `connect` gets on PostgreSQL to the one address that accepts it now. It
+/// is for a library that cannot follow libpq to another socket while it connects.
+///
+/// Blocking: it opens and closes a connection. Errors: throws `unavailable` if that fails.
+[[nodiscard]] std::string with_one_address(const std::string& conninfo);
 
 /// `Handle` is the type of a handler's first parameter.
 template <class Handle>

@@ -30,6 +30,14 @@ if(TARGET postrider_test_mariadb_database)
   postrider_use_servers(mariadb/app_test mariadb)
 endif()
 
+if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb)
+  postrider_test(database_errors_test
+    SOURCES database_errors_test.cpp
+    DEPENDS application runner_thread runtime store_mariadb store_postgres postrider_dep_toml)
+  target_compile_definitions(database_errors_test
+    PRIVATE DATABASE_ERRORS_FILE="${PROJECT_SOURCE_DIR}/clients/database_errors.toml")
+endif()
+
 # What needs a process of its own: crashes, hung handlers, forks and the exit.
 add_executable(app-service service_main.cpp)
 postrider_test_flags(app-service)
@@ -59,6 +67,7 @@ endif()
 
 if(TARGET example_orders)
   postrider_database_test(orders_test.OnPostgres.test_it_runs_until_sigterm)
+  postrider_database_test(orders_test.OnPostgres.test_its_handlers_connect_to_the_host_of_the_store)
   postrider_database_test(orders_test.OnPostgres.test_it_shares_its_routes_with_the_program)
   postrider_database_test(orders_test.OnPostgres.test_each_effect_happens_once_under_kills PART faults)
   postrider_label_needs(app example_orders)
@@ -81,7 +90,7 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb)
     set_target_properties(${target} PROPERTIES SKIP_BUILD_RPATH ON)
   endforeach()
   postrider_part_needs(drogon drogon-shop drogon-checks)
-  foreach(class IN ITEMS OnPostgresExample OnPostgres OnSqlite OnMariadb)
+  foreach(class IN ITEMS OnPostgresExample OnPostgres OnPostgresInGerman OnSqlite OnMariadb)
     postrider_database_test(drogon_test.${class} PART drogon)
   endforeach()
 endif()

@@ -1,8 +1,10 @@
 // What drogon_test.py tries beyond the example: mistakes of applications, and the other databases.
 //
 //   drogon-checks write postgres|mariadb|sqlite CONNECTION   prints what came of each transaction
-//   drogon-checks handle                                     runs the jobs "script" until SIGTERM
+//   drogon-checks handle [first-read-only]                   runs the jobs "script" until SIGTERM
 
+#include <atomic>
+#include <cstdint>
 #include <iostream>
 #include <stdexcept>
 #include <string>
@@ -63,6 +65,12 @@ drogon::Task<> write_each(DbClientPtr db) {
 
 void run_step(postrider::DrogonTransaction& tx, const std::string& step) {
   if (step == "write") return write_both(tx, "1");
+  if (step == "typed") {
+    tx->execSqlSync(
+        "INSERT INTO effects VALUES (concat_ws(' ', $1::bigint, $2::text, $3::bytea, $4::int))",
+        std::int64_t{-7}, "é", std::vector<char>{'\0', 'a'}, nullptr);
+    return;
+  }
   if (step == "keyed") {
     const auto first = postrider::enqueue(tx, follow_up, {.unique_key = "k"});
     if (postrider::enqueue(tx, follow_up, {.unique_key = "k"}).id == first.id) return;
@@ -90,6 +98,11 @@ int main(int argc, char** argv) {
     std::_Exit(0);  // Drogon's thread may still hold the client.
   }
   postrider::App app(postrider::load_config(), "checks");
+  std::atomic<bool> is_next_read_only = words.back() == "first-read-only";
+  app.on_connect([&](postrider::DrogonTransaction& tx) {
+    if (is_next_read_only.exchange(false))
+      tx->execSqlSync("SET default_transaction_read_only = on");
+  });
   app.job(script, [](postrider::DrogonTransaction& tx, const Script& given) {
     for (const auto& step : given.steps)
       run_step(tx, step);

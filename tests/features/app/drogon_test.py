@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import subprocess
+import sys
 import urllib.parse
 import urllib.request
 from collections.abc import Iterator
@@ -13,7 +14,10 @@ from typing import Any
 from unittest import mock
 
 import administered
-from own_servers import BUILD, PATIENCE, SOURCE, eventually, free_port
+from own_servers import BUILD, PATIENCE, SOURCE, Proxy, eventually, free_port
+
+sys.path.append(str(SOURCE / "tests/features/connections"))
+from daemons import postgres_server
 
 PROGRAMS = BUILD / "tests/features/app"
 BLOCKED = "pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
@@ -78,24 +82,29 @@ class WithService(administered.OnPostgres):
             other.run(f"BEGIN; LOCK {table} IN SHARE MODE")
             yield
 
-
-class OnPostgres(Writing, WithService):
-    def connection(self) -> tuple[str, str]:
-        return "postgres", self.database.url()
-
-    def enqueue(self, *steps: str) -> str:
+    def enqueue(self, *steps: str, attempts: int = 1) -> str:
         payload = json.dumps({"steps": steps})
-        return str(self.cli("job", "enqueue", "script", "--payload", payload, "--max-attempts", "1")).strip()
+        return str(self.cli("job", "enqueue", "script", "--payload", payload, "--max-attempts", str(attempts))).strip()
+
+    def assert_completed_without_a_failed_attempt(self, *jobs: str) -> None:
+        """The jobs need two attempts, because one with a single attempt never starts again."""
+        self.assertEqual([self.end_of(job)[0] for job in jobs], ["completed"] * len(jobs))
+        self.assertEqual(self.sql.run("SELECT max(attempts) FROM outbox_deliveries"), [(0,)])
 
     def end_of(self, job: str) -> tuple[str, str]:
         ended = f"SELECT status, failure_code FROM outbox_deliveries WHERE id = '{job}' AND finished_at IS NOT NULL"
         [(status, code)] = eventually(lambda: self.sql.run(ended), 0.1)
         return status, code
 
+
+class OnPostgres(Writing, WithService):
+    def connection(self) -> tuple[str, str]:
+        return "postgres", self.database.url()
+
     def test_a_handler_commits_all_or_nothing_whatever_it_does_to_its_transaction(self) -> None:
         self.sql.run("CREATE TABLE effects (name text)")
         effect = "INSERT INTO effects VALUES ('{}')".format
-        whole = self.enqueue(effect("whole"), "write", "keyed")
+        whole = self.enqueue(effect("whole"), "typed", "write", "keyed")
         ignored = self.enqueue(effect("ignored"), "write", "SELECT 1 / 0 -- ignored")
         committed = self.enqueue(effect("committed"), "COMMIT")
         late = self.enqueue("ROLLBACK", effect("late"))
@@ -104,26 +113,89 @@ class OnPostgres(Writing, WithService):
                          ["completed", "failed", "failed"])
         self.assertEqual(self.end_of(late), ("failed", "partly_committed"))
         self.stop(service)
-        self.assertEqual(self.sql.run("SELECT name FROM effects ORDER BY name"), [("late",), ("whole",)])
+        self.assertCountEqual(self.sql.run("SELECT name FROM effects"), [("late",), ("whole",), (r"-7 é \x0061",)])
         self.assertEqual(self.sql.count("outbox_events WHERE type <> 'script'"), 3)
 
     def test_a_lost_connection_uses_no_attempt_even_if_the_handler_ignores_it(self) -> None:
         self.sql.run("CREATE TABLE effects (name text)")
         with self.blocking("effects"):
-            jobs = [self.enqueue("INSERT INTO effects VALUES ('a')"),
-                    self.enqueue("INSERT INTO effects VALUES ('b') -- ignored")]
+            jobs = [self.enqueue("INSERT INTO effects VALUES ('a')", attempts=2),
+                    self.enqueue("INSERT INTO effects VALUES ('b') -- ignored", "SELECT 1 -- ignored", attempts=2)]
             service = self.serve("drogon-checks", "handle")
             eventually(lambda: self.sql.count(BLOCKED) == len(jobs), 0.1)
             self.sql.run(f"SELECT pg_terminate_backend(pid, {PATIENCE * 1000}) FROM {BLOCKED}")
-        self.assertEqual([self.end_of(job)[0] for job in jobs], ["completed"] * 2)
+        self.assert_completed_without_a_failed_attempt(*jobs)
         self.stop(service)
         self.assertEqual(self.sql.run("SELECT name FROM effects ORDER BY name"), [("a",), ("b",)])
+
+    def test_handlers_pass_a_host_that_is_down_and_follow_a_failover(self) -> None:
+        self.sql.run("CREATE TABLE effects (name text)")
+        first, second = (self.enterContext(Proxy(self.database.port)) for _ in range(2))
+        first.tell("leave")
+        url = f"postgresql://postgres@127.0.0.1:{first.port},localhost:{second.port}/{self.database.name}"
+        with self.blocking("effects"):
+            job = self.enqueue("INSERT INTO effects VALUES ('a')", attempts=2)
+            with mock.patch.dict(os.environ, POSTRIDER_STORE=url):
+                service = self.serve("drogon-checks", "handle")
+            eventually(lambda: self.sql.count(BLOCKED) == 1 or service.poll() is not None, 0.1)
+            first.tell("return")
+            second.tell("leave", "both reset")
+        self.assertIsNone(service.poll(), service.log())
+        self.assert_completed_without_a_failed_attempt(job)
+        self.stop(service)
+        self.assertEqual(self.sql.run("SELECT name FROM effects"), [("a",)])
+
+    def test_under_another_role_a_slow_commit_is_no_outage_and_a_query_is_cancelled(self) -> None:
+        role = self.database.name
+        self.sql.run(f"CREATE ROLE {role} IN ROLE pg_read_all_data, pg_write_all_data")
+        self.addCleanup(self.sql.run, f"DROP ROLE {role}")
+        self.sql.run("""
+            CREATE TABLE effects (name text);
+            CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS
+              $$ BEGIN PERFORM pg_sleep(4); RETURN NULL; END $$;
+            CREATE CONSTRAINT TRIGGER dawdle AFTER INSERT ON effects INITIALLY DEFERRED
+              FOR EACH ROW EXECUTE FUNCTION dawdle()""")
+        job = self.enqueue("INSERT INTO effects VALUES (current_user)", attempts=2)
+        with mock.patch.dict(os.environ, PGOPTIONS=f"-c role={role}"):
+            service = self.serve("drogon-checks", "handle")
+        self.assert_completed_without_a_failed_attempt(job)
+        self.assertEqual(self.sql.run("SELECT name, snoozes FROM effects, outbox_deliveries"), [(role, 0)])
+        with self.blocking("effects"):
+            self.enqueue("INSERT INTO effects VALUES ('blocked')")
+            eventually(lambda: self.sql.count(BLOCKED) == 1, 0.1)
+            self.stop(service)
 
     def test_an_app_that_cannot_run_stops_drogon_and_says_why(self) -> None:
         self.cli("migrate", "--down-to=0", "--yes")
         service = self.serve("drogon-checks", "handle")
         self.assertEqual(service.wait(PATIENCE), 1)
         self.assertIn("migrate", service.log())
+
+
+class OnPostgresInGerman(WithService):
+    def fixture_port(self, _server: str) -> int:
+        with mock.patch.dict(os.environ, LANGUAGE="de"):
+            return int(self.enterContext(postgres_server()))
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.sql.run("CREATE TABLE effects (name text)")
+        self.sql.run(f"ALTER DATABASE {self.database.name} SET lc_messages = 'C.UTF-8'")
+        with self.database.session() as session, self.assertRaisesRegex(Exception, "Division durch Null"):
+            session.run("SELECT 1 / 0")
+
+    def test_a_handler_that_writes_after_its_own_rollback_is_not_repeated(self) -> None:
+        job = self.enqueue("ROLLBACK", "INSERT INTO effects VALUES ('late')")
+        service = self.serve("drogon-checks", "handle")
+        self.assertEqual(self.end_of(job), ("failed", "partly_committed"))
+        self.stop(service)
+
+    def test_a_read_only_connection_uses_no_attempt(self) -> None:
+        job = self.enqueue("INSERT INTO effects VALUES ('a')", attempts=2)
+        service = self.serve("drogon-checks", "handle", "first-read-only")
+        self.assert_completed_without_a_failed_attempt(job)
+        self.stop(service)
+        self.assertEqual(self.sql.run("SELECT snoozes FROM outbox_deliveries"), [(1,)])
 
 
 class OnPostgresExample(WithService):

@@ -4,12 +4,14 @@ import collections
 import json
 import os
 import random
+import select
+import socket
 import subprocess
 import time
 from pathlib import Path
 
 import administered
-from own_servers import BUILD, eventually
+from own_servers import BUILD, eventually, free_port
 
 SOURCE = Path(__file__).parents[3] / "examples/cpp/orders"
 ORDERS = Path(os.environ.get("ORDERS", BUILD / "examples/orders")).resolve()
@@ -55,6 +57,18 @@ class OnPostgres(administered.OnPostgres):
         self.assert_each_effect_once(10, [self.start("10", program=ORDERS) for _ in range(2)])
         self.assertEqual(self.sql.count("shop.outbox_events WHERE aggregate_type = 'order'"), 20)
         self.assertEqual(self.sql.count("public.outbox_events"), 0)
+
+    def test_its_handlers_connect_to_the_host_of_the_store(self):
+        port = self.enterContext(free_port())
+        self.configure(f'store = "{self.url.replace("@", f"@127.0.0.1:{port},")}"')
+        app = self.start(program=ORDERS)
+        eventually(lambda: "app_started" in app.log())
+        with socket.create_server(("127.0.0.1", port)) as former_primary:
+            self.sql.run("INSERT INTO orders VALUES (1)")
+            self.sql.run("""INSERT INTO outbox_events (type, payload) VALUES ('order.placed', '{"id":1}')""")
+            self.await_entries(1)
+            self.assertEqual(select.select([former_primary], [], [], 0)[0], [])
+        self.stop(app)
 
     def test_it_shares_its_routes_with_the_program(self):
         def place(order):

@@ -13,6 +13,8 @@
 #include <gmock/gmock.h>
 
 #include <postrider/fmt.hpp>
+#include <postrider/receiver_values.hpp>
+#include <postrider/saga/received.hpp>
 #include <postrider/testing/app.hpp>
 
 #include "features/app/domain_library.hpp"
@@ -165,6 +167,45 @@ TEST_F(Service, Middleware_sees_the_exception_of_each_kind_of_handler_and_cannot
   EXPECT_THAT(seen, ::testing::UnorderedElementsAre("plain: down", "plain", "once: down", "once",
                                                     "order.placed: down", "order.placed",
                                                     "pack: down", "pack"));
+}
+
+TEST_F(Service, Middleware_wraps_the_local_steps_of_a_declared_saga_and_their_undos) {
+  int calls = 0;
+  const auto hold = [&](const SagaTransaction&, const OrderPlaced&) {
+    if (++calls == 1) throw std::runtime_error("down");
+    return StepAnswer<>(Succeeded{});
+  };
+  const auto decline = [](const SagaTransaction&, const OrderPlaced&) {
+    return StepAnswer<>(Refused{"declined"});
+  };
+  const auto buy = saga<OrderPlaced>("buy", 1)
+                       .then(step<OrderPlaced>("hold").local(hold).local_undo(hold))
+                       .pivot(step<OrderPlaced>("pay").local(decline))
+                       .build();
+  std::vector<std::string> events;
+  app.saga(buy).use([&](const HandlerInfo& handler, const NextHandler& next) {
+    events.push_back(handler.event.type);
+    next();
+  });
+  note_handlers();
+  app.transact([&](const Transaction& tx) { start_saga(tx, buy, {1}); });
+  run(1h);
+  EXPECT_THAT(seen, ElementsAre("hold: down", "hold", "pay", "hold"));
+  EXPECT_THAT(events, ElementsAre("saga.buy.local", "saga.buy.local", "saga.buy.local",
+                                  "saga.buy.local_undo"));
+}
+
+TEST_F(Service, A_cloud_event_from_nats_has_its_content_type_and_keeps_its_former_receipts) {
+  IncomingMessage message;
+  message.headers = {{"ce-id", "e-1"}, {"ce-datacontenttype", "text/plain"}};
+  const auto event = decode_message(message).value();
+  auto as_stored = event;
+  as_stored.content_type = "";
+  EXPECT_EQ(event.content_type, "text/plain");
+  app.transact([&](const Transaction& tx) {
+    EXPECT_TRUE(claim(tx, "a", as_stored) && claim(tx, "b", saga_message(as_stored)));
+    EXPECT_FALSE(claim(tx, "a", event) || claim(tx, "b", saga_message(event)));
+  });
 }
 
 TEST_F(Service, The_first_middleware_is_the_outermost) {
