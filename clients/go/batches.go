@@ -65,7 +65,7 @@ func (c *Client[Tx]) EmitMany(ctx context.Context, tx Tx, events []NewEvent) ([]
 	} else if len(events) > 0 {
 		sql.atomically(func() { sql.insertManyEvents(prepared) })
 	}
-	if sql.err != nil {
+	if c.registerAfterWrite(sql); sql.err != nil {
 		return nil, sql.err
 	}
 	return ids, nil

@@ -64,6 +64,8 @@ type Client[Tx any] struct {
 	server *mysqlServer // for an application's own driver
 	// marksReceipts is true if the last receipt could be updated, so that the next is inserted with its mark.
 	marksReceipts *atomic.Bool
+	// registeredVersion is that of the process's declarations when their last registration ended.
+	registeredVersion *atomic.Int64
 
 	// choose and chosen are set by NewClientPerStore. The clients in chosen have the name of their store.
 	choose    func(Store) (Driver[Tx], error)
@@ -75,13 +77,14 @@ type Client[Tx any] struct {
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
 	return &Client[Tx]{driver: driver, slots: &slots{held: map[slotOwner]int{}}, groups: &groupLine[Tx]{},
-		server: &mysqlServer{}, marksReceipts: &atomic.Bool{}, isChecked: &atomic.Bool{}}
+		server: &mysqlServer{}, marksReceipts: &atomic.Bool{}, registeredVersion: &atomic.Int64{}, isChecked: &atomic.Bool{}}
 }
 
 // Driver returns the driver that NewClient was given.
 func (c *Client[Tx]) Driver() Driver[Tx] { return c.driver }
 
-// Migrate creates or updates Postrider's tables. The store has one of the forms of Worker.Store.
+// Migrate creates or updates Postrider's tables, and registers the subscribers that the process has declared
+// so far. The store has one of the forms of Worker.Store.
 func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 	command, err := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
 	if err != nil {
@@ -89,7 +92,10 @@ func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 	}
 	output, err := command.Output()
 	logAppliedSteps(string(output))
-	return programError("migrate", err)
+	if err != nil {
+		return programError("migrate", err)
+	}
+	return registerAfterMigrate(ctx, tableNames{c.Schema, c.Prefix}, store)
 }
 
 // Emit writes an event and returns its ID.
@@ -105,7 +111,9 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 	if err := checkHeaders(event.Headers); err != nil {
 		return "", err
 	}
-	return sql.result(sql.emit(event, given.Version, when, key))
+	id := sql.emit(event, given.Version, when, key)
+	c.registerAfterWrite(sql)
+	return sql.result(id)
 }
 
 func (given *NewEvent) prepare() (event *Event, when *due, err error) {

@@ -60,6 +60,7 @@ type frame struct {
 	CancelRequested bool   `json:"cancel_requested"`
 	Error           string `json:"error"`
 	Stores          string `json:"stores"`
+	Subscribers     bool   `json:"subscribers"`
 }
 
 type frameReceipt struct {
@@ -241,6 +242,9 @@ func (s *session) dispatch(received *frame) {
 	case "ready":
 		s.layout = received.Stores
 		s.ready.Store(true)
+		if received.Subscribers {
+			s.worker.markRegistered()
+		}
 	case "ping":
 		s.send(&outgoing{Type: "pong"})
 	case "exit":

@@ -1,7 +1,6 @@
 package postrider
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"reflect"
@@ -77,6 +76,8 @@ func (d EventDefinition[P]) Subscriber(worker *Worker, name string, subscription
 
 // Retire ends a subscriber once no running worker declares it. Otherwise its events would wait for it.
 func (w *Worker) Retire(name string) {
+	declared.Lock()
+	defer declared.Unlock()
 	w.retired = append(w.retired, name)
 }
 
@@ -95,19 +96,17 @@ func (w *Worker) subscribed() []*subscriber {
 	return active
 }
 
-// Subscribe registers the subscribers, so that they miss no event before a worker starts. Call it after
-// migrating. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
+// Subscribe registers the subscribers from a program that neither migrates nor writes, so that they miss no
+// event. The args are further options of `postrider route subscribe`; Worker.Args does not apply.
 func (w *Worker) Subscribe(ctx context.Context, args ...string) error {
 	if len(w.subscribers) == 0 {
 		return nil
 	}
-	command, err := programCommand(ctx, append([]string{"route subscribe"}, args...), w.Schema, w.Prefix, w.Store)
-	if err != nil {
-		return err
+	err := registerSubscribers(ctx, tableNames{w.Schema, w.Prefix}, w.Store, w.subscribed(), args, nil)
+	if err == nil {
+		w.markRegistered()
 	}
-	declared, _ := encodeJSON(declarations{Subscribers: w.subscribed()}) // It cannot fail for these fields.
-	command.Stdin = bytes.NewReader(declared)
-	return programError("route subscribe", command.Run())
+	return err
 }
 
 // declare returns the job with the subscription's options.
@@ -135,7 +134,7 @@ func (w *Worker) declare(job NewJob, given Subscription) NewJob {
 	}
 	options := prepared.fields()
 	options.Job, options.Queue, options.Headers = "", "", nil
-	w.subscribers = append(w.subscribers, &subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options,
+	w.addSubscriber(&subscriber{job.Name, given.On, orDefault(job.Queue, "default"), options,
 		!given.Unordered, given.RenamedFrom, job})
 	w.addQueue(job.Queue)
 	return job

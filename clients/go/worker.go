@@ -33,6 +33,9 @@ type Worker struct {
 	// Unrouted says what happens to a new event that no subscriber and no route matches, while this
 	// worker reads the events. It replaces the setting relay.unrouted, whose default is HoldUnrouted.
 	Unrouted UnroutedPolicy
+	// The process registers the worker's subscribers when it calls Migrate or first writes an event, through a
+	// client with the same Schema and Prefix. Set ManualSubscribe if that is another database, or if its role may not.
+	ManualSubscribe bool
 	// RenamedFrom is the first name of a renamed consumer, under which Receive keeps its receipts.
 	RenamedFrom string
 	// ErrorLog receives the errors and panics of handlers. If it is nil, the standard logger does.

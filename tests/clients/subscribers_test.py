@@ -1,7 +1,8 @@
 """The subscribers of one client. CLIENT_LANGUAGE and CLIENT_STORE choose the client and the database.
 
 Each language has the same application on the database APP_URL. Its argument is `work`, `subscribe`, or `run_jobs`,
-which moves time on by a minute. It has the plain job order.export and these subscribers:
+which moves time on by a minute. Except in C++, it can be `migrate`, or `write`, which writes the two events of an order
+in a transaction each. It has the plain job order.export and these subscribers:
 
 - `invoice` takes the typed event order.placed, and writes invoice.written with the order's name.
 - `audit` takes order.* and invoice.written in the queue `audits`. It writes `noted` with the event's type, aggregate id
@@ -12,7 +13,8 @@ which moves time on by a minute. It has the plain job order.export and these sub
 - `crm` exists with APP_HANG, except in C++. It takes lead.*, and hangs in its transaction until that file exists. The
   pool then has five connections. It notes its start in a file beside that one. APP_RETIRED lists subscribers to retire.
 
-With APP_DISCARD, the worker is made with the option to discard events without a subscriber.
+With APP_DISCARD, the worker is made with the option to discard events without a subscriber. With APP_MANUAL,
+the process does not register its subscribers by itself.
 """
 
 import collections
@@ -20,7 +22,7 @@ import contextlib
 import json
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from stores_test import BUILD, HERE, KIND, LANGUAGE, PATIENCE, WORK, Tenants, eventually
@@ -158,6 +160,45 @@ class Subscribers(Tenants):
         self.cli("job", "retry", "--all", "--yes")
         self.call("run_jobs", "POSTRIDER=missing", "APP_LEDGER=up")
         self.assertEqual(self.jobs(), {"ledger failed": 1, "ledger completed": 2})
+
+    if LANGUAGE != "cpp":
+        def beside_a_relay(self, release: Callable[[], object]) -> None:
+            """The relay takes every event, so a subscriber gets only those that it is registered for in time."""
+            self.routes = '[[routes]]\nname = "all"\nto = "file:all.jsonl"'
+            self.one_store()
+            self.start("relay", "--loop")
+            sent = self.folder / "all.jsonl"
+            self.emit("relay.runs")
+            eventually(lambda: sent.exists() and "relay.runs" in sent.read_text())
+            release()
+            eventually(lambda: "order.paid" in sent.read_text())
+            with self.working():
+                self.await_jobs(JOBS_OF_AN_ORDER)
+            self.check_order()
+
+        def test_migrate_registers_them_for_the_events_of_other_writers(self) -> None:
+            def release() -> None:
+                self.call("migrate")
+                self.emit("order.placed", "order.paid")
+
+            self.beside_a_relay(release)
+
+        def test_the_first_write_registers_them_in_time_for_its_own_event(self) -> None:
+            self.beside_a_relay(lambda: self.assertEqual(self.call("write"), ""))
+
+        def test_a_writer_that_cannot_register_them_warns_once_and_goes_on(self) -> None:
+            self.one_store()
+            obstacles = {"POSTRIDER=missing": "program"}
+            if KIND == "postgres":
+                url = self.shared.url()
+                reader = f"{url}{'&' if '?' in url else '?'}options=-crole%3Dpg_read_all_data"
+                obstacles[f"POSTRIDER_STORE={reader}"] = "may not store subscribers"
+            for variable, reason in obstacles.items():
+                warnings = self.call("write", variable)
+                self.assertEqual(warnings.count("can miss events until a worker starts"), 1, warnings)
+                self.assertIn(reason, warnings)
+            self.assertEqual(self.call("write", "POSTRIDER=missing", "APP_MANUAL=1"), "")
+            self.assertEqual(self.sql("main", "SELECT count(*) FROM outbox_events"), [(2 * len(obstacles) + 2,)])
 
     if LANGUAGE != "cpp" and KIND != "sqlite":
         def test_one_that_hangs_in_its_transactions_leaves_a_connection_to_the_others(self) -> None:

@@ -48,7 +48,10 @@ class Client(SagaCalls):
     """
 
     def migrate(self, store: str | None = None) -> None:
-        """Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db"."""
+        """Creates or updates Postrider's tables, and registers the subscribers that the process has declared so far.
+
+        `store` is a URL such as "sqlite:app.db".
+        """
         command = _program.command(["migrate"], self.schema, self.prefix)
         done = subprocess.run(command, env=_program.environment(store), stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, errors="replace", check=False)
@@ -57,6 +60,7 @@ class Client(SagaCalls):
                 log.info("postrider migrate: %s", line)
         if done.returncode:
             raise _program.failure("migrate", done.returncode)
+        self._registration.after_migrate(store)
 
     @overload
     def emit(self, tx: object, type: EventType[P], payload: P, **options: "Unpack[EventOptions]") -> str: ...
@@ -65,7 +69,7 @@ class Client(SagaCalls):
     def emit(self, tx: object, type: EventType[Any] | str, payload: object = None,
              **options: "Unpack[EventOptions]") -> str:
         """Writes an event and returns its id. The payload is sent as JSON, unless it is `bytes` or has a codec."""
-        return adapt(SYNC, tx, self._tables).run(self._emit(type, payload, options))
+        return self._write_events(tx, self._emit(type, payload, options))
 
     @overload
     async def aemit(self, tx: object, type: EventType[P], payload: P, **options: "Unpack[EventOptions]") -> str: ...
@@ -73,7 +77,7 @@ class Client(SagaCalls):
     async def aemit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str: ...
     async def aemit(self, tx: object, type: EventType[Any] | str, payload: object = None,
                     **options: "Unpack[EventOptions]") -> str:
-        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._emit(type, payload, options))
+        return await self._awrite_events(tx, self._emit(type, payload, options))
 
     @overload
     def enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> str: ...
@@ -145,11 +149,11 @@ class Client(SagaCalls):
 
         `aggregate` is that of all events, or a function that returns the aggregate of a payload.
         """
-        return adapt(SYNC, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
+        return self._write_events(tx, self._emit_many(type, payloads, aggregate, options))
 
     async def aemit_many(self, tx: object, type: EventType[P] | str, payloads: Iterable[P], *,
                          aggregate: AggregateOf[P] = None, **options: "Unpack[BatchOptions]") -> list[str]:
-        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
+        return await self._awrite_events(tx, self._emit_many(type, payloads, aggregate, options))
 
     def get_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
         """Returns None if the job is unknown or purged. The connection need not have an open transaction."""
@@ -279,6 +283,24 @@ class Client(SagaCalls):
             await self._aanswer(attempt, tx, handler, kind, may_commit=attempt._test_connection is None)
 
         return functools.partial(in_transaction, self._place, connect, run, arun)
+
+    def _write_events(self, tx: object, operation: Operation[P]) -> P:
+        driver = adapt(SYNC, tx, self._tables)
+        written = driver.run(operation)
+        if self._registration.is_due:
+            driver.run(self._registration.start)
+            self._registration.wait()
+            driver.run(self._registration.finish)
+        return written
+
+    async def _awrite_events(self, tx: object, operation: Operation[P]) -> P:
+        driver = adapt(ASYNC_CALLS, tx, self._tables)
+        written = await driver.run(operation)
+        if self._registration.is_due:
+            await driver.run(self._registration.start)
+            await asyncio.to_thread(self._registration.wait)
+            await driver.run(self._registration.finish)
+        return written
 
     def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
         inbox = inbox_for(attempt, driver := adapt(SYNC, tx, self._tables))

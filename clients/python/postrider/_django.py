@@ -34,6 +34,11 @@ def configured_db() -> Any:
     return db if db and conf and conf.settings.configured else None
 
 
+def is_in_test() -> bool:
+    """Django's test runner is known by its outbox for mail."""
+    return hasattr(sys.modules.get("django.core.mail"), "outbox")
+
+
 async def in_thread(call: Callable[[], T]) -> T:
     """Calls a function on the thread that runs the asynchronous queries of this task."""
     return cast(T, await importlib.import_module("asgiref.sync").sync_to_async(call)())

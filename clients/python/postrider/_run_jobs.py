@@ -11,6 +11,7 @@ from ._drivers import SYNC, Django, Driver, Operation, adapt, try_adapt
 from ._errors import Duration
 from ._local_queue import JobRun, LocalQueue, Started
 from ._made_up import Caller, acall
+from ._registration import Registration
 from ._statements import Statements, Steps
 from ._worker import Worker
 from ._writer import Writer
@@ -30,6 +31,7 @@ def run_jobs(worker: Worker, db: object, *, advance: Duration = 0, queues: Seque
     `advance` moves time on by making all waiting jobs due that much earlier. What falls due on the way runs in order,
     retries included. With `raise_errors`, an unexpected exception or one that fails the job is recorded and raised.
     """
+    Registration.is_in_test = True
     queue, driver = LocalQueue(worker, db, advance, queues, max_runs), adapt(SYNC, db, _tables_of(worker))
     with closing(Caller()) as caller:
         while started := driver.run_anywhere(queue.start_next):
@@ -42,6 +44,7 @@ def run_jobs(worker: Worker, db: object, *, advance: Duration = 0, queues: Seque
 async def arun_jobs(worker: Worker, db: object, *, advance: Duration = 0, queues: Sequence[str] | None = None,
                     raise_errors: bool = False, max_runs: int = 10_000) -> list[JobRun]:
     """Like `run_jobs`, on the running loop. `db` can be an asynchronous or a synchronous connection."""
+    Registration.is_in_test = True
     driver = try_adapt(ASYNC, db, _tables_of(worker)) or Blocking(adapt(SYNC, db, _tables_of(worker)))
     if isinstance(driver, Blocking) and isinstance(driver.driver, Django):
         in_thread = importlib.import_module("asgiref.sync").sync_to_async(run_jobs)

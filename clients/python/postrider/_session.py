@@ -33,11 +33,11 @@ class Session:
     """All methods but `forward_signal`, `report_again` and `on_exit` run on the event loop."""
 
     def __init__(self, prepare: "Callable[[Frame, Session], tuple[Attempt, Handler | None]]",
-                 is_last_result: Callable[[], bool], child: Child | None, idle_timeout: Duration | None,
-                 keep_process: bool) -> None:
+                 is_last_result: Callable[[], bool], on_subscribed: Callable[[], None], child: Child | None,
+                 idle_timeout: Duration | None, keep_process: bool) -> None:
         self.loop, self.thread = asyncio.get_running_loop(), threading.current_thread()
         self.prepare, self.child, self.idle_timeout, self.keep_process = prepare, child, idle_timeout, keep_process
-        self.is_last_result = is_last_result
+        self.is_last_result, self.on_subscribed = is_last_result, on_subscribed
         self.idle_timer: asyncio.TimerHandle | None = None
         self.running: dict[int, Attempt] = {}
         self.tasks: dict[int, asyncio.Task[Frame]] = {}
@@ -107,6 +107,8 @@ class Session:
                 self.exit_if_busy()
             case "ready":
                 self.ready, self.stores = True, frame.get("stores")
+                if frame.get("subscribers"):
+                    self.on_subscribed()
                 self.watch_idleness(FIRST_FETCH_SECONDS)
 
     def start(self, run: Frame) -> None:

@@ -84,8 +84,12 @@ def route_events(sql: Statements, subscribers: Mapping[str, Subscriber], seq: in
     return int(rows[-1][0]) if rows else seq
 
 
+def declarations_of(subscribers: Mapping[str, Subscriber]) -> bytes:
+    return to_json({"subscribers": [each.declaration() for each in subscribers.values()]}).encode()
+
+
 def register(subscribers: Mapping[str, Subscriber], command: Sequence[str], environment: Mapping[str, str]) -> None:
-    declared = to_json({"subscribers": [each.declaration() for each in subscribers.values()]}).encode()
+    declared = declarations_of(subscribers)
     code = subprocess.run(command, env=environment, input=declared, stdout=subprocess.DEVNULL, check=False).returncode
     if code:
         raise _program.failure("route subscribe", code)

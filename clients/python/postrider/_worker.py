@@ -16,6 +16,7 @@ from ._jobs import Job, attempt_options, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._policy import JobDefaults, check_name, whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
+from ._registration import COMMAND, registration_of
 from ._sagas.api import SagaDecorator, SagaDefinition
 from ._sagas.old_undos import wants_last_values
 from ._schedules import Schedule, ScheduleOptions
@@ -48,16 +49,19 @@ class Worker:
     `unrouted` says what happens to a new event that no subscriber and no route matches, while this worker reads the
     events. It replaces the setting `relay.unrouted`, whose default is "hold".
 
+    The process registers the worker's subscribers when it calls `migrate` or first writes an event, through a client
+    with the same schema and prefix. Set `auto_subscribe` to False if that is another database, or if its role may not.
+
     A handler that still runs when the worker has stopped could overlap its job's next attempt, so the worker then ends
     the process with exit code 75. `keep_process` prevents that.
     """
 
     def __init__(self, *, concurrency: int = 10, schema: str = "", prefix: str = "",
                  keep_process: bool = False, queue_concurrency: Mapping[str, int] | None = None,
-                 unrouted: Literal["hold", "discard", "fail"] | None = None) -> None:
+                 unrouted: Literal["hold", "discard", "fail"] | None = None, auto_subscribe: bool = True) -> None:
         if unrouted not in (None, "hold", "discard", "fail"):
             raise ValueError('unrouted must be "hold", "discard" or "fail".')
-        self._unrouted = unrouted
+        self._unrouted, self._auto_subscribe = unrouted, auto_subscribe
         self._concurrency, self._names, self._keep_process = concurrency, (schema, prefix), keep_process
         self._queue_concurrency = {queue: whole_number(f"queue_concurrency[{queue!r}]", limit, 1, 1000)
                                    for queue, limit in (queue_concurrency or {}).items()}
@@ -114,6 +118,8 @@ class Worker:
             self._register("job", text, handler)
             if subscriber:
                 self._pipeline.subscribers[text] = subscriber
+            if subscriber and self._auto_subscribe:
+                registration_of(*self._names).add(self)
             if isinstance(name, Job):
                 self._pipeline.definitions[text] = name
             return handler
@@ -126,10 +132,11 @@ class Worker:
         self._retired.add(text)
 
     def subscribe(self, store: str | None = None, args: Sequence[str] = ()) -> None:
-        """Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating."""
+        """Registers the subscribers from a script that neither migrates nor writes, so that they miss no event."""
         if subscribers := self._subscribed():
-            command = _program.command(["route", "subscribe", *args], *self._names)
+            command = _program.command([*COMMAND, *args], *self._names)
             _subscribers.register(subscribers, command, _program.environment(store))
+        self._on_subscribed()
 
     @overload
     def schedule(self, name: str, job: Job[P], payload: P, *, cron: str, timezone: "str | ZoneInfo" = "UTC",
@@ -271,6 +278,13 @@ class Worker:
     def _subscribed(self) -> dict[str, Subscriber]:
         return {name: each for name, each in self._pipeline.subscribers.items() if name not in self._retired}
 
+    def _on_subscribed(self) -> None:
+        registration_of(*self._names).remove(self)
+
+    def _own_store(self) -> str | None:
+        """The database URL, if a framework knows it."""
+        return None
+
     def _named_queues(self) -> set[str]:
         return {"default",
                 *(job._defaults.get("queue") or "default" for job in self._pipeline.definitions.values()),
@@ -360,7 +374,8 @@ class Worker:
             child = _program.Child(_program.command(words, *self._names), environment)
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin
-        session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
+        session = Session(self._prepare, self._count_result, self._on_subscribed, child, idle_timeout,
+                          self._keep_process)
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, {
             "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,

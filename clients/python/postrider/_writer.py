@@ -13,6 +13,7 @@ from ._event_types import Aggregate, EventType, type_of
 from ._job_writes import Enqueued
 from ._jobs import Job, event_of, new_job, options_of
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
+from ._registration import registration_of
 from ._statements import Due, Key, NewJob, check_names
 from ._stores import Tables, check_table_names, current_scope
 from ._values import encode
@@ -60,7 +61,7 @@ class Writer:
                  inject: Callable[[dict[str, str]], object] | None = None) -> None:
         check_table_names(schema, prefix)
         self.schema, self.prefix, self._inject = schema, prefix, inject
-        self._place = Tables(schema, prefix)
+        self._place, self._registration = Tables(schema, prefix), registration_of(schema, prefix)
 
     @property
     def _tables(self) -> str:

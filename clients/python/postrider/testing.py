@@ -10,6 +10,7 @@ from ._drivers import SYNC, SqlAlchemy, adapt
 from ._event import Event
 from ._local_queue import JobRun
 from ._made_up import MadeUpAttempt, arun_handler, make_attempt, make_message, run_handler
+from ._registration import Registration
 from ._run_jobs import arun_jobs, run_jobs
 from ._sagas.testing import (
     Failure,
@@ -36,7 +37,7 @@ def create_tables(db: object, *, client: Client | None = None) -> None:
 
     With asynchronous SQLAlchemy, use `await connection.run_sync(create_tables)`.
     """
-    client = client or Client()
+    Registration.is_in_test, client = True, client or Client()
     driver = adapt(SYNC, db, client._tables)
     with nullcontext() if driver.is_busy() else driver.begin():
         _schema.apply(driver.bind() if isinstance(driver, SqlAlchemy) else driver.connection, driver.dialect,

@@ -24,6 +24,7 @@ import { beginMerged, type MergingClient } from "./merged_inbox.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
 import { OutageWatch } from "./outages.js";
 import { type Names, start } from "./program.js";
+import { Registration } from "./registration.js";
 import { finished } from "./results.js";
 import { Journal } from "./sagas/journal.js";
 import { listSagas, SagaFailed, type SagaFilter, SagaNotFound, type SagaPage } from "./sagas/reading.js";
@@ -77,6 +78,7 @@ export class Client {
   readonly #options: ClientOptions;
   readonly #names: Names;
   readonly #transactions: Transactions;
+  readonly #registration: Registration;
   readonly #lines = new WeakMap<object, Line>();
 
   constructor(options: ClientOptions = {}) {
@@ -86,10 +88,14 @@ export class Client {
     if (!within(options.maxTransactions ?? 1, 1, Infinity)) throw new RangeError("maxTransactions must be 1 or more.");
     this.#names = { schema, prefix };
     this.#transactions = new Transactions(options.maxTransactions, this.#names);
+    this.#registration = Registration.of(this.#names);
     this.#options = options;
   }
 
-  /** Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db". */
+  /**
+   * Creates or updates Postrider's tables, and registers the subscribers that the process has declared so far.
+   * `store` is a URL such as "sqlite:app.db".
+   */
   async migrate(store?: string): Promise<void> {
     const { child, exitCode, failure } = start(["migrate"], this.#options, { POSTRIDER_STORE: store });
     let output = "";
@@ -98,6 +104,7 @@ export class Client {
     const steps = output.match(/(?<=^applied )\d+/gm);
     if (steps) process.stderr.write(`postrider: applied the migration steps ${steps.join(", ")}\n`);
     if (code !== 0) throw failure(code);
+    await this.#registration.afterMigrate(store);
   }
 
   /** Writes an event and returns its id. With a plain type, a payload other than a Uint8Array is sent as JSON. */
@@ -107,7 +114,7 @@ export class Client {
   emit<Tx extends Transaction>(tx: Tx, type: EventType<void, unknown>): Result<Tx, string>;
   emit<Tx extends Transaction>(tx: Tx, type: string, payload?: unknown, options?: EventOptions): Result<Tx, string>;
   emit<Tx extends Transaction>(tx: Tx, type: AnyEventType, payload?: unknown, options: EventOptions = {}) {
-    return this.run(tx, (sql) => {
+    return this.#writeEvents(tx, (sql) => {
       (typeof type === "string" ? checkOptionsLeniently : checkOptions)(options, EVENT_OPTIONS);
       const event = newEvent(type, payload, options);
       const key = keyOf(event, options);
@@ -125,7 +132,7 @@ export class Client {
   emitMany<Tx extends Transaction>(
     tx: Tx, type: AnyEventType, payloads: readonly unknown[], options: EventBatchOptions<never> = {},
   ): Result<Tx, string[]> {
-    return this.run(tx, (sql) => {
+    return this.#writeEvents(tx, (sql) => {
       checkOptions(options, EVENT_BATCH_OPTIONS);
       const { aggregate, headers } = options;
       const shared = newEvent(typeof type === "string" ? type : type?.type, {}, { headers });
@@ -407,6 +414,24 @@ export class Client {
   /** @internal */
   runAnywhere<Db extends Transaction, T>(db: Db, operation: (sql: Statements) => Steps<T>): Result<Db, T> {
     return runAnywhere(db, (dialect) => operation(new Statements(dialect, this.tablesOf(db))));
+  }
+
+  /** The statements go first, so that they keep their place among the application's own. */
+  #writeEvents<Tx extends Transaction, T>(tx: Tx, operation: (sql: Statements) => Steps<T>): Result<Tx, T> {
+    const registration = this.#registration;
+    if (!registration.isDue) return this.run(tx, operation);
+    let waiting: Promise<unknown> | undefined;
+    const result = this.run(tx, function* (sql) {
+      const written = yield* operation(sql);
+      if (sql.dialect === "sqlite") yield* registration.afterWriteOnSqlite(sql);
+      else waiting = registration.afterWriteOnServer();
+      return written;
+    });
+    if (!(result instanceof Promise)) return result;
+    return result.then(async (written: unknown) => {
+      await waiting;
+      return written;
+    }) as Result<Tx, T>;
   }
 
   *#enqueue(sql: Statements, job: AnyJob, payload: unknown, given: JobOptions, reports: boolean): Steps<unknown> {

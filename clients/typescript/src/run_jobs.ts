@@ -9,6 +9,7 @@ import { parse } from "./json.js";
 import { type DueJob, LocalQueue } from "./local_queue.js";
 import { checkOptions, integerIn, numberIn } from "./options.js";
 import { isFailure } from "./pipeline.js";
+import { Registration } from "./registration.js";
 import { doneWith, finished, type Outcome, resultOf } from "./results.js";
 import { drive, type Steps } from "./steps.js";
 import { routeEvents } from "./subscribers.js";
@@ -54,6 +55,7 @@ export interface JobRun {
 export async function runJobs(worker: Worker, db: Transaction, options: RunJobsOptions = {}): Promise<JobRun[]> {
   if (typeof worker?.handlerOf !== "function") throw new TypeError("The first argument must be a Worker.");
   checkOptions(options, ["advanceMs", "queues", "throwErrors", "maxRuns"]);
+  Registration.isInTest = true;
   const { queues = [], throwErrors = false } = options;
   if (!Array.isArray(queues)) throw new TypeError("queues must be an array.");
   let leftMs = Math.round(numberIn("advanceMs", options.advanceMs ?? 0, 0, MAX_ADVANCE_MS));

@@ -4,6 +4,7 @@ import { debuglog } from "node:util";
 import { Client } from "./client.js";
 import { connectionOf, isAdapter, isSqlite, type Transaction } from "./drivers.js";
 import { PostriderError } from "./errors.js";
+import { Registration } from "./registration.js";
 import steps from "./schema_steps.js";
 import { textOf } from "./statements.js";
 
@@ -59,6 +60,7 @@ async function applyStep(dialect: string, step: string[], run: (sql: string) => 
  */
 export async function createTables(db: Transaction, client: Client = new Client()): Promise<void> {
   if (isAdapter(db)) throw new TypeError("createTables needs the driver's connection, such as Drizzle's db.$client.");
+  Registration.isInTest = true;
   const { dialect } = connectionOf(db, true);
   if (dialect === "mysql" && "getConnection" in db) { // The statements share a variable of their session.
     const connection = await (db as { getConnection(): Promise<Transaction & { release(): void }> }).getConnection();

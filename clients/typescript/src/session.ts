@@ -21,13 +21,14 @@ const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => proc
 
 type Frame =
   | RunFrame
-  | { type: "ready"; stores?: string | null }
+  | { type: "ready"; stores?: string | null; subscribers?: boolean }
   | { type: "ping" | "exit" }
   | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
 
 interface SessionOptions {
   prepare: (run: RunFrame) => [Attempt, Handler | undefined];
+  onSubscribed: () => void;
   logger: Logger;
   idleTimeoutMs: number | undefined;
   keepProcess: boolean;
@@ -126,6 +127,7 @@ export class Session {
       case "ready":
         this.stores = frame.stores ?? undefined;
         this.ready = true;
+        if (frame.subscribers) this.options.onSubscribed();
         return this.watchIdleness(FIRST_FETCH_MS);
       case "cancel":
       case "recall":

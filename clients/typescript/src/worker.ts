@@ -10,6 +10,7 @@ import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "
 import { attemptOptions, checkJobName } from "./policy.js";
 import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
+import { register, Registration } from "./registration.js";
 import { defaultLogger, guarded, type Logger } from "./results.js";
 import { Runner, type SagaFunction, type SagaOptions } from "./sagas/runner.js";
 import type { AnyDatabase } from "./sagas/runtime.js";
@@ -44,6 +45,11 @@ export interface WorkerOptions extends Names {
    * replaces the setting `relay.unrouted`, whose default is "hold".
    */
   unrouted?: "hold" | "discard" | "fail";
+  /**
+   * The process registers the worker's subscribers when it calls `migrate` or first writes an event, through a client
+   * with the same schema and prefix. Set this to false if that is another database, or if its role may not.
+   */
+  autoSubscribe?: boolean;
 }
 
 interface ServeOptions {
@@ -102,7 +108,7 @@ export class Worker {
 
   constructor(options: WorkerOptions = {}) {
     checkOptionsLeniently(options,
-      ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess", "unrouted"]);
+      ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess", "unrouted", "autoSubscribe"]);
     if (!["hold", "discard", "fail"].includes(options.unrouted ?? "hold")) {
       throw new RangeError('unrouted must be "hold", "discard" or "fail".');
     }
@@ -148,6 +154,7 @@ export class Worker {
       return (type ? decoding(type.decode, handler) : fallback)(attempt);
     });
     this.#subscribers.push(subscriber);
+    if (this.#options.autoSubscribe ?? true) Registration.of(this.#options).add(this);
     this.namedQueues.add(queue);
     return this;
   }
@@ -164,19 +171,13 @@ export class Worker {
     return this;
   }
 
-  /** Registers the subscribers, so that they miss no event before a worker starts. Call it after migrating. */
+  /** Registers the subscribers from a script that neither migrates nor writes, so that they miss no event. */
   async subscribe(urlOrOptions?: string | Pick<ServeOptions, "store" | "args">,
     afterUrl?: Pick<ServeOptions, "args">): Promise<void> {
     const options = withUrl(urlOrOptions, afterUrl);
     checkOptions(options, ["store", "args"]);
-    if (this.subscribers.length === 0) return;
-    const { child, exitCode, failure } =
-      start(["route subscribe", ...(options.args ?? [])], this.#options, { POSTRIDER_STORE: options.store });
-    const subscribers = this.subscribers.map(({ declaration }) => declaration);
-    child.stdin.on("error", () => undefined).end(JSON.stringify({ subscribers })); // The exit code says more.
-    child.stdout.resume();
-    const code = await exitCode;
-    if (code !== 0) throw failure(code);
+    await register(this.subscribers, this.#options, options.store, options.args);
+    Registration.of(this.#options).remove(this);
   }
 
   /** Enqueues the job at the times of `options.cron`, once for all workers that declare the schedule `name`. */
@@ -322,6 +323,7 @@ export class Worker {
         }
         return [attempt, this.handlerOf(attempt)];
       },
+      onSubscribed: () => Registration.of(this.#options).remove(this),
       logger: this.logger,
       idleTimeoutMs: program && options.idleTimeoutMs,
       keepProcess,

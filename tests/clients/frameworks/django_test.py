@@ -252,6 +252,18 @@ class Project(unittest.TestCase):
         with self.working() as log:
             eventually(lambda: log() and self.db.sql("SELECT email FROM accounts_account") == [("ada",)])
 
+    def test_the_first_event_registers_the_imported_subscribers_in_the_database_of_the_settings(self):
+        (self.project / "accounts/sagas.py").write_text(SUBSCRIBER)
+        self.manage("migrate", POSTRIDER="missing")
+        self.shell("""
+            import accounts.sagas
+            from django.db import connection, transaction
+            from postrider.django import client
+            with transaction.atomic():
+                client.emit(connection, "friend.named", "ada")
+            """)
+        self.assertIn("subscriber.invite", self.manage("postrider", "route", "list"))
+
     def test_work_serves_the_queue_of_a_task_and_a_dead_connection_uses_no_attempt(self):
         (self.project / "accounts/tasks.py").write_text(RECONNECTING_JOBS)
         self.configure("""

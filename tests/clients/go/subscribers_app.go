@@ -20,7 +20,7 @@ func serveSubscribers(ctx context.Context, mode string) error {
 	if err != nil {
 		return err
 	}
-	client, worker := postrider.NewClient(driver), &postrider.Worker{}
+	client, worker := postrider.NewClient(driver), &postrider.Worker{ManualSubscribe: os.Getenv("APP_MANUAL") != ""}
 	if os.Getenv("APP_DISCARD") != "" {
 		worker.Unrouted = postrider.DiscardUnrouted
 	}
@@ -81,6 +81,19 @@ func serveSubscribers(ctx context.Context, mode string) error {
 	case "run_jobs":
 		_, err := client.RunCommittedJobs(ctx, worker, postrider.RunOptions{Advance: time.Minute})
 		return err
+	case "migrate":
+		return client.Migrate(ctx, "")
+	case "write":
+		for _, eventType := range []string{"order.placed", "order.paid"} {
+			if err := client.InTransaction(ctx, func(tx *sql.Tx) error {
+				_, err := client.Emit(ctx, tx, postrider.NewEvent{Type: eventType, Payload: placedOrder{"main"},
+					Aggregate: postrider.Aggregate{Type: "order", ID: "7"}, Headers: map[string]string{"by": "main"}})
+				return err
+			}); err != nil {
+				return err
+			}
+		}
+		return nil
 	case "subscribe":
 		return worker.Subscribe(ctx)
 	}

@@ -17,7 +17,8 @@ scheme, rest = os.environ["APP_URL"].split(":", 1)
 connect = sqlalchemy.create_engine(
     {"postgresql": "postgresql+psycopg:", "sqlite": "sqlite:///"}.get(scheme, "mysql+pymysql:") + rest,
     **({"pool_size": 5, "max_overflow": 0} if "APP_HANG" in os.environ else {})).connect
-worker = postrider.Worker(unrouted="discard" if "APP_DISCARD" in os.environ else None)
+worker = postrider.Worker(unrouted="discard" if "APP_DISCARD" in os.environ else None,
+                          auto_subscribe="APP_MANUAL" not in os.environ)
 
 
 @dataclasses.dataclass
@@ -73,6 +74,12 @@ for name in os.environ.get("APP_RETIRED", "").split():
 if MODE == "run_jobs":
     with connect() as db, db.begin():
         run_jobs(worker, db, advance=60)
+elif MODE == "migrate":
+    postrider.migrate()
+elif MODE == "write":
+    for kind in "order.placed", "order.paid":
+        with connect() as db, db.begin():
+            postrider.emit(db, kind, {"name": "main"}, aggregate=("order", 7), headers={"by": "main"})
 elif MODE == "subscribe":
     worker.subscribe()
 else:

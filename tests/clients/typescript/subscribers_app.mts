@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import Sqlite from "better-sqlite3";
 import mysql from "mysql2/promise";
 import pg from "pg";
-import { defineEvent, defineJob, emit, inbox, jsonCodec, Retry, Worker } from "postrider";
+import { defineEvent, defineJob, emit, inbox, jsonCodec, migrate, Retry, Worker } from "postrider";
 import { runJobs } from "postrider/testing";
 
 const [mode, url, isNext] = [process.argv[2], process.env.APP_URL ?? "", "APP_NEXT" in process.env];
@@ -15,7 +15,9 @@ const max = hangsUntil ? 5 : 10;
 const pool = url.startsWith("postgresql:") ? new pg.Pool({ connectionString: url, max })
   : (url.startsWith("sqlite:") ? new Sqlite(url.slice(7))
     : mysql.createPool({ uri: url, connectionLimit: max })) as unknown as pg.Pool;
-const worker = new Worker(process.env.APP_DISCARD ? { unrouted: "discard" } : {});
+const worker = new Worker({
+  unrouted: process.env.APP_DISCARD ? "discard" : undefined, autoSubscribe: !process.env.APP_MANUAL,
+});
 
 const json = jsonCodec<{ name: string }>();
 const placed = defineEvent("order.placed", {
@@ -51,6 +53,26 @@ if (process.env.APP_LEDGER) {
   }, { on: "account.*", maxAttempts: 1, onFailed: "halt" });
 }
 
-if (mode === "run_jobs") await runJobs(worker, pool as unknown as pg.PoolClient, { advanceMs: 60_000 });
+async function write(type: string): Promise<void> {
+  const db = pool as unknown as Sqlite.Database | mysql.Pool | pg.Pool;
+  const [payload, options] = [{ name: "main" }, { aggregate: { type: "order", id: "7" }, headers: { by: "main" } }];
+  if ("exec" in db) {
+    db.pragma("journal_mode = WAL");
+    db.pragma("synchronous = FULL");
+    db.transaction(() => emit(db, type, payload, options)).immediate();
+    return;
+  }
+  const tx = ("getConnection" in db ? await db.getConnection() : await db.connect()) as pg.PoolClient;
+  await tx.query("BEGIN");
+  await emit(tx, type, payload, options);
+  await tx.query("COMMIT");
+  tx.release();
+}
+
+if (mode === "write") {
+  for (const type of ["order.placed", "order.paid"]) await write(type);
+  await sleep(0); // Node.js prints a warning in the next tick.
+} else if (mode === "migrate") await migrate();
+else if (mode === "run_jobs") await runJobs(worker, pool as unknown as pg.PoolClient, { advanceMs: 60_000 });
 else await (mode === "subscribe" ? worker.subscribe() : worker.work());
 process.exit();

@@ -20,7 +20,7 @@ from .._stores import PerStore, current_scope, current_store
 from .._worker import Worker
 from .._writer import JobOptions
 from . import _tenants
-from ._settings import options, routed_model, store_in
+from ._settings import options, routed_model, store_in, store_url
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -46,6 +46,9 @@ class ProjectWorker(Worker):
 
         return handler_of(run["job"])
 
+    def _own_store(self) -> str:
+        return store_url()
+
     def _job_names(self) -> list[str]:
         return [] if task_settings() else super()._job_names()  # A task is imported when its job arrives.
 
@@ -63,7 +66,8 @@ def client() -> Client:
 @functools.cache
 def worker() -> Worker:
     made = ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX,
-                         queue_concurrency=options().QUEUE_CONCURRENCY, unrouted=options().UNROUTED)
+                         queue_concurrency=options().QUEUE_CONCURRENCY, unrouted=options().UNROUTED,
+                         auto_subscribe=options().AUTO_SUBSCRIBE)
     if options().OPENTELEMETRY:
         made.use(middleware.opentelemetry())
     return made

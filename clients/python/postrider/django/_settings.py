@@ -34,6 +34,7 @@ class Options:
     CONCURRENCY: int = 10
     QUEUE_CONCURRENCY: Mapping[str, int] | None = None
     UNROUTED: Literal["hold", "discard", "fail"] | None = None
+    AUTO_SUBSCRIBE: bool = True
     IMPORTS: Sequence[str] = ()
     OPENTELEMETRY: bool = False
 

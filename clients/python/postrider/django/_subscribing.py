@@ -3,11 +3,10 @@
 from collections.abc import Sequence
 from typing import Any
 
-from django.core import mail
 from django.core.management.base import CommandError
 from django.db import connections, transaction
 
-from .. import _program, _schema, _subscribers
+from .. import _django, _program, _schema, _subscribers
 from .._calls import log
 from .._drivers import DIALECTS
 from .._errors import ProgramError
@@ -18,12 +17,13 @@ NOT_REGISTERED = "Postrider has not registered any subscribers, so new ones can 
 
 
 def after_migrate(using: str, plan: Sequence[tuple[object, bool]] | None = None, **_: object) -> None:
-    """`flush` sends the signal too, without a plan. The test runner is known by its outbox for mail."""
-    if plan is None or any(is_reverse for _, is_reverse in plan) or hasattr(mail, "outbox"):
+    """`flush` sends the signal too, without a plan."""
+    if plan is None or any(is_reverse for _, is_reverse in plan) or _django.is_in_test():
         return
     connection, public = connections[using], _tenants.public_schema()
     tenant = _tenants.tenant_schema(connection)
-    if using == options().DATABASE and (tenant or getattr(connection, "schema_name", public) == public):
+    has_tables = using == options().DATABASE and (tenant or getattr(connection, "schema_name", public) == public)
+    if has_tables and options().AUTO_SUBSCRIBE:
         # A tenant can sign up in a transaction, whose tables the program cannot see yet.
         transaction.on_commit(lambda: register(connection, tenant), using)
 
