@@ -11,11 +11,11 @@ UNKNOWN_OPTION = "There is no option "
 
 
 def codes_of(error: BaseException | None) -> set[str]:
-    """The SQLSTATEs and MySQL error numbers of an error and its causes."""
+    """The SQLSTATEs, MySQL's error numbers and SQLite's error names of an error and its causes."""
     codes = set[str]()
     while error is not None:
         first = error.args[0] if error.args else None
-        found = [getattr(error, name, None) for name in ("sqlstate", "pgcode", "errno")]
+        found = [getattr(error, name, None) for name in ("sqlstate", "pgcode", "errno", "sqlite_errorname")]
         found.append(first.get("C") if isinstance(first, dict) else first if isinstance(first, int) else None)
         codes.update(str(code) for code in found if code)
         error = error.__cause__
@@ -27,7 +27,7 @@ def is_denied(error: Exception) -> bool:
 
 
 def is_conflict(error: BaseException) -> bool:
-    return bool(codes_of(error) & CONFLICT) or _driver_says(error, "database is locked")
+    return any(code in CONFLICT or code.startswith("SQLITE_BUSY") for code in codes_of(error))
 
 
 def is_outage(error: BaseException) -> bool:

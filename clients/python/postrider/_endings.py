@@ -42,7 +42,7 @@ class Failure:
 
     def __init__(self, error: Exception, guard: str, *, has_returned: bool) -> None:
         self.error, self.guard = error, guard
-        self.went_on = has_returned or isinstance(error, NoTransaction | Refused) or guard in str(error)
+        self.went_on = has_returned or isinstance(error, NoTransaction | Refused)
         """True if the handler has not noticed the end of its transaction."""
 
     def has_ended(self, sql: Statements) -> Steps[bool]:

@@ -15,8 +15,10 @@ from typing import Any
 from ._async_drivers import ASYNC_CALLS, AsyncPsycopg
 from ._attempt import Attempt, Handler
 from ._calls import finished, log
+from ._database_errors import codes_of
 from ._drivers import SYNC, Operation, Psycopg, adapt
-from ._errors import Cancelled, Fail, NotStarted, hook_failed
+from ._error_codes import LOST_GUARD
+from ._errors import Cancelled, Fail, NotStarted, NoTransaction, hook_failed
 from ._event import current_event
 from ._statements import Statements, Steps
 from ._stores import Tables
@@ -118,7 +120,12 @@ def open_check(driver: object) -> Operation[None]:
     """Fails if a handler has ended the transaction, after which the next one's statements could commit one by one."""
     def check(_sql: Statements) -> Steps[None]:
         if type(driver) not in (Psycopg, AsyncPsycopg):  # There the check of `run` suffices, and needs no round trip.
-            yield "MOVE 0 IN postrider_inbox", ()
+            try:
+                yield "MOVE 0 IN postrider_inbox", ()
+            except Exception as error:
+                if codes_of(error) & LOST_GUARD:
+                    raise NoTransaction("The handler has ended the transaction that Postrider gave it.") from error
+                raise
 
     return check
 

@@ -11,19 +11,22 @@ const UNKNOWN_OPTION = /There is no option \w/;
 /** The text of the error that a statement raises on purpose. */
 export const HIDDEN_TABLES = "The search path has two sets of Postrider tables";
 
-/** The codes and messages of an error and of those that it wraps, each on a line of its own. */
-function describe(error: unknown, depth = 0): string {
-  if (typeof error !== "object" || error === null || depth > 4) return "";
-  const { code, errno, message, cause, parent, driverError, meta } = error as Record<string, unknown>;
-  const wrapped = [cause, parent, driverError, meta].map((inner) => describe(inner, depth + 1));
-  return [code, errno, message, ...wrapped].filter(Boolean).join("\n");
+/** An error and those that it wraps. Prisma has the database's code in `meta`, or in its adapter's error there. */
+function chainOf(error: unknown, depth = 0): Record<string, unknown>[] {
+  if (typeof error !== "object" || error === null || depth > 6) return [];
+  const own = error as Record<string, unknown>;
+  const wrapped = [own.cause, own.parent, own.driverError, own.meta, own.driverAdapterError];
+  return [own, ...wrapped.flatMap((inner) => chainOf(inner, depth + 1))];
 }
 
-/** Prisma has the database's code only in its message. */
-function hasCode(error: unknown, wanted: string[]): boolean {
-  return [...describe(error).matchAll(/^(\w+)$|Code: `(\w+)`/gm)]
-    .some(([, own, ofPrisma]) => wanted.includes(own ?? ofPrisma ?? ""));
-}
+const codesOf = (error: unknown) =>
+  chainOf(error).flatMap(({ code, errno, originalCode }) => [code, errno, originalCode]).filter(Boolean).map(String);
+
+/** The codes and messages, each on a line of its own, for what has no code or comes from an adapter without one. */
+const describe = (error: unknown) =>
+  [...codesOf(error), ...chainOf(error).map(({ message }) => message)].filter(Boolean).join("\n");
+
+const hasCode = (error: unknown, wanted: string[]) => codesOf(error).some((code) => wanted.includes(code));
 
 export const isDenied = (error: unknown) => hasCode(error, codes.DENIED_ON_MYSQL);
 
@@ -45,7 +48,7 @@ export const isUnpreparable = (error: unknown) =>
 
 /** A deadlock, a lock that was not granted in time, or a failure to serialize. */
 export const isConflict = (error: unknown) =>
-  hasCode(error, codes.CONFLICT) || /(^|Code: `)SQLITE_BUSY\w*($|`)/m.test(describe(error));
+  hasCode(error, codes.CONFLICT) || codesOf(error).some((code) => code.startsWith("SQLITE_BUSY"));
 
 /** knex puts the statement and a dash before the driver's message. */
 const LOST_CONNECTION =
