@@ -16,6 +16,9 @@ final class Job
     ];
     private const HOOKS = ['completed_event', 'retry_event', 'failed_event', 'death_event'];
 
+    /** @var list<int>|null Checking them would be a third of the work for each job of a batch. */
+    private static ?array $defaultDelaysMs = null;
+
     public readonly Event $event;
     /** @var array<string, mixed> By the names that postrider_enqueue_jobs gives them. */
     public readonly array $options;
@@ -79,7 +82,9 @@ final class Job
             'run_at' => $this->event->fields['available_at'],
             'delay_ms' => $this->event->fields['delay_ms'],
             'priority' => Values::range('The priority', $priority, -100, 100),
-            'retry_delays' => self::delaysMs(array_values($retryDelays), $maxAttempts),
+            'retry_delays' => $retryDelays === self::RETRY_DELAYS && $maxAttempts === null
+                ? self::$defaultDelaysMs ??= self::delaysMs($retryDelays, null)
+                : self::delaysMs(array_values($retryDelays), $maxAttempts),
             'timeout_ms' => Values::milliseconds('The timeout', $timeout, 0.1, 7),
             'timeout_limit_ms' => Values::milliseconds('The timeout limit', $timeoutLimit, $timeout, 7),
             'expires_after_ms' => isset($expiresAfter)

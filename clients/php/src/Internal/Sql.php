@@ -13,6 +13,8 @@ final class Sql
     private const LOCKING = '/^(INSERT|UPDATE|DELETE|SELECT.* (FOR UPDATE|LOCK IN SHARE MODE)$)/s';
     /** SQLite has no code for a missing object. The last message is that of Postrider's functions. */
     private const MISSING_MESSAGE = '/^no such (table|column)|^table \S+ has no column|There is no option \w/';
+    /** Saves the round trips that prepare and deallocate a statement. The attribute's name depends on PHP's version. */
+    private const PGSQL_DISABLE_PREPARES = 1000;
 
     public readonly bool $isPostgres;
     public readonly bool $isMysql;
@@ -56,8 +58,9 @@ final class Sql
         if ($this->isMysql && preg_match(self::LOCKING, $sql) === 1) {
             $sql = $this->snapshotIsolationOff() . $sql;
         }
+        $sql = preg_replace('/(?<=\s)@(?=\w)/', $schema . $this->prefix, $sql);
         try {
-            $statement = $this->pdo->prepare(preg_replace('/(?<=\s)@(?=\w)/', $schema . $this->prefix, $sql));
+            $statement = $this->pdo->prepare($sql, $this->isPostgres ? [self::PGSQL_DISABLE_PREPARES => true] : []);
             foreach (array_values($values) as $index => $value) {
                 $type = is_array($value) ? \PDO::PARAM_LOB : (is_int($value) ? \PDO::PARAM_INT : \PDO::PARAM_STR);
                 $statement->bindValue($index + 1, is_array($value) ? $value['bytes'] : $value, $type);

@@ -3,10 +3,12 @@ package io.postrider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** Refuses what the database would refuse or cut, before a statement can end the caller's transaction. */
 final class Checks {
   private static final int MAX_HEADER_BYTES = 4 << 20;
+  private static final Pattern PRINTABLE = Pattern.compile("[^\\x00-\\x1f\\x7f]+");
 
   private Checks() {}
 
@@ -18,14 +20,22 @@ final class Checks {
 
   /** Java would write a question mark for half of a surrogate pair. */
   static boolean isUnicode(String text) {
-    return text.codePoints().noneMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
+    int at = 0;
+    while (at < text.length()) {
+      int c = text.codePointAt(at);
+      if (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE) {
+        return false;
+      }
+      at += Character.charCount(c);
+    }
+    return true;
   }
 
   static String name(String what, Object value) {
     String name = value == null ? "" : value.toString();
-    require(!name.isEmpty() && name.getBytes(UTF_8).length <= 255 && isUnicode(name)
-        && name.chars().noneMatch(c -> c < ' ' || c == 0x7f),
-        what + " must have 1 to 255 bytes of UTF-8 and no control characters.");
+    if (name.getBytes(UTF_8).length > 255 || !isUnicode(name) || !PRINTABLE.matcher(name).matches()) {
+      throw new IllegalArgumentException(what + " must have 1 to 255 bytes of UTF-8 and no control characters.");
+    }
     return name;
   }
 

@@ -17,13 +17,27 @@ record JobWriter(Sql sql) {
       "id = (SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY + ") AND status IN ('pending', 'dispatched')";
   private static final String SELECT_HOLDER =
       "SELECT id, status, dispatch_id IS NOT NULL OR generation > 1 FROM @outbox_deliveries WHERE ";
+  private static final String JOB_COLUMNS = "id, event_seq, event_id, route, status, kind, transport, job, timeout_ms,"
+      + " timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key, serial_key,"
+      + " serial_limit, on_failed, fairness_key, available_at, expires_at";
+  /** Selects the first of those columns from the job's event. The options follow. */
+  private static final String FROM_EVENT = "id, seq, id, '@enqueue', 'pending', 'job', 'database', type, ";
 
   /** The open job with a unique key. */
   private record Holder(String id, boolean waits, boolean hasBegun) {}
 
-  record Row(Event event, Options options) {}
+  record Row(Event event, Options options) {
+    boolean differsOnlyInPayload(Row other) {
+      return options.equals(other.options) && event.type().equals(other.event.type())
+          && event.headers().equals(other.event.headers());
+    }
+  }
 
   Enqueued write(Row job, IdempotencyKey key) throws SQLException {
+    if (sql.isPostgres && key == null && job.options().uniqueKey() == null && job.options().serialKey() == null) {
+      insertOnPostgres(job);
+      return new Enqueued(job.event().id(), false);
+    }
     List<Enqueued> written = sql.isPostgres ? callFunction(List.of(job), key)
         : IdempotencyKey.writeIfNew(sql, key, () -> sql.atomically(() -> insertOnMysql(List.of(job))));
     if (written != null && !written.isEmpty()) {
@@ -39,9 +53,23 @@ record JobWriter(Sql sql) {
     return sql.isPostgres ? callFunction(jobs, null) : sql.atomically(() -> insertOnMysql(jobs));
   }
 
+  /**
+   * For one job without keys, this costs the server a third less than postrider_enqueue_jobs. Unlike postrider_enqueue,
+   * it takes all other options, and gives the job the id of its event.
+   */
+  private void insertOnPostgres(Row job) throws SQLException {
+    Event event = job.event();
+    List<Object> values = new ArrayList<>();
+    Collections.addAll(values, event.id(), event.type(), Sql.headersOf(event), event.text());
+    String options = optionExpressions(job.options(), null, values);
+    sql.update("WITH event AS (INSERT INTO @outbox_events (id, type, headers, payload, routed_at)"
+        + " SELECT CAST(? AS uuid), ?, ?, ?, clock_timestamp()" + sql.mayAddWork() + " RETURNING id, seq, type)"
+        + " INSERT INTO @outbox_deliveries (" + JOB_COLUMNS + ", slot) SELECT " + FROM_EVENT + options
+        + ", CAST(CAST('x' || md5(CAST(id AS text)) AS bit(14)) AS integer) FROM event", values.toArray());
+  }
+
   private List<Enqueued> callFunction(List<Row> jobs, IdempotencyKey key) throws SQLException {
-    Map<String, Object> first = fields(jobs.get(0));
-    boolean areAlike = jobs.stream().allMatch(job -> fields(job).equals(first));
+    boolean areAlike = jobs.stream().allMatch(jobs.get(0)::differsOnlyInPayload);
     List<Map<String, Object>> elements = new ArrayList<>();
     for (Row job : jobs) {
       Map<String, Object> element = areAlike ? new HashMap<>() : fields(job);
@@ -51,7 +79,7 @@ record JobWriter(Sql sql) {
     }
     return IdempotencyKey.queryIfNew(sql, key, row -> new Enqueued(row.getString(1), row.getBoolean(2)),
         "SELECT id, outcome = 'skipped' FROM @postrider_enqueue_jobs(CAST(? AS jsonb), CAST(? AS jsonb))", "",
-        List.of(Json.write(elements), areAlike ? Json.write(first) : "{}"));
+        List.of(Json.write(elements), areAlike ? Json.write(fields(jobs.get(0))) : "{}"));
   }
 
   private static Map<String, Object> fields(Row job) {
@@ -162,22 +190,25 @@ record JobWriter(Sql sql) {
   private boolean insertJobs(List<Row> jobs, String serialKey) throws SQLException {
     Options options = jobs.get(0).options();
     List<Object> values = new ArrayList<>();
-    Collections.addAll(values, options.timeoutMs(), options.timeoutLimitMs(), options.onWorkerDeath(),
-        options.maxDeaths(), options.hooks() == null ? null : Json.write(options.hooks()), options.queue(),
-        Json.write(options.retryDelays()), options.priority(), options.uniqueKey(), serialKey,
-        serialKey == null ? null : options.serialLimit(), options.onFailed(), options.fairnessKey());
-    String columns = "timeout_ms, timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority,"
-        + " unique_key, serial_key, serial_limit, on_failed, fairness_key, available_at, expires_at";
-    Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
-    String expressions = Sql.repeated("?", values.size()) + ", " + sql.time(options.due(), values) + ", "
-        + sql.time(expiry, values);
+    String expressions = optionExpressions(options, serialKey, values);
     jobs.forEach(job -> values.add(job.event().id()));
     // A scan would lock other events.
-    String target = "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, job, "
-        + columns + ") SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', type, " + expressions
+    String target = "outbox_deliveries (" + JOB_COLUMNS + ") SELECT " + FROM_EVENT + expressions
         + " FROM @outbox_events FORCE INDEX (" + sql.prefix + "outbox_events_id_key) WHERE id IN ("
         + Sql.repeated("?", jobs.size()) + ")";
     return options.uniqueKey() != null ? sql.insertIfAbsent(target, values.toArray())
         : sql.update("INSERT INTO @" + target, values.toArray()) > 0;
+  }
+
+  /** Returns the expressions for the options among JOB_COLUMNS, and adds the values of their placeholders. */
+  private String optionExpressions(Options options, String serialKey, List<Object> values) {
+    int start = values.size();
+    Collections.addAll(values, options.timeoutMs(), options.timeoutLimitMs(), options.onWorkerDeath(),
+        options.maxDeaths(), options.hooks() == null ? null : Json.write(options.hooks()), options.queue(),
+        Json.write(options.retryDelays()), options.priority(), options.uniqueKey(), serialKey,
+        serialKey == null ? null : options.serialLimit(), options.onFailed(), options.fairnessKey());
+    Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
+    return Sql.repeated("?", values.size() - start) + ", " + sql.time(options.due(), values) + ", "
+        + sql.time(expiry, values);
   }
 }

@@ -2,12 +2,12 @@ package io.postrider;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The JSON of headers, options and migrations, so that this library needs nothing but JDBC. */
 final class Json {
@@ -26,24 +26,44 @@ final class Json {
 
   /** Writes maps, collections, strings, numbers and booleans. A map's null values are left out. */
   static String write(Object value) {
+    StringBuilder json = new StringBuilder();
+    append(json, value);
+    return json.toString();
+  }
+
+  private static void append(StringBuilder json, Object value) {
+    int start = json.length() + 1;
     if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream().filter(entry -> entry.getValue() != null)
-          .map(entry -> write(entry.getKey()) + ":" + write(entry.getValue()))
-          .collect(Collectors.joining(",", "{", "}"));
-    } else if (value instanceof Collection<?> items) {
-      return items.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
-    } else if (value instanceof String string) {
-      StringBuilder quoted = new StringBuilder(string.length() + 16).append('"');
-      for (char c : string.toCharArray()) {
-        if (c < ' ') {
-          quoted.append(String.format("\\u%04x", (int) c));
-        } else {
-          quoted.append(c == '"' || c == '\\' ? "\\" : "").append(c);
+      json.append('{');
+      map.forEach((name, field) -> {
+        if (field != null) {
+          append(json.append(json.length() > start ? "," : ""), name);
+          append(json.append(':'), field);
         }
-      }
-      return quoted.append('"').toString();
+      });
+      json.append('}');
+    } else if (value instanceof Collection<?> items) {
+      json.append('[');
+      items.forEach(item -> append(json.append(json.length() > start ? "," : ""), item));
+      json.append(']');
+    } else if (value instanceof String string) {
+      appendQuoted(json, string);
+    } else {
+      json.append(value);
     }
-    return String.valueOf(value);
+  }
+
+  private static void appendQuoted(StringBuilder json, String string) {
+    json.append('"');
+    int copied = 0;
+    for (int i = 0; i < string.length(); i++) {
+      char c = string.charAt(i);
+      if (c < ' ' || c == '"' || c == '\\') {
+        json.append(string.substring(copied, i)).append(c < ' ' ? "\\u" + HexFormat.of().toHexDigits(c) : "\\" + c);
+        copied = i + 1;
+      }
+    }
+    json.append(string.substring(copied)).append('"');
   }
 
   /** Returns maps, lists and strings. A number or a boolean is returned as its text. */
@@ -92,11 +112,15 @@ final class Json {
 
   private String restOfString() {
     StringBuilder string = new StringBuilder();
+    int copied = at;
     for (char c = next(); c != '"'; c = next()) {
       require(c >= ' ');
-      string.append(c == '\\' ? escaped(next()) : c);
+      if (c == '\\') {
+        string.append(text.substring(copied, at - 1)).append(escaped(next()));
+        copied = at;
+      }
     }
-    return string.toString();
+    return string.append(text.substring(copied, at - 1)).toString();
   }
 
   private char escaped(char kind) {

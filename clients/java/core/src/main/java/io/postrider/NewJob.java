@@ -1,6 +1,7 @@
 package io.postrider;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -191,8 +192,10 @@ public final class NewJob extends NewRow<NewJob> {
         "A serial limit needs a serial key, and with replace() it must be 1, so that the newest job runs last.");
     Checks.require(onFailed != OnFailed.HALT || serialKey != null, "OnFailed.HALT needs a serial key.");
     boolean halts = onFailed == null ? serialKey != null && serialLimit == 1 : onFailed == OnFailed.HALT;
-    List<Long> delays = IntStream.range(0, retries).mapToObj(n -> delaysMs.get(Math.min(n, delaysMs.size() - 1)))
-        .toList();
+    List<Long> delays = new ArrayList<>(delaysMs.subList(0, Math.min(retries, delaysMs.size())));
+    while (delays.size() < retries) {
+      delays.add(delaysMs.getLast());
+    }
     return new Options(queue, priority, due == null ? Due.NOW : due, delays, timeoutMs, limitMs,
         failsAfterCrash ? "fail" : "retry", maxCrashes != null ? maxCrashes : failsAfterCrash ? 0 : 2, serialKey,
         serialLimit, uniqueKey, replaces, fairnessKey, expiresAfterMs, hooks.isEmpty() ? null : new TreeMap<>(hooks),
