@@ -53,6 +53,8 @@ const SIGNAL = { label: 'Send signal', path: 'signal', value: 'Value', text: 'Th
 const REPLACE = { label: 'Replace result', path: 'answer', outcome: 'ok', value: 'Result', isValueRequired: true,
   text: 'The step does not run again. The saga goes on as if it had returned this result.' };
 
+const describe = ({ history, state }) =>
+  (history.length > 0 ? 'Recorded.' : `Nothing to do: the saga is already ${state.replaceAll('_', ' ')}.`);
 const isCode = (saga) => saga.fingerprint === 'code';
 const pathOf = (id) => `sagas/${encodeURIComponent(id)}`;
 
@@ -83,8 +85,8 @@ function repairButton(saga, { step, state }, { label, path, outcome, text, value
       if (IN_UNDO.includes(current?.state) !== IN_UNDO.includes(state)) {
         throw new Error('The step has changed in the meantime, so nothing was recorded. Go back and check it.');
       }
-      await post(`${pathOf(saga.id)}/${path}`, { step, outcome, reason, value: input ? input.value.trim() : undefined });
-      return 'Recorded.';
+      const parameters = { step, outcome, reason, value: input ? input.value.trim() : undefined };
+      return describe(await post(`${pathOf(saga.id)}/${path}`, parameters));
     };
     const fields = input && h('label', {}, `${value}, as JSON${isValueRequired ? '' : ' (optional)'}`, input);
     confirmChange({ title: `${label}: ${step}?`, text, fields, verb: label, danger, act });
@@ -175,9 +177,10 @@ function facts(saga, showValues) {
     h('div', { class: 'toolbar' },
       isCode(saga) && operatorButton('Show values', `of saga ${saga.id}`, showValues),
       isCode(saga) && errorsButton('View errors', `of saga ${saga.id}`, pathOf(saga.id)),
-      saga.advice?.includes('saga resume') && changeButton('Resume', 'saga', saga.id, 'The saga continues where it stopped.'),
+      saga.advice?.includes('saga resume')
+        && changeButton('Resume', 'saga', saga.id, 'The saga continues where it stopped.', { describe }),
       !saga.finished_at && !['compensating', 'undo_failed'].includes(saga.state)
-        && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.')));
+        && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.', { describe })));
 }
 
 function instanceView(id) {

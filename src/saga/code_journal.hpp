@@ -33,7 +33,8 @@ namespace postrider::saga_sql {
 void complete_code_instance(SagaInstance& instance, const std::string& progress,
                             const SqlValue& next_timer_at, const SqlValue& parent_id);
 
-/// `SagaOperations::intervene` with a value, which only a saga that is written as code takes.
+/// `SagaOperations::intervene` for an operator. It audits the change, which an application's role
+/// may not do, and takes a value for a saga that is written as code.
 /// Errors: also `invalid_argument` for a value that is not JSON of at most 1 MiB.
 Result<SagaDetail> intervene(SagaTables& tables, const std::string& id,
                              const core::CodeIntervention& intervention, DryRun dry_run);

@@ -166,11 +166,9 @@ Result<SagaDetail> modify(SagaTables& tables, Result<SagaInstance> instance, Dry
                     std::move(change.history)};
 }
 
-}  // namespace
-
-Result<SagaDetail> saga_sql::intervene(SagaTables& tables, const std::string& id,
-                                       const core::CodeIntervention& intervention, DryRun dry_run) {
-  if (intervention.value) POSTRIDER_TRY(check_journal_value(*intervention.value));
+Result<SagaDetail> apply_intervention(SagaTables& tables, const std::string& id,
+                                      const core::CodeIntervention& intervention, DryRun dry_run) {
+  if (intervention.value) POSTRIDER_TRY(saga_sql::check_journal_value(*intervention.value));
   auto instance = tables.lock(id);
   if (instance && is_code(*instance))
     return repair_code(tables, std::move(instance).value(), intervention, dry_run);
@@ -181,6 +179,19 @@ Result<SagaDetail> saga_sql::intervene(SagaTables& tables, const std::string& id
                 [&](SagaGraph& graph, core::SagaChange& change) {
                   return core::SagaMachine(graph, change).intervene(intervention);
                 });
+}
+
+}  // namespace
+
+Result<SagaDetail> saga_sql::intervene(SagaTables& tables, const std::string& id,
+                                       const core::CodeIntervention& intervention, DryRun dry_run) {
+  auto detail = POSTRIDER_TRY(apply_intervention(tables, id, intervention, dry_run));
+  if (dry_run == DryRun::yes || detail.history.empty()) return detail;
+  const auto step = intervention.step.empty() ? "" : ", step " + intervention.step;
+  POSTRIDER_TRY(tables.audit({intervention.actor, intervention.reason},
+                             "saga_" + std::string(to_string(intervention.action)), id,
+                             detail.instance.saga + step));
+  return detail;
 }
 
 Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& transaction,
@@ -269,7 +280,7 @@ Result<SagaDetail> SagaOperations::intervene(const SagaTransaction& transaction,
                                              const SagaIntervention& intervention,
                                              DryRun dry_run) const {
   SagaTables tables(transaction, *clock_);
-  return saga_sql::intervene(tables, id, {intervention, std::nullopt}, dry_run);
+  return apply_intervention(tables, id, {intervention, std::nullopt}, dry_run);
 }
 
 Result<void> SagaOperations::submit_reply(const SagaTransaction& transaction, const std::string& id,

@@ -140,10 +140,14 @@ class SagaCommand {
     const auto to = POSTRIDER_TRY(saga_sql::is_code(current->instance)
                                       ? Result<SagaGraph>(current->graph)
                                       : graph(transaction, current->instance.saga));
-    return operations_.migrate(
-        transaction, options_.id,
-        {to, nullptr, operator_name(options_.operator_name), options_.reason},
-        DryRun{options_.dry_run});
+    const Operator who{operator_name(options_.operator_name), options_.reason};
+    auto detail = POSTRIDER_TRY(operations_.migrate(
+        transaction, options_.id, {to, nullptr, who.name, who.reason}, DryRun{options_.dry_run}));
+    if (options_.dry_run || detail.history.empty()) return detail;
+    Tables tables(transaction.session());
+    POSTRIDER_TRY(tables.audit(who, "saga_migrate", options_.id,
+                               to.name + ", to version " + std::to_string(to.version)));
+    return detail;
   }
 
   Result<SagaDetail> intervene(const SagaTransaction& transaction) const {

@@ -6,10 +6,9 @@ import signal
 
 from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Client, Deployment, eventually
 
-SAGA_CHANGES = ["replies", "retry-step", "skip-step", "signal", "answer", "cancel", "compensate",
-                "abandon", "migrate", "resume"]
-NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES] + ["sagas/repair", "events/match",
-                                                                         "routes/{name}/test"]
+SAGA_CHANGES = ["retry-step", "skip-step", "signal", "answer", "cancel", "compensate", "abandon", "migrate", "resume"]
+SAGA_REPAIRS = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES] + ["sagas/repair"]  # They have tests of their own.
+NOT_IN_THE_AUDIT = ["sagas/{id}/replies", "events/match", "routes/{name}/test"]
 
 
 def next_event(stream):
@@ -128,7 +127,7 @@ class Api(Deployment):
 
         self.assertEqual({path for method, path, _ in api.endpoints() if method == "POST"},
                          {f"/api/v1/{call[0]}" for call in calls}
-                         | {f"/api/v1/{path}" for path in ["erase", "purge", *NOT_IN_THE_AUDIT]})
+                         | {f"/api/v1/{path}" for path in ["erase", "purge", *SAGA_REPAIRS, *NOT_IN_THE_AUDIT]})
 
     def test_the_audit_the_inbox_and_sagas_are_filtered_by_time(self):
         self.configure(SAGA_ROUTE)
@@ -157,6 +156,8 @@ class Api(Deployment):
         ]:
             history = api.post(f"sagas/{sagas[saga]}/{change}", reason="asked", **parameters).json["history"]
             self.assertIn("the-admin", [each["actor"] for each in history], change)
+            action = {"answer": "answer_ok"}.get(change, change.replace("-", "_"))
+            self.assertEqual(self.audit()[-1], ("the-admin", f"saga_{action}", sagas[saga], "asked"))
             self.cli("relay")
 
         self.assertIn("written as code", api.post(f"sagas/{sagas[1]}/signal", step="packing", value="1").text)
