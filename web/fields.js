@@ -20,15 +20,15 @@ export const addressWith = (parameters) => `${location.hash.split('?')[0]}?${new
 export const filterOf = (fields, query) =>
   Object.fromEntries(fields.map(({ name }) => [name, query.get(name) ?? '']));
 
-/** The dashboard shows times in UTC, so a time without a zone is in UTC too. */
-function withZone(text) {
-  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `${text} 00:00Z`;
+/** The dashboard shows times in UTC, so a time without a zone is in UTC too. A date includes its whole day. */
+function withZone(text, name) {
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `${text} ${name === 'until' ? '23:59:59' : '00:00'}Z`;
   return /^\d{4}-\d\d-\d\d[ T][\d:.]+$/.test(text) ? `${text}Z` : text;
 }
 
 export const valuesOf = (fields, form) => Object.fromEntries(fields.map(({ name, time }) => {
   const text = form.elements[name].value.trim();
-  return [name, time ? withZone(text) : text];
+  return [name, time ? withZone(text, name) : text];
 }));
 
 export function control({ label, name, choices, time, hint, hidden }, value) {

@@ -17,7 +17,8 @@
 
 namespace postrider::cli {
 
-/// Each string is a time, a duration before the database's present time, or empty.
+/// Each string is a time, a duration before the database's present time, or empty. `until`
+/// includes all of the second, or of the fraction, that it names.
 [[nodiscard]] Result<inspect::TimeWindow> time_window_of(const std::string& since,
                                                          const std::string& until, Tables& tables);
 

@@ -171,8 +171,8 @@ std::string replay_text(const replay::Replay& row) {
 std::string replays_text(const std::vector<replay::Replay>& rows, const Console& console) {
   if (rows.empty()) return "There are no replays.\n";
   return rows_table(rows, replay_fields,
-                    {"id", "route", "state", "sent", "failed", "total", "created_at AS started",
-                     "created_by AS by"},
+                    {"id", "route", "state", "sent", "failed", "total", "since", "until",
+                     "created_at AS started", "created_by AS by"},
                     console);
 }
 
