@@ -61,7 +61,7 @@ CommandResult run_events_excerpts(const Call<EventsOptions>& options, Console& c
 }
 
 CommandResult run_excerpts_for_api(const Call<EventsOptions>& options, Console& console) {
-  const auto id = POSTRIDER_TRY(about("events show", id_of(options.flags.id, "an event")));
+  const auto id = POSTRIDER_TRY(id_of(options.flags.id, "an event"));
   POSTRIDER_TRY(record_api_call("excerpt_view", id.to_string(), options, console));
   return run_events_excerpts(options, console);
 }

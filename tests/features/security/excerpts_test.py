@@ -58,6 +58,7 @@ class Excerpts:
         for path in (f"events/{event}", "dead", "deliveries", "routes", "status"):
             self.assertNotIn("c4n4ry", viewer.get(path).text)
         self.assertEqual(operator.post(f"events/{event}/excerpts").json, {"excerpts": [excerpt]})
+        self.assertIn("events excerpts: 'x' is not a valid id", operator.post("events/x/excerpts").text)
         self.assertEqual(self.audit(), [("the-operator", "excerpt_view", event, "")])
 
         self.receiver.status = 422
