@@ -68,11 +68,13 @@ export function eventsView(query) {
 function routeActions(event, entry, replayable) {
   const { route, kind, state, delivery_id: id, reasons } = entry;
   const failed = state === 'failed' && id && deadButtons(id);
+  const has = (code) => reasons.some((reason) => reason.code === code);
+  if (has('replay_pending')) return [];
   if (kind === 'job') return [failed, id && jobLink(id, 'Show the job')];
   if (state === 'waiting' && id && route) return pendingButtons(id, reasons);
-  if (!replayable.includes(route) || !['delivered', 'discarded'].includes(state)) return [failed];
+  if (failed || !replayable.includes(route) || ['waiting', 'running'].includes(state)) return [failed];
   const only = { since: event.created_at, until: event.created_at, type: event.type, aggregate: aggregateOf(event) };
-  return [replayButton(route, { ...only, include_discarded: true }, event.id)];
+  return [replayButton(route, { ...only, include_discarded: true }, event.id, has('replayed') ? 'Replay again' : 'Replay')];
 }
 
 function routeTitle({ route }) {
@@ -108,7 +110,8 @@ function eventPage(event, replayable) {
     ['Malformed', event.malformed],
   ]);
   const entries = [{ state: 'done', at: event.created_at, title: 'Written' },
-    ...event.timeline.map(routeEntry(event, replayable))];
+    event.routed_at && { state: 'done', at: event.routed_at, title: 'Routed' },
+    ...event.timeline.map(routeEntry(event, replayable))].filter(Boolean);
   const assumed = !event.routes_recorded && event.routed_at && h('p', { class: 'note muted' },
     'No relay recorded the routes at that time, so this timeline assumes the current configuration.');
   return [

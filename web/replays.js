@@ -101,8 +101,8 @@ function openReplayDialog(route, preset) {
   recount(0);
 }
 
-export const replayButton = (route, preset = { since: '1h' }, subject = 'events') =>
-  operatorButton('Replay', `${subject} to ${route}`, () => openReplayDialog(route, preset));
+export const replayButton = (route, preset = { since: '1h' }, subject = 'events', label = 'Replay') =>
+  operatorButton(label, `${subject} to ${route}`, () => openReplayDialog(route, preset));
 
 function skipButton(id) {
   const act = (reason) => post(`replays/${id}/resume`, { skip_failed: true, reason }).then(() => 'Resumed the replay.');
@@ -121,7 +121,8 @@ function actions({ id, state }) {
 
 const COLUMNS = [
   ['Replay', (row) => [`${row.id} to `, routeLink(row.route)]],
-  ['Events', (row) => [row.type, row.aggregate, row.since && `since ${time(row.since)}`].filter(Boolean).join(', ') || 'all', 'wrap'],
+  ['Events', (row) => [row.type, row.aggregate, row.since && `since ${time(row.since)}`, `until ${time(row.until)}`]
+    .filter(Boolean).join(', '), 'wrap'],
   ['State', (row) => [badge(row.state), row.detail && h('div', { class: 'muted' }, prose(row.detail))], 'wrap'],
   ['Progress', (row) => [
     h('progress', { max: String(row.total), value: String(row.sent + row.failed), 'aria-label': 'Progress' }),

@@ -14,6 +14,7 @@ postrider_feature(events
     incident_view.hpp incident_view.cpp
     inspection.hpp inspection.cpp
     reasons.hpp reasons.cpp
+    replay_history.hpp replay_history.cpp
     successors.hpp successors.cpp
     timeline.hpp timeline.cpp
   SQL sql/deliveries.sql sql/events.sql sql/successors.sql)

@@ -268,7 +268,7 @@ Result<StoredHeaders> read_headers(Tables& tables, Seq seq) {
           "events_headers", {{":seq", seq.value()}}));
   if (rows.empty()) return StoredHeaders{};
   const auto& [headers, erased_at] = rows.front();
-  return StoredHeaders{headers_in(headers.value_or("")), erased_at.has_value()};
+  return StoredHeaders{headers_in(headers.value_or("")), erased_at};
 }
 
 std::string search_index_sql(SqlDialect dialect, const SchemaNames& names) {

@@ -61,7 +61,7 @@ Result<SearchResult> search_events(Tables& tables, const EventQuery& query,
 
 struct StoredHeaders {
   Headers headers;  ///< empty if they are malformed
-  bool erased = false;
+  std::optional<Timestamp> erased_at;
 };
 
 Result<StoredHeaders> read_headers(Tables& tables, Seq seq);

@@ -14,6 +14,7 @@
 #include "features/events/event_tail.hpp"
 #include "features/events/event_view.hpp"
 #include "features/events/inspection.hpp"
+#include "features/events/replay_history.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -88,9 +89,10 @@ std::string search_progress_bar(int percent) {
 CommandResult list_events(const inspect::EventQuery& query, Tables& tables, bool json,
                           Console& console) {
   const auto slow_at = Deadline::after(slow_search);
-  const auto found = POSTRIDER_TRY(inspect::search_events(
+  auto found = POSTRIDER_TRY(inspect::search_events(
       tables, query, [&](int percent) { console.progress(search_progress_bar(percent)); }));
   console.end_progress();
+  POSTRIDER_TRY(inspect::summarize_replayed(tables, found.events));
   if (json) {
     console.print(events_json(found));
     return ExitCode::ok;
@@ -150,8 +152,9 @@ Result<inspect::SearchResult> find_shown_event(const std::string& given, Tables&
 Result<std::optional<ShownEvent>> read_shown_event(const EventsOptions& options,
                                                    const Session& session) {
   Inspection inspection(session);
-  const auto found = POSTRIDER_TRY(find_shown_event(options.id, inspection.tables()));
+  auto found = POSTRIDER_TRY(find_shown_event(options.id, inspection.tables()));
   if (found.events.empty()) return std::optional<ShownEvent>();
+  POSTRIDER_TRY(inspect::summarize_replayed(inspection.tables(), found.events));
   const auto& event = found.events.front();
   const auto operations = session.backend().operations();
   const auto stored =

@@ -5,6 +5,7 @@
 
 #include "base/try.hpp"
 #include "features/events/event_search.hpp"
+#include "features/events/replay_history.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -40,14 +41,11 @@ Result<TimelineEntry> stored_entry(Explainer& explainer, const ListedDelivery& l
   return entry;
 }
 
-/// A route that matches the event and has no row for it.
+/// A route that matches the event and has no row for it. The entry has no time, because a route
+/// that is paused, down or slow gets an event long after it was routed, and nothing records when.
 TimelineEntry inferred_entry(const Explainer& explainer, const EventSummary& event,
                              const Route& route) {
-  TimelineEntry entry;
-  entry.route = route.name;
-  entry.is_job = route.job.has_value();
-  entry.at = event.routed_at;
-  entry.state = "delivered";
+  TimelineEntry entry{.route = route.name, .is_job = route.job.has_value(), .state = "delivered"};
   if (!event.routed_at) {
     entry.state = "waiting";
     entry.reasons = explainer.of_unrouted(route.name);
@@ -60,10 +58,7 @@ TimelineEntry inferred_entry(const Explainer& explainer, const EventSummary& eve
 }
 
 TimelineEntry erased_entry(const Route& route) {
-  TimelineEntry entry;
-  entry.route = route.name;
-  entry.is_job = route.job.has_value();
-  entry.state = "unknown";
+  TimelineEntry entry{.route = route.name, .is_job = route.job.has_value(), .state = "unknown"};
   entry.reasons.push_back(
       {"headers_erased", "The route filters on headers, and the event's content is erased."});
   return entry;
@@ -90,16 +85,13 @@ Result<void> add_inferred_entries(Tables& tables, const Explainer& explainer,
                                   const EventSummary& summary, const RecordedRoutes& routes,
                                   std::vector<TimelineEntry>& entries) {
   const auto stored = POSTRIDER_TRY(read_headers(tables, summary.seq));
-  Event event;
-  event.type = summary.type;
-  event.aggregate = summary.aggregate;
-  event.headers = stored.headers;
+  const auto event = event_to_match(summary, stored.headers);
   for (const auto& recorded : routes) {
     const auto& route = recorded.route;
     if (std::ranges::count(entries, route.name, &TimelineEntry::route) > 0) continue;
     if (matches(route, event)) {
       entries.push_back(inferred_entry(explainer, summary, route));
-    } else if (stored.erased && summary.routed_at && matches_without_headers(route, event)) {
+    } else if (stored.erased_at && summary.routed_at && matches_without_headers(route, event)) {
       entries.push_back(erased_entry(route));
     }
   }
@@ -127,11 +119,22 @@ Result<void> mark_route_gaps(Tables& tables, const EventSummary& event,
 /// Whether the rows show that the event did not go through the routes' filters.
 bool bypassed_routes(const std::vector<ListedDelivery>& deliveries) {
   return std::ranges::any_of(deliveries, [](const ListedDelivery& listed) {
-    return listed.delivery.route == enqueue_route || listed.delivery.status == DeliveryStatus::held;
+    const auto& row = listed.delivery;
+    const bool is_rerun = row.id.value() == row.event_id.value();
+    return row.route == enqueue_route || is_rerun || row.status == DeliveryStatus::held;
   });
 }
 
 }  // namespace
+
+Event event_to_match(const EventSummary& summary, Headers headers) {
+  Event event;
+  event.type = summary.type;
+  event.aggregate = summary.aggregate;
+  event.created_at = summary.created_at;
+  event.headers = std::move(headers);
+  return event;
+}
 
 Result<Timeline> timeline_of(Tables& tables, Explainer& explainer, const EventSummary& event,
                              const std::vector<ListedDelivery>& deliveries) {
@@ -151,6 +154,9 @@ Result<Timeline> timeline_of(Tables& tables, Explainer& explainer, const EventSu
     }
     POSTRIDER_TRY(add_inferred_entries(tables, explainer, event, routes, entries));
     POSTRIDER_TRY(mark_route_gaps(tables, event, entries));
+    auto replays =
+        POSTRIDER_TRY(ReplayHistory::read(tables, event.seq, explainer.current_routes()));
+    POSTRIDER_TRY(replays.apply(event, entries));
   }
   for (auto& entry : entries) {
     for (const auto& recorded : routes) {

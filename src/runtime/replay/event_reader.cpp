@@ -44,7 +44,6 @@ EventReader::EventReader(Tables& tables, const ReplayedRoute& replayed, Selectio
       selection_(std::move(selection)),
       purpose_(purpose) {
   names_.push_back(route_.name);
-  if (!selection_.type.empty()) type_filter_.events = {selection_.type};
   if (selection_.with_archive && !route_.job) archive_.emplace(archive);
 }
 
@@ -93,7 +92,7 @@ LeftOut EventReader::left_out() const {
 
 SqlParameters EventReader::range(std::int64_t after, std::int64_t last,
                                  const SqlParameters& more) const {
-  // The database compares exact types. `is_selected` applies patterns.
+  // The database compares exact types. `selects` applies patterns.
   const bool reads_all = survey_ != nullptr;
   const auto type = reads_all || selection_.type.ends_with('*') ? std::string() : selection_.type;
   const auto until = reads_all ? std::nullopt : std::optional(selection_.until);
@@ -148,7 +147,7 @@ Result<void> EventReader::add_row(ReplayedRow& row, Batch& batch) {
   const bool is_undelivered = !row.routed_at || row.is_owed || (!row.status.empty() && !discarded);
   if (survey_ != nullptr && (row.has_job || is_undelivered) && matches(route_, *read.event))
     survey_->add_taken(*read.event);
-  if (!is_selected(*read.event)) return {};
+  if (!selects(selection_, *read.event) || !matches(route_, *read.event)) return {};
   if (row.has_job) {
     ++left_out_.has_job;
   } else if (is_undelivered) {
@@ -172,7 +171,7 @@ Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
   for (auto& [event, is_erased, may_be_job] : archived) {
     if (event == nullptr) {
       ++left_out_.unreadable_lines;
-    } else if (!is_selected(*event)) {
+    } else if (!selects(selection_, *event) || !matches(route_, *event)) {
       continue;
     } else if (may_be_job && !is_named(event->type)) {
       ++left_out_.possible_jobs;
@@ -199,10 +198,13 @@ bool EventReader::is_named(const std::string& type) const {
   return type == selection_.type || std::ranges::count(route_.events, type) > 0;
 }
 
-bool EventReader::is_selected(const Event& event) const {
-  return event.created_at >= selection_.since && event.created_at <= selection_.until &&
-         (selection_.aggregate.id.empty() || event.aggregate == selection_.aggregate) &&
-         matches(type_filter_, event.type) && matches(route_, event);
+bool selects(const Selection& selection, const Event& event) {
+  if (event.created_at < selection.since || event.created_at > selection.until) return false;
+  if (!selection.aggregate.id.empty() && event.aggregate != selection.aggregate) return false;
+  if (selection.type.empty()) return true;
+  Route type_filter;
+  type_filter.events = {selection.type};
+  return matches(type_filter, event.type);
 }
 
 }  // namespace postrider::replay

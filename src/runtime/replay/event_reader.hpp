@@ -40,6 +40,9 @@ struct Batch {
   std::int64_t end = 0;  ///< The next batch starts after this seq. A batch may be empty.
 };
 
+/// Tells whether the event has the time, the type and the aggregate of `selection`.
+[[nodiscard]] bool selects(const Selection& selection, const Event& event);
+
 struct ReplayedRow;
 
 class EventReader {
@@ -73,14 +76,12 @@ class EventReader {
   Result<void> add_archived(std::int64_t after, Batch& batch);
   /// Whether the route or the selection has this very type, and not only a pattern for it.
   [[nodiscard]] bool is_named(const std::string& type) const;
-  [[nodiscard]] bool is_selected(const Event& event) const;
 
   Tables& tables_;
   const Route& route_;
   std::vector<std::string> names_;  // A rename moves jobs to the present one, so that comes last.
   JobSurvey* survey_ = nullptr;
   Selection selection_;
-  Route type_filter_;
   std::optional<ArchiveFile> archive_;
   Purpose purpose_;
   LeftOut left_out_;

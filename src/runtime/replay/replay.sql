@@ -17,6 +17,7 @@ SELECT
 FROM {schema}{prefix}outbox_replays AS r
 WHERE r.id >= :first_id
   AND r.id <= :last_id
+  AND r.last_seq >= :min_last_seq
   AND (:route = '' OR r.route = :route)
   AND (:state = '' OR r.state = :state)
 ORDER BY r.id DESC

@@ -92,6 +92,7 @@ Result<std::vector<Replay>> list_replays(Tables& tables, const ReplayFilter& fil
                         {":last_id", filter.last_id},
                         {":route", filter.route},
                         {":state", filter.state},
+                        {":min_last_seq", filter.min_last_seq},
                         {":limit", filter.limit}},
                        replay_columns);
 }

@@ -19,6 +19,7 @@ struct ReplayFilter {
   std::int64_t last_id = std::numeric_limits<std::int64_t>::max();
   std::string route = {};  ///< Empty selects all.
   std::string state = {};  ///< Empty selects all.
+  std::int64_t min_last_seq = 0;
   std::int64_t limit = 10'000;
 };
 

@@ -121,7 +121,7 @@ class OnCall:
         self.assertEqual(self.states(abroad), {"orders": "delivered"})
         self.assertEqual(self.states(second), {"orders": "delivered", "late": "delivered"})
         shown = self.cli_json("events", "show", first)
-        self.assertEqual((shown["routes_recorded"], shown["timeline"][0]["at"]), (True, shown["routed_at"]))
+        self.assertEqual((shown["routes_recorded"], shown["timeline"][0]["at"]), (True, None))
         self.assertEqual(self.query("SELECT count(*) FROM outbox_deliveries"), ["0"])
         self.assertEqual(self.query("SELECT count(*) FROM outbox_route_history"), ["2"])
 

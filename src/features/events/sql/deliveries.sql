@@ -82,6 +82,14 @@ FROM {schema}{prefix}outbox_deliveries AS d
   LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq
 WHERE d.id = {id};
 
+-- name: deliveries_given_up
+-- The index on (event_seq, route, generation).
+SELECT d.route, d.kind, d.finished_at
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.event_seq = :seq
+  AND {current}
+  AND d.status IN ('discarded', 'cancelled');
+
 -- name: deliveries_discard_pending
 -- Primary key.
 UPDATE {schema}{prefix}outbox_deliveries
