@@ -71,10 +71,11 @@ export function successorsWarning(answers) {
   return h('p', { class: 'banner warn', role: 'alert' }, text);
 }
 
-/** Confirms and posts `<resource>/<verb>`. */
-export function changeButton(verb, noun, name, text, resource = `${noun}s/${encodeURIComponent(name)}`) {
-  const path = `${resource}/${verb.toLowerCase()}`;
-  const act = async (reason) => (await post(path, { reason })).message ?? 'Done.';
+/** Confirms and posts `<resource>/<verb>`. `describe` puts the response into words. */
+export function changeButton(verb, noun, name, text, {
+  resource = `${noun}s/${encodeURIComponent(name)}`, describe = ({ message }) => message ?? 'Done.',
+} = {}) {
+  const act = (reason) => post(`${resource}/${verb.toLowerCase()}`, { reason }).then(describe);
   return operatorButton(verb, `${noun} ${name}`,
     () => confirmChange({ title: `${verb} ${noun} ${name}?`, text, verb: `${verb} ${noun}`, act }));
 }

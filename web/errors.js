@@ -5,6 +5,9 @@ import { post } from './api.js';
 import { openDialog, operatorButton } from './dialogs.js';
 import { h, prose, utc } from './dom.js';
 
+/** Not every failure has left a message. */
+export const errorOf = (failure, errors) => errors?.find((each) => each.dispatch_id === failure?.dispatch_id);
+
 export const errorLine = ({ type, message }) =>
   h('p', { class: 'error bad' }, type && h('strong', {}, type), type && message && ': ', message);
 

@@ -6,7 +6,7 @@ import { confirmChange, excerptButton, operatorButton, payloadButton, resultButt
 import {
   badge, card, duration, eventLink, facts, h, heading, isRoute, jobsLink, patch, queueLink, routeLink, timeline, utc,
 } from './dom.js';
-import { errorLine, noErrorText, stackTrace } from './errors.js';
+import { errorLine, errorOf, noErrorText, stackTrace } from './errors.js';
 import { jobButtons } from './job_actions.js';
 import { statusBadge, subjectOf } from './jobs.js';
 
@@ -20,7 +20,6 @@ function runNowButton({ id }) {
   }));
 }
 
-const errorOf = (failure, errors) => errors?.find((each) => each.dispatch_id === failure.dispatch_id);
 const codeOf = ({ code, detail }) => h('p', {}, h('strong', {}, code), detail && ` (${detail})`);
 const retriedEntry = { state: 'running', title: 'Retried by an operator' };
 

@@ -89,8 +89,11 @@ export const retryCauseButton = (filter, details) =>
 export const retryNowButton = (id) =>
   operatorButton('Retry now', `job ${id}`, () => changeJobs(RETRY, { ids: [id] }, h('p', {}, h('code', {}, id))));
 
+const cancelInWords = ({ answer, status }) =>
+  (answer === 'requested' ? 'The job is running. Its worker will be asked to stop it.' : `The job is ${status}.`);
+
 export function jobButtons({ id, job, status }) {
-  if (CANCEL.statuses.includes(status)) return changeButton('Cancel', 'job', id, CANCEL_TEXT);
+  if (CANCEL.statuses.includes(status)) return changeButton('Cancel', 'job', id, CANCEL_TEXT, { describe: cancelInWords });
   return changesFor([status]).map((change) => operatorButton(change.verb, `job ${id}`,
     () => changeJobs(change, { ids: [id] }, h('p', {}, h('strong', {}, job), ' ', h('code', {}, id)))));
 }

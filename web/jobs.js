@@ -33,6 +33,7 @@ const STATES = [
   { title: 'Discarded', status: 'discarded', sums: ['discarded'], sampled: true },
 ];
 const ANY_STATE = { title: 'All', status: '', sums: STATES.flatMap(({ sums }) => sums), sampled: true };
+const FINAL_STATUSES = ['completed', 'cancelled', 'discarded'];
 const SEARCH_STEP = '3s'; // An operator's search writes one audit record for each step.
 const CHEAP_POLL_MS = 500;
 
@@ -79,6 +80,19 @@ export const jobColumns = (status) => [
   ['Action', (job) => jobButtons(job), 'end'],
 ];
 
+/** Updates the rows from `known`, and reads by id those that have left the filter or the page. Purged jobs are dropped. */
+async function withCurrentStates(found, known) {
+  const byId = new Map([...found.jobs.filter(({ status }) => FINAL_STATUSES.includes(status)), ...known].map((job) => [job.id, job]));
+  const ids = found.jobs.map(({ id }) => id).filter((id) => !byId.has(id)).join();
+  for (const job of ids ? (await get('jobs', { ids })).jobs : []) byId.set(job.id, job);
+  const jobs = found.jobs.filter(({ id }) => byId.has(id)).map((old) => {
+    const job = byId.get(old.id);
+    const hasSameError = ['delivery_id', 'attempts', 'failure_code'].every((key) => job[key] === old[key]);
+    return { ...old, ...job, error_message: hasSameError ? old.error_message : null };
+  });
+  return { ...found, jobs };
+}
+
 /**
  * An operator's list has payloads and errors, and each reading of these is audited. So it is read
  * once and keeps its rows, of which a poll only updates the state. A viewer's list follows the poll.
@@ -102,16 +116,15 @@ function jobSearch(filter, after) {
       const page = await searchStep(found, 'jobs', after, session.mayOperate ? readTexts : readStates);
       return { found: page, frozen: isSecret || frozen || isSearching(page) };
     }
-    if (frozen) return { found, frozen };
+    if (frozen) return { found: await withCurrentStates(found, []), frozen };
     const began = performance.now();
     const fresh = await searchStep(null, 'jobs', after, readStates);
     if (isSearching(fresh)) return { found, frozen: true };
     const slow = performance.now() - began > CHEAP_POLL_MS && Object.values(filter).some(Boolean);
     if (!session.mayOperate) return { found: fresh, frozen: slow };
     if (found.jobs.length === 0 && fresh.jobs.length > 0) return next({});
-    const jobs = found.jobs.map((job) => ({ ...job, ...fresh.jobs.find(({ id }) => id === job.id) }));
-    const outdated = String(fresh.jobs.map(({ id }) => id)) !== String(jobs.map(({ id }) => id));
-    return { found: { ...found, jobs }, frozen: slow, outdated };
+    const outdated = String(fresh.jobs.map(({ id }) => id)) !== String(found.jobs.map(({ id }) => id));
+    return { found: await withCurrentStates(found, fresh.jobs), frozen: slow, outdated };
   }
   async function load() {
     const before = state;
@@ -185,7 +198,7 @@ export function jobsView(query) {
     if (!shown) return;
     const { found, frozen, outdated } = shown;
     const jobs = found.jobs.filter(({ id }) => selected.has(id));
-    const note = (outdated && 'Other jobs match by now.') || (frozen && 'This result does not refresh itself.');
+    const note = (outdated && 'Other jobs match by now.') || (frozen && 'This search does not repeat itself.');
     patch(actions,
       found.jobs.length > 0 && [selected.pageButton(), jobs.length > 0 ? selectionButtons(jobs) : filterButtons(found)],
       edited && jobs.length === 0 && h('span', { class: 'muted' }, 'Apply the filter first.'),

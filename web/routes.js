@@ -106,7 +106,7 @@ function summary(overview, name, route) {
   const reasons = route?.reasons.filter(({ code }) => !HEALTH_REASONS.includes(code)) ?? [];
   return [
     heading(name, stateBadge(overview, name),
-      sends && operatorButton('Test connection', `of route ${name}`, () => testRoute(name)),
+      sends && overview.configured_routes.includes(name) && operatorButton('Test connection', `of route ${name}`, () => testRoute(name)),
       (sends || route?.kind === 'job') && replayButton(name),
       routePauseButton(overview, name)),
     h('p', { class: 'muted' }, route ? `Destination: ${route.to}` : 'This route is not in the configuration.'),

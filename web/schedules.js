@@ -8,8 +8,13 @@ import {
 import { jobColumns, statusBadge } from './jobs.js';
 import { pagedView } from './paging.js';
 
+function runInWords({ inserted, job_id: job, event_id: event }) {
+  if (inserted === false) return `Nothing was enqueued, because job ${job} has the schedule's unique key.`;
+  return job ? `Enqueued job ${job}.` : `Wrote event ${event}.`;
+}
+
 const scheduleButtons = ({ schedule, paused_at: paused }) => [
-  changeButton('Run', 'schedule', schedule, 'It runs once now. The regular runs are not affected.'),
+  changeButton('Run', 'schedule', schedule, 'It runs once now. The regular runs are not affected.', { describe: runInWords }),
   pauseButton('schedule', schedule, paused, 'It does not run until you resume it.'),
 ];
 

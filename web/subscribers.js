@@ -1,12 +1,12 @@
 // Subscribers, and the failed jobs that hold up the other jobs of their keys.
 
-import { post, session } from './api.js';
+import { get, post, session } from './api.js';
 import { deadButtons } from './deliveries.js';
 import { changeButton } from './dialogs.js';
 import {
   ago, badge, card, countColumn, counted, duration, facts, h, jobLink, jobsLink, number, queueLink, routeLink, table, tile,
 } from './dom.js';
-import { errorLine, errorsButton } from './errors.js';
+import { errorLine, errorOf, errorsButton } from './errors.js';
 import { jobButtons, retryNowButton } from './job_actions.js';
 
 const QUOTED_ERRORS = 3;
@@ -30,10 +30,11 @@ export function subscriberBadge(status, { route, state, unattended }) {
   return state === 'behind' ? badge(state, 'bad') : badge(state);
 }
 
-export const subscriberPauseButton = ({ name, route, state }) => (state === 'paused'
-  ? changeButton('Resume', 'subscriber', name, 'It continues within seconds.', `routes/${encodeURIComponent(route)}`)
-  : changeButton('Pause', 'subscriber', name, 'Within seconds, no more of its jobs start. Other subscribers continue.',
-    `routes/${encodeURIComponent(route)}`));
+export function subscriberPauseButton({ name, route, state }) {
+  const [verb, text] = state === 'paused' ? ['Resume', 'It continues within seconds.']
+    : ['Pause', 'Within seconds, no more of its jobs start. Other subscribers continue.'];
+  return changeButton(verb, 'subscriber', name, text, { resource: `routes/${encodeURIComponent(route)}` });
+}
 
 export const subscribersCard = (status) => subscribersOf(status).length > 0 && card('Subscribers', table('Subscribers', [
   ['Subscriber', (row) => routeLink(row.route)],
@@ -69,15 +70,18 @@ export const keyInWords = ({ route }, { serial_key: key }) => (key.startsWith(`$
 export const failureInWords = ({ failure_code: code, failure_detail: detail }) => [code, detail].filter(Boolean).join(': ');
 export const jobErrorButton = ({ id }) => errorsButton('View error', `of job ${id}`, `jobs/${id}`);
 
-/** Each reading of an error is audited, so a page reads that of a job once. */
+/** Each reading of an error is audited, so a page reads that of a job once for each failure. */
 export function errorQuotes(onLoad) {
-  const errors = new Map();
-  return ({ id }) => {
-    if (!errors.has(id) && session.mayOperate) {
-      errors.set(id, null);
-      post(`jobs/${id}/errors`).then((answer) => errors.set(id, answer.errors.at(-1))).then(onLoad, onLoad);
+  const quotes = new Map();
+  return ({ id, delivery_id: row, attempts, failure_code: code }) => {
+    const failure = [row, attempts, code].join();
+    if (quotes.get(id)?.failure !== failure && session.mayOperate) {
+      const quote = { failure };
+      quotes.set(id, quote);
+      Promise.all([get(`jobs/${id}`), post(`jobs/${id}/errors`)])
+        .then(([{ failures }, { errors }]) => { quote.error = errorOf(failures.at(-1), errors); }).then(onLoad, onLoad);
     }
-    const error = errors.get(id);
+    const error = quotes.get(id)?.error;
     return error?.message && errorLine({ ...error, message: error.message.slice(0, MAX_MESSAGE_LENGTH) });
   };
 }

@@ -33,10 +33,17 @@ struct SubscriberState {
   [[nodiscard]] bool is_absent() const { return workers && workers->empty(); }
 };
 
+/// A route that the database knows and the configuration lacks. It is no subscriber.
+struct UnconfiguredRoute {
+  std::string name;
+  bool makes_jobs = false;
+};
+
 struct JobFlow {
   BlockedWork blocked;
   std::vector<SubscriberState> subscribers;  ///< by name
   bool has_only_subscribers = false;         ///< Workers read the events, and a relay would not.
+  std::vector<UnconfiguredRoute> unconfigured_routes;
 };
 
 }  // namespace postrider::observe

@@ -99,13 +99,14 @@ void add_job_list(Command job) {
                           "  postrider job list --name invoice --payload-contains c-1042\n"
                           "  postrider job list --job ship_order --limit 1000 --format json\n");
   list.runs(run_job_list)
-      .get("/api/v1/jobs", Role::view, search_parameters(Role::view, {"by_cause"}))
+      .get("/api/v1/jobs", Role::view, search_parameters(Role::view, {"by_cause", "ids"}))
       .post("/api/v1/jobs/search", Role::operate,
             search_parameters(Role::operate, {"by_cause", "cause"}), run_job_search_for_api,
             "Search jobs by their payloads and errors, with previews; each call is audited");
   auto& chosen = job.flags<JobSearchOptions>();
   add_job_search_options(list, chosen);
   add_cause_filter(list, chosen);
+  list.option("--ids", "ID,ID", chosen.id_list, "Filter by job ids, separated by commas");
   list.flag("--by-cause", chosen.by_cause,
             "Group the newest 10000 failed jobs by their errors, which may be confidential");
   list.number("--limit", chosen.limit, {1, static_cast<std::int64_t>(most_listed)},

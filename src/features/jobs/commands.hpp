@@ -11,6 +11,7 @@
 
 #include <postrider/job_operations.hpp>
 
+#include "base/text.hpp"
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
@@ -56,6 +57,7 @@ struct JobSearchOptions {
 
   std::string id;                ///< the first id on the command line
   std::vector<std::string> ids;  ///< the others
+  std::string id_list;           ///< those of `job list --ids`, separated by commas
   Filter queue;
   Filter job;
   Filter name;
@@ -82,7 +84,7 @@ struct JobSearchOptions {
   std::string operator_name;
 
   [[nodiscard]] std::vector<std::string> all_ids() const {
-    auto found = ids;
+    auto found = id_list.empty() ? ids : split(id_list, ',');
     if (!id.empty()) found.insert(found.begin(), id);
     return found;
   }

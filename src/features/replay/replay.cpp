@@ -15,13 +15,21 @@
 #include "runtime/replay/replay_service.hpp"
 #include "runtime/replay/replay_table.hpp"
 #include "runtime/routes/destinations.hpp"
+#include "runtime/routes/route_history.hpp"
 
 namespace postrider::cli {
 namespace {
 
 Result<replay::ReplayedRoute> find_replay_route(const Session& session, Tables& tables,
                                                 const ReplayOptions& options) {
-  const auto route = POSTRIDER_TRY(find_route(session, options.route)).route;
+  auto [route, configured] = POSTRIDER_TRY(find_route(session, options.route));
+  if (configured == nullptr && !route.job) {  // Only the history has a stored route's destination.
+    const auto now = POSTRIDER_TRY(tables.now());
+    const auto recorded = POSTRIDER_TRY(inspect::routes_at(tables, now));
+    for (const auto& each : recorded.value_or(inspect::RecordedRoutes())) {
+      if (each.route.name == route.name) route.destination = each.address;
+    }
+  }
   if (const auto obstacle = runtime::replay_obstacle(route); !obstacle.empty())
     return bad_input(fmt::format("the route {} {}.", route.name, obstacle));
   if (route.job && options.archive) {

@@ -150,7 +150,8 @@ nlohmann::ordered_json blockage_json(const Blockage& blockage, bool is_partial) 
   auto json = fields.add("oldest_age_ms", blockage.oldest_age).json();
   for (const auto& job : blockage.first) {
     Fields each;
-    each.add("id", job.id).add("serial_key", job.serial_key).add("waiting", job.waiting);
+    each.add("id", job.id).add("delivery_id", job.delivery_id);
+    each.add("serial_key", job.serial_key).add("waiting", job.waiting);
     each.add("oldest_age_ms", job.oldest_age).add("attempts", job.attempts);
     each.add("failure_code", job.failure_code).add("failure_detail", job.failure_detail);
     each.add("next_attempt_at", job.next_attempt_at).add("commands", repairs_of(blockage, job));

@@ -13,6 +13,7 @@
 #include "core/routes/places.hpp"
 #include "features/common/fields.hpp"
 #include "features/common/readers.hpp"
+#include "features/common/route_lookup.hpp"
 #include "features/routes/blocked_keys.hpp"
 #include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/stored_routes.hpp"
@@ -119,6 +120,10 @@ Result<JobFlow> read_job_flow(Tables& tables, const config::Settings& settings,
       read_blocked_work(tables, std::ranges::any_of(status.paused_routes, is_of_subscribers));
   auto stored = POSTRIDER_TRY(runtime::read_stored_routes(tables));
   JobFlow flow;
+  for (const auto& [route, configured] : known_routes(settings, stored)) {
+    if (configured == nullptr && !is_subscriber(route))
+      flow.unconfigured_routes.push_back({route.name, route.job.has_value()});
+  }
   for (const auto& route : stored[subscribers_owner].routes) {
     if (!route.job || !is_subscriber(route)) continue;
     flow.subscribers.push_back({route.job->job, route.name, route.job->queue, route.events});

@@ -16,7 +16,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Json sampled_status(const observe::Sample& sample, const config::Settings& settings) {
-  auto json = Json::parse(status_json(sample.status, sample.jobs, route_names(settings), {}));
+  auto json =
+      Json::parse(status_json(sample.status, sample.jobs, route_names(settings, sample.flow), {}));
   json.erase("schedules");  // not sampled
   json["sampled_at"] = json_if(sample.at);
   json["lag_ms"] = observe::lag_of(sample.status).value_or(milliseconds(0)).count();
@@ -70,6 +71,11 @@ std::string overview_json(const Monitor& monitor, StoreMonitor* store,
   json["job_routes"] = Json::array();
   for (const auto& each : settings.routes) {
     json[each.route.job ? "job_routes" : "publish_routes"].push_back(each.route.name);
+  }
+  json["configured_routes"] = route_names(settings);
+  if (snapshot.sample) {
+    for (const auto& [name, makes_jobs] : snapshot.sample->flow.unconfigured_routes)
+      json[makes_jobs ? "job_routes" : "publish_routes"].push_back(name);
   }
   json["history"] = Json::array();
   for (const auto& trend : snapshot.history) {

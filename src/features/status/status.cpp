@@ -47,7 +47,6 @@ CommandResult show_store_status(const Call<StatusOptions>& options, const Sessio
   const auto states =
       POSTRIDER_TRY(session.backend().schedule_store()->states(std::nullopt, session.deadline()));
   const auto schedules = shown_schedules(session.settings().schedules, states);
-  const auto routes = route_names(session.settings());
   Result<inspect::HealthReport> health = inspect::HealthReport();
   Backlogs backlogs;
   Result<void> usable;
@@ -62,6 +61,7 @@ CommandResult show_store_status(const Call<StatusOptions>& options, const Sessio
   if (!health) return health.error();
   if (!flow) return flow.error();
   note_waiting_jobs(*flow, backlogs);
+  const auto routes = route_names(session.settings(), *flow);
   if (!options.flags.json) {
     const auto screen = console.fitting_tables();
     console.print(wrapped(status_text(*status, jobs, routes, schedules, screen,
@@ -82,7 +82,7 @@ CommandResult show_store_status(const Call<StatusOptions>& options, const Sessio
   json["stuck_sagas"] = nullptr;
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
   json["backlogs"] = backlogs_json(backlogs, health->routes);
-  json["needs_relay"] = needs_relay(*status, routes);
+  json["needs_relay"] = needs_relay(*status, route_names(session.settings()));
   // Scripts wait for this state. A store that has our schema has shut out the older daemons.
   json["upgrade"] = {{"version", "0.8.0"},
                      {"state", "complete"},

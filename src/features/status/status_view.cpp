@@ -156,10 +156,13 @@ Json age_json(std::optional<milliseconds> age) {
 
 }  // namespace
 
-std::vector<std::string> route_names(const config::Settings& settings) {
+std::vector<std::string> route_names(const config::Settings& settings,
+                                     const observe::JobFlow& flow) {
   std::vector<std::string> names;
   for (const auto& each : settings.routes)
     names.push_back(each.route.name);
+  for (const auto& each : flow.unconfigured_routes)
+    names.push_back(each.name);
   return names;
 }
 

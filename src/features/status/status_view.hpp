@@ -30,7 +30,9 @@ namespace postrider::cli {
 void add_flow_json(const observe::JobFlow& flow, const Status& status,
                    nlohmann::ordered_json& json);
 
-[[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings);
+/// Returns the configured routes, and those that `flow` has found in the database.
+[[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings,
+                                                   const observe::JobFlow& flow = {});
 /// Returns the routes that store a row for every delivery.
 [[nodiscard]] std::vector<std::string> recording_routes(const config::Settings& settings);
 

@@ -38,7 +38,7 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
                             trend.routed_per_second);
   }
   return console.styled(Style::bold, headline) + "\n\n" +
-         status_text(sample.status, sample.jobs, route_names(settings), {}, console,
+         status_text(sample.status, sample.jobs, route_names(settings, sample.flow), {}, console,
                      recording_routes(settings)) +
          subscribers_text(sample.flow.subscribers, console) +
          health_report_text(sampled_health(sample), console) +
