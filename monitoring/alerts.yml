@@ -1,91 +1,152 @@
-# Prometheus alert rules. Use one scrape job per configuration: its relays report the same backlogs,
+# Prometheus alert rules. Use one scrape job per configuration: its relays report the same problems,
 # so the rules aggregate by `job`, and by `store` if it has many stores.
 # The tests in tests/features/monitoring make the rules fire.
 groups:
-  - name: postrider
+  # These alerts fire for the problems that fail `postrider check`, and have their severity. To change
+  # a limit, set it under [alerts] in postrider.toml.
+  - name: postrider-problems
     rules:
+      - record: job:postrider_problem:exceeded
+        expr: max by (job, store, code, severity, check, subject, route, queue, job_name) (postrider_problem) == 1
+
       - alert: PostriderLag
-        expr: max by (job, store) (postrider_oldest_unrouted_age_seconds) > 300
+        expr: job:postrider_problem:exceeded{code="events_old"}
         for: 2m
-        labels:
-          severity: critical
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            The oldest unrouted event has waited {{ $value | humanizeDuration }}.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Events stay unrouted for too long."
           runbook: docs/operate/runbooks.md#a-large-backlog
 
       - alert: PostriderDeliveryLag
-        # Daemons before 0.7.0 have only the second metric, which includes blocked jobs.
-        expr: >-
-          (max by (job, store, route) (postrider_oldest_ready_age_seconds)
-            or max by (job, store, route) (postrider_oldest_due_age_seconds)) > 900
+        expr: job:postrider_problem:exceeded{code=~"delivery_late|queue_paused"}
         for: 2m
         labels:
-          severity: warning
+          severity: '{{ if eq $labels.severity "paused" }}warning{{ else }}{{ $labels.severity }}{{ end }}'
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ if eq $labels.route "@enqueue" }}A job{{ else }}A delivery or job of {{ $labels.route }}{{ end }}
-            has been due for {{ $value | humanizeDuration }}.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Work of the {{ $labels.subject }} has been due for too long."
+          runbook: docs/operate/runbooks.md#a-large-backlog
+
+      - alert: PostriderBacklog
+        expr: job:postrider_problem:exceeded{code="backlog_large"}
+        for: 2m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The backlog exceeds {{ $labels.check }}."
           runbook: docs/operate/runbooks.md#a-large-backlog
 
       - alert: PostriderBlockedKeys
-        # A retry may still succeed, so it gets as much time as a due job. A dead letter gets none.
-        expr: >-
-          max by (job, store, route, queue, job_name, cause) (postrider_blocked_keys{cause="dead_letter"})
-          or (max by (job, store, route, queue, job_name, cause) (postrider_blocked_keys)
-            and max by (job, store, route, queue, job_name, cause) (postrider_oldest_blocked_age_seconds) > 900)
+        expr: job:postrider_problem:exceeded{code="keys_blocked"}
         for: 1m
-        labels:
-          severity: warning
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $value }} keys of {{ $labels.job_name }} wait for a
-            {{ if eq $labels.cause "retry" }}retry{{ else }}dead letter{{ end }}.
-            `postrider status` names the jobs.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Jobs wait behind a failed job of the {{ $labels.subject }}."
           runbook: docs/operate/runbooks.md#keys-are-blocked
 
       - alert: PostriderNoRelay
-        expr: >-
-          min by (job, store) (postrider_unowned_partitions) > 0
-          unless max by (job, store) (postrider_relay_needed) == 0
-          unless max by (job, store) (postrider_only_subscribers) == 1
-        for: 2m
-        labels:
-          severity: critical
+        expr: job:postrider_problem:exceeded{code="no_relay"}
+        for: 1m
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            No relay owns {{ $value }} of the partitions.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Events wait, and no relay is running."
           runbook: docs/operate/runbooks.md#no-relay-is-working
 
       - alert: PostriderNoWorker
-        expr: max by (job, store, queue) (postrider_queue_unattended) == 1
-        for: 2m
-        labels:
-          severity: critical
+        expr: job:postrider_problem:exceeded{code="queue_without_worker"}
+        for: 1m
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            Jobs are due in the queue {{ $labels.queue }}, and no worker serves it.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Jobs are due in the {{ $labels.subject }}, and no worker serves it."
           description: >-
             `postrider check` names the queue and the remedy. To stop a queue on purpose, pause it.
 
       - alert: PostriderNoSubscriberWorker
-        expr: max by (job, store, subscriber) (postrider_subscriber_unattended) == 1
-        for: 2m
-        labels:
-          severity: critical
+        expr: job:postrider_problem:exceeded{code="subscriber_without_worker"}
+        for: 1m
         annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            Events wait for the subscriber {{ $labels.subscriber }}, and no running worker has it.
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Events wait for the {{ $labels.subject }}, without a worker."
           description: >-
             Start a worker with the code of this subscriber, because a relay does not run it. Nothing is lost
             meanwhile. If you no longer need the subscriber, retire it.
 
+      - alert: PostriderRouteAbsent
+        expr: job:postrider_problem:exceeded{code="route_unserved"}
+        for: 1m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Events wait for the {{ $labels.subject }}, which no process has."
+          runbook: docs/operate/runbooks.md#a-route-is-absent
+
+      - alert: PostriderDestinationDown
+        expr: job:postrider_problem:exceeded{code=~"route_down|route_failing"}
+        for: 5m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The destination of the {{ $labels.subject }} is not taking events."
+          runbook: docs/operate/runbooks.md#a-destination-is-down
+
+      - alert: PostriderDeadLetters
+        expr: job:postrider_problem:exceeded{code=~"dead_letters|aggregates_halted"}
+        for: 1m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The {{ $labels.subject }} has dead letters."
+          runbook: docs/operate/runbooks.md#dead-letters-and-poison-events
+
+      - alert: PostriderOverdueJobs
+        expr: job:postrider_problem:exceeded{code="jobs_overdue"}
+        for: 5m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Attempts of the {{ $labels.subject }} have passed their deadline."
+          description: >-
+            No process has recorded their timeout. Start a worker or a relay, and see `postrider worker list`.
+
+      - alert: PostriderInboxDeadLetters
+        expr: job:postrider_problem:exceeded{code="work_failing", check="inbox_failed"}
+        for: 1m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The {{ $labels.subject }} has given up received messages."
+          description: >-
+            Deploy a fixed handler, and then run `postrider inbox retry`, or `postrider inbox discard`.
+
+      - alert: PostriderStuckSagas
+        expr: job:postrider_problem:exceeded{code="saga_stuck"}
+        for: 5m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Instances of the {{ $labels.subject }} are stuck."
+          description: >-
+            Run `postrider saga list --stuck`. `postrider saga show` ends with the remedy. If many sagas have
+            timer_overdue, repair their worker or route instead.
+
+      - alert: PostriderHeldEvents
+        expr: job:postrider_problem:exceeded{code="events_held"}
+        for: 1m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}Events match no subscriber and no route."
+          description: >-
+            `postrider check` names the types of the held events, and says how to deliver or drop them.
+
+      - alert: PostriderRoutePaused
+        expr: job:postrider_problem:exceeded{code=~"route_paused|schedule_paused"}
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The {{ $labels.subject }} waits for somebody to resume it."
+          runbook: docs/operate/runbooks.md#a-route-is-paused
+
+      - alert: PostriderStuckWork
+        expr: job:postrider_problem:exceeded{code=~"work_stuck|work_failing", check!="inbox_failed"}
+        for: 1m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}{{ $labels.subject }} is stuck or has set items aside."
+          description: >-
+            `postrider status` names the work, its failure and the next command. The work continues when the cause is
+            gone, but you must resume a failed replay.
+
+      - alert: PostriderDatabaseBlocked
+        expr: job:postrider_problem:exceeded{code=~"lock_wait|read_only|lease_far_ahead"}
+        for: 2m
+        annotations:
+          summary: "{{ with $labels.store }}{{ . }}: {{ end }}The database holds work back ({{ $labels.code }})."
+          description: >-
+            A writer waits for a lock, the database is read-only, or its clock has gone back. `postrider check` says
+            which, and what to do.
+
+  # These are about the processes themselves, which the database cannot show.
+  - name: postrider
+    rules:
       - alert: PostriderAbsent
         expr: absent(postrider_sample_success) and absent(postrider_store_discovery_success)
         for: 5m
@@ -116,41 +177,6 @@ groups:
             {{ with $labels.store }}{{ . }}: {{ end -}}
             The backlog cannot be counted, so the alerts about it cannot fire.
           runbook: docs/operate/runbooks.md#the-database-fails
-
-      - alert: PostriderDestinationDown
-        expr: max by (job, store, route) (postrider_circuit_open) == 1
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            The destination of {{ $labels.route }} is not taking events.
-          runbook: docs/operate/runbooks.md#a-destination-is-down
-
-      - alert: PostriderDeadLetters
-        expr: max by (job, store, route) (postrider_deliveries{state="failed"}) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ if eq $labels.route "@enqueue" }}{{ $value }} jobs have failed.{{ else }}{{ $labels.route }}
-            has {{ $value }} dead letters, which may hold up their aggregates.{{ end }}
-          runbook: docs/operate/runbooks.md#dead-letters-and-poison-events
-
-      - alert: PostriderInboxDeadLetters
-        expr: max by (job, store, consumer, source) (postrider_inbox_messages{state="failed"}) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $labels.consumer }} has given up {{ $value }} received messages.
-          description: >-
-            Deploy a fixed handler, and then run `postrider inbox retry`, or `postrider inbox discard`.
 
       - alert: PostriderReceiverDown
         expr: >-
@@ -193,55 +219,6 @@ groups:
           description: >-
             Raise the broker's retention, and have the sender run `postrider replay` for that period. Only Kafka, Redis
             and unfiltered NATS consumers reveal such a loss.
-
-      - alert: PostriderStuckSagas
-        expr: max by (job, store, saga, reason) (postrider_stuck_sagas) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $value }} instances of {{ $labels.saga }} are stuck: {{ $labels.reason }}.
-          description: >-
-            Run `postrider saga list --stuck`. `postrider saga show` ends with the remedy. If many sagas have
-            timer_overdue, repair their worker or route instead.
-
-      - alert: PostriderHeldEvents
-        expr: max by (job, store) (postrider_held_events) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $value }} events match no subscriber and no route.
-          description: >-
-            `postrider check` names the types of the held events, and says how to deliver or drop them.
-
-      - alert: PostriderRoutePaused
-        expr: max by (job, store, route) (postrider_route_paused) == 1
-        for: 20m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $labels.route }} waits for somebody to resume it.
-          runbook: docs/operate/runbooks.md#a-route-is-paused
-
-      - alert: PostriderStuckWork
-        expr: max by (job, store, feature, name) (postrider_work_needs_attention) == 1
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            {{ with $labels.store }}{{ . }}: {{ end -}}
-            {{ $labels.feature }} {{ $labels.name }} is stuck or has set items aside.
-          description: >-
-            `postrider status` names the work, its failure and the next command. The work continues when the cause is
-            gone, but you must resume a failed replay.
 
       - alert: PostriderStoreDown
         expr: min by (job, store, instance) (postrider_store_ready) == 0

@@ -3,7 +3,7 @@
 import { timeChart } from './charts.js';
 import { badge, card, countColumn, counted, duration, h, isRoute, link, number, patch, table, tile } from './dom.js';
 import { localPage } from './paging.js';
-import { LAG_LIMIT_MS, problemsCard } from './problems.js';
+import { exceeds, problemsCard } from './problems.js';
 import { isBehind, jobsChart, queueTiles, queuesCard, queuesOf } from './queues.js';
 import { healthOf, isLeased, routesCard } from './routes.js';
 import { readyAge, subscribersCard } from './subscribers.js';
@@ -25,7 +25,7 @@ function tiles({ status, history }) {
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
   const stored = `of ${status.estimated ? 'about ' : ''}${counted(events.total, 'event')}`;
   return h('div', { class: 'tiles' },
-    tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
+    tile('Lag', duration(lag), 'longest current wait', exceeds(status, 'unrouted_age', 'due_age')),
     tile('Throughput', rate, 'events per second'),
     tile('Backlog', number(events.unrouted + total.due),
       `${number(events.unrouted)} unrouted, ${number(total.due - blocked)} due${blocked ? `, ${number(blocked)} blocked` : ''}`),
@@ -107,7 +107,7 @@ export function overviewView(query) {
       const queues = queuesOf(status);
       eventPart.hidden = !usesEvents(status);
       jobPart.hidden = queues.length === 0 && !eventPart.hidden;
-      patch(summary, problemsCard(overview, queues));
+      patch(summary, problemsCard(overview));
       if (!eventPart.hidden) {
         charts.forEach((chart) => chart.update(overview.history));
         patch(eventTiles, tiles(overview));

@@ -12,7 +12,6 @@ import { blockagesOf, blockedCard, errorQuotes, readyAge } from './subscribers.j
 const COUNTS = ['due', 'delayed', 'dispatched', 'overdue', 'completed', 'failed'];
 const WINDOWS = [['5m', '5 minutes'], ['1h', '1 hour'], ['24h', '24 hours'], ['7d', '7 days']];
 const INTERVALS = 60;
-const WAIT_LIMIT_MS = 15 * 60e3; // as the alert rule and `postrider check`
 
 const sumsOf = (rows) =>
   Object.fromEntries(COUNTS.map((key) => [key, rows.reduce((sum, row) => sum + row[key], 0)]));
@@ -24,14 +23,14 @@ export function queuesOf(status) {
   for (const counts of status?.jobs ?? []) entry(counts.queue).names.push(counts);
   for (const state of status?.queues ?? []) Object.assign(entry(state.queue), state);
   for (const work of status?.backlogs.filter(({ feature }) => feature === 'jobs') ?? []) {
-    const { workers, unattended, blocked } = work;
-    Object.assign(entry(work.name), { workers, unattended, blocked, wait_ms: readyAge(work, 'oldest_age_ms') });
+    const { state, workers, unattended, blocked } = work;
+    Object.assign(entry(work.name), { state, workers, unattended, blocked, wait_ms: readyAge(work, 'oldest_age_ms') });
   }
   return [...queues.values()].map((queue) => ({ ...queue, ...sumsOf(queue.names), estimated: status.estimated }))
     .sort((a, b) => a.queue.localeCompare(b.queue));
 }
 
-export const isBehind = (queue) => !queue.paused && queue.wait_ms > WAIT_LIMIT_MS;
+export const isBehind = (queue) => queue.state === 'stuck';
 
 function stateBadge(queue) {
   if (queue.paused) return badge('paused');

@@ -27,14 +27,14 @@ export function healthOf({ status, open_circuits: circuits }, route) {
   return stored ?? (Object.hasOwn(circuits, route) ? { route, state: 'down', code: circuits[route] } : null);
 }
 
-export const healthInWords = ({ route, state, code, detail, since }) => [
+const healthInWords = ({ route, state, code, detail, since }) => [
   'The destination of ', h('strong', {}, routeLink(route)), ` ${HEALTH_WORDS[state]}`,
   since && ` (since ${utc(since)})`, `: ${(detail || code).replace(/\.$/, '')}. Its events wait in the database.`,
 ];
 
 export const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 const isPaused = ({ status }, route) => Boolean(status?.paused_routes.includes(route));
-export const owedBacklog = ({ status }, route) =>
+const owedBacklog = ({ status }, route) =>
   status?.backlogs.find(({ feature, name }) => feature === 'route' && name === route);
 
 function stateBadge(overview, route) {

@@ -66,8 +66,8 @@ export const subscriberFacts = ({ name, route, types, queue, workers }) => card(
 ]));
 
 /** A subscriber's own keys begin with its route. */
-export const keyInWords = ({ route }, { serial_key: key }) => (key.startsWith(`${route}/`) ? key.slice(route.length + 1) : key);
-export const failureInWords = ({ failure_code: code, failure_detail: detail }) => [code, detail].filter(Boolean).join(': ');
+const keyInWords = ({ route }, { serial_key: key }) => (key.startsWith(`${route}/`) ? key.slice(route.length + 1) : key);
+const failureInWords = ({ failure_code: code, failure_detail: detail }) => [code, detail].filter(Boolean).join(': ');
 export const jobErrorButton = ({ id }) => errorsButton('View error', `of job ${id}`, `jobs/${id}`);
 
 /** Each reading of an error is audited, so a page reads that of a job once for each failure. */

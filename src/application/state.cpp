@@ -10,6 +10,8 @@
 #include "config/stores.hpp"
 #include "config/suggestion.hpp"
 #include "runtime/monitoring/telemetry.hpp"
+#include "runtime/problems/assessment.hpp"
+#include "runtime/routes/health_report.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider::app_parts {
@@ -173,9 +175,19 @@ std::shared_ptr<observe::Sampler> State::make_sampler(observe::SampledStores* ot
   if (session.has_many_stores()) return nullptr;
   const auto& settings = session.settings();
   const auto& backend = session.backend();
-  const auto add_figures = [this](const std::shared_ptr<Database>&, Deadline,
-                                  observe::Sample& sample) {
+  const auto add_figures = [this, limits = runtime::Limits{settings.alerts}](
+                               const std::shared_ptr<Database>& database, Deadline deadline,
+                               observe::Sample& sample) {
     sample.needs_relay = has_routes || observe::has_relay_work(sample.status);
+    Tables tables(*database, deadline);
+    if (auto routes = inspect::read_route_health(tables)) sample.route_health = *std::move(routes);
+    // An App lacks the program's readers of backlogs, so it judges the inbox by its census.
+    auto with_inbox = sample;
+    for (const auto& stored : sample.inbox) {
+      with_inbox.backlogs.push_back(
+          {.feature = "inbox", .name = stored.consumer, .failed = stored.failed});
+    }
+    sample.problems = runtime::assess(with_inbox, limits).problems;
   };
   const observe::SamplerOptions sampling{settings.metrics.sample_interval,
                                          settings.relay.store_timeout,

@@ -37,6 +37,7 @@ postrider_library(base
     url.hpp url.cpp
     utf8.hpp utf8.cpp
     uuid_text.hpp
+    words.hpp words.cpp
     worker_version.hpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl postrider_dep_utfcpp)
 

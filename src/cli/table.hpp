@@ -8,6 +8,7 @@
 
 #include <postrider/clock.hpp>
 
+#include "base/words.hpp"
 #include "cli/console.hpp"
 
 namespace postrider::cli {
@@ -54,17 +55,5 @@ class Table {
 
 /// Returns equal JSON in which DEL, C1 controls and bidirectional marks are escaped too.
 [[nodiscard]] std::string harmless_json(std::string_view json);
-
-/// `text` without what could steer a terminal.
-[[nodiscard]] std::string harmless(std::string_view text);
-
-/// Returns `text` as one harmless word of a shell's command line.
-[[nodiscard]] std::string shell_word(std::string_view text);
-
-/// "-", "850ms", "12s", "3m 20s", "5h 2m", "3d 4h".
-[[nodiscard]] std::string age_text(std::optional<milliseconds> age);
-
-/// "1 event", "2 events".
-[[nodiscard]] std::string counted(std::int64_t count, std::string_view noun);
 
 }  // namespace postrider::cli

@@ -98,6 +98,15 @@ struct AlertSettings {
   CollectorSettings hook;
   std::optional<std::size_t> backlog_warning;
   std::optional<std::size_t> backlog_critical;
+  milliseconds max_unrouted_age = std::chrono::minutes(5);
+  milliseconds max_due_age = std::chrono::minutes(15);
+  milliseconds max_blocked_age = std::chrono::minutes(15);
+  milliseconds max_unattended_age = std::chrono::minutes(1);  ///< A minute covers a restart.
+  milliseconds max_down_age{0};
+  milliseconds max_lock_wait = std::chrono::seconds(30);
+  std::size_t max_failed = 0;
+  std::size_t max_overdue = 0;
+  std::size_t max_stuck_sagas = 0;
 };
 
 struct TracingSettings {

@@ -14,6 +14,7 @@ postrider_library(observe
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp
     metrics.hpp metrics.cpp
+    problem.hpp
     receiver_metrics.hpp receiver_metrics.cpp
     route_health.hpp
     sample_metrics.cpp

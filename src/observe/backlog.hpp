@@ -3,7 +3,6 @@
 /// What a feature reports about its waiting work. `status`, `check`, `doctor`, the metrics and the
 /// dashboard all read these reports, so a feature cannot be stuck while they are green.
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,9 +10,6 @@
 #include <postrider/clock.hpp>
 
 namespace postrider::observe {
-
-/// The default of `check --max-due-age`, which everything else uses too.
-inline constexpr milliseconds max_backlog_age = std::chrono::minutes(15);
 
 /// No field may hold a payload or a secret.
 struct Backlog {
@@ -27,22 +23,17 @@ struct Backlog {
   bool paused = false;            ///< An operator has paused it, so its age does not count.
   std::string last_failure = {};  ///< A sentence about what still holds it up or has failed.
   std::string advice = {};        ///< A sentence that says what to run.
-  /// `check`, `doctor` and the alert rules judge this work under other names, by limits of its own.
-  bool has_own_checks = false;
-  bool has_own_findings = false;             ///< The same, for `doctor` alone.
   std::optional<std::int64_t> workers = {};  ///< The live workers of a queue.
   bool unattended = false;                   ///< Items are due, and no process serves them.
   std::int64_t blocked_jobs = 0;             ///< These of a queue's due jobs wait for a failed job.
   /// If it is set, it counts in place of `oldest_age`, which includes blocked and paused jobs.
   std::optional<milliseconds> ready_age = {};
 
-  [[nodiscard]] bool is_stuck(milliseconds max_age = max_backlog_age) const {
+  [[nodiscard]] bool is_stuck(milliseconds max_age) const {
     return blocked || (!paused && (ready_age ? ready_age : oldest_age) > max_age);
   }
-  /// Tells whether the checks and the alert that all features share should report it.
-  [[nodiscard]] bool needs_attention(milliseconds max_age = max_backlog_age) const {
-    return !has_own_checks && (is_stuck(max_age) || failed > 0);
-  }
+  /// The problems of queues and of stuck sagas follow from their own counts, and not from this.
+  [[nodiscard]] bool is_background_work() const { return !workers && feature != "sagas"; }
 };
 
 }  // namespace postrider::observe

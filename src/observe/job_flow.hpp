@@ -21,6 +21,7 @@ struct SubscriberState {
   std::optional<std::vector<std::string>> workers = {};
   bool is_paused = false;
   bool is_unattended = false;  ///< Work may wait for it, and it is absent and not paused.
+  bool is_behind = false;      ///< Its lag exceeds `alerts.max_due_age`.
   std::int64_t ready = 0;      ///< It includes the events that it is owed.
   std::int64_t blocked = 0;
   std::int64_t blocked_keys = 0;

@@ -76,6 +76,8 @@ constexpr Metric work_age{"postrider_oldest_work_age_seconds",
 constexpr Metric work_attention{
     "postrider_work_needs_attention",
     "1 if background work is stuck or has set items aside. Jobs and sagas have their own metrics."};
+constexpr Metric problem_gauge{
+    "postrider_problem", "1 for each problem that fails `postrider check`, and 0 for each notice."};
 
 class Gauges {
  public:
@@ -191,8 +193,29 @@ void add_sagas(Gauges& gauges, const std::vector<SagaCount>& counts) {
   }
 }
 
-void add_work(Gauges& gauges, const std::vector<Backlog>& backlogs) {
-  for (const auto& backlog : backlogs) {
+bool has_problem(const Backlog& backlog, const std::vector<Problem>& problems) {
+  return std::ranges::any_of(problems, [&](const Problem& problem) {
+    const bool is_its_route = backlog.feature == "route" && problem.route == backlog.name;
+    return problem.exceeds_limit() && problem.severity != ProblemSeverity::paused &&
+           (is_its_route || problem.subject == backlog.feature + " " + backlog.name);
+  });
+}
+
+void add_problems(Gauges& gauges, const std::vector<Problem>& problems) {
+  for (const auto& problem : problems) {
+    gauges.set(problem_gauge, problem.exceeds_limit() ? 1 : 0,
+               {{"code", problem.code},
+                {"severity", std::string(to_string(problem.severity))},
+                {"check", problem.check},
+                {"subject", problem.subject},
+                {"route", problem.route},
+                {"queue", problem.queue},
+                {"job_name", problem.job}});
+  }
+}
+
+void add_work(Gauges& gauges, const Sample& sample) {
+  for (const auto& backlog : sample.backlogs) {
     if (backlog.workers) {
       const Labels queue{{"queue", backlog.name}};
       gauges.set(queue_workers, *backlog.workers, queue);
@@ -200,8 +223,8 @@ void add_work(Gauges& gauges, const std::vector<Backlog>& backlogs) {
     }
     Labels labels{{"feature", backlog.feature}, {"name", backlog.name}};
     gauges.set(work_age, backlog.oldest_age, labels);
-    if (!backlog.has_own_checks)
-      gauges.set(work_attention, backlog.needs_attention() ? 1 : 0, labels);
+    if (backlog.is_background_work())
+      gauges.set(work_attention, has_problem(backlog, sample.problems) ? 1 : 0, labels);
     labels["state"] = "waiting";
     gauges.set(work_items, backlog.waiting, labels);
     labels["state"] = "failed";
@@ -225,7 +248,8 @@ void add_gauges(const std::optional<Sample>& sample, Metrics& metrics) {
     add_flow(gauges, sample->status, sample->flow);
     add_inbox(gauges, *sample);
     add_sagas(gauges, sample->sagas);
-    add_work(gauges, sample->backlogs);
+    add_work(gauges, *sample);
+    add_problems(gauges, sample->problems);
   }
 }
 

@@ -24,6 +24,7 @@
 #include "observe/backlog.hpp"
 #include "observe/health.hpp"
 #include "observe/job_flow.hpp"
+#include "observe/problem.hpp"
 #include "observe/route_health.hpp"
 #include "service/service.hpp"
 #include "store/sql/database.hpp"
@@ -40,6 +41,35 @@ struct SagaCount {
   std::int64_t instances = 0;
 };
 
+/// The dead letters of one route and job name.
+struct DeadLetterCount {
+  std::string route;
+  std::string queue;  ///< This and `job` are empty for a route that publishes.
+  std::string job;
+  std::int64_t count = 0;
+  std::int64_t halted_keys = 0;  ///< The aggregates and serial keys that they block.
+};
+
+/// A worker that has not been declared dead, although its heartbeats have stopped.
+struct SilentWorker {
+  std::string name;
+  std::string host;
+  milliseconds silence{0};
+};
+
+/// The database session that has waited longest for an aggregate's lock.
+struct LockWait {
+  milliseconds age{0};
+  std::int64_t waiter = 0;
+  std::optional<std::int64_t> holder;
+};
+
+/// Sentences for a problem whose wording needs more than counts.
+struct Explanation {
+  std::string text;
+  std::string advice;
+};
+
 struct Sample {
   Timestamp at;
   Status status;
@@ -53,6 +83,18 @@ struct Sample {
   std::vector<Backlog> backlogs = {};
   bool needs_relay = true;  ///< It is false where there are only jobs or only an inbox.
   JobFlow flow = {};
+  std::vector<RouteHealth> routes_behind = {};  ///< They work, but are slower than their events.
+  /// The configured and the stored routes, each with its queue. One that publishes has none.
+  std::map<std::string, std::string> route_queues = {};
+  std::vector<DeadLetterCount> dead_letters = {};  ///< It may be incomplete.
+  std::vector<std::string> paused_schedules = {};
+  std::vector<SilentWorker> silent_workers = {};
+  std::optional<LockWait> lock_wait = {};
+  Explanation held_events = {};     ///< It names their types.
+  Explanation missing_reader = {};  ///< It names the process that should read the events.
+  /// Faults that have no limit and that their readers have established, such as an emptied table.
+  std::vector<Problem> faults = {};
+  std::vector<Problem> problems = {};  ///< What `runtime::assess` has made of all the rest.
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,

@@ -4,7 +4,7 @@ postrider_library(runtime
   OPTIMIZE -Og
   SUBJECTS
     session monitoring excerpts routes integrity retention housekeeping replay adoption
-    receiver subscribers assembly stores
+    receiver subscribers assembly stores problems
   DEPENDS base config core engine observe registry service store_adoption tables
   PRIVATE_DEPENDS saga store_common values postrider_dep_fmt postrider_dep_json Threads::Threads)
 

@@ -25,7 +25,6 @@ postrider_library(values
     inbox_source.hpp
     job.cpp
     job_check.hpp job_check.cpp
-    job_diagnosis.cpp
     job_expiry.hpp
     job_hooks.hpp job_hooks.cpp
     job_operations.cpp

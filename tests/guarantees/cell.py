@@ -23,9 +23,9 @@ from own_servers import free_port
 from runners import PROGRAM, Runner, Words
 from table import Outcome, Promise
 
-# With these limits, `check` reports whatever waits, as it would after a quarter of an hour.
+# With these limits, `check` and `serve` report whatever waits, as they would after a quarter of an hour.
 STRICT = ("--max-due-age=1ms", "--max-unrouted-age=1ms")
-AGES_OF_WORK = ("unrouted_age", "due_age", "route_age", "inbox_age")
+STRICT_VARIABLES = {"POSTRIDER_ALERTS_MAX_DUE_AGE": "1ms", "POSTRIDER_ALERTS_MAX_UNROUTED_AGE": "1ms"}
 UNREACHABLE = "unreachable"  # `check` has failed to connect.
 MAX_STARTS = 15
 
@@ -256,13 +256,12 @@ class Cell(contextlib.ExitStack):
         assert done.returncode in (0, 1), done.stderr
         exceeded = {each["check"] for each in json.loads(done.stdout)["checks"] if each["exceeded"]}
         assert bool(exceeded) == bool(done.returncode), done.stdout
-        # Background work, such as a purge that an outage has delayed, is not late just because the limits are strict.
-        return {name for name in exceeded if not name.endswith("_age") or name in AGES_OF_WORK}
+        return set(filter(alerts.counts, exceeded))
 
     def serve_metrics(self) -> Process:
         """Starts `postrider serve`, which reports the backlog even while the runner is down."""
         if not self._server:
-            self._server = self._spawn((PROGRAM, "serve", "--listen=127.0.0.1:0"))
+            self._server = self._spawn((PROGRAM, "serve", "--listen=127.0.0.1:0"), **STRICT_VARIABLES)
             self._await("`serve` starts", lambda: self._server.records("serve_started"))
         return self._server
 

@@ -91,7 +91,7 @@ class FreshDebian(Browser):
         self.insert("on the broken connection")
         self.see("1 dead letter")
         self.insert("during the outage")
-        self.see("is down", "2 dead letters")
+        self.see("has been down", "2 dead letters")
         self.screenshot("debian-broken")
 
         self.start_broker()

@@ -214,6 +214,17 @@ TEST(SqliteDoctor, A_damaged_page_is_told_when_it_looks_deep) {
               Contains(finding("file_damaged", FindingSeverity::error)));
 }
 
+TEST(SqliteDoctor, The_tables_of_the_application_are_not_examined_when_it_looks_deep) {
+  SqliteDatabase database;
+  RawConnection raw(database.path());
+  raw.must("CREATE TABLE outbox_orders (placed_at TEXT); INSERT INTO outbox_orders VALUES ('a')");
+  raw.must("CREATE INDEX by_day ON outbox_orders (lower(placed_at))");
+  raw.must("PRAGMA writable_schema = ON");
+  raw.must("UPDATE sqlite_master SET sql = replace(sql, 'lower', 'day_of') WHERE name = 'by_day'");
+
+  EXPECT_THAT(examine(database, deep()).findings, IsEmpty());
+}
+
 TEST(SqliteDoctor, Rows_that_contradict_each_other_are_told_when_it_looks_deep) {
   SqliteDatabase database;
   const auto store = database.store();

@@ -26,7 +26,6 @@ Result<Backlogs> read_adoption_backlogs(BacklogSource& source) {
     if (finding) {
       backlog.last_failure = finding->what;
       backlog.advice = finding->fix;
-      backlog.has_own_findings = true;
     } else if (table.blind_spot) {
       backlog.advice = table.blind_spot->fix;
     }

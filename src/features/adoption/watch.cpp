@@ -11,7 +11,7 @@
 
 #include "base/try.hpp"
 #include "base/utf8.hpp"
-#include "cli/table.hpp"
+#include "base/words.hpp"
 #include "features/adoption/preview.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -19,8 +19,6 @@
 
 namespace postrider::adoption {
 namespace {
-
-using cli::shell_word;
 
 /// From this many rows on, `doctor` asks for an index on the column `sent`.
 constexpr std::int64_t rows_worth_an_index = 10'000;

@@ -23,9 +23,8 @@ struct BacklogSource {
   /// Use this and no connection from `backend`. A feature is asked several times for one report.
   /// The queries that it tries before it returns an error share a round trip; see `gather_reads`.
   Tables& tables;
-  Timestamp now;  ///< It is the database's time.
-  /// Counting jobs reads a whole table, so this is null where nobody has needed the counts.
-  const JobStatus* jobs = nullptr;
+  Timestamp now;          ///< It is the database's time.
+  const JobStatus& jobs;  ///< Its counts of finished jobs may be incomplete.
 
   [[nodiscard]] milliseconds age_of(Timestamp time) const {
     return std::max(std::chrono::floor<milliseconds>(now - time), milliseconds(0));

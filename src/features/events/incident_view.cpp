@@ -52,12 +52,6 @@ Fields timeline_fields(const inspect::TimelineEntry& entry) {
   return fields;
 }
 
-std::string describe_stuck(const inspect::StuckSagas& stuck) {
-  return fmt::format("Saga {} has {} stuck{}: {}.", stuck.saga,
-                     counted(stuck.instances, "instance"),
-                     stuck.state.empty() ? "" : " in the state " + stuck.state, stuck.reason);
-}
-
 }  // namespace
 
 std::string reasons_text(const inspect::Reasons& reasons) {
@@ -106,45 +100,6 @@ Json route_health_json(const std::vector<inspect::RouteHealth>& routes) {
   for (const auto& health : routes)
     list.push_back(route_health_json(health));
   return list;
-}
-
-std::string health_report_text(const inspect::HealthReport& report, const Console& console) {
-  std::string text;
-  for (const auto& health : report.routes)
-    text += console.styled(Style::red, harmless(inspect::describe_health(health))) + "\n";
-  for (const auto& behind : report.behind)
-    text += console.styled(Style::yellow, harmless(inspect::describe_lag(behind))) + "\n";
-  if (!report.sagas) return text;
-  for (const auto& stuck : *report.sagas) {
-    text += console.styled(Style::red, harmless(describe_stuck(stuck))) +
-            " See `postrider saga list --stuck`.\n";
-  }
-  return text;
-}
-
-std::vector<Finding> health_findings(const inspect::HealthReport& report) {
-  std::vector<Finding> findings;
-  for (const auto& health : report.routes) {
-    findings.push_back(
-        {"route_" + health.state, FindingSeverity::warning, "route " + health.route,
-         inspect::describe_health(health),
-         "Its events wait, and are sent when the destination accepts them again.",
-         fmt::format("Check the destination with `postrider route test {}`.", health.route)});
-  }
-  if (!report.sagas) return findings;
-  for (const auto& stuck : *report.sagas) {
-    findings.push_back({"saga_stuck", FindingSeverity::warning, "saga " + stuck.saga,
-                        describe_stuck(stuck), "A stuck saga does not continue by itself.",
-                        "See `postrider saga list --stuck`, then `postrider saga show`."});
-  }
-  return findings;
-}
-
-std::int64_t count_stuck(const std::vector<inspect::StuckSagas>& sagas) {
-  std::int64_t count = 0;
-  for (const auto& stuck : sagas)
-    count += stuck.instances;
-  return count;
 }
 
 }  // namespace postrider::cli

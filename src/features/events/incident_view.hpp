@@ -2,13 +2,10 @@
 /// \file
 /// Reasons, timelines and health, as text and as JSON.
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
-
-#include <postrider/diagnosis.hpp>
 
 #include "cli/console.hpp"
 #include "features/events/timeline.hpp"
@@ -26,11 +23,5 @@ namespace postrider::cli {
 [[nodiscard]] nlohmann::ordered_json route_health_json(const inspect::RouteHealth& health);
 [[nodiscard]] nlohmann::ordered_json route_health_json(
     const std::vector<inspect::RouteHealth>& routes);
-
-/// Returns one line per problem.
-[[nodiscard]] std::string health_report_text(const inspect::HealthReport& report,
-                                             const Console& console);
-[[nodiscard]] std::vector<Finding> health_findings(const inspect::HealthReport& report);
-[[nodiscard]] std::int64_t count_stuck(const std::vector<inspect::StuckSagas>& sagas);
 
 }  // namespace postrider::cli

@@ -10,8 +10,10 @@
 #include "base/worker_version.hpp"
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
+#include "core/routes/places.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/jobs/commands.hpp"
+#include "runtime/routes/registry_tables.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "store/common/strings_codec.hpp"
 #include "values/subscriber.hpp"
@@ -19,20 +21,21 @@
 namespace postrider::cli {
 namespace {
 
-/// A job is refused every 15 seconds. Fewer refusals are normal during a rolling deployment.
+constexpr milliseconds refusal_interval = std::chrono::seconds(15);
+/// Fewer refusals are normal during a rolling deployment.
 constexpr std::int64_t refusals_until_stuck = 4;
 constexpr milliseconds refusal_window = std::chrono::minutes(1);
 /// A worker that has been silent for longer does not count, even before it is declared dead.
 constexpr milliseconds max_heartbeat_age = std::chrono::minutes(1);
 
 std::string advice_for_unknown_job(const std::string& job, const std::string& queue,
-                                   const JobStatus* status) {
+                                   const JobStatus& status) {
   if (job.starts_with("saga.")) {
     return "Deploy the code of this saga. If nobody needs it, end each instance that "
            "`postrider saga list` shows with `postrider saga abandon`.";
   }
   std::vector<std::string> known;
-  for (const auto& counts : status != nullptr ? status->jobs : std::vector<JobCounts>()) {
+  for (const auto& counts : status.jobs) {
     if (counts.completed > 0 && counts.job != job) known.push_back(counts.job);
   }
   const auto near = config::nearest(job, known);
@@ -44,7 +47,7 @@ std::string advice_for_unknown_job(const std::string& job, const std::string& qu
 }
 
 observe::Backlog refused_backlog(const std::string& job, std::string_view code,
-                                 const std::string& queue, const JobStatus* status) {
+                                 const std::string& queue, const JobStatus& status) {
   if (code == job_code::no_handler) {
     return {.feature = "unknown_jobs",
             .name = job,
@@ -121,10 +124,22 @@ bool name_refused_type(BacklogSource& source, observe::Backlog& backlog) {
 
 /// A worker that lacks a subscriber leaves its jobs to the others, so they must not be cancelled.
 /// Returns whether the refusals are worth a report.
-bool explain_unknown_job(BacklogSource& source, observe::Backlog& backlog) {
+bool explain_unknown_job(BacklogSource& source, std::int64_t refusals, observe::Backlog& backlog) {
   if (name_refused_type(source, backlog)) return true;
   const auto stored = runtime::read_stored_routes(source.tables);
-  if (!stored || !is_stored_route(*stored, subscriber_route_name(backlog.name))) return true;
+  const auto registry = runtime::read_registry(source.tables);
+  const auto route = subscriber_route_name(backlog.name);
+  if (!stored || !is_stored_route(*stored, route)) return true;
+  if (registry && !core::holders_of(*registry, route).empty()) {
+    // These jobs only wait for a busy worker. Each refusal makes one due anew, and hides its age.
+    backlog.oldest_age = refusals * refusal_interval;
+    backlog.last_failure.clear();
+    backlog.advice = fmt::format(
+        "The workers that have this subscriber are busy, or do not serve its queue. `postrider "
+        "route show {}` names them.",
+        shell_word(backlog.name));
+    return std::exchange(backlog.blocked, false);
+  }
   backlog.last_failure =
       "Workers that lack this subscriber or a type of it keep refusing its jobs.";
   backlog.advice = fmt::format(
@@ -141,7 +156,9 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
           "jobs_refused",
           {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}}));
   Backlogs backlogs;
+  std::map<std::string, std::int64_t> unknown_refusals;
   for (const auto& [job, code, queue, waiting, refusals] : rows) {
+    if (code == job_code::no_handler) unknown_refusals[job] = refusals;
     auto made = refused_backlog(job, code, queue, source.jobs);
     const auto same = std::ranges::find_if(backlogs, [&](const observe::Backlog& each) {
       return each.feature == made.feature && each.name == made.name;
@@ -152,7 +169,8 @@ Result<Backlogs> read_refused_jobs(BacklogSource& source) {
   }
   Backlogs reported;
   for (auto& backlog : backlogs) {
-    if (backlog.feature != "unknown_jobs" || explain_unknown_job(source, backlog))
+    if (backlog.feature != "unknown_jobs" ||
+        explain_unknown_job(source, unknown_refusals[backlog.name], backlog))
       reported.push_back(std::move(backlog));
   }
   return reported;
@@ -174,7 +192,7 @@ Result<void> add_failing_jobs(BacklogSource& source, Backlogs& backlogs) {
          .last_failure = fmt::format("This job has failed {} times ({}), and is still retried.",
                                      attempts, code),
          .advice = fmt::format("`postrider job list --job {} --status pending` shows the jobs. Fix "
-                               "the cause, and `postrider job reschedule ID` runs one at once.",
+                               "the cause, and `postrider job retry ID` runs one at once.",
                                job)});
   }
   return {};
@@ -183,7 +201,7 @@ Result<void> add_failing_jobs(BacklogSource& source, Backlogs& backlogs) {
 using QueueBacklogs = std::map<std::string, observe::Backlog>;
 
 Result<void> add_queue_counts(BacklogSource& source, QueueBacklogs& queues) {
-  for (const auto& counts : source.jobs->jobs) {
+  for (const auto& counts : source.jobs.jobs) {
     auto& backlog = queues[counts.queue];
     backlog.waiting += counts.due;
     backlog.failed += counts.failed;
@@ -247,7 +265,7 @@ Result<void> mark_unattended_queues(BacklogSource& source, QueueBacklogs& queues
   const auto may_be_unattended = [](const auto& entry) {
     return entry.second.waiting > 0 && !entry.second.workers;
   };
-  if (source.jobs != nullptr && std::ranges::none_of(queues, may_be_unattended)) return {};
+  if (std::ranges::none_of(queues, may_be_unattended)) return {};
   const auto rows = POSTRIDER_TRY(source.tables.select<std::string, std::int64_t, Timestamp>(
       "jobs_due_by_queue", {{":now", source.now}}));
   for (const auto& [queue, due, oldest] : rows) {
@@ -260,14 +278,11 @@ Result<void> mark_unattended_queues(BacklogSource& source, QueueBacklogs& queues
   return {};
 }
 
-/// Without the counts of jobs, only the workers and the unattended queues are known.
 Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
   QueueBacklogs queues;
-  if (source.jobs != nullptr) {
-    POSTRIDER_TRY(add_queue_counts(source, queues));
-    for (const auto& state : source.jobs->queues)
-      queues[state.queue].paused = state.paused_at.has_value();
-  }
+  POSTRIDER_TRY(add_queue_counts(source, queues));
+  for (const auto& state : source.jobs.queues)
+    queues[state.queue].paused = state.paused_at.has_value();
   const auto workers = POSTRIDER_TRY(source.tables.select(
       "workers_live_queues", {{":since", source.now - max_heartbeat_age}}, live_worker_columns));
   add_queue_workers(workers, queues);
@@ -281,8 +296,6 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
         backlog.unattended
             ? "Start a worker for it, or compare its name with `postrider worker list`."
             : "See `postrider job list` and `postrider worker list`.";
-    backlog.has_own_checks = true;
-    backlog.has_own_findings = true;
     backlogs.push_back(std::move(backlog));
   }
   add_stuck_handlers(workers, backlogs);

@@ -1,8 +1,6 @@
 #include "features/routes/commands.hpp"
 
 #include "cli/command.hpp"
-#include "observe/sampler.hpp"
-#include "runtime/routes/health_report.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -159,17 +157,11 @@ void declare_routes_commands(Command program) {
   add_target(program);
 }
 
-void sample_route_health(const SampleSource& source, observe::Sample& sample) {
-  Tables tables(source.tables, source.deadline.remaining());
-  if (auto routes = inspect::read_route_health(tables)) sample.route_health = *routes;
-}
-
 }  // namespace
 
 Feature routes_feature() {
   return {.name = "routes",
           .declare_commands = declare_routes_commands,
-          .add_to_sample = sample_route_health,
           .read_backlogs = read_route_backlogs};
 }
 

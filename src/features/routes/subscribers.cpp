@@ -1,7 +1,6 @@
 #include "features/routes/subscribers.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -24,9 +23,6 @@ namespace {
 
 using observe::JobFlow;
 using observe::SubscriberState;
-
-/// The dashboard has the same limit for every route.
-constexpr milliseconds max_subscriber_lag = std::chrono::minutes(5);
 
 /// A process is known by its name, a hyphen and the id of its start.
 std::string without_start_id(const std::string& process) {
@@ -132,8 +128,10 @@ Result<JobFlow> read_job_flow(Tables& tables, const config::Settings& settings,
   std::ranges::sort(flow.subscribers, {}, &SubscriberState::name);
   if (!flow.subscribers.empty()) POSTRIDER_TRY(add_subscriber_workers(tables, flow.subscribers));
   flow.blocked = POSTRIDER_TRY(std::move(blocked));
-  for (auto& subscriber : flow.subscribers)
+  for (auto& subscriber : flow.subscribers) {
     add_subscriber_counts(status, flow.blocked, subscriber);
+    subscriber.is_behind = subscriber.lag > settings.alerts.max_due_age;
+  }
   flow.has_only_subscribers = readers_of(!settings.routes.empty(), stored) == Readers::workers;
   return flow;
 }
@@ -142,7 +140,7 @@ std::string subscriber_state_of(const SubscriberState& subscriber) {
   if (subscriber.is_paused) return "paused";
   if (subscriber.is_absent()) return "absent";
   if (subscriber.blocked_keys > 0) return "blocked";
-  if (subscriber.lag > max_subscriber_lag) return "behind";
+  if (subscriber.is_behind) return "behind";
   return subscriber.failed > 0 ? "failing" : "active";
 }
 

@@ -44,8 +44,7 @@ Result<Backlogs> read_saga_backlogs(BacklogSource& source) {
                                                .name = saga,
                                                .waiting = waiting,
                                                .failed = stuck,
-                                               .advice = "See `postrider saga list --stuck`.",
-                                               .has_own_checks = true});
+                                               .advice = "See `postrider saga list --stuck`."});
     if (timer) backlog.oldest_age = source.age_of(*timer);
     backlog.last_failure =
         fmt::format("An instance is stuck ({}).", reason.empty() ? "timer_overdue" : reason);

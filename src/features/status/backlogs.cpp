@@ -5,39 +5,29 @@
 #include <string_view>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "cli/feature.hpp"
 #include "features/common/fields.hpp"
-#include "features/routes/subscribers.hpp"
-#include "features/status/gathered_reads.hpp"
-#include "features/status/status_view.hpp"
 #include "features/status/stored_failures.hpp"
-#include "observe/sampler.hpp"
 
 namespace postrider::cli {
 namespace {
 
 using observe::Backlog;
 
-Backlog unreadable_backlog(std::string_view feature, const Error& error) {
-  return {.feature = std::string(feature),
-          .name = "state",
-          .blocked = true,
-          .last_failure = "It cannot be read: " + error.message};
-}
-
-std::string backlog_state(const Backlog& backlog, UnhealthyRoutes unhealthy) {
-  if (backlog.is_stuck()) return "stuck";
+std::string backlog_state(const Backlog& backlog, const observe::Sample& sample,
+                          milliseconds max_age) {
+  if (backlog.is_stuck(max_age)) return "stuck";
   if (backlog.paused) return "paused";
   if (backlog.unattended) return "unattended";
   if (backlog.failed > 0 || !backlog.last_failure.empty()) return "failing";
   if (backlog.blocked_jobs > 0) return "blocked";
+  const auto& unhealthy = sample.route_health;
   const auto health = std::ranges::find(unhealthy, backlog.name, &observe::RouteHealth::route);
   return backlog.feature == "route" && health != unhealthy.end() ? health->state : "ok";
 }
 
-Fields backlog_fields(const Backlog& backlog, UnhealthyRoutes unhealthy) {
-  const auto state = backlog_state(backlog, unhealthy);
+Fields backlog_fields(const Backlog& backlog, const observe::Sample& sample, milliseconds max_age) {
+  const auto state = backlog_state(backlog, sample, max_age);
   const auto alarm =
       state == "stuck" || state == "down" || backlog.unattended ? Style::red : Style::yellow;
   Fields fields;
@@ -56,29 +46,17 @@ Fields backlog_fields(const Backlog& backlog, UnhealthyRoutes unhealthy) {
   return fields;
 }
 
-/// Returns nothing if all is well.
-std::string backlog_problem(const Backlog& backlog, milliseconds max_age) {
-  if (backlog.unattended && backlog.workers) {
-    return fmt::format("Queue {} has {} due, and no worker serves it.", backlog.name,
-                       counted(backlog.waiting, "job"));
-  }
-  std::string problem;
-  if (backlog.blocked) {
-    problem = "needs an operator.";
-  } else if (backlog.is_stuck(max_age)) {
-    problem = fmt::format("has been held up for {}.", age_text(backlog.oldest_age));
-  } else if (backlog.failed > 0) {
-    problem = fmt::format("has set {} aside.", counted(backlog.failed, "item"));
-  } else if (!backlog.last_failure.empty()) {
-    problem = backlog.feature == "route" ? "needs attention." : "is failing.";
-  }
-  if (problem.empty() || backlog.has_own_checks) return {};
-  return fmt::format("{} {} {}{}{}", backlog.feature, backlog.name, problem,
-                     backlog.last_failure.empty() ? "" : " ", backlog.last_failure);
+}  // namespace
+
+Backlog unreadable_backlog(std::string_view feature, const Error& error) {
+  return {.feature = std::string(feature),
+          .name = "state",
+          .blocked = true,
+          .last_failure = "It cannot be read: " + error.message};
 }
 
-BacklogReport read_all_backlogs(const config::Settings& settings, const registry::Backend& backend,
-                                Tables& tables, const JobStatus* jobs) {
+BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
+                               Tables& tables, const JobStatus& jobs) {
   const auto now = tables.now();
   if (!now) return {{unreadable_backlog("database", now.error())}, {}};
   BacklogSource source{settings, backend, tables, *now, jobs};
@@ -103,17 +81,6 @@ BacklogReport read_all_backlogs(const config::Settings& settings, const registry
   return report;
 }
 
-}  // namespace
-
-BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
-                               Tables& tables, const JobStatus* jobs) {
-  BacklogReport report;
-  gather_reads(tables, [&](Tables& gathered) {
-    report = read_all_backlogs(settings, backend, gathered, jobs);
-  });
-  return report;
-}
-
 void note_waiting_jobs(const observe::JobFlow& flow, Backlogs& backlogs) {
   for (auto& backlog : backlogs) {
     for (const auto& jobs : flow.blocked.due) {
@@ -128,30 +95,13 @@ void note_waiting_jobs(const observe::JobFlow& flow, Backlogs& backlogs) {
   }
 }
 
-void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
-  Tables tables(source.tables, source.settings.relay.store_timeout);
-  Result<observe::JobFlow> flow = observe::JobFlow();
-  gather_reads(tables, [&](Tables& gathered) {
-    sample.backlogs =
-        collect_backlogs(source.settings, source.backend, gathered, &sample.jobs).backlogs;
-    flow = read_job_flow(gathered, source.settings, sample.status);
-  });
-  if (flow) {
-    sample.flow = *std::move(flow);
-  } else if (std::ranges::count(sample.backlogs, "state", &Backlog::name) == 0) {
-    sample.backlogs.push_back(unreadable_backlog("blocked_keys", flow.error()));
-  }
-  note_waiting_jobs(sample.flow, sample.backlogs);
-  sample.needs_relay = needs_relay(sample.status, route_names(source.settings));
-}
-
-std::string backlogs_text(const Backlogs& backlogs, UnhealthyRoutes unhealthy,
+std::string backlogs_text(const observe::Sample& sample, milliseconds max_age,
                           const Console& console) {
   std::vector<Fields> queues;
   std::vector<Fields> others;
-  for (const auto& backlog : backlogs) {
-    if (backlog.workers) queues.push_back(backlog_fields(backlog, unhealthy));
-    if (!backlog.has_own_checks) others.push_back(backlog_fields(backlog, unhealthy));
+  for (const auto& backlog : sample.backlogs) {
+    if (backlog.workers) queues.push_back(backlog_fields(backlog, sample, max_age));
+    if (backlog.is_background_work()) others.push_back(backlog_fields(backlog, sample, max_age));
   }
   const auto table = [&console](const std::vector<Fields>& rows, Fields::Columns columns) {
     return rows.empty() ? std::string() : "\n" + Fields::table(rows, columns, console);
@@ -159,51 +109,14 @@ std::string backlogs_text(const Backlogs& backlogs, UnhealthyRoutes unhealthy,
   return table(queues, {"name AS queue", "state", "workers", "waiting AS due", "failed",
                         "oldest_age_ms AS longest wait"}) +
          table(others,
-               {"feature", "name", "state", "waiting", "failed", "oldest_age_ms AS oldest"}) +
-         backlog_problems_text(backlogs, observe::max_backlog_age, console);
+               {"feature", "name", "state", "waiting", "failed", "oldest_age_ms AS oldest"});
 }
 
-std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
-                                  const Console& console) {
-  std::string text;
-  for (const auto& backlog : backlogs) {
-    const auto problem = backlog_problem(backlog, max_age);
-    if (problem.empty()) continue;
-    const bool is_urgent = backlog.unattended || backlog.needs_attention(max_age);
-    const auto style = is_urgent ? Style::red : Style::yellow;
-    text += fmt::format("{}{}{}\n", console.styled(style, harmless(problem)),
-                        backlog.advice.empty() ? "" : " ", harmless(backlog.advice));
-  }
-  return text;
-}
-
-nlohmann::ordered_json backlogs_json(const Backlogs& backlogs, UnhealthyRoutes unhealthy) {
+nlohmann::ordered_json backlogs_json(const observe::Sample& sample, milliseconds max_age) {
   auto json = nlohmann::ordered_json::array();
-  for (const auto& backlog : backlogs)
-    json.push_back(backlog_fields(backlog, unhealthy).json());
+  for (const auto& backlog : sample.backlogs)
+    json.push_back(backlog_fields(backlog, sample, max_age).json());
   return json;
-}
-
-std::vector<Finding> backlog_findings(const BacklogReport& report) {
-  std::vector<Finding> findings;
-  for (const auto& backlog : report.backlogs) {
-    auto problem = backlog_problem(backlog, observe::max_backlog_age);
-    if (problem.empty() || backlog.has_own_findings) continue;
-    const bool stuck = backlog.is_stuck();
-    findings.push_back(
-        {stuck ? "work_stuck" : "work_failing",
-         backlog.blocked ? FindingSeverity::error : FindingSeverity::warning,
-         backlog.feature + " " + backlog.name, std::move(problem),
-         stuck ? "Its work is not being done." : "A part of its work is late or is not being done.",
-         backlog.advice.empty() ? "See the log of the process that runs it." : backlog.advice});
-  }
-  for (const auto& feature : report.denied) {
-    findings.push_back({"not_examined", FindingSeverity::note, feature,
-                        "This role may not read its tables.",
-                        "Problems in this area, if there are any, are not reported.",
-                        "Run `postrider migrate --grants`, or use a role that can read them."});
-  }
-  return findings;
 }
 
 }  // namespace postrider::cli

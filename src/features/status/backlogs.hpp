@@ -2,19 +2,15 @@
 /// \file
 /// Collects the backlogs that the features report, and shows them.
 
-#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <postrider/diagnosis.hpp>
-
 #include "cli/console.hpp"
-#include "cli/feature.hpp"
 #include "features/common/backlog_source.hpp"
-#include "observe/job_flow.hpp"
-#include "observe/route_health.hpp"
+#include "observe/sampler.hpp"
 
 namespace postrider::cli {
 
@@ -27,21 +23,15 @@ struct BacklogReport {
 /// reason is reported as blocked.
 [[nodiscard]] BacklogReport collect_backlogs(const config::Settings& settings,
                                              const registry::Backend& backend, Tables& tables,
-                                             const JobStatus* jobs);
+                                             const JobStatus& jobs);
 /// Keeps blocked jobs, and those of paused subscribers, from making their queues look stuck.
 void note_waiting_jobs(const observe::JobFlow& flow, Backlogs& backlogs);
-void sample_backlogs(const SampleSource& source, observe::Sample& sample);
+[[nodiscard]] observe::Backlog unreadable_backlog(std::string_view feature, const Error& error);
 
-/// The backlog of such a route has the state of its destination, such as "down".
-using UnhealthyRoutes = std::span<const observe::RouteHealth>;
-
-/// Both leave out the backlogs that have checks of their own, except for queues.
-[[nodiscard]] std::string backlogs_text(const Backlogs& backlogs, UnhealthyRoutes unhealthy,
+/// A backlog is shown as stuck after `max_age`. That of a route has the state of its destination.
+[[nodiscard]] std::string backlogs_text(const observe::Sample& sample, milliseconds max_age,
                                         const Console& console);
-[[nodiscard]] std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
-                                                const Console& console);
-[[nodiscard]] nlohmann::ordered_json backlogs_json(const Backlogs& backlogs,
-                                                   UnhealthyRoutes unhealthy);
-[[nodiscard]] std::vector<Finding> backlog_findings(const BacklogReport& report);
+[[nodiscard]] nlohmann::ordered_json backlogs_json(const observe::Sample& sample,
+                                                   milliseconds max_age);
 
 }  // namespace postrider::cli

@@ -1,8 +1,8 @@
 #include "features/status/commands.hpp"
 
 #include "cli/command.hpp"
-#include "features/status/backlogs.hpp"
 #include "features/status/overview.hpp"
+#include "features/status/sampling.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -30,8 +30,9 @@ void add_check(Command app) {
                            "  postrider check\n"
                            "  postrider check --max-unrouted-age 30s --max-failed 10\n\n"
                            "The exit code is 1 if a threshold is exceeded, and otherwise 0.\n"
-                           "Jobs without a worker may wait for 1m, or for a longer --max-due-age\n"
-                           "if you give one.");
+                           "The keys of [alerts] change the defaults, also for the dashboard and\n"
+                           "the alerts. Work without a relay or a worker may wait for 1m, or for\n"
+                           "a longer --max-due-age or --max-unrouted-age if you give one.");
   check.runs(run_check)
       .get("/api/v1/check", Role::view,
            {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
@@ -174,7 +175,7 @@ void declare_status_commands(Command program) {
 Feature status_feature() {
   return {.name = "status",
           .declare_commands = declare_status_commands,
-          .add_to_sample = sample_backlogs};
+          .add_to_sample = sample_problems};
 }
 
 }  // namespace postrider::cli

@@ -22,11 +22,11 @@ struct CheckOptions {
   std::optional<std::string> max_unrouted_age;
   std::optional<std::string> max_due_age;
   std::optional<std::string> max_blocked_age;
-  std::int64_t max_failed = 0;
-  std::int64_t max_overdue = 0;
-  std::string max_down_age = "0s";
-  std::int64_t max_stuck_sagas = 0;
-  std::string max_lock_wait = "30s";
+  std::optional<std::int64_t> max_failed;
+  std::optional<std::int64_t> max_overdue;
+  std::optional<std::string> max_down_age;
+  std::optional<std::int64_t> max_stuck_sagas;
+  std::optional<std::string> max_lock_wait;
   bool allow_paused = false;
   bool allow_read_only = false;
   bool allow_other_tables = false;

@@ -10,18 +10,17 @@
 #include "features/access/api_roles.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/watch.hpp"
-#include "features/common/halted_keys.hpp"
 #include "features/config/config_findings.hpp"
-#include "features/events/incident_view.hpp"
 #include "features/routes/route_probe.hpp"
 #include "features/schema/order_trigger.hpp"
-#include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
-#include "features/status/limit_advice.hpp"
+#include "features/status/problem_view.hpp"
+#include "features/status/sampling.hpp"
 #include "features/status/sibling_stores.hpp"
 #include "features/status/status_view.hpp"
 #include "runtime/housekeeping/findings.hpp"
 #include "runtime/integrity/losses.hpp"
+#include "runtime/problems/assessment.hpp"
 #include "runtime/routes/removed_routes.hpp"
 #include "runtime/routes/stored_routes.hpp"
 #include "tables/tables.hpp"
@@ -33,8 +32,8 @@ namespace {
 /// How long the doctor may look; a deep look reads whole tables.
 constexpr milliseconds doctor_patience = std::chrono::minutes(1);
 constexpr milliseconds deep_patience = std::chrono::hours(4);
-/// How many of the latest events and of the dead letters are looked at.
-constexpr std::size_t sample = 1000;
+/// How many of the latest events are compared with the routes' patterns.
+constexpr std::size_t sampled_events = 1000;
 
 Purpose purpose_of(const std::string& word) {
   if (word == "writer") return Purpose::writer;
@@ -55,57 +54,42 @@ Finding not_examined(std::string subject, const Error& error) {
           "Run `postrider doctor` with a role that can read Postrider's tables."};
 }
 
-/// A job that holds up its serial key gets that as its ordering key, because it blocks in that way.
-Result<std::vector<DeadLetter>> sampled_letters(Operations& operations, const Session& session) {
-  DeadFilter first;
-  first.limit = sample;
-  auto letters = POSTRIDER_TRY(operations.dead_letters(first, session.deadline()));
-  auto tables = tables_of(session);
-  const auto keys = POSTRIDER_TRY(halted_serial_keys(tables, letters));
-  for (auto& letter : letters) {
-    if (const auto key = keys.find(letter.delivery.id); key != keys.end())
-      letter.delivery.ordering_key = key->second;
-  }
-  return letters;
-}
-
-/// What waits, fails or is paused, and patterns that match nothing.
-void examine_work(const Session& session, std::vector<Finding>& findings) {
-  const auto operations = session.backend().operations();
-  const auto status = operations->status(std::nullopt, session.deadline());
-  const auto letters = sampled_letters(*operations, session);
-  if (status && letters) {
-    append(findings, diagnose_work(*status, *letters));
-    LimitAdvice(session, *status).refine(findings);
-    append(findings, runtime::diagnose_removed_routes(session, *status));
-  } else {
-    findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));
-  }
-  auto tables = tables_of(session);
-  if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
-  const auto report = collect_backlogs(session.settings(), session.backend(), tables, nullptr);
-  append(findings, backlog_findings(report));
+void examine_patterns(const Session& session, const Status& status,
+                      std::vector<Finding>& findings) {
+  append(findings, runtime::diagnose_removed_routes(session, status));
   // An application with only subscribers, jobs or an inbox needs no route.
+  auto tables = tables_of(session);
   const auto stored = runtime::read_stored_routes(tables);
   if ((stored && stored->contains(subscribers_owner)) ||
-      (status && status->events.unrouted == 0 && !needs_relay(*status, {})))
+      (status.events.unrouted == 0 && !needs_relay(status, {})))
     std::erase_if(findings, [](const Finding& finding) { return finding.code == "no_route"; });
   EventFilter latest;
-  latest.limit = sample;
-  const auto page = operations->events(latest, std::nullopt, session.deadline());
+  latest.limit = sampled_events;
+  const auto page =
+      session.backend().operations()->events(latest, std::nullopt, session.deadline());
   if (page) append(findings, diagnose_patterns(session.settings(), page->events));
 }
 
-/// Jobs that nobody takes or ends, and workers that say nothing.
-void examine_jobs(const Session& session, std::vector<Finding>& findings) {
-  const auto operations = session.backend().job_operations();
-  const auto status = operations->status(std::nullopt, session.deadline());
-  const auto workers = operations->workers(false, std::nullopt, session.deadline());
-  if (status && workers) {
-    append(findings, diagnose_jobs(*status, *workers));
-  } else {
-    findings.push_back(not_examined("jobs", status ? workers.error() : status.error()));
+/// Adds the problems of `check`, unless a finding with the same remedy has described one already.
+void examine_work(const Session& session, Purpose purpose, std::vector<Finding>& findings) {
+  auto sample = count_open_work(session);
+  if (!sample) return findings.push_back(not_examined("outbox", sample.error()));
+  auto tables = tables_of(session);
+  const auto gaps = add_figures(session, tables, *sample);
+  if (!gaps.read) findings.push_back(not_examined("outbox", gaps.read.error()));
+  for (const auto& feature : gaps.denied) {
+    findings.push_back({"not_examined", FindingSeverity::note, feature,
+                        "This role may not read its tables.",
+                        "Problems in this area, if there are any, are not reported.",
+                        "Run `postrider migrate --grants`, or use a role that can read them."});
   }
+  const auto earlier = findings;
+  const auto assessment = runtime::assess(*sample, runtime::Limits{session.settings().alerts});
+  for (const auto& problem : assessment.problems) {
+    if (!std::ranges::contains(earlier, problem.advice, &Finding::fix))
+      findings.push_back(finding_of(problem));
+  }
+  if (purpose != Purpose::worker) examine_patterns(session, sample->status, findings);
 }
 
 void examine_housekeeping(const Session& session, std::vector<Finding>& findings) {
@@ -212,12 +196,11 @@ CommandResult examine_one_store(const Call<DoctorOptions>& options, const Siblin
   if (has_tables(diagnosis) && examination.purpose != Purpose::writer) {
     examine_privileges(session, diagnosis.findings);
     examine_order_trigger(session, diagnosis.findings);
-    if (examination.purpose != Purpose::worker) examine_work(session, diagnosis.findings);
-    examine_jobs(session, diagnosis.findings);
     examine_housekeeping(session, diagnosis.findings);
     examine_losses(session, chosen.deep, diagnosis.findings);
     if (relays) examine_source(session, diagnosis);
     if (relays) examine_adopted_tables(session, diagnosis);
+    examine_work(session, examination.purpose, diagnosis.findings);
   }
   if (relays && chosen.deep) examine_routes(session, diagnosis);
   return print_diagnosis(diagnosis, chosen, console);

@@ -5,8 +5,6 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/json_text.hpp"
-#include "features/events/incident_view.hpp"
-#include "features/status/backlogs.hpp"
 #include "features/status/status_view.hpp"
 #include "features/status/store_health.hpp"
 
@@ -29,15 +27,8 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
   for (const auto& backlog : sample.inbox)
     inbox_failed += backlog.failed;
   json["inbox_failed"] = inbox_failed;
-  std::int64_t stuck_sagas = 0;
-  for (const auto& count : sample.sagas)
-    stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
-  json["stuck_sagas"] = stuck_sagas;
-  json["route_health"] = route_health_json(sample.route_health);
-  json["backlogs"] = backlogs_json(sample.backlogs, sample.route_health);
-  json["needs_relay"] = sample.needs_relay;
   json["only_subscribers"] = sample.flow.has_only_subscribers;
-  add_flow_json(sample.flow, sample.status, json);
+  add_sample_json(sample, settings, json);
   return json;
 }
 

@@ -1,34 +1,24 @@
-#include <algorithm>
 #include <string>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/every_store.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
-#include "features/events/incident_view.hpp"
 #include "features/routes/blocked_keys.hpp"
 #include "features/routes/subscribers.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/gathered_reads.hpp"
+#include "features/status/problem_view.hpp"
+#include "features/status/sampling.hpp"
 #include "features/status/status_view.hpp"
+#include "runtime/problems/assessment.hpp"
 #include "tables/table_check.hpp"
 #include "tables/tables.hpp"
 
 namespace postrider::cli {
 namespace {
-
-std::string missing_worker_text(const observe::JobFlow& flow) {
-  std::string text;
-  for (const auto& subscriber : flow.subscribers) {
-    if (!subscriber.is_unattended) continue;
-    text += fmt::format("Subscriber {} is absent, and events wait. Start a worker that has it.\n",
-                        harmless(subscriber.name));
-  }
-  return text;
-}
 
 CommandResult show_store_status(const Call<StatusOptions>& options, const Session& session,
                                 Console& console) {
@@ -47,47 +37,34 @@ CommandResult show_store_status(const Call<StatusOptions>& options, const Sessio
   const auto states =
       POSTRIDER_TRY(session.backend().schedule_store()->states(std::nullopt, session.deadline()));
   const auto schedules = shown_schedules(session.settings().schedules, states);
-  Result<inspect::HealthReport> health = inspect::HealthReport();
-  Backlogs backlogs;
+  observe::Sample sample{system_clock().wall(), *status, jobs};
   Result<void> usable;
-  Result<observe::JobFlow> flow = observe::JobFlow();
   gather_reads(tables, [&](Tables& gathered) {
     usable = check_tables(gathered);
-    health = inspect::read_health(gathered);
-    backlogs = collect_backlogs(session.settings(), session.backend(), gathered, &jobs).backlogs;
-    flow = read_job_flow(gathered, session.settings(), *status);
+    const auto gaps = add_figures(session, gathered, sample);
+    if (usable) usable = gaps.read;
   });
   if (!usable) return usable.error();
-  if (!health) return health.error();
-  if (!flow) return flow.error();
-  note_waiting_jobs(*flow, backlogs);
-  const auto routes = route_names(session.settings(), *flow);
+  const auto routes = route_names(session.settings(), sample.flow);
+  const auto& alerts = session.settings().alerts;
+  sample.problems = runtime::assess(sample, runtime::Limits{alerts}).problems;
   if (!options.flags.json) {
     const auto screen = console.fitting_tables();
     console.print(wrapped(status_text(*status, jobs, routes, schedules, screen,
                                       recording_routes(session.settings())) +
-                              subscribers_text(flow->subscribers, screen) +
-                              missing_worker_text(*flow) + health_report_text(*health, screen) +
-                              backlogs_text(backlogs, health->routes, screen) +
-                              blocked_text(flow->blocked, {}, screen),
+                              subscribers_text(sample.flow.subscribers, screen) +
+                              backlogs_text(sample, alerts.max_due_age, screen) +
+                              problems_text(sample.problems, screen) +
+                              blocked_text(sample.flow.blocked, {}, screen),
                           screen));
     return ExitCode::ok;
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, jobs, routes, schedules));
-  json["route_health"] = route_health_json(health->routes);
-  for (auto& route : json["routes"]) {
-    const auto name = route["route"].get<std::string>();
-    route["behind"] = std::ranges::count(health->behind, name, &inspect::RouteHealth::route) > 0;
-  }
-  json["stuck_sagas"] = nullptr;
-  if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
-  json["backlogs"] = backlogs_json(backlogs, health->routes);
-  json["needs_relay"] = needs_relay(*status, route_names(session.settings()));
+  add_sample_json(sample, session.settings(), json);
   // Scripts wait for this state. A store that has our schema has shut out the older daemons.
   json["upgrade"] = {{"version", "0.8.0"},
                      {"state", "complete"},
                      {"older_processes", nlohmann::ordered_json::array()}};
-  add_flow_json(*flow, *status, json);
   console.print(printed(json));
   return ExitCode::ok;
 }

@@ -8,10 +8,12 @@
 #include <fmt/ranges.h>
 
 #include "features/common/fields.hpp"
+#include "features/events/incident_view.hpp"
 #include "features/jobs/job_view.hpp"
 #include "features/routes/blocked_keys.hpp"
 #include "features/routes/subscribers.hpp"
-#include "observe/sampler.hpp"
+#include "features/status/backlogs.hpp"
+#include "features/status/problem_view.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -150,6 +152,12 @@ std::string suspicion_text(const Status& status) {
   return text + "\n";
 }
 
+bool has_relay(const Status& status) {
+  return std::ranges::any_of(status.partitions, [](const PartitionState& partition) {
+    return !partition.owner.empty() && partition.remaining;
+  });
+}
+
 Json age_json(std::optional<milliseconds> age) {
   return age ? Json(age->count()) : Json(nullptr);
 }
@@ -176,12 +184,6 @@ std::vector<std::string> recording_routes(const config::Settings& settings) {
 
 bool needs_relay(const Status& status, const std::vector<std::string>& routes) {
   return !routes.empty() || observe::has_relay_work(status);
-}
-
-bool has_relay(const Status& status) {
-  return std::ranges::any_of(status.partitions, [](const PartitionState& partition) {
-    return !partition.owner.empty() && partition.remaining;
-  });
 }
 
 DeliveryCounts total_of(const Status& status) {
@@ -248,7 +250,21 @@ std::string status_json(const Status& status, const JobStatus& jobs,
   return printed(json);
 }
 
-void add_flow_json(const observe::JobFlow& flow, const Status& status, Json& json) {
+void add_sample_json(const observe::Sample& sample, const config::Settings& settings, Json& json) {
+  const auto& status = sample.status;
+  const auto& flow = sample.flow;
+  json["route_health"] = route_health_json(sample.route_health);
+  for (auto& row : json["routes"]) {
+    row["behind"] = std::ranges::contains(sample.routes_behind, row["route"].get<std::string>(),
+                                          &observe::RouteHealth::route);
+  }
+  std::int64_t stuck_sagas = 0;
+  for (const auto& count : sample.sagas)
+    stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
+  json["stuck_sagas"] = stuck_sagas;
+  json["backlogs"] = backlogs_json(sample, settings.alerts.max_due_age);
+  json["needs_relay"] = sample.needs_relay;
+  json["problems"] = problems_json(sample.problems);
   for (const auto& subscriber : flow.subscribers)
     json["subscribers"].push_back(subscriber_json(subscriber));
   if (flow.blocked.blockages.empty()) return;

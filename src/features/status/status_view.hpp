@@ -10,7 +10,7 @@
 #include "cli/console.hpp"
 #include "config/settings.hpp"
 #include "features/schedules/schedule_view.hpp"
-#include "observe/job_flow.hpp"
+#include "observe/sampler.hpp"
 
 namespace postrider::cli {
 
@@ -26,9 +26,9 @@ namespace postrider::cli {
                                       const std::vector<std::string>& routes,
                                       const std::vector<ShownSchedule>& schedules);
 
-/// Adds the subscribers and the blocked keys to that document, if there are any.
-void add_flow_json(const observe::JobFlow& flow, const Status& status,
-                   nlohmann::ordered_json& json);
+/// Adds the problems and the other figures of `sample` to that document.
+void add_sample_json(const observe::Sample& sample, const config::Settings& settings,
+                     nlohmann::ordered_json& json);
 
 /// Returns the configured routes, and those that `flow` has found in the database.
 [[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings,
@@ -39,7 +39,6 @@ void add_flow_json(const observe::JobFlow& flow, const Status& status,
 /// Tells whether routes are configured, or events or their deliveries are waiting. An application
 /// with only jobs or only an inbox needs no relay.
 [[nodiscard]] bool needs_relay(const Status& status, const std::vector<std::string>& routes);
-[[nodiscard]] bool has_relay(const Status& status);
 
 /// The sum over all routes, under the name "total".
 [[nodiscard]] DeliveryCounts total_of(const Status& status);

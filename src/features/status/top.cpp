@@ -3,10 +3,11 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "daemon/stop_signals.hpp"
-#include "features/events/incident_view.hpp"
 #include "features/routes/blocked_keys.hpp"
 #include "features/routes/subscribers.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/problem_view.hpp"
+#include "features/status/sampling.hpp"
 #include "features/status/status_view.hpp"
 #include "observe/log.hpp"
 #include "observe/sampler.hpp"
@@ -16,14 +17,6 @@ namespace postrider::cli {
 namespace {
 
 constexpr std::string_view clear_screen = "\x1b[H\x1b[2J";
-
-inspect::HealthReport sampled_health(const observe::Sample& sample) {
-  std::vector<inspect::StuckSagas> stuck;
-  for (const auto& [saga, state, reason, instances] : sample.sagas) {
-    if (!reason.empty()) stuck.push_back({saga, state, reason, instances});
-  }
-  return {sample.route_health, std::move(stuck)};
-}
 
 std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::Settings& settings,
                       const Console& console) {
@@ -41,7 +34,7 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
          status_text(sample.status, sample.jobs, route_names(settings, sample.flow), {}, console,
                      recording_routes(settings)) +
          subscribers_text(sample.flow.subscribers, console) +
-         health_report_text(sampled_health(sample), console) +
+         problems_text(sample.problems, console) +
          blocked_text(sample.flow.blocked, {.jobs = 1}, console);
 }
 
@@ -52,15 +45,14 @@ CommandResult run_top(const Call<TopOptions>& options, Console& console) {
   const auto session = POSTRIDER_TRY(open_session(options, console));
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
-  const auto add_flow = [&](const std::shared_ptr<Database>& reader, Deadline deadline,
-                            observe::Sample& sample) {
-    Tables tables(reader, deadline.remaining());
-    if (auto flow = read_job_flow(tables, settings, sample.status)) sample.flow = *flow;
+  const auto add_problems = [&](const std::shared_ptr<Database>& reader, Deadline deadline,
+                                observe::Sample& sample) {
+    sample_problems({settings, session.backend(), reader, deadline}, sample);
   };
   const auto sampler = std::make_shared<observe::Sampler>(
       session.backend().operations(), session.backend().job_operations(),
       observe::SamplerOptions{interval, settings.relay.store_timeout, nullptr,
-                              session.backend().database(), nullptr, add_flow},
+                              session.backend().database(), nullptr, add_problems},
       system_clock());
   service::Runner runner(system_clock());
   POSTRIDER_TRY(runner.start(sampler));

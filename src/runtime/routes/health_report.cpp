@@ -77,8 +77,9 @@ Result<std::vector<RouteHealth>> read_route_health(Tables& tables) {
   return std::move(report.routes);
 }
 
-Result<HealthReport> read_health(Tables& tables) {
+Result<HealthReport> read_health(Tables& tables, bool with_sagas) {
   auto report = POSTRIDER_TRY(read_route_rows(tables));
+  if (!with_sagas) return report;
   const auto now = POSTRIDER_TRY(tables.now());
   const auto rows = tables.select("sagas_stuck", {{":overdue", Timestamp(now - saga_timer_grace)}},
                                   stuck_columns);

@@ -41,7 +41,8 @@ struct HealthReport {
 
 /// Returns the unhealthy routes by name, and none if their table is unavailable.
 Result<std::vector<RouteHealth>> read_route_health(Tables& tables);
-Result<HealthReport> read_health(Tables& tables);
+/// Counting the stuck sagas reads all instances.
+Result<HealthReport> read_health(Tables& tables, bool with_sagas = true);
 Result<bool> is_relay_running(Tables& tables, Timestamp now);
 
 /// Returns sentences such as "Route stream has been down since …".

@@ -89,7 +89,7 @@ class OnPostgres(administered.OnPostgres):
         app = self.start(program=ORDERS)
         self.await_entries(1)
         self.stop(app)
-        self.assertIn("route all needs attention. No running process", self.cli("status"))
+        self.assertRegex(self.cli("status"), r"The route all is owed \d+ events?\. No running process")
         place(2)
         self.cli(*relay, "--drain")
         self.assertEqual(sent(), 2)

@@ -184,9 +184,11 @@ class CliDoctor : public CliLooks {
     std::vector<std::string> codes;
     const auto document = Json::parse(result.out);
     for (const auto& finding : document["findings"]) {
-      // Both depend on where the test runs.
+      // Both depend on where the test runs, and no relay runs beside it.
       const auto code = finding["code"].get<std::string>();
-      if (code != "wal_reset_bug" && code != "file_system_volatile") codes.push_back(code);
+      const bool is_idle = code == "no_relay" && finding["severity"] == "note";
+      if (code != "wal_reset_bug" && code != "file_system_volatile" && !is_idle)
+        codes.push_back(code);
     }
     return codes;
   }

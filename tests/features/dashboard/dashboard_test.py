@@ -177,14 +177,36 @@ class Dashboard(Browser, Sharded):
                              ".map((row) => [...row.children].map((part) => part.innerText).join(' | '))")
         for row, pattern in zip(rows, [
             "critical . No relay is running.* start postrider relay",
-            "critical . No worker serves the queue billing, which has 1 job due. Start a worker",
-            "warning . 2 dead letters .* Retry or discard",
-            "warning . 2 failed invoice jobs, 1 failed refund job in the queue billing.* retry",
-            "warning . 1 received message failed in billing.* Retry or discard",
-            "paused . The queue mail is paused.* Resume",
+            "warning . There are 2 failed invoice jobs in the queue billing.* retry",
+            "warning . There is 1 failed refund job in the queue billing.* retry",
+            "warning . The route orders has 2 dead letters.* Retry or discard",
+            "warning . inbox billing has set 1 item aside.* Retry or discard",
+            "notice . Queue billing has 1 job due, and no worker serves it. Start a worker",
+            "notice . The queue mail is paused.* Resume",
         ], strict=True):
             self.assertRegex(row, pattern)
         self.photograph("problems")
+
+    def test_a_late_route_is_critical_exactly_when_check_fails(self):
+        def shown_after(minutes):
+            self.sql("UPDATE outbox_deliveries SET available_at = strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', ?)"
+                     " WHERE status = 'pending'", f"-{minutes} minutes")
+            self.use(f'//div[@class="card tile"][starts-with(., "Lag")]/strong[starts-with(., "{minutes}")]')
+            return self.evaluate("[...document.querySelectorAll('.problems .badge, .tile .bad')].map((each) => each.innerText)")
+
+        self.make_dead_letters(1)
+        relay = self.start("relay", "--loop")
+        relay.await_record("lease_gained")
+        relay.process.kill()  # Its lease remains.
+        relay.process.wait()
+        self.cli("dead", "retry", "--all", "--yes")
+        self.open(self.start("serve"))
+        self.assertEqual(shown_after(10), [])
+        self.see("Nothing needs attention.")
+        self.cli("check")
+        self.assertEqual(shown_after(20)[0], "critical")
+        self.see("The route orders has work that has been due for 20m")
+        self.cli("check", code=1)
 
     def test_lists_hide_jobs_show_that_they_load_and_withstand_awkward_values(self):
         self.make_dead_letters(1, type="order.\u202egpj.exe")
@@ -386,7 +408,7 @@ class Dashboard(Browser, Sharded):
         _, link, _ = self.start_dashboard()
         self.use_screen(1280, 900, "light")
         self.browser.get(link)
-        self.see("· operator", "No worker serves the queue mail, which has 1 job due.")
+        self.see("· operator", "Queue mail has 1 job due, and no worker serves it.")
         self.assertNotIn("token", self.browser.current_url)
         self.screenshot("no-worker")
 

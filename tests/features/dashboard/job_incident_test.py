@@ -84,7 +84,7 @@ class JobIncident:
         self.photograph("jobs-overview")
 
         # Why do they fail?
-        self.click(f"{INVOICES} failed send_invoice jobs")
+        self.click("See why, and retry")
         self.see("'amount_due'", '"customer": "c-1239"', "Only the first 50 rows are shown.")
         self.photograph("jobs-failed")
 

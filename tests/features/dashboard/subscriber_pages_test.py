@@ -17,7 +17,7 @@ class SubscriberPages(Browser):
         self.open(self.start("serve"))
         self.see("with 2 jobs behind a dead letter", "with 2 jobs behind a retry")
         halted, retrying, *others = self.problems()
-        self.assertRegex(halted, "^critical The subscriber invoice has 1 blocked key.* order/7 failed")
+        self.assertRegex(halted, "^critical The subscriber invoice has 1 blocked key.* View error")
         self.assertRegex(retrying, f"^warning The subscriber {CONFIRM} has 1 blocked key")
         self.assertEqual([each for each in others if "behind" in each], [])
         self.photograph("subscribers-overview")

@@ -27,7 +27,10 @@ class Advised(Subscribed):
                               text=True, check=False)
 
     def long_ago(self) -> str:
-        time = datetime.datetime.now(datetime.UTC) - datetime.timedelta(hours=1)
+        return self.time_in(datetime.timedelta(hours=-1))
+
+    def time_in(self, delay: datetime.timedelta) -> str:
+        time = datetime.datetime.now(datetime.UTC) + delay
         form = {servers.Sqlite: "%Y-%m-%dT%H:%M:%S.%fZ", servers.Postgres: "%Y-%m-%d %H:%M:%S+00"}
         return f"'{time.strftime(form.get(type(self.database), '%Y-%m-%d %H:%M:%S'))}'"
 
@@ -145,7 +148,7 @@ class Findings(Advised):
         (self.folder / "invoice.refuses.0").unlink()
         self.assertIn("The subscriber invoice has 1 dead letter.", text)
         self.assertIn("refused", self.follow(text, "job list"))
-        self.follow(text, "dead retry")
+        self.follow(text, "job retry")
         self.await_booked("invoice", 0)
         self.await_pass()
 
@@ -224,6 +227,18 @@ class Findings(Advised):
         self.worker({"mail": ALL})
         self.await_booked("mail", 0)
         self.await_pass()
+
+    def test_a_busy_subscriber_is_late_only_after_the_limit_and_needs_no_other_worker(self) -> None:
+        self.cli("queue", "pause", "default")
+        self.worker({"mail": ALL})
+        self.write(0)
+        eventually(lambda: self.sql.count("outbox_deliveries"), 0.1)
+        soon = datetime.timedelta(seconds=45)
+        self.sql.run("UPDATE outbox_deliveries SET failure_code = 'no_handler', snoozes = 5,"
+                     f" available_at = {self.time_in(soon)}")
+        self.assertNotIn("Start a worker", self.cli("check"))
+        self.sql.run(f"UPDATE outbox_deliveries SET snoozes = 61, available_at = {self.time_in(soon)}")
+        self.assertIn("The workers that have this subscriber are busy", self.finding("unknown_jobs_age"))
 
     def test_an_enqueued_job_has_no_handler_and_another_fails(self) -> None:
         (self.folder / "invoice.refuses.1").touch()

@@ -47,8 +47,7 @@ class Commands(Subscribed):
         self.assertEqual({each["name"]: (each["state"], len(each["workers"]), each["ready"], each["blocked"])
                           for each in status["subscribers"]}, {BILL: ("blocked", 1, 0, 2), "mail": ("active", 1, 0, 0)})
         exceeded = [row["check"] for row in self.answer("check", code=1)["checks"] if row["exceeded"]]
-        self.assertEqual(exceeded, ["due_age", "failed", "blocked_age"])
-        self.assertIn("Only blocked jobs exceed due_age", self.cli("check", code=1))
+        self.assertEqual(exceeded, ["failed", "blocked_age"])
         self.cli("check", "--max-failed=1", "--max-blocked-age=36500d")
         for name in (BILL, blocked["route"]):
             self.assertIn(f"Job {job['id']} holds up 2 jobs of the key order/7", self.cli("route", "show", name))

@@ -5,6 +5,7 @@ postrider_python_tests(daemon_test Daemons)
 postrider_python_tests(backlog_test Backlogs)
 postrider_python_test(every_store_test.EveryStore)
 postrider_python_tests(metrics_test Metrics)
+postrider_python_tests(problems_test Problems)
 postrider_python_tests(telemetry_test Telemetry)
 
 postrider_python_test(on_call_test.Sqlite)
@@ -12,6 +13,10 @@ postrider_python_test(on_call_test.TenMillionOnSqlite PART millions)
 set_tests_properties(on_call_test.TenMillionOnSqlite PROPERTIES TIMEOUT 1500)
 if(TARGET postrider_store_postgres)
   postrider_python_test(every_store_test.OnPostgres)
+  postrider_python_test(problems_on_servers_test.OnPostgres)
+  postrider_python_test(problems_on_servers_test.ManyOnPostgres)
+  set_tests_properties(problems_on_servers_test.OnPostgres problems_on_servers_test.ManyOnPostgres
+                       PROPERTIES FIXTURES_REQUIRED postgres)
   postrider_python_test(on_call_test.Postgres)
   postrider_python_test(on_call_test.TenMillionOnPostgres PART millions)
   set_tests_properties(every_store_test.OnPostgres on_call_test.Postgres on_call_test.TenMillionOnPostgres

@@ -143,17 +143,17 @@ class Metrics(Deployment):
         inputs = replayed(relay=relay.metrics(), worker=worker.metrics(), consumer=self.start_consumer().metrics())
 
         self.promtool_test(inputs, {f"group({query})": ["{}"] for query in grafana_queries()})
-        self.assert_firing(inputs, ["Lag", "DeliveryLag", "DestinationDown", "DeadLetters",
+        self.assert_firing(inputs, ["DeliveryLag", "DestinationDown", "DeadLetters",
                                     "HeldEvents", "RoutePaused", "InboxDeadLetters", "StuckSagas", "StuckWork"])
         [overdue] = [each for each in inputs if each["series"].startswith("postrider_receiver_overdue_handlers{")]
         self.promtool_test([overdue | {"values": "1x30"}],
                            {'group(ALERTS{alertname="PostriderOverdueHandler",alertstate="firing"})': ["{}"]})
 
-    def test_the_lag_alert_fires_while_the_relay_is_stopped_and_not_while_it_runs(self):
+    def test_an_alert_fires_while_the_relay_is_stopped_and_not_while_it_runs(self):
         self.emit(created_at=LONG_AGO)
         serve = self.start("serve")
         serve.await_metric("unrouted_events", 1)
-        self.assert_firing(replayed(serve=serve.metrics()), ["Lag", "NoRelay"])
+        self.assert_firing(replayed(serve=serve.metrics()), ["NoRelay"])
 
         relay = self.start("relay", "--loop")
         for daemon in (serve, relay):
@@ -169,12 +169,12 @@ class Metrics(Deployment):
         self.assert_firing(replayed(serve=serve.metrics()), [])
 
         worker.stop()
-        self.cli("job", "enqueue", "send", "--queue", "mail")
+        self.cli("job", "enqueue", "send", "--queue", "mail", "--available-at", LONG_AGO)
         serve.await_metric('queue_unattended{queue="mail"}', 1)
         self.assert_firing(replayed(serve=serve.metrics()), ["NoWorker"])
 
-        self.cli("queue", "pause", "mail")
-        self.emit()
+        self.cli("job", "cancel", "--all", "--yes")
+        self.emit(created_at=LONG_AGO)
         serve.await_metric("relay_needed", 1)
         self.assert_firing(replayed(serve=serve.metrics()), ["NoRelay"])
 
@@ -187,7 +187,8 @@ class Metrics(Deployment):
         serve.await_metric('deliveries{route="subscriber.invoice",state="due"}', 2)
         self.assert_firing(replayed(serve=serve.metrics()), ["BlockedKeys", "DeadLetters"])
         self.promtool_test(replayed(serve=serve.metrics()), {
-            'group by (cause) (ALERTS{alertname="PostriderBlockedKeys"})': ['{cause="retry"}', '{cause="dead_letter"}']})
+            'group by (job_name) (ALERTS{alertname="PostriderBlockedKeys"})':
+                ['{job_name="invoice"}', f'{{job_name="{stuck_shop.CONFIRM}"}}']})
 
         (self.folder / "fixed").touch()
         self.cli("job", "retry", "--queue", "default", "--yes")
@@ -196,7 +197,7 @@ class Metrics(Deployment):
         serve.await_metric('subscriber_workers{route="subscriber.invoice",subscriber="invoice"}', 0)
         self.assert_firing(replayed(serve=serve.metrics()), [])
 
-        self.emit()
+        self.emit(created_at=LONG_AGO)
         serve.await_metric('subscriber_unattended{route="subscriber.search",subscriber="search"}', 1)
         self.assert_firing(replayed(serve=serve.metrics()), ["NoSubscriberWorker"])
 
@@ -222,7 +223,10 @@ class Metrics(Deployment):
     def test_a_live_prometheus_evaluates_every_expression_and_sees_the_relay_stop(self):
         relay, worker = self.make_every_trouble()
         evaluate = self.start_prometheus(relay, worker, self.start_consumer(), self.start("serve"))
-        alerts = dict(re.findall(r"alert: (\w+)\n +expr: (?:>-)?(.*(?:\n {10}.*)*)", RULES.read_text()))
+        [(recorded, problems)] = re.findall(r"record: (\S+)\n +expr: (.*)", RULES.read_text())
+        rules = re.sub(rf"{recorded}(\{{.*\}})", lambda use: problems.replace("problem)", f"problem{use[1]})"),
+                       RULES.read_text())
+        alerts = dict(re.findall(r"alert: (\w+)\n +expr: (?:>-)?(.*(?:\n {10}.*)*)", rules))
         for query in grafana_queries() + [alerts["PostriderStuckSagas"], alerts["PostriderInboxDeadLetters"]]:
             eventually(lambda: evaluate(query), interval=0.3)
         for expression in alerts.values():
@@ -232,10 +236,10 @@ class Metrics(Deployment):
         self.receiver.status = Receiver.ACCEPT
         self.configure('[[routes]]\nname = "rest"\nevents = ["unknown"]\nto = "file:rest"')
         relay = self.start("relay", "--loop")
-        eventually(lambda: evaluate(f"max(postrider_unrouted_events) == 0 unless on () ({alerts['PostriderLag']})"), 0.3)
+        eventually(lambda: evaluate(f"max(postrider_unrouted_events) == 0 unless on () ({alerts['PostriderNoRelay']})"), 0.3)
         relay.stop()
         self.emit(created_at=LONG_AGO)
-        eventually(lambda: evaluate(alerts["PostriderLag"]), interval=0.3)
+        eventually(lambda: evaluate(alerts["PostriderNoRelay"]), interval=0.3)
 
     def test_without_the_tables_of_sagas_only_their_series_are_absent(self):
         self.configure(SAGA_ROUTE)

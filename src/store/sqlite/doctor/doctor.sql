@@ -13,3 +13,18 @@ WHERE NOT EXISTS (
   WHERE m.type = 'trigger'
     AND m.name = '{prefix}' || n.value)
 ORDER BY n.value;
+
+-- name: doctor_prefixed_tables
+-- Only here: the other databases check their own pages.
+-- The tables that have our prefix, without it. The schema's own table.
+SELECT substr(m.name, length('{prefix}') + 1)
+FROM sqlite_master AS m
+WHERE m.type = 'table'
+  AND substr(m.name, 1, length('{prefix}')) = '{prefix}'
+ORDER BY m.name;
+
+-- name: doctor_integrity
+-- Only here: the other databases check their own pages.
+-- Reads one table and its indexes.
+SELECT c.integrity_check
+FROM pragma_integrity_check('{prefix}' || :table) AS c;

@@ -27,8 +27,7 @@ namespace statements = sql::store_sqlite;
 using Findings = std::vector<Finding>;
 
 /// Most lines of an integrity check that are shown: one is enough to know, ten to understand.
-constexpr int most_damages = 10;
-constexpr std::string_view integrity_pragma = "PRAGMA integrity_check(10)";
+constexpr std::size_t most_damages = 10;
 constexpr std::int64_t automatic_vacuum_full = 1;
 
 struct Magic {
@@ -216,16 +215,35 @@ class SqliteDoctor final : public Doctor {
     return rows.result();
   }
 
-  // Pages and indexes; SQLite leaves CHECK constraints out on a connection that only reads.
-  Result<void> check_integrity(Findings& findings) {
-    auto rows = connection_.query(integrity_pragma);
-    std::vector<std::string> damages;
-    while (rows.next() && static_cast<int>(damages.size()) < most_damages) {
-      if (auto line = rows.text(0); line != "ok") damages.push_back(std::move(line));
+  Result<std::vector<std::string>> own_tables() {
+    std::vector<std::string> names{"postrider_schema"};
+    auto rows = connection_.query(statements::doctor_prefixed_tables);
+    while (rows.next()) {
+      const auto creates_it = [ddl = " {prefix}" + rows.text(0) + " ("](const Migration& step) {
+        return step.up.contains(ddl);
+      };
+      if (std::ranges::any_of(known_migrations(), creates_it)) names.push_back(rows.text(0));
     }
-    auto read = rows.result();
-    if (!read && read.error().code != ErrorCode::storage_failed) return read;
-    if (!read) damages.push_back(read.error().message);
+    if (auto read = rows.result(); !read) return read.error();
+    return names;
+  }
+
+  // Pages and indexes; SQLite leaves CHECK constraints out on a connection that only reads. The
+  // application's tables are left out, because they may need its own functions and collations.
+  Result<void> check_integrity(Findings& findings) {
+    const auto tables = own_tables();
+    if (!tables) return tables.error();
+    std::vector<std::string> damages;
+    for (const auto& table : *tables) {
+      auto rows = connection_.query(statements::doctor_integrity);
+      rows.bind(":table", std::string_view(table));
+      while (damages.size() < most_damages && rows.next()) {
+        if (auto line = rows.text(0); line != "ok") damages.push_back(std::move(line));
+      }
+      auto read = rows.result();
+      if (!read && read.error().code != ErrorCode::storage_failed) return read;
+      if (!read) damages.push_back(read.error().message);
+    }
     for (auto& damage : damages) {
       findings.push_back({"file_damaged", FindingSeverity::error, path_, std::move(damage),
                           "Rows can be lost, or duplicated.",
