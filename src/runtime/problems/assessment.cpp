@@ -238,8 +238,8 @@ class Assessor {
                        counted(blockage.waiting, "job"),
                        blockage.is_halted ? "a dead letter" : "a retry",
                        age_text(blockage.oldest_age)),
-           fmt::format("Fix the cause, and run `postrider job retry --job {} --queue {}`.",
-                       shell_word(blockage.job), shell_word(blockage.queue)),
+           fmt::format("Fix the cause, and run `postrider job retry --job {}`.",
+                       shell_word(blockage.job)),
            blockage.route, blockage.queue, blockage.job});
     }
   }
@@ -264,8 +264,7 @@ class Assessor {
     auto retry = "dead retry --route " + route.word;
     auto discard = "dead discard --route " + route.word;
     if (!letters.job.empty()) {
-      const auto jobs =
-          fmt::format("--job {} --queue {}", shell_word(letters.job), shell_word(letters.queue));
+      const auto jobs = "--job " + shell_word(letters.job);
       listing = fmt::format("job list {} --by-cause", jobs);
       retry = fmt::format("job retry {} --status failed", jobs);
       if (letters.route == enqueue_route) discard += " --type " + shell_word(letters.job);
@@ -415,7 +414,7 @@ class Assessor {
       problems_.push_back(
           {code, level, std::move(check), subject,
            is_route && !cause.empty() ? owed_text(work)
-                                      : fmt::format("{} {}{}", subject, state, cause),
+                                      : fmt::format("The {} {}{}", subject, state, cause),
            work.advice.empty() ? "See the log of the process that runs it." : work.advice,
            is_route ? work.name : ""});
     };
@@ -431,7 +430,8 @@ class Assessor {
     }
     if (work.failed > 0) {
       add("work_failing", when(are_many_failed, Level::warning), work.feature + "_failed",
-          fmt::format("has set {} aside.", counted(work.failed, "item")));
+          fmt::format("has set {} aside.",
+                      counted(work.failed, work.feature == "inbox" ? "received message" : "item")));
     } else if (!is_stuck && !work.unattended && !work.last_failure.empty()) {
       add("work_failing", Level::notice, work.feature + "_age", "is failing.");
     }

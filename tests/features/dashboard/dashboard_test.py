@@ -87,7 +87,7 @@ class Dashboard(Browser, Sharded):
 
         self.receiver.status = Receiver.ACCEPT
         self.click("cedar")
-        self.see("Stores / cedar", "1 dead letter could not be delivered.")
+        self.see("Stores / cedar", "The route orders has 1 dead letter.")
         self.photograph("one-of-many-stores")
         self.go("Dead letters")
         self.click(f"Select {relay.get('stores/cedar/dead').json[0]['id']}")
@@ -128,7 +128,7 @@ class Dashboard(Browser, Sharded):
         self.emit()
         relay = self.start("relay", "--loop")
         self.open(relay)
-        self.see("The destination of orders is down", "3 dead letters")
+        self.see("has been down since", "3 dead letters")
         self.receiver.status = Receiver.ACCEPT
 
         self.go("Dead letters")
@@ -176,11 +176,11 @@ class Dashboard(Browser, Sharded):
         rows = self.evaluate("[...document.querySelectorAll('.problems li')]"
                              ".map((row) => [...row.children].map((part) => part.innerText).join(' | '))")
         for row, pattern in zip(rows, [
-            "critical . No relay is running.* start postrider relay",
+            "critical . No relay is running. Start postrider relay",
             "warning . There are 2 failed invoice jobs in the queue billing.* retry",
             "warning . There is 1 failed refund job in the queue billing.* retry",
             "warning . The route orders has 2 dead letters.* Retry or discard",
-            "warning . inbox billing has set 1 item aside.* Retry or discard",
+            "warning . The inbox billing has set 1 received message aside.* Retry or discard",
             "notice . Queue billing has 1 job due, and no worker serves it. Start a worker",
             "notice . The queue mail is paused.* Resume",
         ], strict=True):
@@ -263,7 +263,7 @@ class Dashboard(Browser, Sharded):
         self.start_saga(4711)
         self.store_failed_message("m1")
         self.open(self.start("relay", "--loop"))
-        self.click("1 received message")
+        self.use('//li[@data-code="work_failing"]/a[.="Retry or discard"]', lambda link: link.click())
         self.click("View error of message 1")
         self.see("No message was stored.")
         self.escape()

@@ -72,7 +72,7 @@ class Incident(Browser):
 
         # What is wrong? The charts already show the past.
         self.open(relay)
-        self.see("The destination of search is down", "1 dead letter")
+        self.see("Route search (", "has been down since", "1 dead letter")
         self.use("//canvas")
         self.photograph("incident-overview")
         with self.within_three_clicks():

@@ -111,7 +111,7 @@ class EveryStore(Sharded):
         self.cli("migrate")
         event = self.on("acme").emit(created_at=LONG_AGO)
         api = self.start("serve")
-        eventually(lambda: health_of(api) == [("acme", "critical"), ("app", "critical")])
+        eventually(lambda: health_of(api) == [("acme", "critical"), ("app", "ok")])
         stranger, viewer = Client(api.url), Client(api.url, self.tokens["viewer"])
         for method, path, operation in (each for each in api.endpoints() if each[0] != "PARAMETERS"):
             for store in ("acme", "other"):
@@ -158,7 +158,7 @@ class OnPostgres(Sharded, empty_databases.Postgres):
         self.assertEqual([(row["store"], each["subject"]) for row in json.loads(done.stdout)["stores"]
                           for each in row["result"]["findings"] if each["code"] == "work_in_other_tables"],
                          [("acme", "tenant_former.outbox_events"), ("birch", "tenant_former.outbox_events")])
-        self.assertEqual(self.cli("check", code=1).count("outside [stores]: tenant_former.outbox_events.\n"), 1)
+        self.assertEqual(self.cli("check", code=1).count("outside [stores]: tenant_former.outbox_events. "), 1)
         self.cli("check", "--allow-other-tables")
 
     def test_stores_that_hang_hold_up_no_other(self):

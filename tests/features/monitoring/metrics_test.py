@@ -85,6 +85,7 @@ class Metrics(Deployment):
         self.emit()
         relay.await_metric('circuit_open{route="orders"}', 1)
         relay.await_metric("held_events", 1)
+        eventually(lambda: 'code="route_down"' in relay.get("/metrics").text)
         return relay, worker
 
     def start_consumer(self):
