@@ -83,17 +83,4 @@ class Doctor {
   virtual Result<Diagnosis> examine(const Examination& examination, Deadline deadline) = 0;
 };
 
-/// What the counts say, the same for every store: what is held, dead, paused or without a relay.
-///
-/// `letters` are the dead letters, or the first of them.
-[[nodiscard]] std::vector<Finding> diagnose_work(const Status& status,
-                                                 const std::vector<DeadLetter>& letters);
-
-/// The same of jobs: queues whose due jobs nobody takes, attempts that nobody ends, and workers
-/// that say nothing.
-///
-/// `workers` are those that live, or the latest of them.
-[[nodiscard]] std::vector<Finding> diagnose_jobs(const JobStatus& status,
-                                                 const std::vector<ListedWorker>& workers);
-
 }  // namespace postrider

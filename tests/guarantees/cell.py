@@ -26,6 +26,8 @@ from table import Outcome, Promise
 # With these limits, `check` and `serve` report whatever waits, as they would after a quarter of an hour.
 STRICT = ("--max-due-age=1ms", "--max-unrouted-age=1ms")
 STRICT_VARIABLES = {"POSTRIDER_ALERTS_MAX_DUE_AGE": "1ms", "POSTRIDER_ALERTS_MAX_UNROUTED_AGE": "1ms"}
+# One of these takes the place of the alert about a delay if a missing process explains that delay.
+ABSENCE_ALERTS = {"PostriderNoRelay", "PostriderNoWorker", "PostriderNoSubscriberWorker", "PostriderRouteAbsent"}
 UNREACHABLE = "unreachable"  # `check` has failed to connect.
 MAX_STARTS = 15
 
@@ -178,7 +180,10 @@ class Cell(contextlib.ExitStack):
         if self.promise.outcome is Outcome.DEAD_LETTER:
             for code in self.wait("there is a dead letter", self.column.dead_letters):
                 self.test.assertRegex(code, f"^({codes})$", self.describe())
-        self._await_report(self._report(), limits)
+        report = self._report()
+        if report and not limits and self.promise.outcome is Outcome.DELAYED:
+            report = Report(report.checks, report.alerts | ABSENCE_ALERTS)
+        self._await_report(report, limits)
         if self.promise.outcome is not Outcome.DEAD_LETTER:
             self.test.assertEqual(self.column.dead_letters(), [], self.describe())
         self.test.assertEqual([item for item in waiting if item in self.director.started], [], self.describe())
