@@ -1,9 +1,10 @@
 // Deliveries and dead letters: their lists, the reasons why they wait, and the actions on them.
 
 import { get, openStore, post } from './api.js';
-import { confirmChange, operatorButton, pauseButton, successorsWarning, toast } from './dialogs.js';
+import { changeCounted } from './bulk.js';
+import { confirmChange, operatorButton, pauseButton } from './dialogs.js';
 import {
-  badge, countColumn, counted, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
+  badge, countColumn, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
 } from './dom.js';
 import { JOBS_FIELD, PAGE_ROWS, filterForm, filterInWords, filterOf, hidingJobs, timeFields } from './fields.js';
 import { pagedView, pager } from './paging.js';
@@ -17,18 +18,8 @@ const DEAD_CHANGES = [
     text: 'A discarded event is not delivered, and later events of its aggregate continue. This cannot be undone.' },
 ];
 
-/** Counts first, and then changes no more rows than the operator has agreed to. */
-async function changeDead(change, selection, details) {
-  const path = `dead/${change.verb.toLowerCase()}`;
-  const { matched, successors } = await post(path, { ...selection, dry_run: true });
-  if (matched === 0) return toast('No dead letter matches.');
-  const act = async (reason) => {
-    const { changed } = await post(path, { ...selection, limit: matched, yes: true, reason });
-    return `${change.done} ${counted(changed, 'dead letter')}.`;
-  };
-  const title = `${change.verb} ${counted(matched, 'dead letter')}?`;
-  return confirmChange({ ...change, title, details: [details, successorsWarning([{ successors }])], act });
-}
+const changeDead = (change, selection, details) => changeCounted(
+  { ...change, path: `dead/${change.verb.toLowerCase()}`, none: 'No dead letter matches.' }, 'dead letter', selection, details);
 
 async function changeOneDead(change, id) {
   const letter = await get(`dead/${id}`);
@@ -40,7 +31,7 @@ export const deadButtons = (id, noun = '') => DEAD_CHANGES.map((change) =>
   operatorButton(`${change.verb} ${noun}`.trim(), id, () => changeOneDead(change, id)));
 
 /** For failed jobs, whose rows are dead letters. The button is named after all `ids`, so that `patch` replaces it. */
-export const deadButton = (verb, ids, scope = '') => operatorButton(`${verb} ${scope}`.trim(), ids.join(' '),
+export const deadButton = (verb, ids) => operatorButton(verb, ids.join(' '),
   () => changeDead(DEAD_CHANGES.find((change) => change.verb === verb), { ids }));
 
 function pendingButton(id, label, path, text, danger) {

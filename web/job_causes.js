@@ -1,10 +1,10 @@
-// Failed jobs grouped by cause. Each group leads to its jobs, and to their retry.
+// Failed jobs grouped by cause. Each group leads to its jobs, which can be retried or discarded together.
 
 import { refreshNow } from './api.js';
 import { button } from './dialogs.js';
 import { card, counted, facts, h, jobLink, jobsLink, number, table } from './dom.js';
 import { givenOf } from './fields.js';
-import { retryCauseButton } from './job_actions.js';
+import { causeButtons } from './job_actions.js';
 
 const SHOWN_CAUSES = 10;
 
@@ -16,7 +16,7 @@ const columns = (filter) => [
   ['Name', 'job'],
   ['Cause', (row) => [row.error_message, h('div', { class: row.error_message && 'muted' }, kindOf(row))], 'wrap sentence'],
   ['Example', (row) => jobLink(row.example_id, 'Newest job')],
-  ['Action', (row) => row.cause && retryCauseButton({ ...givenOf(filter), cause: row.cause },
+  ['Action', (row) => row.cause && causeButtons({ ...givenOf(filter), cause: row.cause },
     facts([['Job', row.job], ['Failure', kindOf(row)], ['Message', row.error_message]])), 'end'],
 ];
 
@@ -29,5 +29,5 @@ export function causesCard({ causes, matched, next }, filter) {
       table('More causes', columns(filter), rest)),
     unlisted > 0 && h('p', { class: 'note muted' }, `The rarest causes are left out (${counted(unlisted, 'job')}).`),
     next && h('p', { class: 'note warn' },
-      `Only the newest ${number(matched)} failed jobs were counted. A retry also includes the older jobs of its cause.`));
+      `Only the newest ${number(matched)} failed jobs were counted. A retry or a discard also includes the older jobs of its cause.`));
 }

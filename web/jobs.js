@@ -1,7 +1,6 @@
 // The list of jobs: the states, the search, and the actions on a selection or on everything that matches.
 
 import { get, post, refreshNow, session, whoAmI } from './api.js';
-import { deadButton } from './deliveries.js';
 import { button } from './dialogs.js';
 import { ago, badge, counted, h, jobLink, number, patch, queueLink, table, utc } from './dom.js';
 import { addressWith, filterForm, filterInWords, filterOf, givenOf, timeFields } from './fields.js';
@@ -179,12 +178,8 @@ export function jobsView(query) {
   function selectionButtons(jobs) {
     const scope = `${jobs.length} selected`;
     const details = h('p', {}, 'Only the rows that you selected are changed.');
-    const failed = jobs.filter(({ status }) => status === 'failed').map((job) => job.delivery_id);
-    return [
-      changesFor(jobs.map(({ status }) => status)).map((change) =>
-        changeJobsButton(change, scope, () => ({ ids: selected.ids() }), details)),
-      failed.length > 0 && deadButton('Discard', failed, `${failed.length} selected`),
-    ];
+    return changesFor(jobs.map(({ status }) => status)).map((change) =>
+      changeJobsButton(change, scope, () => ({ ids: selected.ids() }), details));
   }
   function filterButtons({ jobs, next }) {
     const seen = next || after ? null : jobs.map(({ status }) => status);

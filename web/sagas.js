@@ -1,6 +1,7 @@
 // The list of sagas, and one saga with its diagram, what it waits for, and its history.
 
 import { get, post, refreshNow } from './api.js';
+import { changeCounted } from './bulk.js';
 import { changeButton, confirmChange, operatorButton, toast } from './dialogs.js';
 import { badge, card, duration, h, patch, prose, table, time, timeColumn, toneOf } from './dom.js';
 import { errorsButton } from './errors.js';
@@ -217,15 +218,9 @@ const BULK_REPAIRS = [
   ['Cancel', 'cancel', 'Their steps are undone.'],
 ];
 
-/** A dry run counts the sagas first. */
-function bulkButton(filter, [verb, action, text]) {
-  return operatorButton(`${verb} all`, 'matching sagas', async () => {
-    const { message, changed } = await post('sagas/repair', { ...filter, action, dry_run: true });
-    if (changed === 0) return toast(message);
-    const act = async (reason) => (await post('sagas/repair', { ...filter, action, reason, yes: true })).message;
-    return confirmChange({ title: `${verb} sagas?`, details: h('p', {}, message), text, verb: `${verb} sagas`, act });
-  });
-}
+const bulkButton = (filter, [verb, action, text]) => operatorButton(`${verb} all`, 'matching sagas', () => changeCounted(
+  { path: 'sagas/repair', verb: `${verb} sagas`, done: 'Changed', showsTotal: true, text }, 'saga', { ...filter, action },
+  null, () => ({ title: `${verb} sagas?` })));
 
 function searchView(query) {
   const view = listView(query);

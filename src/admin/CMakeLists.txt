@@ -1,5 +1,5 @@
 # The HTTP side of the daemons: server, access control, and the files of the dashboard.
-set(assets index.html style.css icon.svg app.js api.js charts.js deliveries.js dialogs.js dom.js
+set(assets index.html style.css icon.svg app.js api.js bulk.js charts.js deliveries.js dialogs.js dom.js
            errors.js events.js fields.js job.js job_actions.js job_causes.js jobs.js lists.js overview.js
            paging.js problems.js queues.js replays.js routes.js sagas.js schedules.js selection.js stores.js
            subscribers.js)

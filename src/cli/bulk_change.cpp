@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
+#include "cli/command.hpp"
 #include "cli/fair_turns.hpp"
 
 namespace postrider::cli {
 namespace {
+
+constexpr std::size_t max_batch_bytes = 40'000;
 
 Result<BulkEnd> change_in_batches(BulkChange& change, std::size_t found, const BulkOptions& options,
                                   Console& console) {
@@ -21,6 +25,29 @@ Result<BulkEnd> change_in_batches(BulkChange& change, std::size_t found, const B
 }
 
 }  // namespace
+
+std::vector<std::string> BatchOptions::keys() const {
+  return split(batch.value(), ',');
+}
+
+void add_batch_options(Command command, BatchOptions& chosen) {
+  command
+      .flag("--list-batches", chosen.lists,
+            "Add the matches to the JSON of a dry run, as values for --batch")
+      .needs(command.find_flag("--dry-run"));
+  command.option("--batch", "BATCH", chosen.batch,
+                 "Change only these matches of an earlier dry run, and do not search again");
+}
+
+void BatchList::add(std::string_view key) {
+  if (room_ == 0 || batches_.back().size() + key.size() > max_batch_bytes) {
+    batches_.emplace_back(key);
+    room_ = max_keys_;
+  } else {
+    batches_.back().append(",").append(key);
+  }
+  --room_;
+}
 
 CliResult<bool> ask_to_go_on(std::string_view question, Console& console,
                              std::string_view declined) {

@@ -63,17 +63,16 @@ WHERE name = 'search_path'
           ELSE has_schema_privilege(t.schemaname, 'USAGE')
         END));
 
--- name: latest_row_of_job
--- The latest generation of the job that has or had this id. Primary key, and the index on
+-- name: latest_rows_of_jobs
+-- The latest generations of the jobs that had these ids. Primary key, and the index on
 -- (event_seq, route, generation).
 SELECT CAST(d.id AS CHAR(36))
-FROM {schema}{prefix}outbox_deliveries AS asked
+FROM {schema}{prefix}outbox_deliveries AS asked {by_id}
   INNER JOIN {schema}{prefix}outbox_deliveries AS d
-    ON d.event_seq = asked.event_seq AND d.route = asked.route
-WHERE asked.id = {id}
+    ON d.event_seq = asked.event_seq AND d.route = asked.route AND d.generation > asked.generation
+WHERE asked.id {in :id_list}
   AND asked.kind = 'job'
-ORDER BY d.generation DESC
-LIMIT 1;
+  AND {current};
 
 -- name: event_start
 -- The beginning of an event's payload and headers. Primary key.

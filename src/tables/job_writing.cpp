@@ -11,6 +11,10 @@ Result<bool> write_jobs(Tables& tables, const EnqueueRequest& request,
   return answer.inserted;
 }
 
+Result<void> write_events_of_jobs(Tables& tables, std::span<const NewEvent> events) {
+  return store::jobs::insert_routed_events(tables.session(), events);
+}
+
 Result<void> write_options(Tables& tables, const Task& task) {
   return store::jobs::write_options(tables.session(), task);
 }

@@ -15,6 +15,9 @@ namespace postrider::tables {
                                       std::span<const NewEvent> events,
                                       const store::JobOverrides& overrides);
 
+/// Writes only the events, for a caller that inserts their jobs. Requires: they have ids.
+[[nodiscard]] Result<void> write_events_of_jobs(Tables& tables, std::span<const NewEvent> events);
+
 /// Stores the options of a task that has not begun. Requires: `tables` is a transaction.
 [[nodiscard]] Result<void> write_options(Tables& tables, const Task& task);
 

@@ -86,7 +86,7 @@ inline constexpr std::string_view job_conditions = R"(d.event_seq >= :low
       :action = 'cancel' AND d.status = 'failed' AND d.on_failed = 'halt'
       AND d.serial_key IS NOT NULL)
     OR (:action = 'rerun' AND d.status IN ('completed', 'cancelled', 'discarded'))
-    OR (:action = 'retry' AND d.status = 'failed')
+    OR (:action IN ('retry', 'discard') AND d.status = 'failed')
     OR (:action = 'retry' AND d.status = 'pending' AND d.attempts > 0 AND d.available_at > :now))
   AND (
     length(:by_event) = 0

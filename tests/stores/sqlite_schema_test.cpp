@@ -415,7 +415,8 @@ TEST(SqliteSchema, Statements_use_the_indexes_that_they_name) {
       {"deliveries_list_status",
        {"outbox_deliveries_pending", "outbox_jobs_take", "outbox_jobs_hand_out",
         "outbox_deliveries_dispatched", "outbox_deliveries_held", "outbox_deliveries_dead"}},
-      {"deliveries_supersede", {"(id=?)", "outbox_jobs_unique (job=? AND unique_key=?)"}}};
+      {"deliveries_supersede", {"(id=?)"}},
+      {"deliveries_retriable", {"(id=?)", "outbox_jobs_unique (job=? AND unique_key=?)"}}};
   for (const auto& [statement, parts] : expected) {
     std::string plan;
     const auto add = [](void* to, int, char** values, char**) {
@@ -426,9 +427,10 @@ TEST(SqliteSchema, Statements_use_the_indexes_that_they_name) {
     ASSERT_EQ(sqlite3_exec(raw.handle(), explain.c_str(), add, &plan, nullptr), SQLITE_OK);
     for (const auto& part : parts)
       EXPECT_THAT(plan, HasSubstr(part)) << statement;
-    // The names of a few routes may be sorted, and what people list by status; rows that a relay
-    // reads may not.
-    if (statement != "heads_routes" && statement != "deliveries_list_status") {
+    // The names of a few routes may be sorted, and what operators list by status or retry; rows
+    // that a relay reads may not.
+    if (statement != "heads_routes" && statement != "deliveries_list_status" &&
+        statement != "deliveries_retriable") {
       EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << statement;
     }
   }

@@ -31,6 +31,7 @@ Command add_dead_change(Command dead, const std::string& name, const std::string
   }
   change.flag("--dry-run", chosen.dry_run,
               "Show the first matches and the total, and change nothing");
+  add_batch_options(change, chosen.batches);
   change.flag("--yes", chosen.yes, "Do not ask for confirmation");
   change.add_format(chosen.json);
   change.add_operator(chosen.reason, chosen.operator_name);
@@ -71,13 +72,13 @@ void add_dead(Command app) {
       .runs(run_dead_retry)
       .post("/api/v1/dead/retry", Role::operate,
             {"ids", "route", "type", "code", "ambiguous", "limit", "all", "dry_run", "yes",
-             "reason", "current_policy", "since", "until"});
+             "reason", "current_policy", "since", "until", "list_batches", "batch"});
   add_dead_change(dead, "discard", "Discard dead letters and unblock their aggregates",
                   "  postrider dead discard --type cart.viewed --reason 'no longer needed'\n")
       .runs(run_dead_discard)
       .post("/api/v1/dead/discard", Role::operate,
             {"ids", "route", "type", "code", "ambiguous", "limit", "all", "dry_run", "yes",
-             "reason", "since", "until"});
+             "reason", "since", "until", "list_batches", "batch"});
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/bulk_change.hpp"
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
@@ -26,6 +27,7 @@ struct DeadOptions {
   std::string after;
   bool page = false;
   bool current_policy = false;
+  BatchOptions batches;
   bool all = false;
   bool dry_run = false;
   bool yes = false;

@@ -19,6 +19,7 @@
 #include "features/dead/commands.hpp"
 #include "features/events/successors.hpp"
 #include "runtime/routes/stored_routes.hpp"
+#include "store/common/list_parameters.hpp"
 #include "values/subscriber.hpp"
 
 namespace postrider::cli {
@@ -28,7 +29,7 @@ using Json = nlohmann::ordered_json;
 
 Result<DeadFilter> filter_of(const DeadOptions& options) {
   DeadFilter filter;
-  for (const auto& text : options.ids) {
+  for (const auto& text : options.batches.batch ? options.batches.keys() : options.ids) {
     const auto id = Uuid::parse(text);
     if (!id) {
       return bad_input(fmt::format(
@@ -36,6 +37,7 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
     }
     filter.ids.emplace_back(*id);
   }
+  if (options.batches.batch) return filter;
   filter.route = options.route;
   filter.event_type = options.type;
   filter.failure_code = options.code;
@@ -56,19 +58,13 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
 Result<DeadFilter> with_latest_rows(DeadFilter filter, const Session& session) {
   if (filter.ids.empty()) return filter;
   auto tables = tables_of(session);
-  constexpr std::string_view name = "latest_row_of_job";
-  const auto text = statement_text(tables.dialect(), name);
-  std::vector<SqlCall> calls;
-  calls.reserve(filter.ids.size());
+  std::vector<std::string> ids;
   for (const auto& id : filter.ids)
-    calls.push_back({name, text, {{":id", id.value().to_string()}}, {SqlType::text}});
-  const auto answers = POSTRIDER_TRY(tables.run_all(calls));
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    for (const auto& row : answers[i].rows) {
-      if (const auto id = Uuid::parse(std::get<std::string>(row[0])))
-        filter.ids[i] = DeliveryId(*id);
-    }
-  }
+    ids.push_back(id.value().to_string());
+  const auto latest =
+      POSTRIDER_TRY(tables.values<std::string>("latest_rows_of_jobs", {store::id_list(ids)}));
+  for (const auto& id : latest)
+    filter.ids.emplace_back(Uuid::parse(id).value());
   return filter;
 }
 
@@ -188,7 +184,6 @@ std::string counted_letters(std::size_t count) {
 /// The dead letters of one store that a command has found.
 struct FoundLetters {
   struct Page {
-    std::optional<DeadPlace> after;
     std::vector<DeliveryId> ids;
     std::string route;  // set with --current-policy, where a page holds one route
   };
@@ -241,8 +236,12 @@ class LettersChange final : public BulkChange {
       routes_ = known_routes(session_.settings(), {{subscribers_owner, stored[subscribers_owner]}});
     }
     if (is_confirmed_) return found_.count;
-    filter_ = POSTRIDER_TRY(with_latest_rows(filter_, session_));
-    const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
+    const bool is_counted = options_.batches.batch.has_value();
+    inspect::TimeWindow window;
+    if (!is_counted) {
+      filter_ = POSTRIDER_TRY(with_latest_rows(filter_, session_));
+      window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
+    }
     const auto wanted = std::min(
         most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
     std::vector<RetriedLetter> retried;
@@ -257,7 +256,7 @@ class LettersChange final : public BulkChange {
       console_.progress(counted_letters(found_.count) + " found");
     }
     POSTRIDER_TRY(check_routes());
-    if (change_.apply == &Operations::dead_retry)
+    if (change_.apply == &Operations::dead_retry && !is_counted)
       found_.successors = count_successors(retried, session_);
     return found_.count;
   }
@@ -270,7 +269,7 @@ class LettersChange final : public BulkChange {
       if (shown_.size() < shown_rows) shown_.push_back(letter);
     }
     for (auto& [route, ids] : by_route)
-      found_.pages.push_back({filter_.after, std::move(ids), route});
+      found_.pages.push_back({std::move(ids), route});
     const auto& last = letters.back().delivery;
     filter_.after = DeadPlace{last.event_seq, last.route};
     found_.count += letters.size();
@@ -299,7 +298,7 @@ class LettersChange final : public BulkChange {
   }
 
   Result<std::vector<DeliveryId>> apply(const Page& page, const Operator& who) {
-    filter_.after = page.after;
+    filter_ = DeadFilter();
     filter_.limit = page.ids.size();
     filter_.ids = page.ids;
     const auto deadline = session_.deadline();
@@ -332,9 +331,19 @@ class LettersChange final : public BulkChange {
     return why;
   }
 
+  [[nodiscard]] BatchList batch_list() const {
+    BatchList list(change_rows);
+    for (const auto& page : found_.pages) {
+      for (const auto& id : page.ids)
+        list.add(id.value().to_string());
+    }
+    return list;
+  }
+
   void print(const std::string& text, const std::string& why = "") {
     Json json{{"matched", found_.count}, {"changed", changed_}};
     if (!why.empty()) json["detail"] = why;
+    if (options_.batches.lists) json["batches"] = batch_list().batches();
     found_.successors.add_to(json);
     console_.print(options_.json ? printed(json) : text + (why.empty() ? "" : why + "\n"));
   }

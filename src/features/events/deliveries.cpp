@@ -118,7 +118,7 @@ Result<void> discard_delivery(Tables& tables, const std::string& id, bool is_hel
       POSTRIDER_TRY(tables.select<Seq, std::string>("deliveries_event", {{":id", id}}));
   for (const auto& [seq, type] : events) {
     if (is_held || type.ends_with(".timer")) POSTRIDER_TRY(check_no_saga_needs(tables, type, seq));
-    if (is_held) return discard_held_event(tables, {seq.value(), type, id});
+    if (is_held) return discard_held_events(tables, {HeldEvent{seq.value(), type, id}});
   }
   return tables.execute_queued("deliveries_discard_pending", {{":now", now}, {":id", id}});
 }

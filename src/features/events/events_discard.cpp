@@ -1,8 +1,11 @@
 // `events discard`.
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
+#include <vector>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -22,6 +25,8 @@ namespace {
 constexpr std::int64_t held_events_per_read = 5000;
 /// The relays cannot commit during such a transaction.
 constexpr std::int64_t held_events_per_transaction = 500;
+/// This bounds the memory of one command to about 80 MB.
+constexpr std::size_t max_discarded_events = 10'000'000;
 
 class HeldDiscard final : public BulkChange {
  public:
@@ -37,11 +42,11 @@ class HeldDiscard final : public BulkChange {
       for (const auto& event : page) {
         after = event.seq;
         if (!matches(filter_, event.type)) continue;
-        if (found_.total() == 0) done_seq_ = event.seq - 1;
         found_.add(event.type);
-        last_seq_ = event.seq;
+        seqs_.push_back(event.seq);
+        if (seqs_.size() == max_discarded_events) return seqs_.size();
       }
-      if (std::ssize(page) < held_events_per_read) return static_cast<std::size_t>(found_.total());
+      if (std::ssize(page) < held_events_per_read) return seqs_.size();
       console_.progress(fmt::format("Counting: {} so far", counted(found_.total(), "event")));
     }
   }
@@ -51,14 +56,12 @@ class HeldDiscard final : public BulkChange {
   }
 
   Result<std::size_t> change_from(std::size_t first) override {
-    const auto page = POSTRIDER_TRY(transact(*database_, session_.deadline(),
-                                             [this](Tables& tables) { return discard(tables); }));
-    done_seq_ = page.end;
+    const auto rest = std::span<const std::int64_t>(seqs_).subspan(first);
+    const auto page = POSTRIDER_TRY(transact(
+        *database_, session_.deadline(), [&](Tables& tables) { return discard(rest, tables); }));
     discarded_ += page.discarded;
     of_sagas_ += page.of_sagas;
-    // A new subscriber may have taken some of the events meanwhile.
-    return done_seq_ >= last_seq_ ? static_cast<std::size_t>(found_.total()) - first
-                                  : static_cast<std::size_t>(page.discarded + page.of_sagas);
+    return static_cast<std::size_t>(std::ranges::upper_bound(rest, page.end) - rest.begin());
   }
 
   CliResult<void> report(BulkEnd end) override {
@@ -96,26 +99,29 @@ class HeldDiscard final : public BulkChange {
     std::int64_t of_sagas = 0;
   };
 
-  Result<Page> discard(Tables& tables) const {
+  /// A new subscriber may have taken some of `seqs` meanwhile, and others may be held between them.
+  Result<Page> discard(std::span<const std::int64_t> seqs, Tables& tables) const {
     POSTRIDER_TRY(tables.execute("partitions_lock"));
-    const auto events =
-        POSTRIDER_TRY(read_held_events(tables, done_seq_, held_events_per_transaction));
-    Page page{events.empty() ? last_seq_ : std::min(events.back().seq, last_seq_)};
+    const auto held =
+        POSTRIDER_TRY(read_held_events(tables, seqs.front() - 1, held_events_per_transaction));
+    Page page{held.empty() ? seqs.back() : std::min(held.back().seq, seqs.back())};
+    std::vector<HeldEvent> events;
     HeldTypes types;
-    for (const auto& event : events) {
-      if (event.seq > last_seq_ || !matches(filter_, event.type)) continue;
+    for (const auto& event : held) {
+      if (!std::ranges::binary_search(seqs, event.seq)) continue;
       if (POSTRIDER_TRY(unfinished_saga_of(tables, event.type, Seq(event.seq)))) {
         ++page.of_sagas;
         continue;
       }
-      POSTRIDER_TRY(discard_held_event(tables, event));
+      events.push_back(event);
       types.add(event.type);
     }
     page.discarded = types.total();
     if (page.discarded == 0) return page;
+    POSTRIDER_TRY(discard_held_events(tables, events));
     POSTRIDER_TRY(tables.audit(
         {operator_name(flags_.operator_name), flags_.reason}, "events_discard", "held events",
-        fmt::format("{}, from seq {} to {}", types.text(), done_seq_ + 1, page.end)));
+        fmt::format("{}, from seq {} to {}", types.text(), seqs.front(), page.end)));
     return page;
   }
 
@@ -125,8 +131,7 @@ class HeldDiscard final : public BulkChange {
   const std::unique_ptr<Database> database_ = session_.backend().database();
   Route filter_;
   HeldTypes found_;
-  std::int64_t done_seq_ = 0;
-  std::int64_t last_seq_ = 0;
+  std::vector<std::int64_t> seqs_;  // of the counted events, in ascending order
   std::int64_t discarded_ = 0;
   std::int64_t of_sagas_ = 0;
 };

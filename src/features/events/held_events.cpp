@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "cli/table.hpp"
+#include "store/common/list_parameters.hpp"
 #include "values/owed_deliveries.hpp"
 #include "values/route_registry.hpp"
 
@@ -58,16 +59,22 @@ Result<std::vector<HeldEvent>> read_held_events(Tables& tables, std::int64_t aft
   return events;
 }
 
-Result<void> discard_held_event(Tables& tables, const HeldEvent& event) {
-  auto id = event.delivery_id;
-  if (id.empty()) {
-    id = owed_delivery_id(held_place, Seq(event.seq)).value().to_string();
-    POSTRIDER_TRY(store_owed_delivery(tables, id, held_place, event.seq));
-  } else {
-    POSTRIDER_TRY(tables.execute_queued("events_route_held", {{":seq", event.seq}}));
+Result<void> discard_held_events(Tables& tables, const std::vector<HeldEvent>& events) {
+  std::vector<std::string> ids;
+  std::vector<std::int64_t> unrouted;
+  for (const auto& event : events) {
+    auto& id = ids.emplace_back(event.delivery_id);
+    if (id.empty()) {
+      id = owed_delivery_id(held_place, Seq(event.seq)).value().to_string();
+      POSTRIDER_TRY(store_owed_delivery(tables, id, held_place, event.seq));
+    } else {
+      unrouted.push_back(event.seq);
+    }
   }
+  if (!unrouted.empty())
+    POSTRIDER_TRY(tables.execute_queued("events_route_held", {store::seq_list(unrouted)}));
   return tables.execute_queued("deliveries_discard_held",
-                               {{":id", id}, {":route", std::string(held_place)}});
+                               {store::id_list(ids), {":route", std::string(held_place)}});
 }
 
 Result<void> store_owed_delivery(Tables& tables, const std::string& id, const std::string& route,

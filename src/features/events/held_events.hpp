@@ -38,9 +38,10 @@ class HeldTypes {
                                                               std::int64_t after_seq,
                                                               std::int64_t limit);
 
-/// Gives the event a discarded delivery of `held_place`, with which it is purged. Both of these
+/// Gives each event a discarded delivery of `held_place`, with which it is purged. Both of these
 /// functions require a transaction that has locked the partitions.
-[[nodiscard]] Result<void> discard_held_event(Tables& tables, const HeldEvent& event);
+[[nodiscard]] Result<void> discard_held_events(Tables& tables,
+                                               const std::vector<HeldEvent>& events);
 /// Turns an owed event into the pending delivery `id`.
 [[nodiscard]] Result<void> store_owed_delivery(Tables& tables, const std::string& id,
                                                const std::string& route, std::int64_t seq);

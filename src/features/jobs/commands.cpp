@@ -124,12 +124,13 @@ Command add_job_action(Command job, const std::string& name, const std::string& 
   action.option("id", "ID", chosen.id, "A job's id, as shown by `job list`");
   action.option("ids", "ID", chosen.ids, "Further ids");
   add_job_search_options(action, chosen);
-  if (name == "retry") add_cause_filter(action, chosen);
+  if (name == "retry" || name == "discard") add_cause_filter(action, chosen);
   action.number("--limit", chosen.limit, {1, 1'000'000},
                 "Maximum number of jobs [default: 1000000]");
   action.flag("--all", chosen.all, "Select all jobs; required if no id or filter is given");
   action.flag("--dry-run", chosen.dry_run,
               "Show the first matches and the total, and change nothing");
+  add_batch_options(action, chosen.batches);
   action.flag("--yes", chosen.yes, "Do not ask for confirmation");
   action.add_operator(chosen.reason, chosen.operator_name);
   action.add_format(chosen.json);
@@ -138,8 +139,8 @@ Command add_job_action(Command job, const std::string& name, const std::string& 
 }
 
 void add_job_actions(Command job) {
-  const auto selection =
-      search_parameters(Role::operate, {"ids", "all", "dry_run", "yes", "reason"});
+  const auto selection = search_parameters(
+      Role::operate, {"ids", "all", "dry_run", "yes", "reason", "list_batches", "batch"});
   auto with_cause = selection;
   with_cause.emplace_back("cause");
   add_job_action(
@@ -150,6 +151,10 @@ void add_job_actions(Command job) {
           "A failed job keeps its id, and gets a new set of attempts.")
       .runs(run_job_retry)
       .post("/api/v1/jobs/retry", Role::operate, with_cause);
+  add_job_action(job, "discard", "Give up failed jobs, and release the keys that they hold up",
+                 "  postrider job discard --job send_invoice --code timed_out --dry-run\n")
+      .runs(run_job_discard)
+      .post("/api/v1/jobs/discard", Role::operate, with_cause);
   add_job_action(job, "cancel", "Cancel waiting jobs, or ask running jobs to stop",
                  std::string("  postrider job cancel ") + an_id + " --reason 'order withdrawn'\n" +
                      "  postrider job cancel --job send_newsletter --status pending\n")

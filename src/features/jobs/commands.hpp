@@ -12,6 +12,7 @@
 #include <postrider/job_operations.hpp>
 
 #include "base/text.hpp"
+#include "cli/bulk_change.hpp"
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
@@ -51,7 +52,7 @@ struct JobOptions {
   std::string operator_name;
 };
 
-/// The commands that select jobs: `job list`, `job retry`, `job cancel` and `job rerun`.
+/// The commands that select jobs: `job list`, and those that change many jobs.
 struct JobSearchOptions {
   using Filter = std::optional<std::string>;
 
@@ -76,6 +77,7 @@ struct JobSearchOptions {
   std::optional<std::int64_t> limit;
   bool preview = false;
   bool by_cause = false;
+  BatchOptions batches;
   bool all = false;
   bool dry_run = false;
   bool yes = false;
@@ -132,6 +134,7 @@ CommandResult run_job_show(const Call<JobOptions>& options, Console& console);
 CommandResult run_job_result(const Call<JobOptions>& options, Console& console);
 CommandResult run_job_result_for_api(const Call<JobOptions>& options, Console& console);
 CommandResult run_job_retry(const Call<JobSearchOptions>& options, Console& console);
+CommandResult run_job_discard(const Call<JobSearchOptions>& options, Console& console);
 CommandResult run_job_rerun(const Call<JobSearchOptions>& options, Console& console);
 /// Reports on the job if only one id is given, and is `run_jobs_cancel` otherwise.
 CommandResult run_job_cancel(const Call<JobSearchOptions>& options, Console& console);

@@ -157,7 +157,7 @@ CommandResult run_job_errors(const Call<JobOptions>& options, Console& console) 
 CommandResult run_job_cancel(const Call<JobSearchOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const bool is_one = !chosen.id.empty() && chosen.ids.empty() && !chosen.dry_run &&
-                      described_filter(chosen).empty();
+                      !chosen.batches.batch && described_filter(chosen).empty();
   if (!is_one) return run_jobs_cancel(options, console);
   return run_job_change({"was cancelled.", "can no longer be cancelled"}, options, console,
                         cancel_one_job);

@@ -1,159 +1,138 @@
 #include "features/jobs/job_batches.hpp"
 
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
-#include "store/common/durations_codec.hpp"
 #include "store/common/headers_codec.hpp"
-#include "store/common/hooks_codec.hpp"
+#include "store/common/list_parameters.hpp"
 #include "tables/job_writing.hpp"
 
 namespace postrider::cli {
 namespace {
 
-/// Runs a statement for each job, and returns how many it has changed.
-Result<JobChanges> update_each(std::span<const FoundJob> jobs, const char* statement,
-                               const char* action, const Operator& who, const Session& session) {
-  return transact(session, [&](Tables& tables) -> Result<JobChanges> {
-    JobChanges changes;
-    std::vector<SqlParameters> rows;
-    for (const auto& job : jobs)
-      rows.push_back({{":id", job.row.value().to_string()}});
-    const auto answers = POSTRIDER_TRY(tables.run_each(statement, rows));
-    for (std::size_t i = 0; i < jobs.size(); ++i) {
-      if (answers[i].affected == 0) continue;
-      POSTRIDER_TRY(tables.audit(who, action, jobs[i].id.value().to_string(), who.filter));
-      ++changes.changed;
-    }
-    return changes;
+std::vector<std::string> row_ids_of(std::span<const FoundJob> jobs) {
+  std::vector<std::string> ids;
+  for (const auto& job : jobs)
+    ids.push_back(job.row.value().to_string());
+  return ids;
+}
+
+/// `action` names the statement and the lines of the audit log. Returns how many were changed.
+Result<std::size_t> update_open_jobs(const std::string& action, std::span<const FoundJob> jobs,
+                                     const Operator& who, const Session& session) {
+  if (jobs.empty()) return std::size_t{0};
+  return transact(session, [&](Tables& tables) -> Result<std::size_t> {
+    const auto locked = POSTRIDER_TRY(
+        tables.values<std::string>(action + "_lock", {store::id_list(row_ids_of(jobs))}));
+    if (locked.empty()) return std::size_t{0};
+    const auto ids = store::id_list(locked);
+    POSTRIDER_TRY(tables.execute_queued(action, {ids}));
+    POSTRIDER_TRY(tables.execute_queued("job_audit", {ids,
+                                                      {":who", who.name},
+                                                      {":action", action},
+                                                      {":reason", who.reason},
+                                                      {":detail", who.filter}}));
+    return locked.size();
   });
 }
 
-Result<JobChanges> retry_jobs(std::span<const FoundJob> jobs, const Operator& who,
-                              const Session& session) {
+// The failed jobs come last, so that none of the cancelled jobs behind one of them starts.
+Result<JobChanges> update_jobs(JobAction action, std::span<const FoundJob> jobs,
+                               const Operator& who, const Session& session) {
   DeadFilter dead;
-  std::vector<FoundJob> waiting;
+  std::vector<FoundJob> open;
   for (const auto& job : jobs) {
     if (job.status == DeliveryStatus::failed) {
       dead.ids.push_back(job.row);
     } else {
-      waiting.push_back(job);
+      open.push_back(job);
     }
   }
+  const bool retries = action == JobAction::retry;
   JobChanges changes;
-  if (!waiting.empty())
-    changes = POSTRIDER_TRY(update_each(waiting, "job_make_due", "job_retry", who, session));
+  changes.changed =
+      POSTRIDER_TRY(update_open_jobs(retries ? "job_retry" : "job_cancel", open, who, session));
   if (dead.ids.empty()) return changes;
   dead.limit = dead.ids.size();
-  dead.after = DeadPlace{jobs.front().event_seq, ""};
   const auto operations = session.backend().operations();
-  const auto retried =
-      POSTRIDER_TRY(operations->dead_retry(dead, who, std::nullopt, session.deadline()));
-  changes.changed += retried.size();
+  const auto change = retries ? &Operations::dead_retry : &Operations::dead_discard;
+  const auto changed =
+      POSTRIDER_TRY((*operations.*change)(dead, who, std::nullopt, session.deadline()));
+  changes.changed += changed.size();
   // A job that is still dead was refused, which only a unique key can cause.
-  if (retried.size() < dead.ids.size()) {
+  if (changed.size() < dead.ids.size()) {
     const auto left = operations->dead_letters(dead, session.deadline());
     if (left) changes.key_taken = left->size();
   }
   return changes;
 }
 
-// A failed job was found because it holds up its key. Discarding it comes last, so that none of the
-// cancelled jobs behind it starts.
-Result<JobChanges> cancel_jobs(std::span<const FoundJob> jobs, const Operator& who,
-                               const Session& session) {
-  auto changes = POSTRIDER_TRY(update_each(jobs, "job_cancel", "job_cancel", who, session));
-  DeadFilter dead;
-  for (const auto& job : jobs) {
-    if (job.status == DeliveryStatus::failed) dead.ids.push_back(job.row);
-  }
-  if (dead.ids.empty()) return changes;
-  dead.limit = dead.ids.size();
-  const auto discarded = POSTRIDER_TRY(
-      session.backend().operations()->dead_discard(dead, who, std::nullopt, session.deadline()));
-  changes.changed += discarded.size();
-  return changes;
-}
-
 struct FinishedJob {
-  EnqueueRequest request;
-  store::JobOverrides overrides;
-  std::string on_worker_death;
-  std::string on_failed;
-  std::string retry_delays;
-  std::string hooks;
+  std::string row;
+  std::string name;
+  std::string unique_key;
+  bool is_key_taken = false;
+  NewEvent event;
   Aggregate aggregate;
   std::string headers;
-  std::optional<std::string> text;
-  std::optional<std::string> bytes;
+  std::string bytes;
   std::optional<Timestamp> erased_at;
 };
 
-auto finished_job_columns(FinishedJob& row) {
-  auto& policy = row.request.policy;
-  return std::tie(policy.job, policy.queue, policy.priority, policy.serial_key, policy.serial_limit,
-                  policy.unique_key, policy.fairness_key, policy.max_deaths, policy.timeout_limit,
-                  row.request.timeout, row.on_worker_death, row.retry_delays, row.hooks,
-                  row.overrides.route, row.overrides.transport, row.on_failed,
-                  row.request.event.type, row.request.event.content_type, row.aggregate.type,
-                  row.aggregate.id, row.headers, row.text, row.bytes, row.erased_at);
+auto finished_job_columns(FinishedJob& job) {
+  return std::tie(job.row, job.name, job.unique_key, job.is_key_taken, job.event.type,
+                  job.event.content_type, job.aggregate.type, job.aggregate.id, job.headers,
+                  job.event.payload, job.bytes, job.erased_at);
 }
 
-/// The new event keeps the aggregate, so that an erasure of that finds the copy too.
-Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& who, Tables& tables,
-                       JobChanges& changes) {
-  const auto original = job.row.value().to_string();
-  auto found =
-      POSTRIDER_TRY(tables.select("job_to_rerun", {{":id", original}}, finished_job_columns));
-  if (found.empty()) return {};
-  auto& old = found.front();
-  if (old.erased_at) {
-    ++changes.erased;
-    return {};
-  }
-  auto& request = old.request;
-  request.retry_delays = POSTRIDER_TRY(store::decode_durations(old.retry_delays));
-  request.policy.on_worker_death =
-      parse_on_worker_death(old.on_worker_death).value_or(OnWorkerDeath::fail);
-  request.on_failed = parse_on_failed(old.on_failed);
-  if (!old.hooks.empty()) request.policy.hooks = POSTRIDER_TRY(store::decode_hooks(old.hooks));
-  auto& event = request.event;
-  event.id = EventId(new_id);
-  event.payload = old.text ? std::move(*old.text) : std::move(old.bytes).value_or("");
-  if (!old.aggregate.type.empty()) event.aggregate = old.aggregate;
-  if (!old.headers.empty()) event.headers = POSTRIDER_TRY(store::decode_headers(old.headers));
-  const bool is_written =
-      POSTRIDER_TRY(tables::write_jobs(tables, request, {&event, 1}, old.overrides));
-  if (!is_written) {
-    ++changes.key_taken;
-    return {};
-  }
-  POSTRIDER_TRY(tables.audit(who, "job_rerun", job.id.value().to_string(), new_id.to_string()));
-  ++changes.changed;
-  changes.new_ids.push_back(new_id);
-  return {};
-}
-
-Result<JobChanges> rerun_jobs(std::span<const FoundJob> jobs, const Operator& who,
-                              const Session& session) {
+/// A new event keeps the aggregate, so that an erasure of that finds the copy too.
+Result<JobChanges> rerun_jobs(std::span<const FoundJob> jobs, const Operator& who, Tables& tables) {
+  auto finished = POSTRIDER_TRY(
+      tables.select("job_rerun_events", {store::id_list(row_ids_of(jobs))}, finished_job_columns));
   const auto random = system_random();
-  IdGenerator ids(system_clock(), *random);
-  return transact(session, [&](Tables& tables) -> Result<JobChanges> {
-    JobChanges changes;
-    for (const auto& job : jobs)
-      POSTRIDER_TRY(rerun_job(job, ids.next(), who, tables, changes));
-    return changes;
-  });
+  IdGenerator generator(system_clock(), *random);
+  JobChanges changes;
+  std::set<std::pair<std::string, std::string>> keys;
+  std::vector<std::string> originals;
+  std::vector<NewEvent> events;
+  for (auto& job : finished) {
+    if (job.erased_at) {
+      ++changes.erased;
+    } else if (!job.unique_key.empty() &&
+               (job.is_key_taken || !keys.emplace(job.name, job.unique_key).second)) {
+      ++changes.key_taken;
+    } else {
+      auto& event = events.emplace_back(std::move(job.event));
+      event.id = EventId(generator.next());
+      event.payload += job.bytes;  // At most one is set.
+      if (!job.aggregate.type.empty()) event.aggregate = job.aggregate;
+      if (!job.headers.empty()) event.headers = POSTRIDER_TRY(store::decode_headers(job.headers));
+      originals.push_back(job.row);
+      changes.new_ids.push_back(event.id.value().value().to_string());
+    }
+  }
+  if (events.empty()) return changes;
+  POSTRIDER_TRY(tables::write_events_of_jobs(tables, events));
+  SqlParameters pairs{store::id_list(originals), store::id_list(changes.new_ids, ":new_id_list")};
+  changes.changed = static_cast<std::size_t>(POSTRIDER_TRY(tables.execute("job_rerun", pairs)));
+  if (changes.changed != events.size()) {
+    // The pairs have shifted, so nothing of this may commit.
+    return Error{ErrorCode::unavailable, Disposition::retry,
+                 "a job was purged while it was being copied. Run the command again.", "cli", ""};
+  }
+  pairs.insert(pairs.end(), {{":who", who.name}, {":reason", who.reason}});
+  POSTRIDER_TRY(tables.execute_queued("job_rerun_audit", pairs));
+  return changes;
 }
 
 }  // namespace
 
 Result<JobChanges> change_jobs(JobAction action, std::span<const FoundJob> jobs,
                                const Operator& who, const Session& session) {
-  if (action == JobAction::retry) return retry_jobs(jobs, who, session);
-  if (action == JobAction::rerun) return rerun_jobs(jobs, who, session);
-  return cancel_jobs(jobs, who, session);
+  if (action != JobAction::rerun) return update_jobs(action, jobs, who, session);
+  return transact(session, [&](Tables& tables) { return rerun_jobs(jobs, who, tables); });
 }
 
 }  // namespace postrider::cli

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "cli/session.hpp"
@@ -13,15 +14,15 @@ namespace postrider::cli {
 
 struct JobChanges {
   std::size_t changed = 0;
-  std::size_t key_taken = 0;  ///< skipped, because an open job has the same unique key
-  std::size_t erased = 0;     ///< not run again, because the payload is gone
-  std::vector<Uuid> new_ids;  ///< of jobs that are run again
+  std::size_t key_taken = 0;         ///< skipped, because an open job has the same unique key
+  std::size_t erased = 0;            ///< not run again, because the payload is gone
+  std::vector<std::string> new_ids;  ///< of jobs that are run again
 };
 
 /// Each changed job gets a line in the audit log, in the transaction of its change. A job whose
 /// state no longer fits is left alone.
 ///
-/// Requires: the jobs are in the order of `find_jobs`, and `action` is not `list`.
+/// Requires: `action` is not `list`.
 [[nodiscard]] Result<JobChanges> change_jobs(JobAction action, std::span<const FoundJob> jobs,
                                              const Operator& who, const Session& session);
 

@@ -1,4 +1,4 @@
-// `job retry`, `job rerun`, and `job cancel` of many jobs: find, count, ask, and change in batches.
+// `job retry`, `job discard`, `job rerun`, and `job cancel` of many jobs.
 
 #include <algorithm>
 #include <set>
@@ -35,6 +35,8 @@ constexpr BulkAction bulk_retry{JobAction::retry, "retry {}?", "Retried {}.",
                                 500};
 constexpr BulkAction bulk_cancel{JobAction::cancel, "cancel {}?", "Cancelled {}.",
                                  "Only a job that waits or runs can be cancelled.", 500};
+constexpr BulkAction bulk_discard{JobAction::discard, "discard {}?", "Discarded {}.",
+                                  "Only a job that has failed can be discarded.", 500};
 constexpr BulkAction bulk_rerun{
     JobAction::rerun, "run {} again?", "Enqueued {} again.",
     "Only a completed, cancelled or discarded job can run again; retry a failed one.", 100};
@@ -60,7 +62,7 @@ class JobsChange final : public BulkChange {
              Console& console)
       : action_(action), call_(call), options_(call.flags), session_(session), console_(console) {
     const auto ids = options_.all_ids();
-    named_ = std::set(ids.begin(), ids.end()).size();
+    if (!options_.batches.batch) named_ = std::set(ids.begin(), ids.end()).size();
   }
 
   CommandResult run() {
@@ -76,7 +78,8 @@ class JobsChange final : public BulkChange {
     const auto limit = std::min(options_.limit.value_or(max_changed_jobs), max_changed_jobs);
     matches_ = POSTRIDER_TRY(
         find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_));
-    if (action_.action == JobAction::retry) successors_ = count_successors(failed_jobs(), session_);
+    if (action_.action == JobAction::retry && !options_.batches.batch)
+      successors_ = count_successors(failed_jobs(), session_);
     return matches_.jobs.size();
   }
 
@@ -122,9 +125,7 @@ class JobsChange final : public BulkChange {
     total_.changed += changes.changed;
     total_.key_taken += changes.key_taken;
     total_.erased += changes.erased;
-    if (named_ == 0) return;
-    for (const auto& id : changes.new_ids)
-      new_ids_.push_back(id.to_string());
+    if (named_ > 0) new_ids_.append_range(changes.new_ids);
   }
 
   void stop(std::string_view why) {
@@ -148,6 +149,13 @@ class JobsChange final : public BulkChange {
     return fmt::format("{}", fmt::join(sentences, " "));
   }
 
+  [[nodiscard]] BatchList batch_list() const {
+    BatchList list(action_.batch_rows);
+    for (const auto& job : matches_.jobs)
+      list.add(job.row.value().to_string());
+    return list;
+  }
+
   CliResult<void> print(const std::string& summary) {
     const auto skipped = why_skipped();
     if (named_ > 0 && matches_.jobs.empty() && call_.api_caller.empty())
@@ -156,6 +164,7 @@ class JobsChange final : public BulkChange {
       nlohmann::ordered_json json{{"matched", matches_.jobs.size()}, {"changed", total_.changed}};
       if (!skipped.empty()) json["detail"] = skipped;
       if (action_.action == JobAction::rerun && named_ > 0) json["new_ids"] = new_ids_;
+      if (options_.batches.lists) json["batches"] = batch_list().batches();
       successors_.add_to(json);
       add_search_json(matches_, json);
       console_.print(printed(json));
@@ -191,7 +200,7 @@ CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& o
   if (const auto fault = selection_fault(options.flags); !fault.empty())
     return Failure(ExitCode::usage, fault);
   // A count alone tells whether a payload or an error contains a text.
-  if (!options.api_caller.empty() &&
+  if (!options.api_caller.empty() && !options.flags.batches.batch &&
       (options.flags.payload_contains || options.flags.error_contains || options.flags.cause)) {
     POSTRIDER_TRY(record_api_call("job_search", described_filter(options.flags), options, console));
   }
@@ -203,6 +212,10 @@ CommandResult run_bulk(const BulkAction& action, const Call<JobSearchOptions>& o
 
 CommandResult run_job_retry(const Call<JobSearchOptions>& options, Console& console) {
   return run_bulk(bulk_retry, options, console);
+}
+
+CommandResult run_job_discard(const Call<JobSearchOptions>& options, Console& console) {
+  return run_bulk(bulk_discard, options, console);
 }
 
 CommandResult run_job_rerun(const Call<JobSearchOptions>& options, Console& console) {

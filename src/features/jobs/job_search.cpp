@@ -4,7 +4,7 @@
 #include <array>
 #include <chrono>
 #include <compare>
-#include <iterator>
+#include <limits>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -20,6 +20,7 @@
 #include "features/common/paging.hpp"
 #include "features/common/saga_work.hpp"
 #include "features/common/time_window.hpp"
+#include "store/common/list_parameters.hpp"
 #include "values/job_check.hpp"
 
 namespace postrider::cli {
@@ -60,7 +61,6 @@ auto slice_columns(SliceRow& row) {
 
 FoundJob found_job_of(const SliceRow& row) {
   return {Seq(row.place.event_seq), DeliveryId(Uuid::parse(row.row).value()),
-          DeliveryId(Uuid::parse(row.id).value()),
           parse_delivery_status(row.status).value_or(DeliveryStatus::pending)};
 }
 
@@ -95,7 +95,7 @@ Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction 
   const auto status = options.status.value_or("");
   if (needs_causes(options) && !status.empty() && status != "failed")
     return bad_input("only failed jobs have a cause. Leave out --status.");
-  constexpr std::array action_names{"", "retry", "cancel", "rerun"};
+  constexpr std::array action_names{"", "retry", "cancel", "rerun", "discard"};
   return SqlParameters{
       {":queue", options.queue.value_or("")},
       {":job", options.job.value_or("")},
@@ -139,20 +139,27 @@ class JobScan {
         reads_messages_(reads_messages),
         tables_(tables),
         upwards_(action == JobAction::retry || action == JobAction::rerun),
-        variant_(options.status == "failed" || needs_causes(options) ? "_failed" : "") {}
+        variant_(options.status == "failed" || action == JobAction::discard || needs_causes(options)
+                     ? "_failed"
+                     : "") {}
 
-  Result<JobMatches> of_ids() {
-    std::set<JobPlace> places;
-    for (const auto& given : options_.all_ids()) {
-      const auto id = POSTRIDER_TRY(id_of(given, "a job"));
-      const auto found = POSTRIDER_TRY(place_of(id));
-      places.insert(found.begin(), found.end());
-    }
+  /// An id stands for the latest generation of its job, unless the row was counted.
+  Result<JobMatches> of_ids(const std::vector<std::string>& given, bool is_counted) {
+    std::vector<std::string> ids;
+    for (const auto& each : given)
+      ids.push_back(POSTRIDER_TRY(id_of(each, "a job")).to_string());
+    auto parameters = conditions_;
+    parameters.insert(parameters.end(), {store::id_list(ids),
+                                         {":is_counted", is_counted ? "yes" : ""},
+                                         {":low", std::int64_t{0}},
+                                         {":high", std::numeric_limits<std::int64_t>::max()}});
+    const auto named =
+        POSTRIDER_TRY(tables_.select("job_search_ids", std::move(parameters), slice_columns));
     std::vector<SliceRow> rows;
-    for (const auto& place : places) {
-      const auto of_event = POSTRIDER_TRY(slice(place.event_seq, place.event_seq));
-      std::ranges::copy_if(of_event, std::back_inserter(rows),
-                           [&](const SliceRow& row) { return row.place == place; });
+    // The errors of a range are read at once, and these rows may be far apart.
+    for (const auto& row : named) {
+      const auto wanted = POSTRIDER_TRY(with_wanted_errors({row}));
+      rows.append_range(wanted);
     }
     POSTRIDER_TRY(keep(std::move(rows)));
     // The caller knows its ids, and needs no cursor.
@@ -183,10 +190,6 @@ class JobScan {
   }
 
  private:
-  Result<std::vector<JobPlace>> place_of(const Uuid& id) {
-    return tables_.select("job_search_place", {{":id", id.to_string()}}, place_columns);
-  }
-
   Result<void> find_range() {
     const auto bounds =
         POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>("job_search_bounds"));
@@ -204,7 +207,8 @@ class JobScan {
       pass(searched);
       return {};
     }
-    const auto found = POSTRIDER_TRY(place_of(*id));
+    const auto found = POSTRIDER_TRY(
+        tables_.select("job_search_place", {{":id", id->to_string()}}, place_columns));
     if (found.empty())
       return bad_input("--after names a job that is unknown or purged. Start again without it.");
     after_ = found.front();
@@ -243,8 +247,11 @@ class JobScan {
   Result<std::vector<SliceRow>> slice(std::int64_t low, std::int64_t high) {
     auto parameters = conditions_;
     parameters.insert(parameters.end(), {{":low", low}, {":high", high}});
-    auto rows = POSTRIDER_TRY(
-        tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns));
+    return with_wanted_errors(POSTRIDER_TRY(
+        tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns)));
+  }
+
+  Result<std::vector<SliceRow>> with_wanted_errors(std::vector<SliceRow> rows) {
     if (!rows.empty() && needs_causes(options_)) POSTRIDER_TRY(match_causes(rows));
     if (rows.empty() || options_.error_contains.value_or("").empty()) return rows;
     const auto [lowest, highest] = std::ranges::minmax(rows, {}, &SliceRow::place);
@@ -280,7 +287,7 @@ class JobScan {
         break;
       }
       std::optional<std::string> saga;
-      if (action_ == JobAction::cancel)
+      if (action_ == JobAction::cancel || action_ == JobAction::discard)
         saga = POSTRIDER_TRY(unfinished_saga_of(tables_, row.name_start, Seq(row.place.event_seq)));
       if (saga) {
         ++matches_.of_sagas;
@@ -338,12 +345,15 @@ std::string ascii_escaped(const std::string& text) {
 
 Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction action,
                              std::size_t limit, Tables& tables, Console& console) {
-  const auto& options = call.flags;
+  const auto& batches = call.flags.batches;
+  const auto options = batches.batch ? JobSearchOptions() : call.flags;
+  const auto ids = batches.batch ? batches.keys() : options.all_ids();
   const auto deadline = POSTRIDER_TRY(scan_deadline(call));
   auto conditions = POSTRIDER_TRY(job_conditions(options, action, tables));
   const bool reads_messages = needs_causes(options) && may_read_messages(call);
   JobScan scan(options, action, limit, std::move(conditions), reads_messages, tables);
-  auto matches = options.all_ids().empty() ? scan.of_table(deadline, console) : scan.of_ids();
+  auto matches =
+      ids.empty() ? scan.of_table(deadline, console) : scan.of_ids(ids, batches.batch.has_value());
   console.end_progress();
   return matches;
 }

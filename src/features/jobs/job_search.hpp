@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Finds the jobs that `job list` shows, and that `job retry`, `job cancel` and `job rerun` change.
+/// Finds the jobs that `job list` shows, and those that a bulk change applies to.
 ///
 /// A search reads the table in slices, each with a statement of its own, so it holds no lock and no
 /// snapshot for long. It can be cut short by a limit or a timeout, and then says where to continue.
@@ -23,12 +23,11 @@
 namespace postrider::cli {
 
 /// What the jobs are wanted for. A search finds only those to which the action applies.
-enum class JobAction : std::uint8_t { list, retry, cancel, rerun };
+enum class JobAction : std::uint8_t { list, retry, cancel, rerun, discard };
 
 struct FoundJob {
   Seq event_seq;
   DeliveryId row;  ///< of the latest generation
-  DeliveryId id;   ///< from its enqueue
   DeliveryStatus status = DeliveryStatus::pending;
 };
 
@@ -36,7 +35,7 @@ struct JobMatches {
   /// Oldest first for `retry` and `rerun`, so that serial keys keep their order. Otherwise newest
   /// first, so that no job starts because the one before it was cancelled.
   std::vector<FoundJob> jobs;
-  std::size_t of_sagas = 0;  ///< left out of a cancellation, because their sagas need them
+  std::size_t of_sagas = 0;  ///< neither cancelled nor discarded, because their sagas need them
   std::string_view cut;      ///< "limit" or "timeout" if the search has not reached the end
   std::string next;          ///< the cursor at which it continues, if it was cut
   int percent = 100;         ///< of the table that has been searched
@@ -49,7 +48,8 @@ struct JobMatches {
   }
 };
 
-/// With `ids`, it looks only at these jobs, and ignores an id that is unknown.
+/// With `ids`, it looks only at these jobs, and ignores an id that is unknown. With a batch, it
+/// looks only at the rows of that, and applies no filter.
 ///
 /// Errors: `invalid_argument` for an option, and those of the database.
 [[nodiscard]] Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction action,

@@ -1,5 +1,6 @@
 #include "features/retention/erasure.hpp"
 
+#include <functional>
 #include <string_view>
 #include <utility>
 
@@ -7,6 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include <postrider/job.hpp>
+
+#include "store/common/list_parameters.hpp"
 
 namespace postrider::maintenance {
 namespace {
@@ -75,17 +78,28 @@ Result<std::vector<Candidate>> find_candidates(Tables& tables, const EventSelect
 }
 
 /// What an unfinished event no longer needs goes at once, and the rest when it is finished.
-Result<void> clear_event(Tables& tables, const Candidate& event) {
-  std::vector<std::string_view> statements;
-  if (event.has_output)
-    statements = {"erasure_delete_results", "erasure_delete_errors", "erasure_delete_excerpts"};
-  if (event.is_finished() && event.has_content) statements.emplace_back("erasure_clear_event");
-  if (event.is_finished() && event.has_output)
-    statements.insert(statements.end(), {"erasure_clear_deliveries", "erasure_clear_failures"});
-  if (event.is_finished()) statements.emplace_back("erasure_clear_keys");
-  for (const auto statement : statements)
-    POSTRIDER_TRY(tables.execute_queued(statement, {{":seq", event.seq}}));
-  return {};
+Result<void> clear_events(Tables& tables, const std::vector<Candidate>& events) {
+  const auto clear = [&](std::initializer_list<std::string_view> statements,
+                         const auto& applies) -> Result<void> {
+    std::vector<std::int64_t> seqs;
+    for (const auto& event : events) {
+      if (applies(event)) seqs.push_back(event.seq);
+    }
+    if (seqs.empty()) return {};
+    for (const auto statement : statements)
+      POSTRIDER_TRY(tables.execute_queued(statement, {store::seq_list(seqs)}));
+    return {};
+  };
+  POSTRIDER_TRY(
+      clear({"erasure_delete_results", "erasure_delete_errors", "erasure_delete_excerpts"},
+            [](const Candidate& event) { return event.has_output; }));
+  POSTRIDER_TRY(clear({"erasure_clear_events"}, [](const Candidate& event) {
+    return event.is_finished() && event.has_content;
+  }));
+  POSTRIDER_TRY(
+      clear({"erasure_clear_deliveries", "erasure_clear_failures"},
+            [](const Candidate& event) { return event.is_finished() && event.has_output; }));
+  return clear({"erasure_clear_keys"}, std::mem_fn(&Candidate::is_finished));
 }
 
 std::string event_name(const Candidate& event) {
@@ -111,8 +125,8 @@ Result<ErasureSlice> erase_slice(Database& database, const EventSelection& selec
       if (delivery && row.open_status == "failed") slice.dead_letters.emplace_back(*delivery);
       if (std::exchange(previous, row.seq) == row.seq) continue;
       (row.is_finished() ? slice.events.erased : slice.events.left).add(event_name(row));
-      if (who) POSTRIDER_TRY(clear_event(tables, row));
     }
+    if (who) POSTRIDER_TRY(clear_events(tables, candidates));
     const auto erased = slice.events.erased.count();
     if (!who || erased == 0) return slice;
     const auto cause = selection.filter.value_or(ErasureFilter()).cause();

@@ -117,7 +117,7 @@ class SagaCommands {
             .runs(run_saga_repair)
             .post("/api/v1/sagas/repair", Role::operate,
                   {"action", "saga", "state", "since", "until", "stuck", "stuck_reason", "step",
-                   "outcome", "value", "dry_run", "yes", "reason"});
+                   "outcome", "value", "dry_run", "yes", "reason", "list_batches", "batch"});
     repair
         .choice("action", "retry-step|skip-step|answer|signal|resume|cancel|compensate|abandon",
                 chosen_.action, "The command to apply to each saga")
@@ -133,6 +133,7 @@ class SagaCommands {
     add_value(repair, "The value for signal, or the result for answer");
     repair.add_operator(chosen_.reason, chosen_.operator_name);
     repair.flag("--dry-run", chosen_.dry_run, "Count what would change, and change nothing");
+    add_batch_options(repair, chosen_.batches);
     repair.flag("--yes", chosen_.yes, "Do not ask for confirmation");
   }
 

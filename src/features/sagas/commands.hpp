@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/bulk_change.hpp"
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
@@ -23,6 +24,7 @@ struct SagaOptions {
   std::string action;  ///< of `saga repair`: the name of the command for one saga
   std::string stuck_reason;
   bool yes = false;
+  BatchOptions batches;
   std::string command_id;
   std::string code;
   std::string payload = "{}";

@@ -8,10 +8,14 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/percent_encoding.hpp"
+#include "base/text.hpp"
 #include "cli/bulk_change.hpp"
+#include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "config/typed_text.hpp"
 #include "features/common/time_window.hpp"
 #include "features/sagas/saga.hpp"
 #include "saga/code_journal.hpp"
@@ -24,6 +28,7 @@ namespace {
 constexpr std::size_t max_repaired_sagas = 100'000;
 // A row has the saga's input, of up to 1 MiB.
 constexpr std::int64_t repair_page_rows = 100;
+constexpr std::size_t sagas_per_batch = 50;
 
 /// Returns what is wrong with the flags, or an empty string.
 std::string repair_fault(const Call<SagaOptions>& call) {
@@ -63,6 +68,7 @@ class SagasRepair final : public BulkChange {
   }
 
   Result<std::size_t> find() override {
+    if (options_.batches.batch) return restore_batch();
     auto tables = tables_of(session_);
     const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
     SagaFilter filter{options_.saga,
@@ -98,6 +104,7 @@ class SagasRepair final : public BulkChange {
         done.error().code != ErrorCode::not_found)
       return done.error();
     ++(done ? changed_ : refusals_[done.error().message]);
+    if (done && options_.batches.lists) batch_list_.add(found_[first].key());
     return std::size_t{1};
   }
 
@@ -112,15 +119,20 @@ class SagasRepair final : public BulkChange {
   [[nodiscard]] std::string summary(bool is_cut) const {
     auto text = fmt::format("{} {} of {}.", options_.dry_run ? "Would change" : "Changed", changed_,
                             matched());
+    std::string detail;
     for (const auto& [message, count] : refusals_)
-      text += fmt::format("\nLeft {} alone: {}", count, harmless(message));
+      detail += fmt::format("\nLeft {} alone: {}", count, harmless(message));
+    text += detail;
     if (is_cut) text += "\nMore sagas may match. Run the command again, or narrow its filter.";
     if (options_.format != "json") return text + "\n";
-    return printed({{"matched", found_.size()},
-                    {"changed", changed_},
-                    {"dry_run", options_.dry_run},
-                    {"more", is_cut},
-                    {"message", text}});
+    nlohmann::ordered_json json{{"matched", found_.size()},
+                                {"changed", changed_},
+                                {"dry_run", options_.dry_run},
+                                {"more", is_cut},
+                                {"message", text}};
+    if (!detail.empty()) json["detail"] = detail.substr(1);
+    if (options_.batches.lists) json["batches"] = batch_list_.batches();
+    return printed(json);
   }
 
   struct Found {
@@ -131,6 +143,11 @@ class SagasRepair final : public BulkChange {
     std::string step;  ///< where a saga as code was, if the step matters
     bool is_selected;
 
+    [[nodiscard]] std::string key() const {
+      return fmt::format("{}:{}:{}:{}:{}", uri_encoded(id), to_string(state),
+                         uri_encoded(stuck_reason), row_version, uri_encoded(step));
+    }
+
     /// These two reasons are not stored, and hold until the saga is written to.
     [[nodiscard]] bool still_fits(const SagaInstance& now) const {
       if (stuck_reason == "timer_overdue" || stuck_reason == "keeps_crashing")
@@ -138,6 +155,21 @@ class SagasRepair final : public BulkChange {
       return now.state == state && now.stuck_reason == stuck_reason;
     }
   };
+
+  Result<std::size_t> restore_batch() {
+    for (const auto& key : options_.batches.keys()) {
+      auto parts = split(key, ':');
+      parts.resize(5);
+      for (auto& part : parts)
+        part = percent_decoded(part).value_or("");
+      const auto state = parse_saga_state(parts[1]);
+      const auto version = config::parse_integer(parts[3]);
+      if (!state || !version)
+        return bad_input("--batch needs a value that a dry run with --list-batches has printed.");
+      found_.push_back({parts[0], *state, parts[2], *version, parts[4], true});
+    }
+    return found_.size();
+  }
 
   bool stops() { return is_cut_ = is_cut_ || (deadline_ && deadline_->passed()); }
 
@@ -232,6 +264,7 @@ class SagasRepair final : public BulkChange {
   std::unique_ptr<Database> store_;
   std::optional<Deadline> deadline_;
   std::vector<Found> found_;
+  BatchList batch_list_{sagas_per_batch};  // of those that a dry run would change
   std::int64_t changed_ = 0;
   std::map<std::string, std::int64_t> refusals_;
   bool is_cut_ = false;
@@ -247,9 +280,10 @@ CommandResult run_saga_repair(const Call<SagaOptions>& options, Console& console
   const auto session = POSTRIDER_TRY(open_session(options, console));
   SagasRepair repair(options, session, console);
   // A dry run also goes through every saga, to say which of them would refuse.
-  return run_bulk_change(
-      repair, {.asks = !flags.yes && !flags.dry_run, .stops_early = !options.api_caller.empty()},
-      console);
+  return run_bulk_change(repair,
+                         {.asks = !flags.yes && !flags.dry_run,
+                          .stops_early = !options.api_caller.empty() && !flags.batches.batch},
+                         console);
 }
 
 }  // namespace postrider::cli

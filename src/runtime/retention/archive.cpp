@@ -9,6 +9,7 @@
 
 #include "base/timestamp_text.hpp"
 #include "store/common/headers_codec.hpp"
+#include "store/common/list_parameters.hpp"
 #include "store/common/trimming_purger.hpp"
 #include "values/event_line.hpp"
 
@@ -20,7 +21,7 @@ constexpr std::size_t most_slice_bytes = 16U << 20U;  // and the one payload tha
 struct ExpiredEvents {
   std::vector<std::shared_ptr<const Event>> events;
   PurgeSlice slice;
-  std::vector<Seq> jobs = {};  ///< These only carry the payload of a job, and are not archived.
+  std::vector<std::int64_t> jobs = {};  ///< These only carry a job's payload, and are not archived.
 };
 
 struct ArchivedRow {
@@ -66,7 +67,7 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
   ExpiredEvents expired{{}, {0, request.after, false}};
   std::size_t bytes = 0;
   bool any_old = false;
-  std::vector<SqlParameters> wanted;
+  std::vector<std::int64_t> wanted;
   for (const auto& [seq, created_at, routed, size, open_deliveries, is_job] : *found) {
     if (bytes >= most_slice_bytes) break;
     expired.slice.last = seq;
@@ -74,13 +75,16 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
     any_old |= std::min(created_at, routed_at) <= before;
     if (routed_at > before || open_deliveries > 0) continue;
     if (is_job) {
-      expired.jobs.push_back(seq);
+      expired.jobs.push_back(seq.value());
       continue;
     }
     bytes += size;
-    wanted.push_back({{":seq", seq.value()}});
+    wanted.push_back(seq.value());
   }
-  auto rows = POSTRIDER_TRY(tables.select_each("archive_read", wanted, archived_columns));
+  expired.slice.more = bytes >= most_slice_bytes || (any_old && found->size() == limit);
+  if (wanted.empty()) return expired;
+  auto rows =
+      POSTRIDER_TRY(tables.select("archive_read", {store::seq_list(wanted)}, archived_columns));
   for (auto& row : rows) {
     const auto erased_at = row.erased_at ? timestamp_text(*row.erased_at) : std::string();
     auto event = archived_event(std::move(row));
@@ -88,22 +92,15 @@ Result<ExpiredEvents> read_expired(Tables& tables, const PurgeRequest& request, 
     event->headers.insert_or_assign(std::string(erased_at_pseudo_header), erased_at);
     expired.events.push_back(std::move(event));
   }
-  expired.slice.more = bytes >= most_slice_bytes || (any_old && found->size() == limit);
   return expired;
 }
 
 // By their numbers and not by their age: what was not archived must not be deleted.
-Result<std::int64_t> delete_events(Tables& tables, const std::vector<Seq>& seqs,
+Result<std::int64_t> delete_events(Tables& tables, const std::vector<std::int64_t>& seqs,
                                    const std::optional<Operator>& who) {
-  std::vector<SqlParameters> events;
-  for (const auto seq : seqs) {
-    events.push_back({{":seq", seq.value()}});
-    POSTRIDER_TRY(tables.execute_queued("archive_delete_deliveries", events.back()));
-  }
-  const auto answers = POSTRIDER_TRY(tables.run_each("archive_delete_event", events));
-  std::int64_t deleted = 0;
-  for (const auto& answer : answers)
-    deleted += answer.affected;
+  const SqlParameters events{store::seq_list(seqs)};
+  POSTRIDER_TRY(tables.execute_queued("archive_delete_deliveries", events));
+  const auto deleted = POSTRIDER_TRY(tables.execute("archive_delete_events", events));
   if (!who || deleted == 0) return deleted;
   const auto detail = fmt::format("{} events, archived", deleted);
   if (auto done = tables.audit(*who, "purge", "events", detail); !done) return done.error();
@@ -130,7 +127,8 @@ class ArchivingPurger final : public Purger {
       const auto archived = write(expired->events, deadline);
       archive_->close(deadline);
       if (!archived) return archived.error();
-      finished.insert(finished.end(), archived->begin(), archived->end());
+      for (const auto seq : *archived)
+        finished.push_back(seq.value());
     }
     if (finished.empty()) return expired->slice;
     const auto deleted = transact(
@@ -185,8 +183,8 @@ class ArchivingPurger final : public Purger {
 
 Result<std::shared_ptr<Event>> read_stored_event(Database& database, Seq seq, Deadline deadline) {
   return transact(database, deadline, [&](Tables& tables) -> Result<std::shared_ptr<Event>> {
-    auto rows =
-        POSTRIDER_TRY(tables.select("archive_read", {{":seq", seq.value()}}, archived_columns));
+    const auto one = store::seq_list(std::vector{seq.value()});
+    auto rows = POSTRIDER_TRY(tables.select("archive_read", {one}, archived_columns));
     return rows.empty() ? nullptr : archived_event(std::move(rows.front()));
   });
 }

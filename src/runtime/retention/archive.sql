@@ -25,18 +25,34 @@ LIMIT :limit;
 -- The payload of a job is no event. Primary key; the index on (event_seq, route, generation).
 SELECT CAST(id AS CHAR(36)), aggregate_type, aggregate_id, type, payload, payload_bytes,
   content_type, headers, aggregate_version, created_at, available_at, seq, erased_at
-FROM {schema}{prefix}outbox_events AS e
-WHERE seq = :seq
-  AND NOT {carries_job};
+FROM {schema}{prefix}outbox_events AS e {by_seq}
+WHERE seq {in :seq_list}
+  AND NOT {carries_job}
+ORDER BY seq;
 
 -- name: archive_delete_deliveries
 -- Should one be open after all, it stays, and its foreign key keeps the event. Index on
 -- (event_seq, route, generation).
 DELETE FROM {schema}{prefix}outbox_deliveries
-WHERE event_seq = :seq
+WHERE event_seq {in :seq_list}
   AND finished_at IS NOT NULL;
 
--- name: archive_delete_event
+-- name: archive_delete_deliveries_mariadb
+-- The same. A scan of a small table would wait for the locks of writers.
+DELETE d
+FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
+  STRAIGHT_JOIN {prefix}outbox_deliveries AS d
+    FORCE INDEX ({prefix}outbox_deliveries_generation_key) ON d.event_seq = e.seq
+WHERE e.seq IN :seq_list
+  AND d.finished_at IS NOT NULL;
+
+-- name: archive_delete_events
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_events
-WHERE seq = :seq;
+WHERE seq {in :seq_list};
+
+-- name: archive_delete_events_mariadb
+-- The same, without a scan.
+DELETE e
+FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
+WHERE e.seq IN :seq_list;

@@ -28,6 +28,7 @@ postrider_library(store_common
     pool/link_pool.hpp pool/link_pool.cpp pool/link_pool_budget.cpp
     pool/server_budget.hpp pool/server_budget.cpp
     finders/route_lines.hpp finders/route_lines.cpp
+    list_parameters.hpp
     lost_leases.hpp
     route_lease_plan.hpp
     schema_change.hpp schema_change.cpp

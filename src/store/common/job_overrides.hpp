@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include <postrider/job_operations.hpp>
 
@@ -12,9 +11,6 @@ struct JobOverrides {
   std::optional<Timestamp> now = {};   ///< instead of the database's clock
   std::optional<Timestamp> slot = {};  ///< a schedule's time, from which the expiry then counts
   std::optional<Uuid> id = {};         ///< of a single job, instead of its event's
-  /// A job that is run again keeps these two columns.
-  std::string route = std::string(enqueue_route);
-  std::string transport = "database";
 };
 
 }  // namespace postrider::store

@@ -1,11 +1,36 @@
 #include "store/sql/connection.hpp"
 
+#include <ranges>
+
 #include "base/try.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/sql/outbox/writing.hpp"
 #include "store_sql_sql.hpp"
 
 namespace postrider::store {
+namespace {
+
+/// See list_parameters.hpp.
+void bind_text_or_list(Query& query, const char* name, std::string_view text) {
+  auto items = text | std::views::split(',') | std::views::transform([](const auto& item) {
+                 return std::string(item.begin(), item.end());
+               });
+  if (std::string_view(name).ends_with("seq_list")) {
+    std::vector<std::int64_t> seqs;
+    for (const auto& item : items)
+      seqs.push_back(std::stoll(item));
+    query.bind_list(name, seqs);
+  } else if (std::string_view(name).ends_with("id_list")) {
+    std::vector<Uuid> ids;
+    for (const auto& item : items)
+      ids.push_back(Uuid::parse(item).value());
+    query.bind_ids(name, ids);
+  } else {
+    query.bind(name, text);
+  }
+}
+
+}  // namespace
 
 DialectTexts shared_statements() {
   // Lists of columns, in the order in which the code of this folder reads them.
@@ -44,6 +69,10 @@ DialectTexts shared_statements() {
       columns("{counted_columns}",
               "d.route, d.queue, d.job, d.status, d.current, d.available_at, d.dispatched_at, "
               "d.delivery_timeout_at, d.attempts, d.deaths, d.snoozes, d.interruptions"),
+      // The id at a position, counted from 1, of those that :new_ids has without separators.
+      Placeholder{"{new_id}", "substr(:new_ids, 36 * @ - 35, 36)",
+                  "CAST(substr(:new_ids, CAST(36 * @ - 35 AS integer), 36) AS uuid)",
+                  "substr(:new_ids, 36 * @ - 35, 36)"},
       columns("{inbox_entry}",
               "m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key, m.version, "
               "m.status, m.attempts, m.failure_code, m.available_at, m.received_at")};
@@ -94,7 +123,7 @@ std::unique_ptr<Query> Session::query_of(const SqlCall& call) {
   query->infer_types();
   for (const auto& [name, value] : call.parameters) {
     if (const auto* number = std::get_if<std::int64_t>(&value)) query->bind(name, *number);
-    if (const auto* text = std::get_if<std::string>(&value)) query->bind(name, *text);
+    if (const auto* text = std::get_if<std::string>(&value)) bind_text_or_list(*query, name, *text);
     if (const auto* time = std::get_if<Timestamp>(&value)) query->bind(name, *time);
     if (const auto* raw = std::get_if<SqlBytes>(&value)) query->bind_bytes(name, raw->bytes);
   }

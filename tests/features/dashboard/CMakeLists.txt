@@ -2,6 +2,13 @@
 postrider_test_folder()
 
 postrider_python_tests(api_test Api)
+postrider_database_test(counted_rows_test.OnSqlite)
+if(POSTRIDER_HAS_POSTGRES)
+  postrider_database_test(counted_rows_test.OnPostgres PART stores)
+endif()
+if(POSTRIDER_HAS_MARIADB)
+  postrider_database_test(counted_rows_test.OnMysql PART stores)
+endif()
 postrider_python_tests(dashboard_test Dashboard)
 get_directory_property(large TESTS)
 list(FILTER large INCLUDE REGEX "^dashboard_test.*million")

@@ -96,6 +96,7 @@ class Api(Deployment):
             ("sagas/{id}/values", ids["sagas"], {}, "result_view"),
             ("jobs/search", "", {"payload_contains": "a"}, "job_search"),
             ("jobs/retry", "", {"error_contains": "a", "yes": True}, "job_search"),
+            ("jobs/discard", "", {"error_contains": "a", "yes": True}, "job_search"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
             ("jobs/rerun", "", {"ids": [ids["jobs"]]}, "job_rerun"),
             ("jobs/cancel", "", {"queue": "parcels", "yes": True}, "job_cancel"),

@@ -75,7 +75,7 @@ class Incident(Base):
         self.assertEqual(operator.post("jobs/retry", payload_contains="c4n4ry", limit=1, yes=True).json["changed"], 1)
         self.cli("job", "cancel", erased)
 
-        for path in (f"jobs/{erased}/errors", "jobs/search", "jobs/retry", "jobs/cancel", "jobs/rerun"):
+        for path in (f"jobs/{erased}/errors", "jobs/search", "jobs/retry", "jobs/discard", "jobs/cancel", "jobs/rerun"):
             self.assertEqual(viewer.post(path, **{} if "errors" in path else {"dry_run": True}).status, 403, path)
         for query in ("payload_contains=c4", "error_contains=c4", "preview=true", "format=table"):
             self.assertEqual(viewer.get(f"jobs?{query}").status, 400, query)

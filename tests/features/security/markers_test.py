@@ -55,7 +55,7 @@ CHANGING = """
     schedule set nightly --cron @daily --job reset --payload "c4n4ry-job" | schedule run nightly
     schedule pause nightly | schedule resume nightly | schedule delete nightly | schedule forget nightly
     job reschedule {jobs} --delay 2h | job rerun --all --yes | job retry --all --yes | job cancel --all --yes
-    dead retry --all --dry-run | dead discard --all --yes | deliveries retry {deliveries}
+    job discard --all --dry-run | dead retry --all --dry-run | dead discard --all --yes | deliveries retry {deliveries}
     deliveries discard {deliveries} | events discard --type note --yes | inbox retry --all --yes
     inbox discard --all --yes | queue limit default 1/1s | queue pause default | queue resume default
     route pause all | route resume all | route forget gone | route subscribe

@@ -172,15 +172,15 @@ LIMIT :limit;
 
 -- name: events_route_held
 -- Primary key.
-UPDATE {schema}{prefix}outbox_events
+UPDATE {schema}{prefix}outbox_events {by_primary_key}
 SET routed_at = {now}
-WHERE seq = :seq
+WHERE seq {in :seq_list}
   AND routed_at IS NULL;
 
 -- name: deliveries_discard_held
 -- Only a held delivery has no route. Primary key.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_id}
 SET route = :route, status = 'discarded', finished_at = {now}, failure_code = 'no_route',
   failure_detail = 'no subscriber and no route has matched the event'
-WHERE id = {id}
+WHERE id {in :id_list}
   AND status IN ('held', 'pending');

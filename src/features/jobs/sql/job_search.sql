@@ -57,6 +57,18 @@ FROM {schema}{prefix}outbox_deliveries AS d {by_failed_index}
 WHERE d.status = 'failed'
   AND {job_conditions};
 
+-- name: job_search_ids
+-- Those of the jobs with these ids that meet all conditions. Primary key, and the index on
+-- (event_seq, route, generation).
+SELECT DISTINCT {found_job}
+FROM {schema}{prefix}outbox_deliveries AS asked {by_id}
+  CROSS JOIN {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+WHERE asked.id {in :id_list}
+  AND d.event_seq = asked.event_seq
+  AND d.route = asked.route
+  AND (length(:is_counted) = 0 OR d.generation = asked.generation)
+  AND {job_conditions};
+
 -- name: job_search_errors
 -- Those of a slice's rows whose failures mention a text. Index on (event_seq, route, generation), and
 -- the primary key of the errors.

@@ -75,76 +75,76 @@ WHERE e.seq > :after
       AND {{passes_erasure_filter}}))
 ORDER BY e.seq;
 
--- name: erasure_clear_event
+-- name: erasure_clear_events
 -- The one change of a routed event that its triggers allow. Primary key.
-UPDATE {schema}{prefix}outbox_events
+UPDATE {schema}{prefix}outbox_events {by_primary_key}
 SET payload = NULL, payload_bytes = NULL, headers = NULL, erased_at = {now}
-WHERE seq = :seq;
+WHERE seq {in :seq_list};
 
 -- name: erasure_clear_deliveries
 -- An operator may just have reopened one. Index on (event_seq, route, generation).
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_index outbox_deliveries_generation_key}
 SET failure_detail = '', note = NULL, checkpoint = NULL, result = NULL
-WHERE event_seq = :seq
+WHERE event_seq {in :seq_list}
   AND finished_at IS NOT NULL;
 
 -- name: erasure_clear_keys
 -- A key is often taken from the payload. It stays visible that the job had one, which the search for
 -- lost jobs relies on. An event that never had content can be rerun, and so keeps its keys. The same
 -- index, and the primary key of events.
-UPDATE {schema}{prefix}outbox_deliveries
+UPDATE {schema}{prefix}outbox_deliveries {by_index outbox_deliveries_generation_key}
 SET unique_key = CASE WHEN unique_key IS NOT NULL THEN 'erased' END,
   serial_key = CASE WHEN serial_key IS NOT NULL THEN 'erased' END,
   fairness_key = CASE WHEN fairness_key IS NOT NULL THEN 'erased' END
-WHERE event_seq = :seq
+WHERE event_seq {in :seq_list}
   AND finished_at IS NOT NULL
   AND (unique_key IS NOT NULL OR serial_key IS NOT NULL OR fairness_key IS NOT NULL)
-  AND (SELECT e.erased_at FROM {schema}{prefix}outbox_events AS e WHERE e.seq = :seq) IS NOT NULL;
+  AND (SELECT e.erased_at FROM {schema}{prefix}outbox_events AS e WHERE e.seq = event_seq) IS NOT NULL;
 
 -- name: erasure_clear_failures
 -- The index on (event_seq, route, generation), and the primary key.
 UPDATE {schema}{prefix}outbox_job_failures
 SET detail = ''
 WHERE delivery_id IN (
-  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = :seq);
+  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq {in :seq_list});
 
 -- name: erasure_clear_failures_mariadb
 -- The same. With a subquery, the server would read the whole table.
-UPDATE {prefix}outbox_deliveries AS d
-  INNER JOIN {prefix}outbox_job_failures AS r ON r.delivery_id = d.id
+UPDATE {prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+  STRAIGHT_JOIN {prefix}outbox_job_failures AS r {by_primary_key} ON r.delivery_id = d.id
 SET r.detail = ''
-WHERE d.event_seq = :seq;
+WHERE d.event_seq {in :seq_list};
 
 -- name: erasure_delete_results
 -- The index on (event_seq, route, generation), and the primary key.
 DELETE FROM {schema}{prefix}outbox_job_results
 WHERE delivery_id IN (
-  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = :seq);
+  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq {in :seq_list});
 
 -- name: erasure_delete_results_mariadb
 -- The same. With a subquery, the server would read the whole table.
 DELETE r
-FROM {prefix}outbox_deliveries AS d
-  INNER JOIN {prefix}outbox_job_results AS r ON r.delivery_id = d.id
-WHERE d.event_seq = :seq;
+FROM {prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+  STRAIGHT_JOIN {prefix}outbox_job_results AS r {by_primary_key} ON r.delivery_id = d.id
+WHERE d.event_seq {in :seq_list};
 
 -- name: erasure_delete_errors
 -- The index on (event_seq, route, generation), and the primary key.
 DELETE FROM {schema}{prefix}outbox_job_errors
 WHERE delivery_id IN (
-  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq = :seq);
+  SELECT d.id FROM {schema}{prefix}outbox_deliveries AS d WHERE d.event_seq {in :seq_list});
 
 -- name: erasure_delete_errors_mariadb
 -- The same. With a subquery, the server would read the whole table.
 DELETE r
-FROM {prefix}outbox_deliveries AS d
-  INNER JOIN {prefix}outbox_job_errors AS r ON r.delivery_id = d.id
-WHERE d.event_seq = :seq;
+FROM {prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
+  STRAIGHT_JOIN {prefix}outbox_job_errors AS r {by_primary_key} ON r.delivery_id = d.id
+WHERE d.event_seq {in :seq_list};
 
 -- name: erasure_delete_excerpts
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_excerpts
-WHERE event_seq = :seq;
+WHERE event_seq {in :seq_list};
 
 -- name: erasure_sagas
 -- The next sagas in the order of their start, each with whether it has the text, and with its progress

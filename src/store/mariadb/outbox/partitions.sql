@@ -144,7 +144,6 @@ WHERE `partition` IN :partitions;
 -- name: partitions_bump
 -- Tells the owners of these deliveries that a person changed them. partitions_lock holds the rows.
 -- Primary keys.
--- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions
 SET generation = generation + 1
 WHERE `partition` IN (

@@ -225,6 +225,16 @@ SET position = $2::bigint,
   server_identity = $4::text
 WHERE partition = ANY ($1::integer[]);
 
+-- name: partitions_bump_postgres
+-- Tells the owners of these deliveries that an operator has changed them. partitions_lock holds the
+-- rows. Primary keys.
+UPDATE {schema}{prefix}outbox_partitions AS p
+SET generation = p.generation + 1
+WHERE p.partition IN (
+  SELECT d.slot % :partition_count
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.id = ANY (:ids));
+
 -- name: partitions_set_suspicion
 -- How often owners died in a row, and which event is being sent alone. The fence holds these rows
 -- already. Primary key.

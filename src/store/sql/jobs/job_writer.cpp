@@ -79,8 +79,8 @@ Result<void> insert_jobs(Session& session, const EnqueueRequest& request,
   auto rows = session.named("jobs_enqueue");
   bind_job_policy(rows.bind_ids(":event_ids", event_ids_of(events)), policy);
   rows.bind(":retry_delays", encode_durations(request.retry_delays));
-  rows.bind(":timeout_ms", request.timeout.count()).bind(":route", overrides.route);
-  rows.bind(":transport", overrides.transport);
+  rows.bind(":timeout_ms", request.timeout.count()).bind(":route", enqueue_route);
+  rows.bind(":transport", "database");
   rows.bind(":on_failed", to_string(request.on_failed_or_default()));
   if (overrides.id) rows.bind_id(":id", *overrides.id);
   if (const auto& due = request.due; due.at || overrides.now) {

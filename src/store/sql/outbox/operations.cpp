@@ -4,6 +4,7 @@
 
 #include <postrider/operations.hpp>
 
+#include "base/try.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/sql/audit.hpp"
 #include "store/sql/outbox/counts.hpp"
@@ -15,6 +16,8 @@ namespace {
 
 /// Bounds the memory and the transaction of one command.
 constexpr std::size_t max_dead_letters = 100'000;
+/// Bounds the lists of one statement.
+constexpr std::size_t dead_letters_per_statement = 1000;
 
 using DeliveryIds = Result<std::vector<DeliveryId>>;
 
@@ -26,10 +29,10 @@ Result<void> check_limit(const Session& session, std::size_t limit) {
 }
 
 Result<std::vector<DeadLetter>> find_dead(Session& session, const DeadFilter& filter) {
-  auto rows = session.named("deliveries_dead");
+  auto rows = session.named(filter.ids.empty() ? "deliveries_dead" : "deliveries_dead_by_id");
   const auto after = filter.after.value_or(DeadPlace{});
   rows.bind(":after_seq", after.event_seq.value()).bind(":after_route", after.route);
-  rows.bind_ids(":ids", uuids_of(filter.ids)).bind(":all_ids", std::int64_t{filter.ids.empty()});
+  if (!filter.ids.empty()) rows.bind_ids(":ids", uuids_of(filter.ids));
   rows.bind_if(":route", filter.route).bind(":limit", static_cast<std::int64_t>(filter.limit));
   rows.bind_if(":event_type", filter.event_type).bind_if(":failure_code", filter.failure_code);
   if (filter.ambiguous) rows.bind(":ambiguous", std::int64_t{*filter.ambiguous});
@@ -71,49 +74,42 @@ Result<bool> change_route_state(Connection& connection, const AuditLine& line,
   });
 }
 
-/// One statement changes the rows, tells their relays and writes the audit.
-DeliveryIds change_at_once(Connection& connection, const std::vector<Uuid>& ids,
-                           const DeadChange& change, Timestamp now) {
-  auto rows = connection.named(change.retry ? "deliveries_retry_all" : "deliveries_discard_all");
-  rows.bind_ids(":ids", ids).bind(":partition_count", connection.partitions()).bind(":now", now);
-  change.bind_policy(rows.bind(":who", change.who.name).bind(":reason", change.who.reason));
-  return rows.all([](const Query& row) { return id_in<DeliveryId>(row, 0).value(); });
+/// Returns the ids of the new generations.
+DeliveryIds insert_generations(Connection& connection, IdGenerator& generator,
+                               const std::vector<Uuid>& ids, const DeadChange& change,
+                               Timestamp now) {
+  std::vector<DeliveryId> made;
+  std::string new_ids;
+  while (made.size() < ids.size())
+    new_ids += made.emplace_back(generator.next()).value().to_string();
+  POSTRIDER_TRY(connection.named("deliveries_supersede").bind_ids(":ids", ids).run_queued());
+  auto rows = connection.named("deliveries_insert_generation");
+  change.bind_policy(rows.bind_ids(":ids", ids).bind(":new_ids", new_ids).bind(":now", now));
+  POSTRIDER_TRY(rows.run_queued());
+  return made;
 }
 
-DeliveryIds change_each(Connection& connection, IdGenerator& generator,
-                        const std::vector<Uuid>& ids, const DeadChange& change, Timestamp now) {
-  std::vector<Uuid> new_ids;
-  Result<void> superseded;
-  const auto bind = [&](AnyQuery& row, std::size_t i) {
-    row.bind_id(":id", ids[i]).bind(":now", now);
-    if (!change.retry || !superseded) return;
-    // The old row goes first: only one row of an event and route is the current one.
-    superseded = connection.named("deliveries_supersede").bind_id(":id", ids[i]).run_queued();
-    change.bind_policy(row.bind_id(":new_id", new_ids.emplace_back(generator.next())));
-  };
-  std::vector<DeliveryId> changed;
-  std::vector<AuditLine> lines;
-  const auto read = [&](Query& row, std::size_t i) -> Result<void> {
-    const auto found = superseded ? connection.changed_by(row) : superseded.error();
-    if (!found) return found.error();
-    if (!*found) return {};
-    changed.emplace_back(change.retry ? new_ids[i] : ids[i]);
-    lines.push_back({change.who, change.action(), ids[i].to_string(),
-                     change.retry ? new_ids[i].to_string() : ""});
-    return {};
-  };
-  const auto* statement = change.retry ? "deliveries_insert_generation" : "deliveries_discard";
-  if (auto done = connection.run_each(statement, ids.size(), bind, read); !done)
-    return done.error();
-  for (const auto& line : lines) {
-    if (auto written = write_audit(connection, line, now); !written) return written.error();
+/// Changes the rows, writes the audit and tells their relays.
+DeliveryIds change_set(Connection& connection, IdGenerator& generator, std::vector<Uuid> ids,
+                       const DeadChange& change, Timestamp now) {
+  std::vector<DeliveryId> changed(ids.begin(), ids.end());
+  if (change.retry) {
+    const auto id_of = [](const Query& row) { return id_in<DeliveryId>(row, 0).value().value(); };
+    ids = POSTRIDER_TRY(connection.named("deliveries_retriable").bind_ids(":ids", ids).all(id_of));
+    if (ids.empty()) return std::vector<DeliveryId>();
+    changed = POSTRIDER_TRY(insert_generations(connection, generator, ids, change, now));
+  } else {
+    auto rows = connection.named("deliveries_discard");
+    POSTRIDER_TRY(rows.bind_ids(":ids", ids).bind(":now", now).run_queued());
   }
-  if (changed.empty()) return changed;
+  auto lines = connection.named("deliveries_audit");
+  lines.bind_ids(":ids", ids).bind(":now", now).bind(":action", change.action());
+  POSTRIDER_TRY(
+      lines.bind(":who", change.who.name).bind(":reason", change.who.reason).run_queued());
   auto bump = connection.named("partitions_bump");
-  if (bump.has(":ids")) {
-    bump.bind_ids(":ids", uuids_of(changed)).bind(":partition_count", connection.partitions());
-  }
-  if (auto bumped = bump.run_queued(); !bumped) return bumped.error();
+  if (bump.has(":ids"))
+    bump.bind_ids(":ids", ids).bind(":partition_count", connection.partitions());
+  POSTRIDER_TRY(bump.run_queued());
   return changed;
 }
 
@@ -129,15 +125,17 @@ DeliveryIds change_dead(Connection& connection, IdGenerator& generator, const De
     if (!at) return at.error();
     const auto letters = find_dead(connection, filter);
     if (!letters) return letters.error();
-    std::vector<Uuid> ids;
-    for (const auto& letter : *letters)
-      ids.push_back(letter.delivery.id.value());
-    auto changed = connection.dialect() == Dialect::postgres
-                       ? change_at_once(connection, ids, change, *at)
-                       : change_each(connection, generator, ids, change, *at);
-    if (!changed || changed->empty() || change.who.filter.empty()) return changed;
+    std::vector<DeliveryId> changed;
+    for (auto letter = letters->begin(); letter != letters->end();) {
+      std::vector<Uuid> ids;
+      for (; letter != letters->end() && ids.size() < dead_letters_per_statement; ++letter)
+        ids.push_back(letter->delivery.id.value());
+      const auto more = POSTRIDER_TRY(change_set(connection, generator, ids, change, *at));
+      changed.insert(changed.end(), more.begin(), more.end());
+    }
+    if (changed.empty() || change.who.filter.empty()) return changed;
     const AuditLine summary{change.who, change.action(), change.who.filter,
-                            fmt::format("{} dead letters", changed->size())};
+                            fmt::format("{} dead letters", changed.size())};
     if (auto written = write_audit(connection, summary, *at); !written) return written.error();
     return changed;
   });

@@ -48,6 +48,5 @@ WHERE partition = :partition;
 
 -- name: partitions_bump
 -- Tells the owner that a person changed deliveries. Primary key.
--- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions
 SET generation = generation + 1;
